@@ -3,7 +3,6 @@ package meridian.participant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import meridian.commit.TxnStatus;
 import meridian.log.LogEntry;
 import meridian.model.TxnId;

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import meridian.config.BadConfig;
+import meridian.config.FederatedConfig;
 import meridian.config.JoinKeys;
 import meridian.config.NodeConfig;
 import meridian.config.Overlay;
@@ -83,6 +84,20 @@ public final class ServerCommand implements Callable<Integer> {
       description = "For tests: the wall clock's offset, in milliseconds; on loopback only.")
   private Optional<String> clockFault = Optional.empty();
 
+  @Option(
+      names = "--peer-listen",
+      paramLabel = "HOST:PORT",
+      description =
+          "In a federation, where to listen for other organizations, if not on the host of --listen.")
+  private Optional<String> peerListen = Optional.empty();
+
+  @Option(
+      names = "--byzantine-fault",
+      hidden = true,
+      paramLabel = "FILE",
+      description = "For tests of a federation: twins, silent, garbage or off; on loopback only.")
+  private Optional<String> byzantineFault = Optional.empty();
+
   @Override
   public Integer call() throws InterruptedException {
     try {
@@ -95,6 +110,10 @@ public final class ServerCommand implements Callable<Integer> {
                   data,
                   "clock-fault",
                   clockFault,
+                  FederatedConfig.PEER_LISTEN,
+                  peerListen,
+                  FederatedConfig.FAULT,
+                  byzantineFault,
                   JoinKeys.JOIN,
                   join,
                   JoinKeys.REGION,

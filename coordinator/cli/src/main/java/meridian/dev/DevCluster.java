@@ -160,6 +160,7 @@ public final class DevCluster implements AutoCloseable {
             HEADROOM_BYTES,
             TelemetryConfig.DEFAULT,
             Optional.empty(),
+            Optional.empty(),
             "# Started by meridian dev, with this cluster file:\n" + plan.cluster().toYaml());
     List<Service> services = List.of(RemoteCommands.of(this));
     HostedNode node = Nodes.start(vertx, config, wan, services, why -> stopped(member.id(), why));

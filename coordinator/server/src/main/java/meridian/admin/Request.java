@@ -10,6 +10,7 @@ public sealed interface Request
         DebugRequest,
         VerifyRequest,
         LedgerRequest,
+        FederationRequest,
         ShareQuery,
         ConsoleRequest {
   /// The request of a route without parameters.

@@ -454,6 +454,34 @@ public final class Routes {
           Format.TEXT,
           "Delete a server's old blocks");
 
+  public static final Route<Request.None, FederationStatus> FEDERATION =
+      add(
+          "GET",
+          "/federation",
+          Access.ADMIN,
+          READ_ONLY,
+          Request.None.class,
+          Format.json(FederationStatus.class),
+          "A federated server's peers and shards");
+  public static final Route<Request.None, List<FederationStatus.Evidence>> FEDERATION_EVIDENCE =
+      add(
+          "GET",
+          "/federation/evidence",
+          Access.ADMIN,
+          READ_ONLY,
+          Request.None.class,
+          Format.list(FederationStatus.Evidence.class),
+          "Evidence of equivocation");
+  public static final Route<FederationRequest.Depose, String> FEDERATION_DEPOSE =
+      add(
+          "POST",
+          "/federation/depose",
+          Access.ADMIN,
+          AUDITED,
+          FederationRequest.Depose.class,
+          Format.TEXT,
+          "Request a view change");
+
   private Routes() {}
 
   public static List<Route<?, ?>> all() {

@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.federation.membership.Configuration;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.NodeId;
@@ -55,7 +56,8 @@ public record ClusterFile(
     Layout layout,
     Leaders leaders,
     ClockBound clocks,
-    boolean ledger) {
+    boolean ledger,
+    Optional<Configuration> federation) {
   /// Most nodes, and most shards, that a cluster may start with.
   static final int NODES_MAX = 1_000;
 
@@ -64,10 +66,21 @@ public record ClusterFile(
   private static final int REPLICAS_MAX = 9;
   private static final int REPLICAS_USUAL = 3;
   private static final int SHARDS_USUAL = 4;
-  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
+  static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
   public ClusterFile {
     nodes = List.copyOf(nodes);
+  }
+
+  /// A cluster that is not a federation.
+  public ClusterFile(
+      String name,
+      List<Cluster.Member> nodes,
+      Layout layout,
+      Leaders leaders,
+      ClockBound clocks,
+      boolean ledger) {
+    this(name, nodes, layout, leaders, clocks, ledger, Optional.empty());
   }
 
   /// A cluster without a ledger.
@@ -107,7 +120,9 @@ public record ClusterFile(
 
   /// The cluster as release 0.1.0 read it; empty if the file is invalid in that syntax.
   static Optional<ClusterFile> withTextSplits(Yaml.Fields fields) {
-    return read(fields, SplitSyntax.TEXT, new ArrayList<>());
+    return fields.fields().containsKey(FederationSection.KEY)
+        ? Optional.empty()
+        : read(fields, SplitSyntax.TEXT, new ArrayList<>());
   }
 
   static Optional<Yaml.Fields> parse(Path file, List<String> complaints) {
@@ -146,7 +161,11 @@ public record ClusterFile(
                 top.complain(
                     "cluster",
                     "expected up to 63 letters, digits, '.', '_' or '-', starting with a letter or digit"));
-    List<Cluster.Member> nodes = nodes(top);
+    Optional<FederationSection> federated =
+        top.has(FederationSection.KEY)
+            ? Optional.of(new FederationSection(top, complaints))
+            : Optional.empty();
+    List<Cluster.Member> nodes = nodes(top, federated);
     Section shards = top.below("shards");
     List<Key> splits = splits(shards, syntax);
     int replicas = replicas(shards, nodes.size());
@@ -156,18 +175,20 @@ public record ClusterFile(
     // Nothing can be placed on nodes that are wrong.
     List<NodeId> directory = directory(top, nodes, complaints.size() == before ? replicas : 0);
     boolean ledger = top.flag("ledger", false);
+    Optional<Configuration> federation =
+        federated.flatMap(section -> section.read(name.orElse(""), shards, splits));
     top.end();
-    if (complaints.size() > before) {
+    if (complaints.size() > before || federated.isPresent() != federation.isPresent()) {
       return Optional.empty();
     }
     Layout layout = Placement.of(nodes, splits, replicas, directory);
     leaders.complaints(layout).forEach(what -> top.complain("leaders", what));
     ClockBound bound = Clocks.read(clocks, nodes, layout);
     return name.filter(n -> complaints.size() == before)
-        .map(n -> new ClusterFile(n, nodes, layout, leaders, bound, ledger));
+        .map(n -> new ClusterFile(n, nodes, layout, leaders, bound, ledger, federation));
   }
 
-  private static List<Cluster.Member> nodes(Section top) {
+  private static List<Cluster.Member> nodes(Section top, Optional<FederationSection> federation) {
     List<Section> sections = top.each("nodes");
     if (sections.isEmpty() || sections.size() > NODES_MAX) {
       top.complain("nodes", "expected 1 to " + NODES_MAX + " nodes");
@@ -177,19 +198,20 @@ public record ClusterFile(
     Set<HostPort> addresses = new LinkedHashSet<>();
     List<Cluster.Member> nodes = new ArrayList<>();
     for (Section section : sections) {
-      node(section, regions)
-          .ifPresent(
-              node -> {
-                if (!ids.add(node.id())) {
-                  section.complain(
-                      "id", node.id().number() + " is listed twice: node ids must be unique");
-                }
-                HostPort address = node.address();
-                if (!addresses.add(address)) {
-                  section.complain("port", "two nodes are at " + address);
-                }
-                nodes.add(node);
-              });
+      Optional<Cluster.Member> read = node(section, regions);
+      federation.ifPresent(federated -> federated.readNode(section, read));
+      read.ifPresent(
+          node -> {
+            if (!ids.add(node.id())) {
+              section.complain(
+                  "id", node.id().number() + " is listed twice: node ids must be unique");
+            }
+            HostPort address = node.address();
+            if (!addresses.add(address)) {
+              section.complain("port", "two nodes are at " + address);
+            }
+            nodes.add(node);
+          });
       section.end();
     }
     return nodes;
@@ -352,7 +374,12 @@ public record ClusterFile(
     return layout.map().shards().stream()
         .map(
             shard ->
-                "#   " + shard.id() + " on " + shard.replicas() + ": " + shard.range().describe())
+                "#   "
+                    + shard.id()
+                    + " on "
+                    + (federation.isPresent() ? "every member" : shard.replicas())
+                    + ": "
+                    + shard.range().describe())
         .collect(Collectors.joining("\n", "# initial shards:\n", "\n"));
   }
 

@@ -69,6 +69,7 @@ public record NodeConfig(
     long headroomBytes,
     TelemetryConfig telemetry,
     Optional<GatewayConfig.Child> gateway,
+    Optional<FederatedConfig> federation,
     String effective) {
   private static final System.Logger LOG = System.getLogger("meridian.cluster");
   private static final List<String> SHARED =
@@ -117,6 +118,7 @@ public record NodeConfig(
       throws BadConfig {
     List<String> keys = new ArrayList<>(SHARED);
     keys.addAll(TelemetryConfig.KEYS);
+    keys.addAll(List.of(FederatedConfig.PEER_LISTEN, FederatedConfig.FAULT));
     keys.addAll(GatewayConfig.NODE_KEYS);
     keys.addAll(
         isServer
@@ -192,6 +194,8 @@ public record NodeConfig(
       protect(listen, health);
       Optional<RegionMatrix> delays = delays(cluster, region, listen);
       Optional<Path> clockFault = isServer ? clockFault(listen) : Optional.empty();
+      Optional<FederatedConfig> federation =
+          FederatedConfig.read(top, cluster, self.map(Cluster.Member::id), listen, tls);
       RightsConfig rights = RightsConfig.read(top);
       TelemetryConfig telemetry = TelemetryConfig.read(top);
       Optional<GatewayConfig.Child> gateway = GatewayConfig.ofNode(top);
@@ -223,6 +227,7 @@ public record NodeConfig(
               headroom,
               telemetry,
               gateway,
+              federation,
               effective.toString()));
     }
 

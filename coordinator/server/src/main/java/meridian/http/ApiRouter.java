@@ -39,7 +39,21 @@ public final class ApiRouter {
   private final List<Entry> table;
 
   ApiRouter(Vertx vertx, HostedNode node, Gate.Port port) {
-    this.handlers = new Handlers(vertx);
+    this(handlers(vertx, node), ApiHost.of(node), port);
+  }
+
+  ApiRouter(Handlers handlers, ApiHost node, Gate.Port port) {
+    this.handlers = handlers;
+    this.gate = new Gate(node, port);
+    this.dispatcher = new Dispatcher(node.audit());
+    this.table =
+        port.routes().stream()
+            .map(route -> new Entry(Pattern.compile(route.pathRegex()), handlers.of(route)))
+            .toList();
+  }
+
+  private static Handlers handlers(Vertx vertx, HostedNode node) {
+    var handlers = new Handlers(vertx);
     HealthRoutes.register(handlers, vertx, node);
     // Monitoring has its own thread, so it works while all workers wait for the directory.
     WorkerExecutor monitoring = vertx.createSharedWorkerExecutor("meridian-monitoring", 1);
@@ -55,12 +69,9 @@ public final class ApiRouter {
     new FeedRoutes(node.map().feedAdmin()).register(handlers);
     new UserRoutes(node.directory()).register(handlers);
 
-    this.gate = new Gate(node, port);
-    this.dispatcher = new Dispatcher(node.directory().audit());
-    this.table =
-        port.routes().stream()
-            .map(route -> new Entry(Pattern.compile(route.pathRegex()), handlers.of(route)))
-            .toList();
+    handlers.refuseUnhandled(
+        "/federation", "this cluster is not a federation: see `meridian admin --help`");
+    return handlers;
   }
 
   public static ApiRouter ofHealthAddress(Vertx vertx, HostedNode node) {

@@ -14,7 +14,7 @@ public final class DataGuard {
   private DataGuard() {}
 
   /// Why a request must not read data, whatever the rights of its user.
-  static Optional<String> refusal(HttpServerRequest request, HostedNode node) {
+  static Optional<String> refusal(HttpServerRequest request, ApiHost node) {
     boolean isLocal = new HostPort(request.remoteAddress().hostAddress(), 0).isLoopback();
     boolean lacksCertificate = !request.isSSL() && node.config().tls().certificates().isPresent();
     if (lacksCertificate && !(isLocal && hasUsers(node))) {
@@ -29,7 +29,7 @@ public final class DataGuard {
   }
 
   /// Whether statistics must omit all keys. In a cluster with users, their rights decide.
-  static boolean hidesKeys(HttpServerRequest request, HostedNode node) {
+  static boolean hidesKeys(HttpServerRequest request, ApiHost node) {
     return request.headers().contains(HIDE_KEYS_HEADER)
         || (!hasUsers(node) && refusal(request, node).isPresent());
   }
@@ -37,24 +37,27 @@ public final class DataGuard {
   /// Whether the request could come from a web page that has rebound its DNS name to this node.
   /// Such a page has neither the node's certificate nor a secret.
   public static boolean mayBeRebound(HttpServerRequest request, HostedNode node) {
+    return mayBeRebound(request, ApiHost.of(node));
+  }
+
+  private static boolean mayBeRebound(HttpServerRequest request, ApiHost node) {
     return !request.isSSL()
         && !hasUsers(node)
         && node.config().rights().healthToken().isEmpty()
         && !namesThisHost(request, node);
   }
 
-  private static boolean namesThisHost(HttpServerRequest request, HostedNode node) {
+  private static boolean namesThisHost(HttpServerRequest request, ApiHost node) {
     String host =
         Optional.ofNullable(request.authority()).map(authority -> authority.host()).orElse("");
-    Optional<HostPort> advertised =
-        node.map().map().node(node.server().self()).map(node::addressOf);
+    Optional<HostPort> advertised = node.advertised().get();
     return HostPort.isAddress(host.replaceAll("^\\[|]$", ""))
         || host.equalsIgnoreCase("localhost")
         || Stream.concat(node.config().health().stream(), advertised.stream())
             .anyMatch(own -> own.host().equalsIgnoreCase(host));
   }
 
-  private static boolean hasUsers(HostedNode node) {
-    return node.directory().store().areThereUsers();
+  private static boolean hasUsers(ApiHost node) {
+    return node.users().areThereUsers();
   }
 }

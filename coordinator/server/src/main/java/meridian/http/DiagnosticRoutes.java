@@ -49,7 +49,7 @@ final class DiagnosticRoutes {
     handlers.raw(
         Routes.REPLICA_HASHES,
         (_, request, http) -> {
-          Optional<String> refusal = DataGuard.refusal(http, node);
+          Optional<String> refusal = DataGuard.refusal(http, ApiHost.of(node));
           return refusal.isPresent()
               ? Future.failedFuture(
                   new AdminException(ErrorReason.PERMISSION_DENIED, refusal.get()))

@@ -10,7 +10,6 @@ import meridian.admin.AdminException;
 import meridian.admin.Route;
 import meridian.admin.Routes;
 import meridian.config.HealthToken;
-import meridian.host.HostedNode;
 import meridian.login.Caller;
 import meridian.model.ErrorReason;
 import meridian.rights.User;
@@ -39,10 +38,10 @@ final class Gate {
       new Caller(User.ANYBODY, Optional.empty(), Long.MAX_VALUE);
   private static final Caller ANONYMOUS = new Caller(User.NOBODY, Optional.empty(), Long.MAX_VALUE);
 
-  private final HostedNode node;
+  private final ApiHost node;
   private final Port port;
 
-  Gate(HostedNode node, Port port) {
+  Gate(ApiHost node, Port port) {
     this.node = node;
     this.port = port;
   }
@@ -116,8 +115,7 @@ final class Gate {
   }
 
   private Future<Caller> identify(HttpServerRequest request) {
-    return node.directory()
-        .logins()
+    return node.logins()
         .caller(
             Optional.ofNullable(request.getHeader("authorization")),
             TlsPort.shownOn(request.connection()).filter(_ -> certificateError(request).isEmpty()),
@@ -134,8 +132,7 @@ final class Gate {
 
   private Caller vouchedFor(String name) {
     return hasUsers()
-        ? node.directory()
-            .store()
+        ? node.users()
             .users()
             .flatMap(users -> users.find(name))
             .map(user -> new Caller(user, Optional.empty(), Long.MAX_VALUE))
@@ -160,7 +157,7 @@ final class Gate {
   }
 
   private boolean hasUsers() {
-    return node.directory().store().areThereUsers();
+    return node.users().areThereUsers();
   }
 
   private static Future<Caller> refuse(ErrorReason reason, String message) {

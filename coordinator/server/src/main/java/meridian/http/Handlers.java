@@ -10,6 +10,7 @@ import java.util.function.BiFunction;
 import meridian.admin.AdminException;
 import meridian.admin.Request;
 import meridian.admin.Route;
+import meridian.admin.Routes;
 import meridian.directory.Refused;
 import meridian.login.Caller;
 
@@ -56,6 +57,15 @@ final class Handlers {
     async(
         route,
         (caller, request) -> vertx.executeBlocking(() -> handler.handle(caller, request), false));
+  }
+
+  /// Refuses the routes below a path that have no handler.
+  void refuseUnhandled(String prefix, String why) {
+    for (Route<?, ?> route : Routes.all()) {
+      if (route.path().startsWith(prefix) && !byPath.containsKey(route.path())) {
+        async(route, (_, _) -> Future.failedFuture(new IllegalArgumentException(why)));
+      }
+    }
   }
 
   Bound<?, ?> of(Route<?, ?> route) {

@@ -39,7 +39,7 @@ public final class HealthRoutes {
   private static final long LAG_MAX = 10_000;
 
   /// A node whose loop has not run for this long is stalled.
-  private static final long STALL_MICROS = 2_000_000;
+  static final long STALL_MICROS = 2_000_000;
 
   /// The time limit for measuring the size of all shards.
   private static final long COUNT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -112,7 +112,7 @@ public final class HealthRoutes {
                     .map(why -> "its disk is not confirmed: " + why));
   }
 
-  private static HealthReport.Tls tls(Credentials current) {
+  static HealthReport.Tls tls(Credentials current) {
     return new HealthReport.Tls(
         current.own().map(own -> own.chain().getFirst().getIssuerX500Principal().getName()),
         current.expiry().map(expiry -> expiry.at().toString()),
@@ -121,7 +121,7 @@ public final class HealthRoutes {
         current.unlistedCount());
   }
 
-  private static HealthReport.Peer peer(PeerStatus peer) {
+  static HealthReport.Peer peer(PeerStatus peer) {
     return new HealthReport.Peer(
         peer.node().toString(),
         peer.region().name(),

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import meridian.config.TlsConfig;
 import meridian.host.HostedNode;
+import meridian.model.NodeId;
 import meridian.net.HostPort;
 import meridian.runtime.grpc.H2cUpgrades;
 import meridian.runtime.grpc.PortGuard;
@@ -36,9 +37,24 @@ public final class HttpApi {
   public static HttpApi start(
       Vertx vertx, HostPort address, HostedNode node, Predicate<HttpServerRequest> pages)
       throws IOException {
-    ApiRouter router = ApiRouter.ofHealthAddress(vertx, node);
-    TlsConfig config = node.config().tls();
-    String name = "the health address of " + node.server().self();
+    return start(
+        vertx,
+        address,
+        ApiRouter.ofHealthAddress(vertx, node),
+        node.config().tls(),
+        node.server().self(),
+        pages);
+  }
+
+  static HttpApi start(
+      Vertx vertx,
+      HostPort address,
+      ApiRouter router,
+      TlsConfig config,
+      NodeId self,
+      Predicate<HttpServerRequest> pages)
+      throws IOException {
+    String name = "the health address of " + self;
     Optional<TlsPort> tls =
         config
             .certificates()

@@ -63,7 +63,7 @@ final class MetricsRoutes {
     }
   }
 
-  private static void gateway(Scrape scrape, GatewayStatus gateway) {
+  static void gateway(Scrape scrape, GatewayStatus gateway) {
     scrape.add(MetricCatalog.GATEWAY_RUNNING, gateway.running() ? 1 : 0);
     scrape.add(MetricCatalog.GATEWAY_RESTARTS, gateway.restarts());
   }
@@ -78,12 +78,12 @@ final class MetricsRoutes {
         MetricCatalog.REPAIRS, replicas.stream().mapToLong(NodeView.Replica::repairsStored).sum());
   }
 
-  private static void disk(Scrape scrape, DiskStatus disk) {
+  static void disk(Scrape scrape, DiskStatus disk) {
     scrape.add(MetricCatalog.DISK_FREE, disk.freeBytes());
     scrape.add(MetricCatalog.DISK_FULL, disk.room() == Room.ENOUGH ? 0 : 1);
   }
 
-  private static void expiry(Scrape scrape, Certificates certificates) {
+  static void expiry(Scrape scrape, Certificates certificates) {
     Credentials current = certificates.current();
     Metric metric = MetricCatalog.CERTIFICATE_EXPIRY;
     current.ownEnds().ifPresent(end -> scrape.add(metric, end.getEpochSecond(), "own"));

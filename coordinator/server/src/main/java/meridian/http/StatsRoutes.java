@@ -19,7 +19,7 @@ public final class StatsRoutes {
     handlers.raw(
         Routes.STATS,
         (caller, _, http) -> {
-          User viewer = DataGuard.hidesKeys(http, node) ? User.NOBODY : caller.user();
+          User viewer = DataGuard.hidesKeys(http, ApiHost.of(node)) ? User.NOBODY : caller.user();
           return worker.executeBlocking(() -> stats(node, viewer));
         });
   }

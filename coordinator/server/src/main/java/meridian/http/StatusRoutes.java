@@ -70,7 +70,7 @@ final class StatusRoutes {
   }
 
   private Future<NodeReport> report(Caller caller, HistoryRequest request, HttpServerRequest http) {
-    User user = DataGuard.hidesKeys(http, node) ? User.NOBODY : caller.user();
+    User user = DataGuard.hidesKeys(http, ApiHost.of(node)) ? User.NOBODY : caller.user();
     return vertx.executeBlocking(
         () ->
             new NodeReport(
@@ -87,7 +87,7 @@ final class StatusRoutes {
     ClusterMap map = node.map().map();
     NodeId self = node.server().self();
     Map<String, String> headers = new TreeMap<>(peers.headersFor(caller, http));
-    if (DataGuard.hidesKeys(http, node)) {
+    if (DataGuard.hidesKeys(http, ApiHost.of(node))) {
       headers.put(DataGuard.HIDE_KEYS_HEADER, "true");
     }
     // The console of `dev` outlives its last node.

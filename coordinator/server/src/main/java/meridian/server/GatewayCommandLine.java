@@ -4,6 +4,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import meridian.config.GatewayConfig;
 import meridian.config.NodeConfig;
@@ -22,6 +23,19 @@ final class GatewayCommandLine {
   private GatewayCommandLine() {}
 
   static ProcessBuilder of(GatewayConfig.Child child, HostedNode node) {
+    return of(
+        child,
+        node.config(),
+        node.config()
+            .node()
+            .map(id -> node.map().map().nodes().get(id))
+            .map(server -> server.address().host()),
+        node.server().port());
+  }
+
+  /// @param advertised the host at which others reach the node
+  static ProcessBuilder of(
+      GatewayConfig.Child child, NodeConfig config, Optional<String> advertised, int port) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
@@ -36,7 +50,10 @@ final class GatewayCommandLine {
             "meridian.Main",
             "gateway",
             "--supervised"));
-    command.addAll(List.of("--connect=" + addressOf(node), "--region=" + node.region().name()));
+    command.addAll(
+        List.of(
+            "--connect=" + new HostPort(hostOf(config, advertised), port),
+            "--region=" + config.region().name()));
     GatewayConfig ports = child.ports();
     ports.postgres().ifPresent(address -> command.add("--postgres=" + address));
     ports.http().ifPresent(address -> command.add("--http=" + address));
@@ -58,17 +75,8 @@ final class GatewayCommandLine {
 
   /// Where the gateway reaches its node. With TLS, the host must be one that the node's certificate
   /// names.
-  private static HostPort addressOf(HostedNode node) {
-    NodeConfig config = node.config();
+  private static String hostOf(NodeConfig config, Optional<String> advertised) {
     String local = config.listen().isAnyAddress() ? "127.0.0.1" : config.listen().host();
-    String host =
-        config
-            .tls()
-            .certificates()
-            .flatMap(_ -> config.node())
-            .map(id -> node.map().map().nodes().get(id))
-            .map(server -> server.address().host())
-            .orElse(local);
-    return new HostPort(host, node.server().port());
+    return config.tls().certificates().flatMap(_ -> advertised).orElse(local);
   }
 }

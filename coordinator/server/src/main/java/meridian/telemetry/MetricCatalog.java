@@ -213,6 +213,27 @@ public final class MetricCatalog {
   public static final Metric BUFFERS =
       add("jvm_buffer_pool_used_bytes", Metric.Type.GAUGE, "pool", "Direct and mapped buffers");
 
+  public static final Metric FEDERATION_HEIGHT =
+      add(
+          "meridian_federation_height",
+          Metric.Type.GAUGE,
+          "shard",
+          "Height of the last applied block");
+  public static final Metric FEDERATION_VIEW =
+      add(
+          "meridian_federation_view",
+          Metric.Type.GAUGE,
+          "shard",
+          "View number within the current configuration");
+  public static final Metric FEDERATION_EVIDENCE =
+      add("meridian_federation_evidence", Metric.Type.GAUGE, "", "Stored proofs of equivocation");
+  public static final Metric FEDERATION_REJECTED =
+      add(
+          "meridian_federation_rejected_total",
+          Metric.Type.COUNTER,
+          "",
+          "Malformed or forbidden messages from peers");
+
   private MetricCatalog() {}
 
   public static List<Metric> all() {

@@ -1,0 +1,7 @@
+package meridian.admin;
+
+/// The requests to a server of a federation.
+public sealed interface FederationRequest extends Request {
+  /// Asks for another leader of a shard.
+  record Depose(int shard) implements FederationRequest {}
+}

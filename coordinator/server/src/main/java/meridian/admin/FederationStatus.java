@@ -1,0 +1,31 @@
+package meridian.admin;
+
+import java.util.List;
+import java.util.Optional;
+
+/// A federation as one of its servers sees it.
+///
+/// @param federation the hash of the first configuration
+/// @param configuration the number of the newest configuration
+/// @param trouble why the server is unhealthy
+public record FederationStatus(
+    String cluster,
+    String federation,
+    int configuration,
+    String node,
+    Optional<String> trouble,
+    List<Server> servers,
+    List<Shard> shards) {
+  /// @param state `self`, `connected`, or why there is no connection
+  /// @param accused whether this server has evidence against it
+  public record Server(String node, String member, String address, String state, boolean accused) {}
+
+  /// @param lag the blocks that peers have applied and this replica has not
+  public record Shard(
+      int shard, String view, String leader, long height, long lag, boolean voting) {}
+
+  /// Proof that a server has signed two blocks for one height.
+  ///
+  /// @param file the evidence file, in Base64
+  public record Evidence(String node, int shard, String view, long height, String file) {}
+}

@@ -1,0 +1,104 @@
+package meridian.config;
+
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Member;
+import meridian.federation.membership.Server;
+import meridian.model.NodeId;
+import meridian.net.HostPort;
+import meridian.tls.Certificates;
+import meridian.tls.Pem;
+
+/// What a server of a federation needs besides its [NodeConfig].
+///
+/// @param first the configuration in the cluster file
+/// @param member the server's own organization
+/// @param faultFile for tests: names the Byzantine fault that the server shows
+public record FederatedConfig(
+    Configuration first,
+    Member member,
+    Server self,
+    HostPort peerListen,
+    Optional<Path> faultFile) {
+  public static final String PEER_LISTEN = "peer-listen";
+  public static final String FAULT = "byzantine-fault";
+
+  /// Empty for an ordinary cluster, and after a complaint.
+  static Optional<FederatedConfig> read(
+      Section top,
+      Optional<ClusterFile> cluster,
+      Optional<NodeId> node,
+      HostPort listen,
+      TlsConfig tls) {
+    Optional<HostPort> chosen = top.address(PEER_LISTEN);
+    Optional<Path> faultFile =
+        top.has(FAULT) ? top.path(FAULT, "expected a file") : Optional.empty();
+    Optional<Configuration> first = cluster.flatMap(ClusterFile::federation);
+    if (first.isEmpty()) {
+      Stream.of(PEER_LISTEN, FAULT)
+          .filter(key -> cluster.isPresent() && top.has(key))
+          .forEach(key -> top.complain(key, "this key requires a federation: remove it"));
+      return Optional.empty();
+    }
+    Optional<Member> member = node.flatMap(first.get()::memberOf);
+    if (member.isEmpty()) {
+      top.complain(
+          "node",
+          "expected a server of a voting member; stand-alone coordinators are not supported in a federation");
+      return Optional.empty();
+    }
+    Server self = node.flatMap(member.get()::server).orElseThrow();
+    var config =
+        new FederatedConfig(
+            first.get(),
+            member.get(),
+            self,
+            chosen.orElse(new HostPort(listen.host(), self.peerPort())),
+            faultFile);
+    config.check(top, listen.isLoopback() && config.peerListen.isLoopback(), tls);
+    return Optional.of(config);
+  }
+
+  private void check(Section top, boolean isOnLoopback, TlsConfig tls) {
+    Stream.of(JoinKeys.JOIN, JoinKeys.REPLACES)
+        .filter(top::has)
+        .forEach(
+            key ->
+                top.complain(
+                    key,
+                    "not supported in a federation: use `meridian federation rekey` or `approve`"));
+    if (faultFile.isPresent() && !isOnLoopback) {
+      top.complain(FAULT, "Byzantine faults are for testing: listen on loopback, or omit this key");
+    }
+    if (tls.certificates().isEmpty() && (!isOnLoopback || member.authority().size() > 0)) {
+      top.complain(
+          TlsConfig.FILES,
+          "a federation requires TLS if its members have authorities, and beyond loopback, even with --insecure: specify this server's certificates");
+    }
+    tls.certificates()
+        .flatMap(this::certificateError)
+        .ifPresent(error -> top.complain(TlsConfig.FILES, error));
+  }
+
+  private Optional<String> certificateError(Certificates ours) {
+    if (member.authority().size() == 0) {
+      return Optional.of("TLS requires an authority for each member in the cluster file");
+    }
+    List<X509Certificate> trusted = Pem.certificates(ours.files().ca().orElseThrow());
+    return Stream.concat(first.members().stream(), first.learners().stream())
+        .filter(
+            other ->
+                !other.equals(member)
+                    && !Collections.disjoint(trusted, FederationSection.authorities(other)))
+        .findFirst()
+        .map(
+            other ->
+                "the ca file has the authority of %s, whose clients would get the rights of %2$s: use only the authority of %2$s"
+                    .formatted(other.name(), member.name()));
+  }
+}

@@ -1,0 +1,181 @@
+package meridian.peerport;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.net.NetSocketInternal;
+import io.vertx.core.net.NetSocket;
+import io.vertx.core.parsetools.RecordParser;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import meridian.chain.InvalidChain;
+import meridian.federation.membership.Formats;
+import meridian.model.Limits;
+import meridian.net.NetworkErrors;
+
+/// A socket that carries frames: a kind, a length and that many bytes. It bounds what the other
+/// side can make this server hold, and reads in turns, so that a flood delays no other connection.
+final class Connection {
+  /// The ordinals are sent.
+  enum Kind {
+    CHALLENGE,
+    HELLO,
+    REFUSAL,
+    PING,
+    PONG,
+    ENVELOPE
+  }
+
+  static final int ENVELOPE_BYTES_MAX = 2 * Limits.MESSAGE_BYTES_MAX;
+
+  private static final List<Kind> KINDS = List.of(Kind.values());
+  private static final int HEADER_BYTES = 1 + Integer.BYTES;
+  private static final int CONTROL_BYTES_MAX = 1024;
+  private static final int FRAMES_PER_TURN = 128;
+  private static final long BACKLOG_BYTES_MAX = 16L << 20;
+  private static final int WRITE_OVERHEAD_BYTES = 256;
+  private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+  private final NetSocket socket;
+  private final ChannelHandlerContext channel;
+  private final RecordParser parser;
+  private final BiConsumer<Kind, byte[]> receiver;
+  private final Consumer<String> whenClosed;
+
+  /// Present between a frame's header and its content.
+  private Optional<Kind> arriving = Optional.empty();
+
+  private Buffer unsent = Buffer.buffer();
+  private long backlogBytes;
+  private int framesThisTurn;
+  private long heardNanos = System.nanoTime();
+  private boolean acceptsEnvelopes;
+  private boolean isClosed;
+
+  /// @param receiver may throw [InvalidChain], which closes the connection
+  /// @param whenClosed told the reason, once
+  Connection(NetSocket socket, BiConsumer<Kind, byte[]> receiver, Consumer<String> whenClosed) {
+    this.socket = socket;
+    this.channel = ((NetSocketInternal) socket).channelHandlerContext();
+    this.receiver = receiver;
+    this.whenClosed = whenClosed;
+    this.parser = RecordParser.newFixed(HEADER_BYTES, this::parsed);
+    socket.handler(
+        bytes -> {
+          if (acceptsEnvelopes) {
+            heardNanos = System.nanoTime();
+          }
+          if (!isClosed) {
+            parser.handle(bytes);
+          }
+        });
+    socket.exceptionHandler(failure -> close(NetworkErrors.describe(failure)));
+    socket.closeHandler(_ -> close("the peer closed the connection"));
+  }
+
+  NetSocket socket() {
+    return socket;
+  }
+
+  void acceptEnvelopes() {
+    acceptsEnvelopes = true;
+  }
+
+  private void parsed(Buffer bytes) {
+    try {
+      if (arriving.isEmpty()) {
+        readHeader(bytes);
+        return;
+      }
+      Kind kind = arriving.orElseThrow();
+      arriving = Optional.empty();
+      parser.fixedSizeMode(HEADER_BYTES);
+      heardNanos = System.nanoTime();
+      receiver.accept(kind, bytes.getBytes());
+      if (++framesThisTurn == FRAMES_PER_TURN) {
+        endTurn();
+      }
+    } catch (InvalidChain malformed) {
+      close("malformed frame: " + malformed.getMessage());
+    }
+  }
+
+  private void readHeader(Buffer header) {
+    int ordinal = header.getUnsignedByte(0);
+    Formats.require(
+        ordinal < KINDS.size(), "check the peer port, and that both sides use TLS or neither");
+    Kind kind = KINDS.get(ordinal);
+    int length = header.getInt(1);
+    int limit = kind == Kind.ENVELOPE && acceptsEnvelopes ? ENVELOPE_BYTES_MAX : CONTROL_BYTES_MAX;
+    Formats.require(length > 0 && length <= limit, "its length is out of range");
+    arriving = Optional.of(kind);
+    parser.fixedSizeMode(length);
+  }
+
+  private void endTurn() {
+    parser.pause();
+    socket.pause();
+    var _ = channel.executor().schedule(this::beginTurn, 1, TimeUnit.MILLISECONDS);
+  }
+
+  private void beginTurn() {
+    if (!isClosed) {
+      framesThisTurn = 0;
+      parser.resume();
+      if (framesThisTurn < FRAMES_PER_TURN) {
+        socket.resume();
+      }
+    }
+  }
+
+  /// Queues a frame for the next flush, and returns whether the backlog had room.
+  boolean add(Kind kind, byte[] content) {
+    if (isClosed || backlogBytes + unsent.length() > BACKLOG_BYTES_MAX) {
+      return false;
+    }
+    unsent.appendByte((byte) KINDS.indexOf(kind)).appendInt(content.length).appendBytes(content);
+    return true;
+  }
+
+  /// @param delayNanos an emulated latency
+  void flush(long delayNanos) {
+    if (unsent.length() == 0) {
+      return;
+    }
+    Buffer frames = unsent;
+    unsent = Buffer.buffer();
+    int bytes = frames.length() + WRITE_OVERHEAD_BYTES;
+    backlogBytes += bytes;
+    Runnable write = () -> socket.write(frames).onComplete(_ -> backlogBytes -= bytes);
+    if (delayNanos == 0) {
+      write.run();
+    } else {
+      var _ = channel.executor().schedule(write, delayNanos, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  void send(Kind kind, byte[] content) {
+    if (add(kind, content)) {
+      flush(0);
+    }
+  }
+
+  void closeIfSilent() {
+    if (System.nanoTime() - heardNanos > SILENCE_NANOS_MAX) {
+      close("nothing was received for 10 s");
+    }
+  }
+
+  void close(String why) {
+    if (!isClosed) {
+      isClosed = true;
+      parser.pause();
+      // The socket's own close would keep the backlog until the peer has read it.
+      channel.flush();
+      var _ = channel.close();
+      whenClosed.accept(why);
+    }
+  }
+}

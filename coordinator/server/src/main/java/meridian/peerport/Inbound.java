@@ -1,0 +1,150 @@
+package meridian.peerport;
+
+import io.vertx.core.net.NetSocket;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.chain.Decoder;
+import meridian.federation.membership.Formats;
+import meridian.model.NodeId;
+import meridian.peerport.Connection.Kind;
+import meridian.runtime.Meter;
+import meridian.runtime.Meters;
+
+/// Accepts connections, and keeps the newest one of each authenticated peer.
+final class Inbound {
+  private static final SecureRandom RANDOM = new SecureRandom();
+  private static final int CHALLENGE_BYTES = 32;
+  private static final int HANDSHAKES_MAX = 256;
+  private static final int REASON_CHARS_MAX = 500;
+
+  private final PeerAuthenticator authenticator;
+  private final Function<NodeId, Optional<Peer>> peers;
+  private final BiConsumer<NodeId, byte[]> receiver;
+  private final Meters meters;
+
+  /// The oldest first.
+  private final SequencedSet<Session> handshakes = new LinkedHashSet<>();
+
+  private final Map<NodeId, Session> sessions = new HashMap<>();
+
+  Inbound(
+      PeerAuthenticator authenticator,
+      Function<NodeId, Optional<Peer>> peers,
+      BiConsumer<NodeId, byte[]> receiver,
+      Meters meters) {
+    this.authenticator = authenticator;
+    this.peers = peers;
+    this.receiver = receiver;
+    this.meters = meters;
+  }
+
+  void accept(NetSocket socket) {
+    handshakes.add(new Session(socket));
+    if (handshakes.size() > HANDSHAKES_MAX) {
+      // The busiest host gives way, so that it cannot keep the others out.
+      handshakes.stream().collect(Collectors.groupingBy(session -> session.host)).values().stream()
+          .max(Comparator.comparingInt(List::size))
+          .orElseThrow()
+          .getFirst()
+          .refuse("too many handshakes are in progress");
+    }
+  }
+
+  /// Closes connections that are silent, or whose certificates have expired.
+  void review() {
+    all().forEach(Session::review);
+  }
+
+  void disconnect(NodeId peer) {
+    Optional.ofNullable(sessions.get(peer))
+        .ifPresent(session -> session.connection.close("superseded"));
+  }
+
+  void close() {
+    all().forEach(session -> session.connection.close("closed"));
+  }
+
+  private List<Session> all() {
+    return Stream.concat(handshakes.stream(), sessions.values().stream()).toList();
+  }
+
+  private final class Session {
+    private final byte[] challenge = new byte[CHALLENGE_BYTES];
+    private final String host;
+    private final Connection connection;
+    private Optional<Peer> peer = Optional.empty();
+
+    Session(NetSocket socket) {
+      RANDOM.nextBytes(challenge);
+      host = String.valueOf(socket.remoteAddress().hostAddress());
+      connection = new Connection(socket, this::receive, _ -> forget());
+      connection.send(Kind.CHALLENGE, challenge);
+    }
+
+    private void receive(Kind kind, byte[] content) {
+      if (peer.isEmpty()) {
+        Formats.require(kind == Kind.HELLO, "expected a hello");
+        var hello = Decoder.decode(content, PeerAuthenticator.Hello::read);
+        peers
+            .apply(hello.from())
+            .ifPresentOrElse(
+                claimed -> authenticate(claimed, hello),
+                () -> refuse(hello.from() + " is not a server of this federation"));
+      } else if (kind == Kind.PING) {
+        connection.send(Kind.PONG, content);
+      } else {
+        Formats.require(kind == Kind.ENVELOPE, "expected an envelope");
+        receiver.accept(peer.orElseThrow().id(), content);
+      }
+    }
+
+    private void authenticate(Peer claimed, PeerAuthenticator.Hello hello) {
+      authenticator
+          .refusal(claimed, connection.socket())
+          .or(() -> authenticator.refusal(claimed, hello, challenge))
+          .ifPresentOrElse(this::refuse, () -> admit(claimed));
+    }
+
+    private void admit(Peer proven) {
+      disconnect(proven.id());
+      handshakes.remove(this);
+      sessions.put(proven.id(), this);
+      peer = Optional.of(proven);
+      connection.acceptEnvelopes();
+    }
+
+    private void review() {
+      connection.closeIfSilent();
+      if (peer.isPresent()) {
+        // The peer's pings may be queued behind a large envelope.
+        connection.send(Kind.PONG, new byte[Long.BYTES]);
+        authenticator.refusal(peer.orElseThrow(), connection.socket()).ifPresent(this::refuse);
+      }
+    }
+
+    private void refuse(String why) {
+      meters.add(Meter.CONNECTIONS_REFUSED, 1);
+      connection.send(
+          Kind.REFUSAL,
+          why.substring(0, Math.min(why.length(), REASON_CHARS_MAX))
+              .getBytes(StandardCharsets.US_ASCII));
+      connection.close(why);
+    }
+
+    private void forget() {
+      handshakes.remove(this);
+      peer.ifPresent(known -> sessions.remove(known.id(), this));
+    }
+  }
+}

@@ -1,0 +1,171 @@
+package meridian.peerport;
+
+import io.vertx.core.net.ClientSSLOptions;
+import io.vertx.core.net.ConnectOptions;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetSocket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.federation.membership.Formats;
+import meridian.net.NetworkErrors;
+import meridian.peerport.Connection.Kind;
+import meridian.runtime.Meter;
+import meridian.runtime.PeerStatus;
+
+/// Keeps a connection to one peer, and sends envelopes on it.
+final class Outbound {
+  private static final System.Logger LOG = System.getLogger("meridian.peers");
+  private static final int CONNECT_MILLIS_MAX = 3_000;
+  private static final int PING_TICKS = 5;
+  private static final int RETRY_TICKS_MAX = 10;
+
+  private final Peer peer;
+  private final PeerAuthenticator authenticator;
+  private final NetClient client;
+  private final LongSupplier delayNanos;
+  private Optional<Connection> connection = Optional.empty();
+  private boolean isDialling;
+  private boolean hasGreeted;
+  private boolean isClosed;
+  private int failures;
+  private int ticksLeft;
+  private volatile PeerStatus status;
+
+  Outbound(Peer peer, PeerAuthenticator authenticator, NetClient client, LongSupplier delayNanos) {
+    this.peer = peer;
+    this.authenticator = authenticator;
+    this.client = client;
+    this.delayNanos = delayNanos;
+    this.status =
+        new PeerStatus(peer.id(), peer.region(), false, Optional.empty(), "not reached yet");
+  }
+
+  Peer peer() {
+    return peer;
+  }
+
+  /// Any thread may call.
+  PeerStatus status() {
+    return status;
+  }
+
+  void tick() {
+    connection.ifPresent(Connection::closeIfSilent);
+    if (--ticksLeft <= 0) {
+      if (hasGreeted) {
+        ping();
+      } else {
+        dial();
+      }
+    }
+  }
+
+  /// Does nothing if there is a connection, or an attempt.
+  private void dial() {
+    if (isDialling || connection.isPresent()) {
+      return;
+    }
+    isDialling = true;
+    var options =
+        new ConnectOptions()
+            .setHost(peer.address().host())
+            .setPort(peer.address().port())
+            .setTimeout(CONNECT_MILLIS_MAX);
+    if (authenticator.certificates().isPresent()) {
+      options
+          .setSsl(true)
+          .setSslOptions(
+              authenticator.secure(
+                  new ClientSSLOptions().setHostnameVerificationAlgorithm("HTTPS"), List.of(peer)));
+    }
+    client
+        .connect(options)
+        .onComplete(_ -> isDialling = false)
+        .onSuccess(this::connected)
+        .onFailure(failure -> lost(NetworkErrors.describe(failure)));
+  }
+
+  private void connected(NetSocket socket) {
+    var opened = new Connection(socket, this::receive, this::lost);
+    connection = Optional.of(opened);
+    if (isClosed) {
+      close();
+    } else {
+      authenticator.refusal(peer, socket).ifPresent(opened::close);
+    }
+  }
+
+  private void receive(Kind kind, byte[] content) {
+    Connection open = connection.orElseThrow();
+    if (kind == Kind.CHALLENGE && !hasGreeted) {
+      hasGreeted = true;
+      open.send(Kind.HELLO, Encoder.encode(authenticator.hello(peer.id(), content)::write));
+      ping();
+    } else if (kind == Kind.PONG) {
+      measured(Decoder.decode(content, Decoder::i64));
+    } else {
+      Formats.require(kind == Kind.REFUSAL, "unexpected " + kind);
+      open.close(
+          "it refuses this server: "
+              + new String(content, StandardCharsets.US_ASCII).replaceAll("\\P{Print}", "?"));
+    }
+  }
+
+  /// @param sentNanos zero in a keepalive that answers no ping
+  private void measured(long sentNanos) {
+    if (sentNanos != 0) {
+      failures = 0;
+      long micros = Math.max(0, System.nanoTime() - sentNanos + 2 * delayNanos.getAsLong()) / 1_000;
+      status = new PeerStatus(peer.id(), peer.region(), true, Optional.of(micros), "");
+    }
+  }
+
+  private void ping() {
+    ticksLeft = PING_TICKS;
+    flush();
+    connection.ifPresent(
+        open -> open.send(Kind.PING, new Encoder().i64(System.nanoTime() | 1).toBytes()));
+  }
+
+  private void lost(String why) {
+    connection = Optional.empty();
+    hasGreeted = false;
+    failures = Math.min(failures + 1, RETRY_TICKS_MAX);
+    ticksLeft = failures;
+    if (!isClosed && !why.equals(status.trouble())) {
+      LOG.log(
+          System.Logger.Level.INFO,
+          "{0} has no connection to {1}: {2}",
+          authenticator.self(),
+          peer.id(),
+          why);
+    }
+    status = new PeerStatus(peer.id(), peer.region(), false, Optional.empty(), why);
+  }
+
+  /// Queues an envelope, and returns the meter that counts what became of it.
+  Meter send(byte[] body) {
+    if (!hasGreeted) {
+      return Meter.DROPPED_NO_ROUTE;
+    }
+    if (body.length > Connection.ENVELOPE_BYTES_MAX) {
+      return Meter.DROPPED_TOO_LARGE;
+    }
+    return connection.orElseThrow().add(Kind.ENVELOPE, body)
+        ? Meter.MESSAGES_SENT
+        : Meter.DROPPED_QUEUE_FULL;
+  }
+
+  void flush() {
+    connection.ifPresent(open -> open.flush(delayNanos.getAsLong()));
+  }
+
+  void close() {
+    isClosed = true;
+    connection.ifPresent(open -> open.close("closed"));
+  }
+}

@@ -1,0 +1,123 @@
+package meridian.peerport;
+
+import io.vertx.core.net.KeyCertOptions;
+import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.SSLOptions;
+import io.vertx.core.net.TrustOptions;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.chain.Signer;
+import meridian.client.grpc.Dial;
+import meridian.model.NodeId;
+import meridian.model.Value;
+import meridian.tls.Certificates;
+
+/// Authenticates peers. A certificate must come from the authority of the server's own
+/// organization. A dialling server also signs a challenge, so replacing its key locks out whoever
+/// has its old disk.
+///
+/// @param federation the hash of the first configuration
+/// @param certificates empty on loopback without TLS
+public record PeerAuthenticator(
+    Hash federation, NodeId self, Signer signer, Optional<Certificates> certificates) {
+  private static final byte[] DOMAIN =
+      "meridian peer hello 1\n".getBytes(StandardCharsets.US_ASCII);
+  private static final int SIGNATURE_BYTES = 64;
+
+  /// The answer to a challenge.
+  record Hello(Hash federation, NodeId from, Value signature) {
+    static Hello read(Decoder in) {
+      return new Hello(Hash.read(in), new NodeId(in.i64()), Value.wrap(in.raw(SIGNATURE_BYTES)));
+    }
+
+    void write(Encoder out) {
+      out.hash(federation).i64(from.number()).raw(signature.unsafeBytes());
+    }
+  }
+
+  Hello hello(NodeId to, byte[] challenge) {
+    return new Hello(federation, self, signer.sign(statement(self, to, challenge)));
+  }
+
+  private byte[] statement(NodeId from, NodeId to, byte[] challenge) {
+    return new Encoder()
+        .raw(DOMAIN)
+        .hash(federation)
+        .i64(from.number())
+        .i64(to.number())
+        .bytes(challenge)
+        .toBytes();
+  }
+
+  /// Why a hello is not that of a peer, if it is not.
+  Optional<String> refusal(Peer peer, Hello hello, byte[] challenge) {
+    if (!hello.federation().equals(federation)) {
+      return Optional.of(
+          "%s and %s were started with different cluster files: give both the same"
+              .formatted(self, peer.id()));
+    }
+    return peer.key().hasSigned(statement(peer.id(), self, challenge), hello.signature())
+        ? Optional.empty()
+        : Optional.of(
+            "%s lacks the key that %s has for it, or has dialled the wrong address"
+                .formatted(peer.id(), self));
+  }
+
+  /// Why the certificate on a connection is not that of a peer, if it is not.
+  Optional<String> refusal(Peer peer, NetSocket socket) {
+    return certificates
+        .flatMap(ours -> certificateError(peer, socket, ours))
+        .map(error -> "the certificate of " + peer.id() + " " + error);
+  }
+
+  private static Optional<String> certificateError(Peer peer, NetSocket socket, Certificates ours) {
+    try {
+      X509Certificate[] chain = socket.peerCertificates().toArray(X509Certificate[]::new);
+      ((X509TrustManager) trust(List.of(peer)).getTrustManagers()[0])
+          .checkClientTrusted(chain, "UNKNOWN");
+      return ours.membership()
+          .complaintAboutNode(chain[0], peer.region().name(), peer.id().number());
+    } catch (CertificateException | SSLPeerUnverifiedException | RuntimeException untrusted) {
+      return Optional.of("has expired, or is not from the authority of its organization");
+    }
+  }
+
+  /// Sets this server's current certificate, and trusts the authorities of some peers.
+  <T extends SSLOptions> T secure(T options, Collection<Peer> peers) {
+    options.setKeyCertOptions(
+        KeyCertOptions.wrap(certificates.orElseThrow().current().own().orElseThrow().managers()));
+    options.setTrustOptions(TrustOptions.wrap(trust(peers)));
+    options.setEnabledSecureTransportProtocols(Set.of(Dial.TLS));
+    return options;
+  }
+
+  private static TrustManagerFactory trust(Collection<Peer> peers) {
+    try {
+      KeyStore anchors = KeyStore.getInstance(KeyStore.getDefaultType());
+      anchors.load(null, null);
+      for (X509Certificate authority :
+          peers.stream().flatMap(peer -> peer.authorities().stream()).distinct().toList()) {
+        anchors.setCertificateEntry(String.valueOf(anchors.size()), authority);
+      }
+      TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+      factory.init(anchors);
+      return factory;
+    } catch (GeneralSecurityException | IOException impossible) {
+      throw new IllegalStateException("every JDK supports PKIX", impossible);
+    }
+  }
+}

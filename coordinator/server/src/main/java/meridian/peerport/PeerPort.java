@@ -1,0 +1,171 @@
+package meridian.peerport;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.ClientAuth;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.ServerSSLOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
+import meridian.model.Message;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.net.HostPort;
+import meridian.node.Envelope;
+import meridian.node.Stamp;
+import meridian.runtime.Meter;
+import meridian.runtime.Meters;
+import meridian.runtime.Outbox;
+import meridian.runtime.PeerStatus;
+import meridian.runtime.Wan;
+import meridian.tls.Certificates;
+import meridian.tls.Credentials;
+
+/// Exchanges envelopes with the other servers of a federation.
+public final class PeerPort implements Outbox {
+  private static final long TICK_MILLIS = 100;
+  private static final long REVIEW_MILLIS = 3_000;
+
+  private final Vertx vertx;
+  private final PeerAuthenticator authenticator;
+  private final RegionId region;
+  private final Wan wan;
+  private final Meters meters;
+  private final NetClient client;
+  private final Inbound inbound;
+  private final SortedMap<NodeId, Outbound> outbound = new ConcurrentSkipListMap<>();
+  private final List<Long> timers = new ArrayList<>();
+  private Optional<NetServer> server = Optional.empty();
+  private Optional<Credentials> presented = Optional.empty();
+
+  /// @param receiver gets the body of each envelope, with its authenticated sender
+  public PeerPort(
+      Vertx vertx,
+      PeerAuthenticator authenticator,
+      RegionId region,
+      Wan wan,
+      Meters meters,
+      BiConsumer<NodeId, byte[]> receiver) {
+    this.vertx = vertx;
+    this.authenticator = authenticator;
+    this.region = region;
+    this.wan = wan;
+    this.meters = meters;
+    this.client = vertx.createNetClient();
+    this.inbound =
+        new Inbound(
+            authenticator,
+            id -> Optional.ofNullable(outbound.get(id)).map(Outbound::peer),
+            receiver.andThen(
+                (_, body) -> {
+                  meters.add(Meter.MESSAGES_RECEIVED, 1);
+                  meters.add(Meter.BYTES_RECEIVED, body.length);
+                }),
+            meters);
+  }
+
+  /// Listens, and dials the peers.
+  public Future<Void> start(HostPort address, List<Peer> peers) {
+    setPeers(peers);
+    var options = new NetServerOptions();
+    if (authenticator.certificates().isPresent()) {
+      authenticator.secure(
+          options.setSsl(true).setClientAuth(ClientAuth.REQUIRED).getSslOptions(), peers);
+    }
+    return vertx
+        .createNetServer(options)
+        .connectHandler(inbound::accept)
+        .exceptionHandler(_ -> meters.add(Meter.CONNECTIONS_REFUSED, 1))
+        .listen(address.port(), address.host())
+        .onSuccess(
+            listening -> {
+              server = Optional.of(listening);
+              timers.add(
+                  vertx.setPeriodic(
+                      1, TICK_MILLIS, _ -> outbound.values().forEach(Outbound::tick)));
+              timers.add(vertx.setPeriodic(REVIEW_MILLIS, _ -> review()));
+            })
+        .mapEmpty();
+  }
+
+  /// Replaces the other servers. Those that have changed or left are disconnected.
+  public void setPeers(List<Peer> peers) {
+    for (Outbound link : List.copyOf(outbound.values())) {
+      if (!peers.contains(link.peer())) {
+        link.close();
+        outbound.remove(link.peer().id());
+        inbound.disconnect(link.peer().id());
+      }
+    }
+    for (Peer peer : peers) {
+      outbound.computeIfAbsent(
+          peer.id(),
+          _ ->
+              new Outbound(
+                  peer, authenticator, client, () -> wan.oneWayNanos(region, peer.region())));
+    }
+    updateTls();
+  }
+
+  private void review() {
+    inbound.review();
+    if (!presented.equals(authenticator.certificates().map(Certificates::current))) {
+      updateTls();
+    }
+  }
+
+  private void updateTls() {
+    presented = authenticator.certificates().map(Certificates::current);
+    if (presented.isPresent() && server.isPresent()) {
+      List<Peer> peers = outbound.values().stream().map(Outbound::peer).toList();
+      server
+          .orElseThrow()
+          .updateSSLOptions(
+              authenticator.secure(
+                  new ServerSSLOptions().setClientAuth(ClientAuth.REQUIRED), peers),
+              true);
+    }
+  }
+
+  /// The stamp stays here: no organization can move another's clock.
+  @Override
+  public void send(NodeId to, Stamp stamp, Message message) {
+    byte[] body = ((Envelope) message).body();
+    Outbound link = outbound.get(to);
+    if (link == null) {
+      meters.add(Meter.DROPPED_NO_ROUTE, 1);
+      return;
+    }
+    Meter result =
+        wan.isCut(authenticator.self(), to) ? Meter.DROPPED_PARTITIONED : link.send(body);
+    meters.add(result, 1);
+    if (result == Meter.MESSAGES_SENT) {
+      meters.add(Meter.BYTES_SENT, body.length);
+    }
+  }
+
+  @Override
+  public void flush() {
+    outbound.values().forEach(Outbound::flush);
+  }
+
+  /// Any thread may call.
+  public List<PeerStatus> status() {
+    return outbound.values().stream().map(Outbound::status).toList();
+  }
+
+  public Future<Void> close() {
+    timers.forEach(vertx::cancelTimer);
+    outbound.values().forEach(Outbound::close);
+    inbound.close();
+    return client
+        .close()
+        .eventually(() -> server.map(NetServer::close).orElseGet(Future::succeededFuture));
+  }
+}
