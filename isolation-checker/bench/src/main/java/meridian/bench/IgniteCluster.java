@@ -30,7 +30,7 @@ final class IgniteCluster implements Servers {
   private static final List<String> OPTIONS =
       List.of(
           "-Xmx2g",
-          "-throws CannotMeasure, IOException, InterruptedException:+UseG1GC",
+          "-XX:+UseG1GC",
           "-Dio.netty.tryReflectionSetAccessible=true",
           "-Dmicronaut.server.host=127.0.0.1",
           "-Dmicronaut.env.deduction=false");
