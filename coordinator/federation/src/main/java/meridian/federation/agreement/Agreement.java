@@ -1,6 +1,7 @@
 package meridian.federation.agreement;
 
 import java.util.List;
+import meridian.federation.block.Block;
 import meridian.federation.block.ChainHead;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.View;
@@ -35,6 +36,10 @@ public interface Agreement {
 
   /// The end of the applied chain.
   ChainHead applied();
+
+  /// The unapplied blocks up to the last one that this replica has prepared in its view; none if
+  /// they do not extend the applied chain.
+  List<Block> prepared();
 
   /// The height of the highest certificate, or the applied height if that is greater. A strict read
   /// waits for the heights of a quorum.

@@ -77,7 +77,7 @@ final class Follower {
   private boolean isReady(Block block, Now now) {
     return state.isVoting()
         && state.isEstablished()
-        && block.height() == state.votingTip().height() + 1
+        && block.height() == state.tipHeight() + 1
         && block.height() <= state.height() + PIPELINE_BLOCKS_MAX
         && !isEarly(block, now)
         && state.blocks().moveTo(state.votingTip())
@@ -94,7 +94,6 @@ final class Follower {
   }
 
   private boolean isObsolete(Block block) {
-    return !block.header().view().equals(state.view())
-        || block.height() <= state.votingTip().height();
+    return !block.header().view().equals(state.view()) || block.height() <= state.tipHeight();
   }
 }

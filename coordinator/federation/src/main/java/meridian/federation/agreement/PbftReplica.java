@@ -118,6 +118,11 @@ public final class PbftReplica implements Agreement {
   }
 
   @Override
+  public List<Block> prepared() {
+    return state.lastPrepared().flatMap(state.blocks()::branch).orElse(List.of());
+  }
+
+  @Override
   public long certifiedHeight() {
     return state.certifiedHeight();
   }

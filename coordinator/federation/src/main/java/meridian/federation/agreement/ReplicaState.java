@@ -34,6 +34,7 @@ final class ReplicaState {
   private View view;
   private Optional<Header> lastPrepared = Optional.empty();
   private Optional<QuorumCertificate> highest = Optional.empty();
+  private boolean isLastPreparedApplied;
   private boolean hasLostLog;
 
   ReplicaState(
@@ -68,6 +69,11 @@ final class ReplicaState {
         next = host.committed(height() + 1)) {
       apply(next.get());
     }
+    isLastPreparedApplied =
+        lastPrepared
+            .flatMap(header -> host.committed(header.height()))
+            .map(stored -> stored.block().header())
+            .equals(lastPrepared);
     // A state transfer may have moved the chain beyond the stored view.
     enter(View.first(committee.configuration()));
     enter(blocks.applied().header().view());
@@ -127,11 +133,16 @@ final class ReplicaState {
         && highest.map(certificate -> view.isAfter(certificate.view())).orElse(true);
   }
 
-  /// The only block whose child the replica may prepare in an established view (rule A1).
+  /// The only block whose child the replica may prepare in an established view (rule A1). A replica
+  /// on a losing fork stays there for the rest of the view, since it may have cast fast votes on
+  /// it.
   Header votingTip() {
-    return lastPrepared
-        .filter(header -> header.height() > height())
-        .orElse(blocks.applied().header());
+    return lastPrepared.filter(_ -> !isLastPreparedApplied).orElse(blocks.applied().header());
+  }
+
+  /// The greatest height that is applied, or prepared in this view.
+  long tipHeight() {
+    return Math.max(height(), votingTip().height());
   }
 
   /// Leaves the current view for good, if the given one is later (rule A3).
@@ -149,6 +160,7 @@ final class ReplicaState {
 
   SignedVote prepare(Header header) {
     lastPrepared = Optional.of(header);
+    isLastPreparedApplied = false;
     save();
     return sign(BlockVote.of(Phase.PREPARE, view, header));
   }
@@ -196,6 +208,7 @@ final class ReplicaState {
 
   private void apply(CommittedBlock committed) {
     blocks.apply(committed);
+    isLastPreparedApplied |= lastPrepared.equals(Optional.of(committed.block().header()));
     committed.block().nextConfiguration().ifPresent(this::reconfigure);
   }
 

@@ -34,7 +34,7 @@ final class VoteTally {
   }
 
   boolean isInWindow(long height) {
-    return height > state.height() && height <= state.votingTip().height() + WINDOW_BLOCKS;
+    return height > state.height() && height <= state.tipHeight() + WINDOW_BLOCKS;
   }
 
   /// Adds a vote that is verified, or that came directly from its signer.

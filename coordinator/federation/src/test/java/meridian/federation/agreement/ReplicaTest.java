@@ -67,6 +67,25 @@ class ReplicaTest {
   }
 
   @Test
+  void preparesOneChainEvenIfAnotherIsCommitted() {
+    assertTrue(prepares(RIGHT));
+    receive(1, chain(LEFT, certificate(COMMIT, LEFT, 1, 2, 3)));
+    assertFalse(prepares(CHILD));
+    restart();
+    assertFalse(prepares(CHILD));
+    assertTrue(opens(GENESIS.append(LEFT), 1, certificate(COMMIT, LEFT, 1, 2, 3)));
+  }
+
+  @Test
+  void rejoinsItsViewAfterCatchingUp() {
+    assertTrue(prepares(LEFT));
+    receive(1, chain(LEFT, certificate(COMMIT, LEFT, 1, 2, 3)));
+    receive(1, chain(CHILD, certificate(COMMIT, CHILD, 1, 2, 3)));
+    restart();
+    assertTrue(prepares(block(GENESIS.append(LEFT).append(CHILD), "next")));
+  }
+
+  @Test
   void preparesOneNewViewBlockPerView() {
     assertTrue(prepares(LEFT));
     assertTrue(opens(GENESIS, 1));
