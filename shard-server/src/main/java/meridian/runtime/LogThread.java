@@ -3,15 +3,14 @@ package meridian.runtime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Optional;
 import meridian.codec.RecordCodec;
 import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
 
 /// Makes writes durable, off the event loop: all batches that have gathered during one commit are
-/// the next one. After a large commit more is on its way, and a little patience makes one sync of
-/// what would have been two. A commit that finds no room is tried again until it succeeds; any
-/// other failure ends it.
+/// the next one. A commit that finds no room is tried again until it succeeds; any other failure
+/// ends it.
 final class LogThread {
   /// What becomes of writes. Called on the log thread.
   interface Listener {
@@ -33,10 +32,10 @@ final class LogThread {
 
   private static final int EXACT_BYTES_MAX = 2 * 1024;
 
-  /// After a commit of so many writes, others are waited for, and for how long.
-  private static final int MANY_WRITES = 16;
+  /// When the store is first told that it is idle, and how often after that.
+  private static final long IDLE_FIRST_MILLIS = 50;
 
-  private static final long GATHER_NANOS = 2_000_000;
+  private static final long IDLE_REPEAT_MILLIS = 1_000;
   private static final long STILL_NANOS = 3_000_000_000L;
 
   private final LogStore store;
@@ -118,19 +117,25 @@ final class LogThread {
     thread.join();
   }
 
-  private record Batch(List<LogWrite> writes, long bytes, long through) {}
+  private record Batch(List<LogWrite> writes, long bytes, long through) {
+    Batch followedBy(Batch next) {
+      List<LogWrite> both = new ArrayList<>(writes);
+      both.addAll(next.writes);
+      return new Batch(both, bytes + next.bytes, next.through);
+    }
+  }
 
   private void run() {
     try {
-      for (Batch batch = take(); !batch.writes.isEmpty(); batch = take()) {
-        if (!commit(batch.writes)) {
-          return;
-        }
-        count(batch.writes);
-        done(batch);
-        listener.durable(batch.through);
-        if (batch.writes.size() >= MANY_WRITES) {
-          LockSupport.parkNanos(GATHER_NANOS);
+      long idleMillis = IDLE_REPEAT_MILLIS;
+      while (awaitWrites(idleMillis)) {
+        Batch batch = take();
+        if (batch.writes.isEmpty()) {
+          idle();
+          idleMillis = IDLE_REPEAT_MILLIS;
+        } else {
+          commit(batch).ifPresent(this::acknowledge);
+          idleMillis = IDLE_FIRST_MILLIS;
         }
       }
     } catch (Throwable failure) {
@@ -138,14 +143,28 @@ final class LogThread {
     }
   }
 
-  /// The next batch, or an empty one when it is time to end.
-  private synchronized Batch take() throws InterruptedException {
-    while (gathered.isEmpty() && !stopped) {
-      wait();
+  private void idle() {
+    writingSinceNanos = System.nanoTime() | 1;
+    store.idle();
+    writingSinceNanos = 0;
+  }
+
+  private void acknowledge(Batch batch) {
+    count(batch.writes);
+    done(batch);
+    listener.durable(batch.through);
+  }
+
+  /// Returns false when it is time to end.
+  @SuppressWarnings("WaitNotInLoop") // A spurious wake-up only starts maintenance early.
+  private synchronized boolean awaitWrites(long millisMax) throws InterruptedException {
+    if (gathered.isEmpty() && !stopped) {
+      wait(millisMax);
     }
-    if (stopped) {
-      return new Batch(List.of(), 0, gatheredThrough);
-    }
+    return !stopped;
+  }
+
+  private synchronized Batch take() {
     Batch batch = new Batch(gathered, gatheredBytes, gatheredThrough);
     gathered = new ArrayList<>();
     gatheredBytes = 0;
@@ -157,8 +176,10 @@ final class LogThread {
     waitingBytes -= batch.bytes;
   }
 
-  /// Whether the batch is durable; it is not if it was time to end before there was room for it.
-  private boolean commit(List<LogWrite> batch) throws InterruptedException {
+  /// Returns what became durable; nothing if it was time to end before there was room. A retry
+  /// includes later writes, since a cut among them may be what frees space (rule M19).
+  private Optional<Batch> commit(Batch first) throws InterruptedException {
+    Batch batch = first;
     boolean full = false;
     while (true) {
       try {
@@ -166,13 +187,13 @@ final class LogThread {
         if (delay.isPositive()) {
           Thread.sleep(delay);
         }
-        store.commit(batch);
+        store.commit(batch.writes);
         meters.syncs().record((System.nanoTime() - writingSinceNanos) / 1_000);
         writingSinceNanos = 0;
         if (full) {
           listener.outOfSpace(false);
         }
-        return true;
+        return Optional.of(batch);
       } catch (LogStore.NoSpace noSpace) {
         meters.add(Meter.SYNCS_WITHOUT_SPACE, 1);
         if (!full) {
@@ -181,8 +202,9 @@ final class LogThread {
         }
         writingSinceNanos = 0;
         if (!pauseBeforeRetry()) {
-          return false;
+          return Optional.empty();
         }
+        batch = batch.followedBy(take());
       }
     }
   }

@@ -101,6 +101,8 @@ final class Driver {
     ended = true;
     if (syncing.isPresent() && chance.flip()) {
       commit(syncing.get().writes());
+    } else {
+      syncing.ifPresent(sync -> machine.disk().stores().tearLog(sync.writes()));
     }
     if (flushing && chance.flip()) {
       store();
@@ -208,6 +210,7 @@ final class Driver {
     syncing = Optional.of(sync);
     if (doom.filter(CrashPoint.SYNC_LOST::equals).isPresent()) {
       syncing = Optional.empty();
+      machine.disk().stores().tearLog(sync.writes());
       machine.crash();
       return;
     }

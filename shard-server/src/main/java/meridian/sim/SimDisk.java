@@ -1,9 +1,11 @@
 package meridian.sim;
 
+import java.util.List;
 import java.util.Optional;
 import meridian.model.Invariant;
 import meridian.node.Room;
 import meridian.storage.LogStore;
+import meridian.storage.LogWrite;
 import meridian.storage.StateStore;
 
 /// The disk of one machine: what keeps its bytes, and how long that takes.
@@ -20,6 +22,9 @@ public final class SimDisk {
 
     /// From now on nothing can be written, or everything again.
     default void setFull(boolean full) {}
+
+    /// The power fails during a commit, which does not become durable.
+    default void tearLog(List<LogWrite> batch) {}
 
     /// Some records of the log are no longer what was written, if there are any.
     default void damageLog(Chance chance) {}

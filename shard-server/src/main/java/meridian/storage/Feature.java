@@ -56,6 +56,9 @@ public enum Feature {
   /// Range deletions and their tombstones. An earlier release cannot read them.
   RANGE_DELETION("range-deletion", true),
 
+  /// The log in segment files. An earlier release looks for it in LMDB.
+  SEGMENT_LOG("segment-log", true),
+
   /// Watches. They store nothing, but an earlier release rejects their messages.
   WATCHES("watches", true),
 

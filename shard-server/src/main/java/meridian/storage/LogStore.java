@@ -18,9 +18,20 @@ public interface LogStore extends AutoCloseable {
   ///
   /// @throws NoSpace if the disk is full: nothing was written, and the same batch may be tried
   ///   again
-  /// @throws java.io.UncheckedIOException if the disk failed: the node must stop, since what is
-  ///   durable is no longer known
+  /// @throws RuntimeException if the disk failed: the node must stop, since what is durable is no
+  ///   longer known
   void commit(List<LogWrite> batch);
+
+  /// Does maintenance. The committing thread calls it soon after the last commit, and then about
+  /// once a second.
+  ///
+  /// @throws RuntimeException as `commit` does
+  default void idle() {}
+
+  /// Describes the damaged records that were found when the store was opened.
+  default List<String> damage() {
+    return List.of();
+  }
 
   /// The entries that were cut and are kept for followers.
   default LogArchive archive() {

@@ -4,42 +4,64 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import meridian.storage.segments.LogFiles;
 
 /// What a bad disk does to a file.
 final class Damage {
   private Damage() {}
 
-  /// Where a text stands in a file, whatever the file is made of. LMDB keeps bytes as they are, and
-  /// may hold old copies of a page beside the one in use.
-  static List<Long> find(Path file, String text) throws IOException {
-    ByteBuffer all = ByteBuffer.wrap(Files.readAllBytes(file));
-    byte[] wanted = text.getBytes(StandardCharsets.UTF_8);
-    List<Long> found = new ArrayList<>();
-    for (int at = 0; at + wanted.length <= all.limit(); at++) {
-      if (all.get(at) == wanted[0]
-          && all.slice(at, wanted.length).mismatch(ByteBuffer.wrap(wanted)) < 0) {
-        found.add((long) at);
+  /// The last byte of an occurrence of a text.
+  record Place(Path file, long position) {}
+
+  /// Where a text occurs in the files of a store, which may also hold old copies of it.
+  static List<Place> find(Path store, String text) throws IOException {
+    List<Place> found = new ArrayList<>();
+    try (Stream<Path> files = Files.list(store)) {
+      for (Path file : files.toList()) {
+        try {
+          findIn(file, text.getBytes(StandardCharsets.UTF_8), found);
+        } catch (NoSuchFileException deleted) {
+          // The server is running.
+        }
       }
     }
     return found;
   }
 
-  /// Flips one bit of the text wherever it stands in the file.
-  static void flipABit(Path file, String text) throws IOException {
-    List<Long> places = find(file, text);
-    assertTrue(!places.isEmpty(), () -> file + " does not hold " + text);
-    try (RandomAccessFile disk = new RandomAccessFile(file.toFile(), "rw")) {
-      for (long place : places) {
-        long last = place + text.length() - 1;
-        disk.seek(last);
+  private static void findIn(Path file, byte[] wanted, List<Place> found) throws IOException {
+    byte[] all = Files.readAllBytes(file);
+    boolean isSegment = file.toString().endsWith(".seg");
+    for (int start = 0; start < all.length; start++) {
+      for (int at = start, matched = 0; at < all.length && all[at] == wanted[matched]; at++) {
+        if (++matched == wanted.length) {
+          found.add(new Place(file, at));
+          break;
+        }
+        // Each sector of a segment begins and ends with a salt.
+        at +=
+            isSegment && (at + 1 + Integer.BYTES) % LogFiles.SECTOR_BYTES == 0
+                ? 2 * Integer.BYTES
+                : 0;
+      }
+    }
+  }
+
+  /// Flips one bit of each occurrence of the text.
+  static void flipABit(Path store, String text) throws IOException {
+    List<Place> places = find(store, text).stream().distinct().toList();
+    assertTrue(!places.isEmpty(), () -> store + " does not hold " + text);
+    for (Place place : places) {
+      try (RandomAccessFile disk = new RandomAccessFile(place.file().toFile(), "rw")) {
+        disk.seek(place.position());
         int was = disk.read();
-        disk.seek(last);
+        disk.seek(place.position());
         disk.write(was ^ 1);
       }
     }

@@ -68,8 +68,8 @@ class DamagedDiskIT {
     return Meridian.connect(cluster.address(node), Options.defaults().withTimeout(TIMEOUT));
   }
 
-  private Path file(String store) {
-    return folder.resolve("data-" + DAMAGED).resolve(store).resolve("data.mdb");
+  private Path store(String name) {
+    return folder.resolve("data-" + DAMAGED).resolve(name);
   }
 
   private void kill(int node) throws InterruptedException {
@@ -114,9 +114,9 @@ class DamagedDiskIT {
   void aBitThatFlipsInAStoredValueIsFoundCountedAndRepairedAndNeverShown() throws Exception {
     Look.await(
         "the values are in the state's file",
-        () -> !Damage.find(file("state"), text(KEYS - 1)).isEmpty());
+        () -> !Damage.find(store("state"), text(KEYS - 1)).isEmpty());
     kill(DAMAGED);
-    Damage.flipABit(file("state"), text(7));
+    Damage.flipABit(store("state"), text(7));
     restart();
 
     everyValueIsRight();
@@ -132,9 +132,9 @@ class DamagedDiskIT {
   void aLogRecordDamagedInTheMiddleOrAtTheEndIsFetchedFromTheOthersAndNeverCut() throws Exception {
     for (int record : new int[] {KEYS / 2, KEYS - 1}) {
       Look.await(
-          "the record is in the log", () -> !Damage.find(file("log"), text(record)).isEmpty());
+          "the record is in the log", () -> !Damage.find(store("log"), text(record)).isEmpty());
       kill(DAMAGED);
-      Damage.flipABit(file("log"), text(record));
+      Damage.flipABit(store("log"), text(record));
       restart();
 
       String said = cluster.processes().said(ServerCluster.name(DAMAGED));
@@ -143,7 +143,7 @@ class DamagedDiskIT {
       everyValueIsRightOnceItHasCaughtUp();
       Look.await(
           "the others' copy is in its log",
-          () -> !Damage.find(file("log"), text(record)).isEmpty());
+          () -> !Damage.find(store("log"), text(record)).isEmpty());
       kill(DAMAGED);
       restart();
       assertEquals(0, Look.count(health, "meridian_log_damages_found_total"), "it is not repaired");

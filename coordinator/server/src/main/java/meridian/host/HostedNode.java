@@ -59,8 +59,8 @@ import meridian.shard.Layout;
 import meridian.shard.PlacementPolicy;
 import meridian.shard.ShardNode;
 import meridian.storage.Feature;
+import meridian.storage.LogStore;
 import meridian.storage.StoreUnusable;
-import meridian.storage.cells.CellLogStore;
 import meridian.storage.cells.StoredBytes;
 import meridian.storage.lmdb.DataDirectory;
 import meridian.storage.lmdb.LmdbStores;
@@ -161,7 +161,7 @@ public final class HostedNode {
     stores.add(data);
     config.tls().saveRevocationsIn(where);
     LmdbStores.Opened opened = stores(data, config, self);
-    CellLogStore log = opened.log();
+    LogStore log = opened.log();
     stores.add(log);
     CachedStateStore state =
         new CachedStateStore(opened.state(), Runtime.getRuntime().maxMemory() / 8);

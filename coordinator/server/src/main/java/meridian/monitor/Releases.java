@@ -34,6 +34,7 @@ public final class Releases {
       case IDENTITIES -> "the cluster refuses replaced disks and servers of other clusters";
       case REBUILD_MARKS -> "reads of a rebuilt shard identify the rebuild";
       case LEDGER -> "shards record their history in a signed ledger";
+      case SEGMENT_LOG -> "servers move their logs from LMDB to segment files";
       case EXPIRY -> "keys can have a time to live or a lease";
       case RANGE_DELETION -> "one write can delete a range of keys";
       case FEEDS -> "feeds retain changes for continuous backups";

@@ -18,6 +18,7 @@ import meridian.sim.Chance;
 import meridian.sim.SimDisk;
 import meridian.sim.World;
 import meridian.storage.LogStore;
+import meridian.storage.LogWrite;
 import meridian.storage.StateStore;
 import meridian.storage.Tables;
 import meridian.storage.TxnRecord;
@@ -90,6 +91,7 @@ final class Disks implements SimDisk.Stores {
   private static final long SMALL_ARCHIVE_MICROS = 12_000_000;
 
   private final MemoryDisk disk = new MemoryDisk(FORMAT);
+  private Optional<SegmentedLog> segments = Optional.empty();
   private final boolean isCached;
   private Optional<CellStateStore> opened = Optional.empty();
 
@@ -126,9 +128,19 @@ final class Disks implements SimDisk.Stores {
     }
   }
 
+  /// Has no effect on disks that have a schedule already.
+  void useSegments(SegmentedLog.Schedule schedule) {
+    segments = segments.or(() -> Optional.of(new SegmentedLog(schedule, disk, FORMAT)));
+  }
+
+  @Override
+  public void tearLog(List<LogWrite> batch) {
+    segments.filter(SegmentedLog::isMigrated).ifPresent(log -> log.tear(batch));
+  }
+
   @Override
   public LogStore openLog() {
-    return disk.openLog();
+    return segments.map(SegmentedLog::reopen).orElseGet(disk::openLog);
   }
 
   @Override
@@ -161,15 +173,21 @@ final class Disks implements SimDisk.Stores {
   @Override
   public void wipe() {
     disk.wipe();
+    segments = Optional.empty();
   }
 
   @Override
   public void setFull(boolean full) {
     disk.setFull(full);
+    segments.ifPresent(log -> log.setFull(full));
   }
 
   @Override
   public void damageLog(Chance chance) {
+    if (segments.filter(SegmentedLog::isMigrated).isPresent()) {
+      segments.orElseThrow().corrupt();
+      return;
+    }
     for (long left = chance.between(1, 3); left > 0; left--) {
       if (!(chance.percent(25) && disk.corruptVote(chance))) {
         disk.corruptLogEntry(chance);

@@ -27,6 +27,7 @@ abstract sealed class Fleet implements Observer, Topology permits Cluster, Contr
 
   private final Set<Ingredient> mix;
   private final boolean gathersLeaders;
+  private final boolean usesSegments;
   private final World world;
   private final Oracles oracles;
   private final MapHistory maps = new MapHistory(this);
@@ -39,6 +40,7 @@ abstract sealed class Fleet implements Observer, Topology permits Cluster, Contr
     this.mix = mix;
     // Tests and mutants rely on the runs of earlier seeds.
     this.gathersLeaders = seed > (plan instanceof ControlPlan ? 50 : 1_000) && seed % 7 != 0;
+    this.usesSegments = SegmentedLog.isUsedBy(seed, plan);
     this.world = new World(seed, new Cluster.ProductionWire(), this::oneWayMicros, trace);
     this.oracles = new Oracles(world, plan.layout(), plan.tuning());
     this.peers = new PeerNetwork(world, this::oneWayMicros, new IdentityChecks(this));
@@ -79,6 +81,9 @@ abstract sealed class Fleet implements Observer, Topology permits Cluster, Contr
   /// Registers a site, and returns the program for its machine.
   Machine.Program place(Site site) {
     sites.put(site.id(), site);
+    if (usesSegments) {
+      site.useSegments(SegmentedLog.Schedule.of(world, site.id()));
+    }
     return boot -> {
       ControlledNode process = new ControlledNode(this, site(site.id()), boot);
       processes.put(site.id(), process);

@@ -1,5 +1,6 @@
 package meridian.simulate;
 
+import java.util.List;
 import java.util.Optional;
 import meridian.directory.ClusterMap;
 import meridian.model.NodeId;
@@ -9,6 +10,7 @@ import meridian.net.HostPort;
 import meridian.sim.Chance;
 import meridian.sim.SimDisk;
 import meridian.storage.LogStore;
+import meridian.storage.LogWrite;
 import meridian.storage.StateStore;
 import meridian.storage.StoreUnusable;
 
@@ -18,6 +20,7 @@ final class Site implements SimDisk.Stores {
   private final RegionId region;
   private final HostPort address;
   private Volume volume;
+  private Optional<SegmentedLog.Schedule> segments = Optional.empty();
   private boolean isMapFileBroken;
   private Optional<ShardId> withheld = Optional.empty();
 
@@ -53,7 +56,13 @@ final class Site implements SimDisk.Stores {
   /// Only while no process runs.
   void mount(Volume other) {
     volume = other;
+    segments.ifPresent(volume.stores()::useSegments);
     volume.stores().setFull(refusesWrites);
+  }
+
+  void useSegments(SegmentedLog.Schedule schedule) {
+    segments = Optional.of(schedule);
+    volume.stores().useSegments(schedule);
   }
 
   ClusterMap load(ClusterMap first) {
@@ -110,6 +119,11 @@ final class Site implements SimDisk.Stores {
   public void setFull(boolean full) {
     refusesWrites = full;
     volume.stores().setFull(full);
+  }
+
+  @Override
+  public void tearLog(List<LogWrite> batch) {
+    volume.stores().tearLog(batch);
   }
 
   @Override

@@ -7,29 +7,38 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 import meridian.model.ShardId;
+import meridian.storage.LogWrite;
 
 /// Where the archived entries of all shards lie (rule M13). It is immutable, so the node reads it
-/// while the log thread commits, and a failed commit just goes back to the one before.
+/// while the log thread commits, and a failed commit just goes back to the one before. In a segment
+/// log, a cell is the address of a record.
 ///
 /// @param shelves of the shards whose log this process has cut
 /// @param dropped runs that have left the archive and whose cells are not deleted yet
-record ArchiveIndex(Map<ShardId, Shelf> shelves, List<Run> dropped) {
-  static final ArchiveIndex EMPTY = new ArchiveIndex(Collections.emptySortedMap(), List.of());
+public record ArchiveIndex(Map<ShardId, Shelf> shelves, List<Run> dropped) {
+  public static final ArchiveIndex EMPTY =
+      new ArchiveIndex(Collections.emptySortedMap(), List.of());
 
   /// An entry takes 8 bytes of heap here, so this is 32 MiB for a node.
   static final long ENTRIES_MAX = 1 << 22;
 
   /// The cells of the entries of one cut, in the order of their slots.
   @SuppressWarnings("ArrayRecordComponent") // Never compared or changed.
-  record Run(ShardId shard, long[] cells, long bytes) {}
+  public record Run(ShardId shard, long[] cells, long bytes) {
+    private Run with(LongUnaryOperator moved) {
+      return new Run(shard, Arrays.stream(cells).map(moved).toArray(), bytes);
+    }
+  }
 
   /// One shard's archive: the runs hold the slots after `droppedThrough`, without holes.
-  record Shelf(long droppedThrough, List<Run> runs) {
+  public record Shelf(long droppedThrough, List<Run> runs) {
     static final Shelf EMPTY = new Shelf(0, List.of());
 
-    long entries() {
+    public long entries() {
       return runs.stream().mapToLong(run -> run.cells().length).sum();
     }
 
@@ -38,7 +47,7 @@ record ArchiveIndex(Map<ShardId, Shelf> shelves, List<Run> dropped) {
     }
 
     /// The cells of the slots from one on, at most so many and all of one run.
-    List<Long> cellsFrom(long slot, int most) {
+    public List<Long> cellsFrom(long slot, int most) {
       long skipped = slot - droppedThrough - 1;
       for (Run run : runs) {
         if (skipped >= 0 && skipped < run.cells().length) {
@@ -53,7 +62,7 @@ record ArchiveIndex(Map<ShardId, Shelf> shelves, List<Run> dropped) {
     }
   }
 
-  Shelf of(ShardId shard) {
+  public Shelf of(ShardId shard) {
     return shelves.getOrDefault(shard, Shelf.EMPTY);
   }
 
@@ -66,8 +75,38 @@ record ArchiveIndex(Map<ShardId, Shelf> shelves, List<Run> dropped) {
         run.shard(), new Shelf(droppedThrough, join(shelf.runs(), List.of(run))), List.of());
   }
 
+  /// Whether a cut archives the entries that it has removed after a slot.
+  public static boolean keeps(LogWrite.Cut cut, long slotBefore, long[] removed) {
+    return cut.archiveFrom() <= cut.slotThrough()
+        && slotBefore + removed.length == cut.slotThrough();
+  }
+
+  /// Adds the entries of such a cut, and drops what is unneeded or beyond the limits.
+  public ArchiveIndex withCut(LogWrite.Cut cut, long[] removed, long bytesMax) {
+    return with(cut.slotThrough() - removed.length, new Run(cut.shard(), removed, cut.bytes()))
+        .withoutBefore(cut.shard(), cut.archiveFrom())
+        .within(bytesMax, ENTRIES_MAX);
+  }
+
+  public void forEachCell(LongConsumer visitor) {
+    for (Shelf shelf : shelves.values()) {
+      shelf.runs().forEach(run -> Arrays.stream(run.cells()).forEach(visitor));
+    }
+  }
+
+  /// The same archive after its entries have moved.
+  public ArchiveIndex withCells(LongUnaryOperator moved) {
+    Map<ShardId, Shelf> changed = new TreeMap<>(shelves);
+    changed.replaceAll(
+        (_, shelf) ->
+            new Shelf(
+                shelf.droppedThrough(),
+                shelf.runs().stream().map(run -> run.with(moved)).toList()));
+    return new ArchiveIndex(changed, dropped);
+  }
+
   /// Drops a shard's whole archive; its log is cut through a slot.
-  ArchiveIndex withoutAll(ShardId shard, long cutThrough) {
+  public ArchiveIndex withoutAll(ShardId shard, long cutThrough) {
     return with(shard, new Shelf(cutThrough, List.of()), of(shard).runs());
   }
 
@@ -85,7 +124,7 @@ record ArchiveIndex(Map<ShardId, Shelf> shelves, List<Run> dropped) {
   }
 
   /// Drops the oldest runs of the largest archives, until all are within the limits together.
-  ArchiveIndex within(long bytesMax, long entriesMax) {
+  public ArchiveIndex within(long bytesMax, long entriesMax) {
     ArchiveIndex index = this;
     while (true) {
       Optional<ShardId> largest = index.largestBeyond(bytesMax, entriesMax);
@@ -107,7 +146,7 @@ record ArchiveIndex(Map<ShardId, Shelf> shelves, List<Run> dropped) {
         : Optional.empty();
   }
 
-  ArchiveIndex withDropped(List<Run> runs) {
+  public ArchiveIndex withDropped(List<Run> runs) {
     return new ArchiveIndex(shelves, List.copyOf(runs));
   }
 

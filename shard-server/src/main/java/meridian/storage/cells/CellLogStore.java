@@ -8,14 +8,13 @@ import meridian.model.Invariant;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.storage.LogArchive;
-import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
 import meridian.storage.RecoveredLog;
 
 /// The log of a node, in cells. Entries of all shards lie in the order in which they were written,
 /// so that a commit touches one end of the map; which slot lies where is known in memory only, and
 /// read back at the start. Commits are as durable as the cells' updates are.
-public final class CellLogStore implements LogStore {
+public final class CellLogStore implements LegacyLog {
   private final Cells cells;
   private final RecordFormat format;
   private final LogIndex index;
@@ -23,6 +22,7 @@ public final class CellLogStore implements LogStore {
   private final LongSupplier archiveBytesMax;
   private final Timestamp recoveredClockBound;
   private final List<String> damage;
+  private Timestamp clockBound;
 
   /// Until the first commit, so that it does not hold the log in memory for ever.
   private Optional<SortedMap<ShardId, RecoveredLog>> recovered;
@@ -45,6 +45,7 @@ public final class CellLogStore implements LogStore {
             });
     this.index = recovery.index;
     this.recoveredClockBound = recovery.clockBound;
+    this.clockBound = recovery.clockBound;
     this.damage = List.copyOf(recovery.findings);
     this.recovered = Optional.of(recovery.logs);
   }
@@ -60,7 +61,7 @@ public final class CellLogStore implements LogStore {
     return recoveredClockBound;
   }
 
-  /// What was found damaged at the start, in words; empty in all but bad times.
+  @Override
   public List<String> damage() {
     return damage;
   }
@@ -81,7 +82,30 @@ public final class CellLogStore implements LogStore {
       throw notDone;
     }
     recovered = Optional.empty();
+    clockBound = changes.clockBound().orElse(clockBound);
     archive.committed(index.archive);
+  }
+
+  @Override
+  public void exportTo(Sink sink) {
+    sink.clockBound(clockBound);
+    index.shards.forEach(
+        (shard, log) -> {
+          boolean isUnmarked = index.unmarked.contains(shard);
+          if (log.known || isUnmarked) {
+            sink.group(shard, isUnmarked ? log.group.withDamage(true) : log.group);
+          }
+          log.cells.forEach(cell -> sink.entry(shard, body(cell)));
+          log.votes.forEach((txn, cell) -> sink.vote(shard, txn, body(cell)));
+        });
+  }
+
+  private byte[] body(long cell) {
+    byte[] name = LogNames.name(cell);
+    return cells
+        .read(reader -> reader.get(name))
+        .flatMap(content -> Seal.body(name, content, LogBatch.HEAD_BYTES))
+        .orElseGet(() -> new byte[0]);
   }
 
   @Override

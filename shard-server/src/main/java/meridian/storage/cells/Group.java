@@ -13,34 +13,34 @@ import meridian.model.NodeId;
 /// @param cutThrough every slot up to here is gone from the log
 /// @param damaged entries after those held were lost, and have not been fetched again
 /// @param configuration the last that was heard of; nothing where that is the first
-record Group(
+public record Group(
     Ballot promised,
     Ballot logBallot,
     long cutThrough,
     boolean damaged,
     Optional<Configuration> configuration) {
-  static final Group NEW = new Group(Ballot.ZERO, Ballot.ZERO, 0, false, Optional.empty());
+  public static final Group NEW = new Group(Ballot.ZERO, Ballot.ZERO, 0, false, Optional.empty());
 
   private static final int BYTES = 5 * Long.BYTES + 1;
 
-  Group withBallots(Ballot nowPromised, Ballot nowLogBallot) {
+  public Group withBallots(Ballot nowPromised, Ballot nowLogBallot) {
     return new Group(nowPromised, nowLogBallot, cutThrough, damaged, configuration);
   }
 
-  Group withCutThrough(long slot) {
+  public Group withCutThrough(long slot) {
     return new Group(promised, logBallot, slot, damaged, configuration);
   }
 
-  Group withDamage(boolean nowDamaged) {
+  public Group withDamage(boolean nowDamaged) {
     return new Group(promised, logBallot, cutThrough, nowDamaged, configuration);
   }
 
-  Group withConfiguration(Configuration newest) {
+  public Group withConfiguration(Configuration newest) {
     return new Group(promised, logBallot, cutThrough, damaged, Optional.of(newest));
   }
 
   /// What is left of a replica that has gone.
-  Group left(Ballot nowPromised) {
+  public Group left(Ballot nowPromised) {
     return new Group(nowPromised, Ballot.ZERO, 0, false, configuration);
   }
 

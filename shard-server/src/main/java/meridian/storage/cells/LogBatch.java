@@ -110,6 +110,10 @@ final class LogBatch {
     undo.push(() -> index.garbage.addAll(cleared));
   }
 
+  Optional<Timestamp> clockBound() {
+    return clockBound;
+  }
+
   void writeTo(Cells.Writer cells) {
     LogDeletion.delete(cells, deleted);
     deletedRuns.forEach(
@@ -212,13 +216,8 @@ final class LogBatch {
       int count = (int) Math.min(log.cells.size(), slotThrough - before);
       long[] removed = log.cells.removeFirst(count);
       undo.push(() -> log.cells.addFirst(removed));
-      if (cut.archiveFrom() <= slotThrough && before + count == slotThrough) {
-        change(
-            index
-                .archive
-                .with(before, new ArchiveIndex.Run(shard, removed, cut.bytes()))
-                .withoutBefore(shard, cut.archiveFrom())
-                .within(archiveBytesMax.getAsLong(), ArchiveIndex.ENTRIES_MAX));
+      if (ArchiveIndex.keeps(cut, before, removed)) {
+        change(index.archive.withCut(cut, removed, archiveBytesMax.getAsLong()));
       } else {
         discard(removed);
         change(index.archive.withoutAll(shard, slotThrough));

@@ -1,18 +1,36 @@
 package meridian.storage.cells;
 
 import java.util.Arrays;
+import java.util.function.LongConsumer;
+import java.util.function.LongUnaryOperator;
 
 /// A run of numbers that grows and shrinks at both ends.
-final class Sequences {
+public final class Sequences {
   private long[] ring = new long[16];
   private int head;
   private int size;
 
-  int size() {
+  public int size() {
     return size;
   }
 
-  void addLast(long... numbers) {
+  public long get(int index) {
+    return ring[at(index)];
+  }
+
+  public void forEach(LongConsumer visitor) {
+    for (int i = 0; i < size; i++) {
+      visitor.accept(get(i));
+    }
+  }
+
+  public void replaceAll(LongUnaryOperator change) {
+    for (int i = 0; i < size; i++) {
+      ring[at(i)] = change.applyAsLong(get(i));
+    }
+  }
+
+  public void addLast(long... numbers) {
     makeRoom(numbers.length);
     for (long number : numbers) {
       ring[at(size)] = number;
@@ -31,7 +49,7 @@ final class Sequences {
   }
 
   /// Takes the first so many away and returns them in order.
-  long[] removeFirst(int count) {
+  public long[] removeFirst(int count) {
     long[] removed = new long[count];
     Arrays.setAll(removed, i -> ring[at(i)]);
     head = at(count);
@@ -40,7 +58,7 @@ final class Sequences {
   }
 
   /// Takes the last so many away and returns them in order.
-  long[] removeLast(int count) {
+  public long[] removeLast(int count) {
     long[] removed = new long[count];
     int from = size - count;
     Arrays.setAll(removed, i -> ring[at(from + i)]);

@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -22,6 +23,7 @@ import meridian.model.Invariant;
 import meridian.model.NodeId;
 import meridian.storage.Feature;
 import meridian.storage.StoreUnusable;
+import meridian.storage.segments.SegmentLog;
 
 /// The directory in which a node keeps everything. It belongs to one node of one cluster, for ever,
 /// and to one process at a time, until that closes it or ends.
@@ -91,10 +93,14 @@ public final class DataDirectory implements AutoCloseable {
   /// The features that something here may need, each with a release that knows it.
   private final SortedMap<Feature, String> features;
 
+  /// Those of `features` that are durably recorded.
+  private volatile Set<Feature> recorded;
+
   private DataDirectory(Path path, FileChannel lock, SortedMap<Feature, String> features) {
     this.path = path;
     this.lock = lock;
     this.features = features;
+    this.recorded = Set.copyOf(features.keySet());
   }
 
   /// Takes a directory into use, and makes it first if it is not there or empty.
@@ -140,9 +146,14 @@ public final class DataDirectory implements AutoCloseable {
   /// damaged afterwards.
   private static boolean hasUsedStore(Path path) {
     boolean hasFormat = Files.exists(path.resolve(FORMAT_FILE));
-    return STORES.stream()
-        .map(store -> new LmdbFile(path.resolve(store)))
-        .anyMatch(hasFormat ? LmdbFile::mayBeUsed : LmdbFile::isUsed);
+    return hasSegmentLog(path)
+        || STORES.stream()
+            .map(store -> new LmdbFile(path.resolve(store)))
+            .anyMatch(hasFormat ? LmdbFile::mayBeUsed : LmdbFile::isUsed);
+  }
+
+  private static boolean hasSegmentLog(Path path) {
+    return Files.exists(path.resolve(LOG_FOLDER).resolve(SegmentLog.HEAD_FILE));
   }
 
   /// Frees a directory for a node of any number, if no node has stored anything in it: a start that
@@ -230,6 +241,11 @@ public final class DataDirectory implements AutoCloseable {
     return features.keySet();
   }
 
+  /// Whether a feature is durably recorded. Any thread may call.
+  public boolean uses(Feature feature) {
+    return recorded.contains(feature);
+  }
+
   /// Notes that what is stored from now on may need a feature. Earlier releases refuse the
   /// directory after that.
   ///
@@ -242,6 +258,7 @@ public final class DataDirectory implements AutoCloseable {
         (each, since) -> text.append(each.label()).append(' ').append(since).append('\n'));
     try {
       write(path, FORMAT_FILE, text.toString());
+      recorded = Set.copyOf(features.keySet());
     } catch (IOException failure) {
       throw new StoreUnusable(
           path.resolve(FORMAT_FILE) + " cannot be written (" + failure + "). Check its disk.",
@@ -249,7 +266,7 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /// Where the log's environment is.
+  /// Where the log's files are.
   public Path log() {
     return path.resolve(LOG_FOLDER);
   }
@@ -321,7 +338,8 @@ public final class DataDirectory implements AutoCloseable {
     sync(unfinished);
     sync(path);
     // The damaged stores have moved, so an unreadable one is half-created.
-    if (STORES.stream().noneMatch(store -> new LmdbFile(path.resolve(store)).isUsed())) {
+    if (!hasSegmentLog(path)
+        && STORES.stream().noneMatch(store -> new LmdbFile(path.resolve(store)).isUsed())) {
       makeStores(path);
     }
     Files.move(unfinished, path.resolve(ASIDE_FOLDER), StandardCopyOption.ATOMIC_MOVE);
@@ -334,7 +352,7 @@ public final class DataDirectory implements AutoCloseable {
         + " directory when its /healthz shows every shard applied as far as theirs does.\n";
   }
 
-  /// How much can still be written, in bytes: to the disk, and into what was freed inside the
+  /// How much can still be written, in bytes: to the disk, and into what was freed inside the LMDB
   /// files, which never shrink. It is the state that grows; the log gives its room back, so that
   /// half as much does for it.
   ///
@@ -342,8 +360,16 @@ public final class DataDirectory implements AutoCloseable {
   public long usableBytes() throws IOException {
     long onDisk = freeBytes(path);
     long forState = onDisk + new LmdbFile(state()).freedBytes();
-    long forLog = onDisk + new LmdbFile(log()).freedBytes();
+    long forLog = onDisk + freedInLog();
     return Math.min(forState, 2 * forLog);
+  }
+
+  private long freedInLog() throws IOException {
+    try {
+      return new LmdbFile(log()).freedBytes();
+    } catch (NoSuchFileException migrated) {
+      return 0; // A segment log returns what it does not need to the disk.
+    }
   }
 
   /// What the disk of a file says is free. Some file systems say that they have no size at all:

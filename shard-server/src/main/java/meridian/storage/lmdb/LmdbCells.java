@@ -196,19 +196,7 @@ final class LmdbCells implements Cells {
 
   @Override
   public <T> Published<T> publish(T initial) {
-    return new Published<>() {
-      private volatile T value = initial;
-
-      @Override
-      public T get() {
-        return value;
-      }
-
-      @Override
-      public void set(T newValue) {
-        value = newValue;
-      }
-    };
+    return new VolatileValue<>(initial);
   }
 
   @Override

@@ -4,12 +4,18 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Objects;
 import java.util.function.Supplier;
 import meridian.storage.CorruptRecord;
+import meridian.storage.Feature;
+import meridian.storage.LogStore;
 import meridian.storage.StoreUnusable;
 import meridian.storage.cells.CellLogStore;
 import meridian.storage.cells.CellStateStore;
+import meridian.storage.segments.LogFiles;
+import meridian.storage.segments.LogOptions;
+import meridian.storage.segments.MigratingLog;
 
 /// Opens the stores of a data directory.
 public final class LmdbStores {
@@ -17,10 +23,13 @@ public final class LmdbStores {
 
   private static final long ARCHIVE_BYTES_OF_SMALL_STATE = 1L << 30;
 
+  private static final int SEGMENT_BYTES_MIN = 256 << 10;
+  private static final int SEGMENT_BYTES_MAX = 32 << 20;
+
   private LmdbStores() {}
 
   /// Both stores of a node.
-  public record Opened(CellLogStore log, CellStateStore state) {}
+  public record Opened(LogStore log, CellStateStore state) {}
 
   /// Opens the log and the state. If one is damaged where peers cannot mend it in place, both are
   /// set aside for new ones, once, as if the disk had been lost and replaced (rule M4): a state
@@ -55,7 +64,7 @@ public final class LmdbStores {
   }
 
   private static Opened open(DataDirectory directory, MapLimits limits) {
-    CellLogStore log = openLog(directory, limits);
+    LogStore log = openLog(directory, limits);
     try {
       return new Opened(log, openState(directory, limits));
     } catch (RuntimeException unusable) {
@@ -67,7 +76,38 @@ public final class LmdbStores {
   /// The log; one thread commits.
   ///
   /// @throws StoreUnusable if it is gone, or damaged where peers have no copy
-  public static CellLogStore openLog(DataDirectory directory, MapLimits limits) {
+  public static LogStore openLog(DataDirectory directory, MapLimits limits) {
+    var files = new DiskLogFiles(directory.log(), DiskLogFiles.Channels.REAL);
+    var options =
+        new LogOptions(
+            new StoredRecords(),
+            SEGMENT_BYTES_MIN,
+            SEGMENT_BYTES_MAX,
+            () -> archiveBytesMax(directory),
+            new SecureRandom());
+    try {
+      return MigratingLog.open(
+          files,
+          options,
+          () -> openLegacyLog(directory, limits),
+          () -> directory.uses(Feature.SEGMENT_LOG));
+    } catch (LogStore.NoSpace | LogFiles.Failure failure) {
+      files.close();
+      try {
+        files.checkReadable();
+      } catch (IOException | LogFiles.Failure another) {
+        failure.addSuppressed(another);
+      }
+      throw new StoreUnusable(
+          "Cannot open the log ("
+              + failure.getMessage()
+              + "). Check that the disk is mounted for writing, has free space, and that this user"
+              + " owns the directory.",
+          failure);
+    }
+  }
+
+  private static CellLogStore openLegacyLog(DataDirectory directory, MapLimits limits) {
     LmdbCells cells = LmdbCells.open(directory.log(), limits);
     return reading(
         directory.log(),
@@ -84,8 +124,8 @@ public final class LmdbStores {
     }
   }
 
-  /// While the state is copied faster than clients write, they write less than its size. The log's
-  /// file never shrinks, so a follower that is stuck must not fill the disk with it (rule M13).
+  /// While the state is copied faster than clients write, they write less than its size. A follower
+  /// that is stuck must not fill the disk (rule M13).
   static long archiveBytesMax(long stateBytes, long freeBytes) {
     return Math.min(Math.max(ARCHIVE_BYTES_OF_SMALL_STATE, 2 * stateBytes), freeBytes / 4);
   }

@@ -5,7 +5,8 @@
 /// DIR/FORMAT            the version of all that is below
 /// DIR/IDENTITY          whose directory this is
 /// DIR/LOCK              locked while a process uses it
-/// DIR/log/data.mdb      the log, one durable commit per batch
+/// DIR/log/HEAD, *.seg   the log, see meridian.storage.segments
+/// DIR/log/data.mdb      the log until the cluster enables segments
 /// DIR/state/data.mdb    the state, one durable commit per flush
 /// ```
 package meridian.storage.lmdb;

@@ -89,19 +89,7 @@ final class MemoryCells {
 
     @Override
     public <T> Published<T> publish(T initial) {
-      return new Published<>() {
-        private T value = initial;
-
-        @Override
-        public T get() {
-          return value;
-        }
-
-        @Override
-        public void set(T newValue) {
-          value = newValue;
-        }
-      };
+      return new PlainValue<>(initial);
     }
 
     @Override

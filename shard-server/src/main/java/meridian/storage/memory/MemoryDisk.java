@@ -86,6 +86,10 @@ public final class MemoryDisk {
     archiveBytesMax = bytesMax;
   }
 
+  public long archiveBytesMax() {
+    return archiveBytesMax;
+  }
+
   /// Everything is lost: the disk comes back empty.
   public void wipe() {
     close();

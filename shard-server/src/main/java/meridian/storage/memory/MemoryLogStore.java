@@ -6,15 +6,15 @@ import java.util.function.LongSupplier;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.storage.LogArchive;
-import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
 import meridian.storage.RecoveredLog;
 import meridian.storage.cells.CellLogStore;
+import meridian.storage.cells.LegacyLog;
 import meridian.storage.cells.RecordFormat;
 
 /// A log on a [MemoryDisk]. `commit` can be done in two, so that a crash can come between: `stage`
 /// writes, `sync` makes durable all that was staged.
-public final class MemoryLogStore implements LogStore {
+public final class MemoryLogStore implements LegacyLog {
   private final MemoryCells.Handle handle;
   private final CellLogStore log;
 
@@ -56,7 +56,12 @@ public final class MemoryLogStore implements LogStore {
     return log.archive();
   }
 
-  /// What was found damaged at the start, in words.
+  @Override
+  public void exportTo(Sink sink) {
+    log.exportTo(sink);
+  }
+
+  @Override
   public List<String> damage() {
     return log.damage();
   }

@@ -293,8 +293,8 @@ class ServersComeAndGoTest {
   void aJoinDoesNotEraseUnreadableStores() throws Exception {
     found(1);
     stop("n1");
-    for (String store : List.of("log", "state")) {
-      Files.write(folder.resolve("n1/" + store + "/data.mdb"), new byte[8192]);
+    for (String file : List.of("log/HEAD", "state/data.mdb")) {
+      Files.write(folder.resolve("n1/" + file), new byte[8192]);
     }
     assertThrows(StoreUnusable.class, () -> start("n1", joining(2)));
     assertTrue(Files.exists(folder.resolve("n1/FORMAT")));

@@ -1,0 +1,24 @@
+package meridian.storage.cells;
+
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.storage.LogStore;
+
+/// The log in cells, which a server uses until its cluster enables the segment log.
+public interface LegacyLog extends LogStore {
+  /// Receives the content of a log. The body of a damaged record is empty.
+  interface Sink {
+    void clockBound(Timestamp bound);
+
+    /// Precedes the shard's entries and votes.
+    void group(ShardId shard, Group group);
+
+    void entry(ShardId shard, byte[] body);
+
+    void vote(ShardId shard, TxnId txn, byte[] body);
+  }
+
+  /// Streams all that is committed, except the archive.
+  void exportTo(Sink sink);
+}

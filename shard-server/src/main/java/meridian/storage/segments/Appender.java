@@ -1,0 +1,207 @@
+package meridian.storage.segments;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import meridian.storage.LogArchive;
+import meridian.storage.LogStore;
+
+/// Writes batches to the current segment, and switches to another when that is full.
+///
+/// A process never appends to a segment of an earlier one, nor after a failed write: the remains of
+/// a torn batch would pass for sectors of the next.
+final class Appender implements AutoCloseable {
+  /// An idle log may waste this many of the smallest segments.
+  private static final int IDLE_SEGMENTS_MAX = 8;
+
+  /// Several times what a record adds to a checkpoint, which must fit into the reserve.
+  private static final int SEGMENT_BYTES_PER_RECORD = 32;
+
+  private final LogFiles files;
+  private final LogOptions options;
+  private final SegmentIndex index;
+  private final SegmentArchive archive;
+  private final SparePool pool;
+  private final Compaction compaction;
+
+  private Optional<Head> head;
+  private Optional<SegmentWriter> writer = Optional.empty();
+
+  /// Whether the file HEAD exists. It does not during a migration.
+  private boolean isActive;
+
+  private boolean isOnReserve;
+  private boolean isSealed = true;
+
+  Appender(LogFiles files, LogOptions options, SegmentIndex index, Optional<Head> head) {
+    this.files = files;
+    this.options = options;
+    this.index = index;
+    this.head = head;
+    this.isActive = head.isPresent();
+    this.archive = new SegmentArchive(files, options.format());
+    this.pool = new SparePool(files, index.segments.values(), smallestBytes());
+    this.compaction = new Compaction(files, options);
+  }
+
+  LogArchive archive() {
+    return archive;
+  }
+
+  /// Makes a batch durable, and applies it to the index.
+  void append(Batch batch) {
+    if (isOnReserve && !batch.mayUseReserve()) {
+      recycleDeadSegments();
+      pool.requireReserve();
+      isOnReserve = false;
+    }
+    if (writer.isPresent() && withSeal(batch) <= writer.get().bytesLeft()) {
+      apply(batch, write(batch));
+    } else {
+      switchSegment(batch);
+      prepareForLoad();
+    }
+    isSealed = false;
+  }
+
+  /// Appends an empty batch, which proves that the last one was complete (rule M16).
+  void seal() {
+    if (!isSealed && writer.isPresent()) {
+      write(new Batch());
+      isSealed = true;
+    }
+  }
+
+  /// Makes the batches so far the log of the directory, atomically.
+  void activate() {
+    seal();
+    head.orElseThrow().create(files);
+    isActive = true;
+  }
+
+  /// Replaces large spares, and takes one step of compaction if the segments are mostly empty.
+  void shrink() {
+    recycleDeadSegments();
+    pool.prepare(smallestBytes());
+    pool.awaitPending();
+    long live = LongStream.of(index.liveBytes()).sum();
+    if (index.segmentBytes() > Compaction.SPARSE * live + IDLE_SEGMENTS_MAX * smallestBytes()) {
+      switchSegment(new Batch());
+      prepare(smallestBytes(), 0);
+    }
+  }
+
+  private long smallestBytes() {
+    return Math.max(options.segmentBytesMin(), SEGMENT_BYTES_PER_RECORD * index.records());
+  }
+
+  private static long withSeal(Batch batch) {
+    return batch.bytes() + LogFiles.BLOCK_BYTES;
+  }
+
+  private long write(Batch batch) {
+    try {
+      return writer.orElseThrow().append(batch);
+    } catch (RuntimeException failure) {
+      closeWriter();
+      throw failure;
+    }
+  }
+
+  private void apply(Batch batch, long address) {
+    Replay.apply(index, batch.operations(), address);
+    archive.publish(index);
+  }
+
+  /// Commits a batch in a new segment. Nothing has changed until HEAD names that (rule M17).
+  private void switchSegment(Batch batch) {
+    seal();
+    closeWriter();
+    recycleDeadSegments();
+    int number = index.unusedSegmentNumber();
+    Checkpoint checkpoint = new Checkpoint(index, number, compaction.take());
+    long bytes = checkpoint.batch().bytes() + withSeal(batch);
+    Segment segment;
+    try {
+      segment = begin(pool.take(bytes), number, checkpoint, batch);
+    } catch (LogStore.NoSpace full) {
+      index.dropArchive();
+      archive.publish(index);
+      if (!batch.mayUseReserve()) {
+        throw full;
+      }
+      segment = begin(pool.takeAny(bytes).orElseThrow(() -> full), number, checkpoint, batch);
+      isOnReserve = true;
+    }
+    Head next = new Head(head.map(Head::sequence).orElse(0L) + 1, segment);
+    if (isActive) {
+      next.overwrite(files);
+    }
+    head = Optional.of(next);
+    index.add(segment);
+    checkpoint.committed();
+    apply(batch, Address.ofBatch(number, checkpoint.batch().bytes()));
+    recycleDeadSegments();
+  }
+
+  /// Writes the first two batches. They extend a file that is too small, without zeros first.
+  private Segment begin(SparePool.Spare spare, int number, Checkpoint checkpoint, Batch batch) {
+    long end = checkpoint.batch().bytes() + batch.bytes();
+    boolean fits = end < spare.bytes();
+    long bytes = fits ? spare.bytes() : end + options.segmentBytesMin();
+    Segment segment = new Segment(number, spare.file(), newSalt(), bytes);
+    try {
+      writer = Optional.of(new SegmentWriter(files, segment));
+      write(checkpoint.batch());
+      write(batch);
+      if (!fits) {
+        SparePool.fillWithZeros(files, spare.file(), end, bytes);
+      }
+      return segment;
+    } catch (LogStore.NoSpace full) {
+      closeWriter();
+      files.delete(segment.name());
+      throw full;
+    }
+  }
+
+  private int newSalt() {
+    int salt = options.salts().nextInt();
+    return salt == 0 ? newSalt() : salt;
+  }
+
+  private void recycleDeadSegments() {
+    long[] live = index.liveBytes();
+    for (Segment segment : List.copyOf(index.segments.values())) {
+      if (live[segment.number()] == 0 && !segment.equals(head.orElseThrow().segment())) {
+        index.segments.remove(segment.number());
+        pool.recycle(segment.file());
+      }
+    }
+  }
+
+  /// Segments follow the size of the log. They do so gradually, since each flush empties it.
+  private void prepareForLoad() {
+    long budget = options.budgetBytes().getAsLong() / SparePool.SPARES_MAX;
+    long largest = Math.clamp(budget, options.segmentBytesMin(), options.segmentBytesMax());
+    long last = pool.targetBytes();
+    long wanted = Math.clamp(index.segmentBytes() / 3, last - last / 4, 2 * last);
+    prepare(Math.max(smallestBytes(), Math.min(wanted, largest)), SparePool.SPARES_MAX * largest);
+  }
+
+  private void prepare(long segmentBytes, long slackBytes) {
+    pool.prepare(segmentBytes);
+    compaction.start(index, head.orElseThrow().segment(), slackBytes);
+  }
+
+  private void closeWriter() {
+    writer.ifPresent(SegmentWriter::close);
+    writer = Optional.empty();
+  }
+
+  @Override
+  public void close() {
+    closeWriter();
+    pool.awaitPending();
+  }
+}

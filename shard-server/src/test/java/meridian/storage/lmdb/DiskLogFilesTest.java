@@ -1,0 +1,100 @@
+package meridian.storage.lmdb;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.random.RandomGenerator;
+import meridian.model.NodeId;
+import meridian.storage.Feature;
+import meridian.storage.LogModel;
+import meridian.storage.LogStore;
+import meridian.storage.LogWrite;
+import meridian.storage.Samples;
+import meridian.storage.StoreUnusable;
+import meridian.storage.memory.MemoryDisk;
+import meridian.storage.segments.LogFiles;
+import meridian.storage.segments.LogOptions;
+import meridian.storage.segments.MigratingLog;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The segment log on real files, with its background thread.
+class DiskLogFilesTest {
+  private static final DataDirectory.Identity IDENTITY =
+      new DataDirectory.Identity("test", new NodeId(1));
+
+  @TempDir private Path folder;
+  private final RandomGenerator random = new Random(1);
+  private final LogModel model = new LogModel();
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void acknowledgedCommitsSurvivePowerFailures(boolean allowsDirect) throws IOException {
+    Files.createFile(folder.resolve("data.mdb"));
+    var channels = new PowerCutChannels(folder, allowsDirect, random);
+    var options = new LogOptions(new StoredRecords(), 32 << 10, 64 << 10, () -> 1L << 30, random);
+    var legacy = new MemoryDisk(options.format());
+    List<LogWrite> unacknowledged = List.of();
+    for (int life = 0; life < 12; life++) {
+      try (LogStore log =
+          MigratingLog.open(
+              new DiskLogFiles(folder, channels), options, legacy::openLog, () -> true)) {
+        if (!model.logs().equals(log.recovered())) {
+          model.take(unacknowledged);
+        }
+        assertEquals(model.logs(), log.recovered(), "life " + life);
+        channels.failAfter(3 * life);
+        unacknowledged = commitUntilFailure(log);
+      }
+      channels.losePower();
+    }
+    assertFalse(model.logs().isEmpty());
+  }
+
+  private List<LogWrite> commitUntilFailure(LogStore log) {
+    while (true) {
+      List<LogWrite> batch = model.nextBatch(random);
+      try {
+        commit(log, batch);
+      } catch (LogFiles.Failure failedSync) {
+        return batch;
+      }
+    }
+  }
+
+  @Test
+  void theLogLeavesLmdbOnlyOnceTheFeatureIsRecorded() throws IOException {
+    try (DataDirectory directory = DataDirectory.open(folder, IDENTITY)) {
+      try (LogStore log = LmdbStores.openLog(directory, MapLimits.DEFAULT)) {
+        for (int i = 0; i < 10; i++) {
+          commit(log, model.nextBatch(random));
+        }
+        assertFalse(Files.exists(folder.resolve("log/HEAD")));
+        directory.use(Feature.SEGMENT_LOG, "0.3.0");
+        commit(log, List.of(new LogWrite.Append(Samples.shard(9), Samples.entryOf(1, 3, 1 << 20))));
+      }
+      assertFalse(Files.exists(folder.resolve("log/data.mdb")));
+      assertTrue(directory.usableBytes() > 0);
+      try (LogStore log = LmdbStores.openLog(directory, MapLimits.DEFAULT)) {
+        assertEquals(model.logs(), log.recovered());
+        assertEquals(model.clockBound(), log.recoveredClockBound());
+      }
+    }
+    Files.delete(folder.resolve("FORMAT"));
+    assertThrows(StoreUnusable.class, () -> DataDirectory.open(folder, IDENTITY));
+  }
+
+  private void commit(LogStore log, List<LogWrite> batch) {
+    log.commit(batch);
+    model.take(batch);
+  }
+}
