@@ -40,6 +40,11 @@ public final class WriteRights {
     }
   }
 
+  /// The agreed procedures that can be called.
+  public List<Procedure> procedures() {
+    return procedures.values().stream().flatMap(List::stream).map(Agreed::procedure).toList();
+  }
+
   /// Why a member may not write a key directly, if it may not.
   public Optional<AbortReason> refusal(int member, Key key) {
     Optional<Member> writer = configuration.member(member);

@@ -1,0 +1,156 @@
+package meridian.federation.node;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.federation.entry.MemberIds;
+import meridian.federation.membership.Configuration;
+import meridian.federation.validate.WriteRights;
+import meridian.model.AbortReason;
+import meridian.model.Complaint;
+import meridian.model.ErrorReason;
+import meridian.model.LeaseSpace;
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.Write;
+import meridian.program.Procedure;
+import meridian.rights.Gate;
+import meridian.txn.ClientMessage;
+
+/// Refuses at once what the replicas would refuse or a federation lacks, and serves the procedures
+/// of one configuration. Replicas do not rely on it.
+final class ClientPolicy implements Gate {
+  private final Configuration configuration;
+  private final int member;
+  private final WriteRights rights;
+  private final SortedMap<String, Procedure> procedures = new TreeMap<>();
+
+  ClientPolicy(Configuration configuration, int member) {
+    this.configuration = configuration;
+    this.member = member;
+    this.rights = new WriteRights(configuration);
+    // Clients assume that a version never changes, so each configuration has its own.
+    rights
+        .procedures()
+        .forEach(
+            procedure ->
+                procedures.put(
+                    procedure.name(), procedure.withVersion(configuration.number() + 1)));
+  }
+
+  Configuration configuration() {
+    return configuration;
+  }
+
+  @Override
+  public Optional<Complaint> refusal(NodeId client, ClientMessage.Request request) {
+    return switch (request) {
+      case ClientMessage.Commit commit ->
+          invalidId(commit.txn()).or(() -> forbidden(commit.writes()));
+      case ClientMessage.Execute execute when execute.call().program().expiresKeys() ->
+          withoutExpiry();
+      case ClientMessage.Execute execute ->
+          invalidId(execute.txn()).or(() -> denial(rights.refusal(member, execute.call())));
+      case ClientMessage.Resolve resolve -> invalidId(resolve.token().txn());
+      case ClientMessage.Poll _, ClientMessage.FeedRequest _ ->
+          unsupported("watches and change feeds", "read the keys periodically");
+      case ClientMessage.ChangeAccess _ ->
+          unsupported("users and grants", "the configuration has each member's rights");
+      case ClientMessage.CreateProcedure create when agreed(create.procedure()).isPresent() ->
+          Optional.empty();
+      case ClientMessage.CreateProcedure _, ClientMessage.RemoveProcedure _ ->
+          unsupported(
+              "procedures outside the configuration",
+              "change them with `meridian federation approve`");
+      case ClientMessage.RestoreMetadata restore when !restore.rows().isEmpty() ->
+          unsupported("restored users, settings and procedures", "restore only the data");
+      case ClientMessage.Hello _,
+          ClientMessage.Read _,
+          ClientMessage.KeepSnapshot _,
+          ClientMessage.FindProcedure _,
+          ClientMessage.ListProcedures _,
+          ClientMessage.OfMetadata _ ->
+          Optional.empty();
+    };
+  }
+
+  private Optional<Complaint> forbidden(List<Write> writes) {
+    for (Write write : writes) {
+      if (write.setsLifetime() || LeaseSpace.contains(write.key())) {
+        return withoutExpiry();
+      }
+      Optional<Complaint> complaint =
+          write instanceof Write.DeleteRange
+              ? unsupported("range deletions", "delete the keys one by one")
+              : denial(rights.refusal(member, write.key()));
+      if (complaint.isPresent()) {
+        return complaint;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<Complaint> denial(Optional<AbortReason> refusal) {
+    return refusal.map(
+        why ->
+            new Complaint(
+                ErrorReason.PERMISSION_DENIED,
+                why.key().map(key -> "key " + key + ": ").orElse("") + why.detail()));
+  }
+
+  private static Optional<Complaint> invalidId(TxnId txn) {
+    return MemberIds.memberOf(txn) == 0
+        ? Optional.empty()
+        : Optional.of(
+            Complaint.invalid(
+                "the attempt number of "
+                    + txn
+                    + " must be below 2^24 in a federation: use the id that the client has reported"));
+  }
+
+  private static Optional<Complaint> withoutExpiry() {
+    return unsupported("expiring keys and leases", "delete keys explicitly");
+  }
+
+  private static Optional<Complaint> unsupported(String what, String remedy) {
+    return Optional.of(Complaint.invalid(what + " are not supported in a federation: " + remedy));
+  }
+
+  private Optional<Procedure> agreed(Procedure wanted) {
+    return Optional.ofNullable(procedures.get(wanted.name())).filter(wanted::isSameAs);
+  }
+
+  /// Answers a request that was not refused.
+  ClientMessage.Reply answer(ClientMessage.OfDirectory request) {
+    return switch (request) {
+      case ClientMessage.FindProcedure find -> find(find);
+      case ClientMessage.CreateProcedure create ->
+          new ClientMessage.ProcedureFound(create.id(), agreed(create.procedure()).orElseThrow());
+      case ClientMessage.ListProcedures list ->
+          new ClientMessage.ProceduresListed(
+              list.id(), procedures.values().stream().map(Procedure::signature).toList());
+      case ClientMessage.OfMetadata metadata ->
+          new ClientMessage.MetadataPage(metadata.id(), List.of());
+      case ClientMessage.RemoveProcedure _,
+          ClientMessage.ChangeAccess _,
+          ClientMessage.FeedRequest _ ->
+          throw new IllegalStateException("not refused: " + request);
+    };
+  }
+
+  private ClientMessage.Reply find(ClientMessage.FindProcedure request) {
+    Procedure found = procedures.get(request.name());
+    if (found != null
+        && (request.version() == 0 || request.version() == found.signature().version())) {
+      return new ClientMessage.ProcedureFound(request.id(), found);
+    }
+    String why =
+        "the federation's configuration has no %sprocedure '%s': list the procedures"
+            .formatted(
+                found == null ? "" : "version " + request.version() + " of ", request.name());
+    return ClientMessage.Refused.of(
+        request.id(), new Complaint(ErrorReason.NOT_FOUND, why), 0, Timestamp.ZERO);
+  }
+}

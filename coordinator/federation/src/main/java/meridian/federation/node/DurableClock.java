@@ -1,0 +1,47 @@
+package meridian.federation.node;
+
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.model.Hlc;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.node.Now;
+import meridian.storage.records.Records;
+import meridian.storage.records.Table;
+
+/// A server's hybrid logical clock. A stored bound keeps its coordinator from reusing ids after a
+/// restart with an earlier wall clock (rule K4).
+final class DurableClock {
+  private static final char KIND = '#';
+
+  /// Well within the skew that replicas tolerate in a request (rule J5).
+  private static final long LEAD_MILLIS = 500;
+
+  private final Table table;
+  private final Hlc hlc;
+  private Timestamp bound;
+
+  DurableClock(Records records) {
+    this.table = records.table(ShardId.DIRECTORY, KIND);
+    this.bound =
+        table.get(0).map(bytes -> Decoder.decode(bytes, Decoder::timestamp)).orElse(Timestamp.ZERO);
+    this.hlc = new Hlc(bound, LEAD_MILLIS);
+  }
+
+  Hlc hlc() {
+    return hlc;
+  }
+
+  /// @param isInUse whether the coordinator may have drawn ids
+  void endTurn(boolean isInUse, Now now) {
+    hlc.resetIfFarAhead(now.wallMicros());
+    Timestamp wanted =
+        Timestamp.max(
+            Timestamp.ofMicros(now.wallMicros()).plusMillis(LEAD_MILLIS / 2),
+            hlc.peek(now.wallMicros()));
+    if (isInUse && wanted.isAfter(bound)) {
+      bound = wanted.plusMillis(LEAD_MILLIS / 2);
+      table.put(0, new Encoder().timestamp(bound).toBytes());
+    }
+  }
+}

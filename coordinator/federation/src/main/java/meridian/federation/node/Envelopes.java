@@ -1,0 +1,66 @@
+package meridian.federation.node;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.InvalidChain;
+import meridian.federation.proxy.HeightMessage;
+import meridian.federation.replica.ReplicaCodec;
+import meridian.federation.replica.ReplicaMessage;
+import meridian.model.Message;
+import meridian.model.NodeId;
+import meridian.node.Effects;
+import meridian.node.Envelope;
+
+/// Encodes the messages between replicas.
+public final class Envelopes {
+  private static final int REPLICA = 1;
+  private static final int HEIGHT = 2;
+
+  private Envelopes() {}
+
+  /// Puts a message between replicas into an envelope, and returns any other message unchanged.
+  public static Message wrap(Message message) {
+    return switch (message) {
+      case ReplicaMessage inner ->
+          envelope(REPLICA, out -> out.bytes(ReplicaCodec.encode(inner)), inner);
+      case HeightMessage inner -> envelope(HEIGHT, inner::write, inner);
+      default -> message;
+    };
+  }
+
+  private static Envelope envelope(int family, Consumer<Encoder> writer, Message message) {
+    return new Envelope(
+        Encoder.encode(out -> writer.accept(out.u8(family))), message.waitsForDisk());
+  }
+
+  /// @throws InvalidChain if the envelope is malformed
+  public static Message open(Envelope envelope) {
+    return Decoder.decode(
+        envelope.body(),
+        in ->
+            switch (in.u8()) {
+              case REPLICA -> ReplicaCodec.decode(in.bytes(envelope.body().length));
+              case HEIGHT -> HeightMessage.read(in);
+              default -> throw new InvalidChain("unknown family of messages");
+            });
+  }
+
+  /// Wraps what a server sends to others. A broadcast is encoded once.
+  static void wrapAll(List<Effects.Send> sends, NodeId self) {
+    Optional<Message> previous = Optional.empty();
+    Optional<Message> wrapped = Optional.empty();
+    for (int i = 0; i < sends.size(); i++) {
+      Effects.Send send = sends.get(i);
+      if (!send.to().equals(self)) {
+        if (previous.filter(send.message()::equals).isEmpty()) {
+          previous = Optional.of(send.message());
+          wrapped = previous.map(Envelopes::wrap);
+        }
+        sends.set(i, new Effects.Send(send.to(), wrapped.orElseThrow()));
+      }
+    }
+  }
+}

@@ -1,0 +1,223 @@
+package meridian.federation.node;
+
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage;
+import meridian.commit.SequencerMessage;
+import meridian.coordinate.Coordinator;
+import meridian.coordinate.CoordinatorLimits;
+import meridian.coordinate.Router;
+import meridian.federation.block.Evidence;
+import meridian.federation.membership.Configuration;
+import meridian.federation.proxy.HeightMessage;
+import meridian.federation.proxy.RequestProxy;
+import meridian.federation.replica.FederatedReplica;
+import meridian.federation.replica.ReplicaMessage;
+import meridian.model.Message;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.node.ClockRule;
+import meridian.node.Effects;
+import meridian.node.Envelope;
+import meridian.node.Input;
+import meridian.node.Node;
+import meridian.node.Now;
+import meridian.storage.Feature;
+import meridian.storage.StateReader;
+import meridian.storage.records.RecordStore;
+import meridian.storage.records.Records;
+import meridian.txn.ClientMessage;
+
+/// A server of a federation. It trusts the clients and servers of its own organization, and takes
+/// only envelopes from any other server (rule J6).
+public final class FederatedNode implements Node {
+  private static final Set<Feature> FEATURES =
+      EnumSet.of(
+          Feature.PROGRAMS,
+          Feature.BOUNDED_BATCHES,
+          Feature.HANDING_ON,
+          Feature.PROCEDURES,
+          Feature.COMPUTED_TUPLES);
+
+  /// For this long after a malformed envelope, those of its sender are not even decoded.
+  private static final long MUTE_MICROS = 1_000_000;
+
+  private final ServerIdentity identity;
+  private final Records records;
+  private final DurableClock clock;
+  private final Coordinator coordinator;
+  private final SortedMap<ShardId, FederatedReplica> replicas = new TreeMap<>();
+  private final SortedMap<ShardId, RequestProxy> proxies = new TreeMap<>();
+  private final Map<NodeId, Long> mutedUntilMicros = new TreeMap<>();
+  private ClientPolicy policy;
+  private long rejected;
+
+  /// @param random must differ between the starts of a server
+  public FederatedNode(
+      ServerIdentity identity,
+      RecordStore store,
+      StateReader state,
+      CoordinatorLimits limits,
+      RandomGenerator random) {
+    this.identity = identity;
+    this.records = new Records(store);
+    this.clock = new DurableClock(records);
+    this.policy = new ClientPolicy(identity.first(), identity.member().number());
+    for (ShardId shard : identity.shards()) {
+      var replica =
+          new FederatedReplica(
+              identity.domain(),
+              identity.first(),
+              shard,
+              identity.self(),
+              identity.signer(),
+              records,
+              state,
+              (entry, out) -> proxy(shard).ifPresent(proxy -> proxy.applied(entry, out)));
+      replicas.put(shard, replica);
+      proxies.put(
+          shard, new RequestProxy(replica, identity.member().number(), identity.self(), random));
+    }
+    this.coordinator =
+        new Coordinator(
+            identity.self(),
+            identity.region(),
+            clock.hlc(),
+            new Router(
+                RequestProxy.layout(identity.first(), identity.member()),
+                Map.of(identity.self(), 0L)),
+            limits,
+            ClockRule.UNCHANGED,
+            FEATURES::contains,
+            (client, request) -> policy.refusal(client, request),
+            (request, _) -> Optional.of(policy.answer(request)));
+    followConfiguration();
+  }
+
+  @Override
+  public void step(Input input, Now now, Effects out) {
+    switch (input) {
+      case Input.Deliver deliver -> deliver(deliver, now, out);
+      case Input.Flushed flushed -> replica(flushed.shard()).ifPresent(FederatedReplica::flushed);
+      case Input.Tick _, Input.Measured _ -> coordinator.step(input, now, out);
+      case Input.Mapped _, Input.Receiving _, Input.RoomLeft _ -> {}
+    }
+  }
+
+  private void deliver(Input.Deliver deliver, Now now, Effects out) {
+    NodeId from = deliver.from();
+    if (!from.isServer()) {
+      if (deliver.message() instanceof ClientMessage.Request) {
+        coordinator.step(deliver, now, out);
+      }
+    } else if (deliver.message() instanceof Envelope envelope) {
+      open(envelope, from, now).ifPresent(message -> fromReplica(message, from, now, out));
+    } else if (identity.member().server(from).isPresent()) {
+      fromOwnOrganization(deliver, now, out);
+    } else {
+      rejected++;
+    }
+  }
+
+  private Optional<Message> open(Envelope envelope, NodeId from, Now now) {
+    try {
+      if (now.monotonicMicros() >= mutedUntilMicros.getOrDefault(from, 0L)) {
+        return Optional.of(Envelopes.open(envelope));
+      }
+    } catch (RuntimeException malformed) {
+      // Decoding changes nothing, so not even a defect in a decoder needs to stop the server.
+      mutedUntilMicros.put(from, now.monotonicMicros() + MUTE_MICROS);
+    }
+    rejected++;
+    return Optional.empty();
+  }
+
+  private void fromReplica(Message message, NodeId from, Now now, Effects out) {
+    if (message instanceof HeightMessage height) {
+      proxy(height.shard()).ifPresent(proxy -> proxy.on(height, from, out));
+    } else if (message instanceof ReplicaMessage other) {
+      replica(other.shard()).ifPresent(replica -> replica.on(from, other, now, out));
+    }
+  }
+
+  private void fromOwnOrganization(Input.Deliver deliver, Now now, Effects out) {
+    var _ = clock.hlc().merge(deliver.sent().clock(), now.wallMicros());
+    switch (deliver.message()) {
+      case ParticipantMessage.KeepPast keep ->
+          replicas.values().forEach(replica -> replica.keep(keep.at()));
+      case ParticipantMessage request ->
+          proxy(request.shard()).ifPresent(proxy -> proxy.on(request, deliver.from(), now, out));
+      case CoordinatorMessage _, SequencerMessage _ -> coordinator.step(deliver, now, out);
+      default -> fromReplica(deliver.message(), deliver.from(), now, out);
+    }
+  }
+
+  @Override
+  public void finish(Now now, Effects out) {
+    coordinator.finish(now, out);
+    replicas.values().forEach(replica -> replica.endTurn(now, out));
+    proxies.values().forEach(proxy -> proxy.endTurn(now, out));
+    followConfiguration();
+    clock.endTurn(coordinator.inFlight() > 0, now);
+    records.drain().forEach(out::write);
+    Envelopes.wrapAll(out.sendsAhead(), identity.self());
+    Envelopes.wrapAll(out.sends(), identity.self());
+  }
+
+  private void followConfiguration() {
+    for (FederatedReplica replica : replicas.values()) {
+      Configuration applied = replica.agreement().committee().configuration();
+      if (applied.number() > configuration().number()) {
+        policy = new ClientPolicy(applied, identity.member().number());
+      }
+    }
+  }
+
+  @Override
+  public Timestamp clock(Now now) {
+    return clock.hlc().tick(now.wallMicros());
+  }
+
+  public ServerIdentity identity() {
+    return identity;
+  }
+
+  /// The newest configuration that a replica here has applied.
+  public Configuration configuration() {
+    return policy.configuration();
+  }
+
+  public Coordinator coordinator() {
+    return coordinator;
+  }
+
+  public Collection<FederatedReplica> replicas() {
+    return replicas.values();
+  }
+
+  public Optional<FederatedReplica> replica(ShardId shard) {
+    return Optional.ofNullable(replicas.get(shard));
+  }
+
+  private Optional<RequestProxy> proxy(ShardId shard) {
+    return Optional.ofNullable(proxies.get(shard));
+  }
+
+  public List<Evidence> evidence() {
+    return replicas.values().stream().flatMap(replica -> replica.evidence().stream()).toList();
+  }
+
+  /// How many messages of peers were malformed, forbidden or muted.
+  public long rejectedMessages() {
+    return rejected;
+  }
+}

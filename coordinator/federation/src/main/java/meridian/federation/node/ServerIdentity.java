@@ -1,0 +1,32 @@
+package meridian.federation.node;
+
+import java.util.List;
+import meridian.chain.Signer;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Member;
+import meridian.federation.membership.SignatureScheme;
+import meridian.federation.membership.SigningDomain;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.model.ShardId;
+
+/// Who a federated server is.
+///
+/// @param first the federation's first configuration
+/// @param member its organization, whose servers trust each other and divide the shards among them
+public record ServerIdentity(
+    Configuration first, SignatureScheme scheme, Member member, NodeId self, Signer signer) {
+  public SigningDomain domain() {
+    return new SigningDomain(first.hash(), scheme);
+  }
+
+  public List<ShardId> shards() {
+    return first.shards().stream()
+        .filter(shard -> member.serverOf(shard).id().equals(self))
+        .toList();
+  }
+
+  RegionId region() {
+    return new RegionId(member.server(self).orElseThrow().region());
+  }
+}

@@ -1,0 +1,36 @@
+package meridian.federation.proxy;
+
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.federation.membership.Formats;
+import meridian.model.Message;
+import meridian.model.ShardId;
+
+/// The messages of strict reads (rule U1). They are neither signed nor stored.
+public sealed interface HeightMessage extends Message {
+  ShardId shard();
+
+  /// Asks for the height of a replica's highest certificate.
+  record Query(ShardId shard, long round) implements HeightMessage {}
+
+  /// Answers a query.
+  record Reply(ShardId shard, long round, long height) implements HeightMessage {}
+
+  @Override
+  default boolean waitsForDisk() {
+    return false;
+  }
+
+  static HeightMessage read(Decoder in) {
+    ShardId shard = Formats.readShard(in);
+    return in.flag() ? new Reply(shard, in.u63(), in.u63()) : new Query(shard, in.u63());
+  }
+
+  default void write(Encoder out) {
+    out.i32(shard().number());
+    switch (this) {
+      case Query query -> out.flag(false).i64(query.round());
+      case Reply reply -> out.flag(true).i64(reply.round()).i64(reply.height());
+    }
+  }
+}

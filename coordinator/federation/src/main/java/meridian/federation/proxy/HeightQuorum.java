@@ -1,0 +1,95 @@
+package meridian.federation.proxy;
+
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.federation.agreement.Agreement;
+import meridian.federation.membership.Committee;
+import meridian.model.NodeId;
+import meridian.node.Effects;
+import meridian.node.Now;
+
+/// Finds out when a replica has applied every block that was committed before a read began (rule
+/// U1). Any quorum includes an honest replica with a certificate for the last such block. A replica
+/// that exaggerates its height merely drops out of the quorum.
+final class HeightQuorum {
+  /// While a round is open, reads gather for this long and share the next one.
+  private static final long GATHER_MICROS = 5_000;
+
+  private static final long RETRY_MICROS = 200_000;
+  private static final int ROUNDS_MAX = 128;
+
+  private final NavigableMap<Long, Map<NodeId, Long>> heightsByRound = new TreeMap<>();
+  private long started;
+  private long startedMicros;
+  private long confirmed;
+
+  /// @param base random, so that no reply to an earlier process counts
+  HeightQuorum(long base) {
+    this.started = base;
+    this.confirmed = base;
+  }
+
+  /// The first round that can confirm a read that begins now.
+  long nextRound() {
+    return started + 1;
+  }
+
+  boolean hasConfirmed(long round) {
+    return round <= confirmed;
+  }
+
+  /// Starts a round if the awaited one has not begun, or its replies are late.
+  void ask(long awaited, Agreement agreement, Now now, Effects out) {
+    long pause =
+        awaited > started && heightsByRound.size() < ROUNDS_MAX ? GATHER_MICROS : RETRY_MICROS;
+    if (hasConfirmed(awaited)
+        || (!heightsByRound.isEmpty() && now.monotonicMicros() - startedMicros < pause)) {
+      return;
+    }
+    if (heightsByRound.size() == ROUNDS_MAX) {
+      heightsByRound.pollFirstEntry();
+    }
+    startedMicros = now.monotonicMicros();
+    heightsByRound.put(++started, new TreeMap<>());
+    var query = new HeightMessage.Query(agreement.committee().shard(), started);
+    agreement.committee().replicas().forEach(replica -> out.send(replica, query));
+  }
+
+  void on(HeightMessage message, NodeId from, Agreement agreement, Effects out) {
+    if (!agreement.committee().contains(from)) {
+      return;
+    }
+    switch (message) {
+      case HeightMessage.Query query -> {
+        if (agreement.isVoting()) {
+          out.send(
+              from,
+              new HeightMessage.Reply(query.shard(), query.round(), agreement.certifiedHeight()));
+        }
+      }
+      case HeightMessage.Reply reply ->
+          Optional.ofNullable(heightsByRound.get(reply.round()))
+              .ifPresent(heights -> heights.put(from, reply.height()));
+    }
+  }
+
+  /// Confirms the newest round whose heights are applied, and returns whether there was one.
+  boolean advance(Committee committee, long appliedHeight) {
+    for (var round : heightsByRound.reversed().entrySet()) {
+      int reached = 0;
+      for (NodeId replica : committee.replicas()) {
+        if (round.getValue().getOrDefault(replica, Long.MAX_VALUE) <= appliedHeight) {
+          reached++;
+        }
+      }
+      if (reached >= committee.quorum()) {
+        confirmed = round.getKey();
+        heightsByRound.headMap(confirmed, true).clear();
+        return true;
+      }
+    }
+    return false;
+  }
+}

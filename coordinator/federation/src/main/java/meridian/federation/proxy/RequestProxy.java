@@ -1,0 +1,116 @@
+package meridian.federation.proxy;
+
+import java.util.List;
+import java.util.random.RandomGenerator;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Member;
+import meridian.federation.replica.FederatedReplica;
+import meridian.log.Ballot;
+import meridian.log.LogEntry;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.shard.Layout;
+import meridian.storage.CorruptRecord;
+
+/// Serves the coordinators of a replica's own organization.
+public final class RequestProxy {
+  /// Shards of a federation never split or merge.
+  static final int GENERATION = 1;
+
+  private static final long REVIEW_MICROS = 100_000;
+
+  private final FederatedReplica replica;
+
+  /// To its coordinators the replica always leads, whatever the view.
+  private final Ballot ballot;
+
+  private final VoteProxy votes;
+  private final HeightQuorum quorum;
+  private ReadProxy reads;
+  private long reviewedMicros;
+
+  public RequestProxy(FederatedReplica replica, int member, NodeId self, RandomGenerator random) {
+    this.replica = replica;
+    this.ballot = new Ballot(1, self);
+    this.votes = new VoteProxy(replica, member, ballot);
+    this.quorum = new HeightQuorum(random.nextLong(Long.MAX_VALUE / 2));
+    this.reads = new ReadProxy(replica, quorum);
+  }
+
+  /// The shards as a member's coordinators see them.
+  public static Layout layout(Configuration configuration, Member member) {
+    List<ShardMap.Shard> shards =
+        configuration.shards().stream()
+            .skip(1)
+            .map(
+                shard ->
+                    new ShardMap.Shard(
+                        shard,
+                        configuration.range(shard),
+                        GENERATION,
+                        List.of(member.serverOf(shard).id())))
+            .toList();
+    return new Layout(new ShardMap(1, shards), List.of(member.serverOf(ShardId.DIRECTORY).id()));
+  }
+
+  /// Handles a message of a trusted coordinator, which repeats it while the replica is unavailable.
+  public void on(ParticipantMessage message, NodeId from, Now now, Effects out) {
+    if (!replica.isAvailable()) {
+      return;
+    }
+    try {
+      switch (message) {
+        case ParticipantMessage.PrepareTxn prepare -> votes.prepare(prepare.part(), from, now, out);
+        case ParticipantMessage.QueryOrFence query -> votes.resolve(query, from, now, out);
+        case ParticipantMessage.Decided decided -> votes.acknowledge(decided.txn(), from, now, out);
+        case ParticipantMessage.ReadRequest read -> reads().on(read, from, now, out);
+        case ParticipantMessage.WhoLeads probe ->
+            out.send(from, new CoordinatorMessage.PromisedTo(probe.shard(), probe.id(), ballot));
+        default -> {} // The rest concerns leader placement, migrations and watches.
+      }
+    } catch (CorruptRecord damaged) {
+      replica.damaged(damaged);
+    }
+  }
+
+  /// Handles a message of another replica, which may be Byzantine.
+  public void on(HeightMessage message, NodeId from, Effects out) {
+    if (replica.isAvailable()) {
+      quorum.on(message, from, replica.agreement(), out);
+    }
+  }
+
+  /// Call it right after an entry has reached the replica's state.
+  public void applied(LogEntry entry, Effects out) {
+    reads.changed();
+    try {
+      votes.applied(entry, out);
+    } catch (CorruptRecord damaged) {
+      replica.damaged(damaged);
+    }
+  }
+
+  public void endTurn(Now now, Effects out) {
+    if (now.monotonicMicros() - reviewedMicros >= REVIEW_MICROS) {
+      reviewedMicros = now.monotonicMicros();
+      votes.expire(now);
+      reads.changed();
+    }
+    if (replica.isAvailable()) {
+      reads().endTurn(now, out);
+    }
+  }
+
+  /// Coordinators repeat the reads that a state transfer drops.
+  private ReadProxy reads() {
+    if (reads.isObsolete()) {
+      reads = new ReadProxy(replica, quorum);
+    }
+    return reads;
+  }
+}

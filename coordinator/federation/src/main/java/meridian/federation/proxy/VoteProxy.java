@@ -1,0 +1,260 @@
+package meridian.federation.proxy;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage;
+import meridian.commit.TxnStatus;
+import meridian.federation.entry.MemberIds;
+import meridian.federation.entry.Request;
+import meridian.federation.replica.FederatedReplica;
+import meridian.log.Ballot;
+import meridian.log.Command;
+import meridian.log.Decision;
+import meridian.log.LogEntry;
+import meridian.model.AbortReason;
+import meridian.model.BatchedProgram;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.state.ShardState;
+import meridian.storage.Tables;
+import meridian.storage.TxnRecord;
+import meridian.validation.Tail;
+import meridian.validation.VoteReads;
+
+/// Turns coordinators' questions into requests, and reports what the applied chain says about them.
+/// It never reports an outcome that is not in the chain (rule U2). Ids carry the member's number
+/// towards the replica, and lose it towards coordinators.
+final class VoteProxy {
+  private static final long RETRY_MICROS = 100_000;
+
+  /// A coordinator that still wants an answer asks again sooner.
+  private static final long INTEREST_MICROS = 10_000_000;
+
+  /// @param hash of the tagged part that the coordinator has sent, if it has sent one
+  private record Waiter(OptionalLong hash, long sinceMicros) {}
+
+  private final FederatedReplica replica;
+  private final ShardId shard;
+  private final int member;
+  private final Ballot ballot;
+  private final Map<TxnId, Map<NodeId, Waiter>> waiters = new LinkedHashMap<>();
+
+  VoteProxy(FederatedReplica replica, int member, Ballot ballot) {
+    this.replica = replica;
+    this.shard = replica.state().shard();
+    this.member = member;
+    this.ballot = ballot;
+  }
+
+  void prepare(TxnPart untagged, NodeId from, Now now, Effects out) {
+    TxnPart part = tagged(untagged);
+    if (!await(part.txn(), OptionalLong.of(part.hash()), from, now, out)) {
+      replica
+          .submit(new Request.Vote(part), now)
+          .ifPresent(refusal -> refused(part, refusal, from, now, out));
+    }
+  }
+
+  /// An earlier copy of the request may still commit, so even a permanent refusal needs a logged
+  /// NO.
+  private void refused(TxnPart part, AbortReason refusal, NodeId from, Now now, Effects out) {
+    if (refusal.kind() == AbortReason.Kind.INVALID) {
+      cancel(part.txn(), part.participants(), now);
+    } else {
+      out.send(
+          from,
+          new CoordinatorMessage.Busy(
+              shard, MemberIds.untag(part.txn()), RETRY_MICROS, refusal.detail()));
+    }
+  }
+
+  void resolve(ParticipantMessage.QueryOrFence query, NodeId from, Now now, Effects out) {
+    TxnId txn = MemberIds.tag(query.txn(), member);
+    if (!await(txn, OptionalLong.empty(), from, now, out)) {
+      cancel(txn, query.participants(), now);
+    }
+  }
+
+  private void cancel(TxnId txn, List<ShardId> participants, Now now) {
+    var _ =
+        replica.submit(new Request.Cancel(txn, participants), now); // the coordinator asks again
+  }
+
+  /// Shards decide without coordinators (rule Z1), so a decision only asks for an acknowledgement.
+  void acknowledge(TxnId untagged, NodeId from, Now now, Effects out) {
+    TxnId txn = MemberIds.tag(untagged, member);
+    register(txn, OptionalLong.empty(), from, now);
+    // To repeat a YES would make the coordinator repeat its decision at once (rule Q14).
+    if (!replica.state().prepared().containsKey(txn)) {
+      report(txn, out);
+    }
+  }
+
+  private void register(TxnId txn, OptionalLong hash, NodeId from, Now now) {
+    waiters
+        .computeIfAbsent(txn, _ -> new TreeMap<>())
+        .put(from, new Waiter(hash, now.monotonicMicros()));
+  }
+
+  /// Registers a coordinator, and returns whether the shard has voted already.
+  private boolean await(TxnId txn, OptionalLong hash, NodeId from, Now now, Effects out) {
+    register(txn, hash, from, now);
+    return report(txn, out);
+  }
+
+  void applied(LogEntry entry, Effects out) {
+    if (!(entry.command() instanceof Command.OfTxn step) || !waiters.containsKey(step.txn())) {
+      return;
+    }
+    if (step instanceof Command.OnePhase done && !done.part().isOfClient()) {
+      // The stored outcome of a batch lacks the inputs, from which its coordinator computes
+      // results.
+      tell(done.txn(), new TxnStatus.Settled(new Decision.Commit(done.ts(), done.inputs())), out);
+    } else {
+      report(step.txn(), out);
+    }
+  }
+
+  /// Tells the waiting coordinators what the state knows, and returns whether it knows anything.
+  private boolean report(TxnId txn, Effects out) {
+    ShardState state = replica.state();
+    Tables.Prepared prepared = state.prepared().get(txn);
+    if (prepared != null) {
+      take(txn)
+          .forEach(
+              (coordinator, waiter) -> {
+                // A vote on other content under the same id must not be counted (rule L7).
+                if (waiter.hash.isEmpty() || waiter.hash.getAsLong() == prepared.part().hash()) {
+                  tellPrepared(prepared, coordinator, out);
+                }
+              });
+      return true;
+    }
+    Optional<TxnStatus> end =
+        state
+            .versions()
+            .outcome(txn)
+            .map(this::statusOf)
+            .or(
+                () ->
+                    txn.begin().isAfter(state.watermark())
+                        ? Optional.empty()
+                        : Optional.of(new TxnStatus.Forgotten()));
+    end.ifPresent(status -> tell(txn, status, out));
+    return end.isPresent();
+  }
+
+  private TxnStatus statusOf(TxnRecord outcome) {
+    if (!(outcome.decision() instanceof Decision.Abort(AbortReason reason))) {
+      return new TxnStatus.Settled(outcome.decision());
+    }
+    boolean isCancelled =
+        reason.kind() == AbortReason.Kind.RECOVERED || reason.kind() == AbortReason.Kind.CANCELLED;
+    if (isCancelled && mayBeOfAnotherMember(outcome.txn())) {
+      return new TxnStatus.Forgotten();
+    }
+    Optional<TxnId> holder =
+        reason.holder().map(id -> MemberIds.memberOf(id) == member ? MemberIds.untag(id) : id);
+    return new TxnStatus.Settled(
+        new Decision.Abort(new AbortReason(reason.kind(), reason.key(), holder, reason.detail())));
+  }
+
+  /// A client that takes a token to the wrong organization must not hear that it has aborted.
+  private boolean mayBeOfAnotherMember(TxnId txn) {
+    ShardState state = replica.state();
+    return replica.agreement().committee().configuration().members().stream()
+        .map(other -> MemberIds.tag(MemberIds.untag(txn), other.number()))
+        .anyMatch(
+            id ->
+                state.prepared().containsKey(id)
+                    || state
+                        .versions()
+                        .outcome(id)
+                        .filter(known -> known.decision() instanceof Decision.Commit)
+                        .isPresent());
+  }
+
+  /// Locks keep what a prepared part has read, so the present state shows it.
+  private void tellPrepared(Tables.Prepared prepared, NodeId coordinator, Effects out) {
+    TxnPart part = prepared.part();
+    TxnId txn = MemberIds.untag(part.txn());
+    if (part.hasPrograms() || !VoteReads.wants(part)) {
+      out.send(
+          coordinator,
+          new CoordinatorMessage.Status(
+              shard,
+              txn,
+              new TxnStatus.Prepared(
+                  prepared.ts(), VoteReads.lockedInputs(part, replica.state()))));
+      return;
+    }
+    var found =
+        VoteReads.read(
+                shard, RequestProxy.GENERATION, prepared.slot(), part, new Tail(replica.state()))
+            .orElseThrow();
+    out.send(
+        coordinator,
+        new CoordinatorMessage.ReadAtVote(
+            shard, txn, ballot, prepared.slot(), found.pages(), found.deletion()));
+    var vote =
+        new CoordinatorMessage.Vote(
+            prepared.slot(), txn, 0, new CoordinatorMessage.Choice.Yes(prepared.ts()));
+    out.send(coordinator, new CoordinatorMessage.Voted(shard, ballot, List.of(vote)));
+  }
+
+  private void tell(TxnId txn, TxnStatus status, Effects out) {
+    var message = new CoordinatorMessage.Status(shard, MemberIds.untag(txn), status);
+    take(txn).keySet().forEach(coordinator -> out.send(coordinator, message));
+  }
+
+  private Map<NodeId, Waiter> take(TxnId txn) {
+    return Objects.requireNonNullElse(waiters.remove(txn), Map.of());
+  }
+
+  void expire(Now now) {
+    waiters
+        .values()
+        .forEach(
+            some ->
+                some.values()
+                    .removeIf(
+                        waiter -> now.monotonicMicros() - waiter.sinceMicros > INTEREST_MICROS));
+    waiters.values().removeIf(Map::isEmpty);
+  }
+
+  private TxnPart tagged(TxnPart part) {
+    TxnPart plain =
+        TxnPart.of(
+            MemberIds.tag(part.txn(), member),
+            shard,
+            part.ts(),
+            part.deadline(),
+            part.coordinator(),
+            part.participants(),
+            part.isolation(),
+            part.snapshot(),
+            part.reads(),
+            part.writes());
+    return part.hasPrograms()
+        ? plain.running(
+            part.programs().stream()
+                .map(
+                    program ->
+                        new BatchedProgram(
+                            MemberIds.tag(program.txn(), member),
+                            program.participants(),
+                            program.code()))
+                .toList())
+        : plain;
+  }
+}

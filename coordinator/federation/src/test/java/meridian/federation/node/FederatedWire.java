@@ -1,0 +1,29 @@
+package meridian.federation.node;
+
+import java.util.Arrays;
+import meridian.chain.Encoder;
+import meridian.codec.MessageCodec;
+import meridian.model.Message;
+import meridian.node.Envelope;
+import meridian.sim.Wire;
+import meridian.wire.BadMessage;
+
+/// Carries envelopes beside the ordinary messages in a simulated network.
+public final class FederatedWire implements Wire {
+  @Override
+  public byte[] encode(Message message) {
+    return Envelopes.wrap(message) instanceof Envelope envelope
+        ? new Encoder().flag(true).raw(envelope.body()).toBytes()
+        : new Encoder().flag(false).raw(MessageCodec.encode(message)).toBytes();
+  }
+
+  @Override
+  public Message decode(byte[] bytes) {
+    byte[] body = Arrays.copyOfRange(bytes, 1, bytes.length);
+    try {
+      return bytes[0] == 1 ? new Envelope(body, false) : MessageCodec.decode(body);
+    } catch (BadMessage malformed) {
+      throw new IllegalStateException(malformed);
+    }
+  }
+}

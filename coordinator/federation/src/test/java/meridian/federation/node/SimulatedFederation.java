@@ -1,0 +1,196 @@
+package meridian.federation.node;
+
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import meridian.coordinate.CoordinatorLimits;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Member;
+import meridian.federation.membership.Server;
+import meridian.federation.membership.SignatureScheme;
+import meridian.federation.membership.TestFederation;
+import meridian.model.Key;
+import meridian.model.Message;
+import meridian.model.NodeId;
+import meridian.model.Outcome;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.Value;
+import meridian.model.Write;
+import meridian.node.Envelope;
+import meridian.node.Input;
+import meridian.node.Stamp;
+import meridian.sim.Machine;
+import meridian.sim.Observer;
+import meridian.sim.SimClock;
+import meridian.sim.SimDisk;
+import meridian.sim.Trace;
+import meridian.sim.World;
+import meridian.storage.records.RecordStore;
+import meridian.txn.ClientMessage;
+import meridian.txn.Reading;
+
+/// Whole federated servers in the simulation kernel, with the keys of [TestFederation] and a client
+/// that sends raw requests.
+public final class SimulatedFederation {
+  private static final NodeId CLIENT = new NodeId(1L << 40);
+  private static final long TIMEOUT_MICROS = 10_000_000;
+
+  private final World world = new World(1, new FederatedWire(), (_, _) -> 1_000, Trace.silent());
+  private final Map<NodeId, ByzantineFault> faults = new TreeMap<>();
+  private final Map<Long, ClientMessage.Reply> replies = new TreeMap<>();
+  private long lastId;
+
+  public SimulatedFederation(Configuration first) {
+    world.network().keepOrder();
+    world.observe(
+        new Observer() {
+          @Override
+          public void sent(NodeId from, NodeId to, Timestamp stamp, Message message) {
+            if (message instanceof ClientMessage.Reply reply) {
+              replies.put(reply.id(), reply);
+            }
+          }
+        });
+    for (Member member : first.members()) {
+      for (Server server : member.servers()) {
+        add(
+            new ServerIdentity(
+                first,
+                SignatureScheme.SIMULATED,
+                member,
+                server.id(),
+                TestFederation.signer(server.id().number())));
+      }
+    }
+    run(500);
+  }
+
+  public void add(ServerIdentity identity) {
+    world
+        .add(
+            identity.self(),
+            new SimClock(0, 0),
+            new SimDisk(new FederatedDisk()),
+            boot ->
+                new ByzantineNode(
+                    new FederatedNode(
+                        identity,
+                        (RecordStore) boot.log(),
+                        boot.state(),
+                        CoordinatorLimits.DEFAULT,
+                        new SplittableRandom(boot.life())),
+                    () -> faults.getOrDefault(boot.id(), ByzantineFault.OFF)))
+        .boot();
+  }
+
+  public World world() {
+    return world;
+  }
+
+  public Machine machine(int server) {
+    return world.machine(new NodeId(server));
+  }
+
+  public FederatedNode node(int server) {
+    return ((ByzantineNode) machine(server).node().orElseThrow()).node();
+  }
+
+  public void lie(int server, ByzantineFault fault) {
+    faults.put(new NodeId(server), fault);
+  }
+
+  /// Loses the messages between replicas that match a receiver and a content, and no others.
+  public void drop(BiPredicate<NodeId, Message> isLost) {
+    world
+        .network()
+        .tamper(
+            (_, to, message) ->
+                message instanceof Envelope envelope && isLost.test(to, Envelopes.open(envelope))
+                    ? List.of()
+                    : List.of(0L));
+  }
+
+  public void run(long millis) {
+    world.runUntil(world.nowMicros() + 1_000 * millis);
+  }
+
+  public Timestamp now() {
+    return Timestamp.ofMicros(SimClock.EPOCH_MICROS + world.nowMicros());
+  }
+
+  public TxnId newTxn() {
+    return new TxnId(now(), 1, ++lastId, 0);
+  }
+
+  /// Sends a request, and runs until it is answered.
+  public ClientMessage.Reply ask(int server, LongFunction<ClientMessage.Request> request) {
+    long id = ++lastId;
+    machine(server).arrive(new Input.Deliver(CLIENT, Stamp.NONE, request.apply(id)));
+    long deadline = world.nowMicros() + 2 * TIMEOUT_MICROS;
+    while (!replies.containsKey(id) && world.nowMicros() < deadline) {
+      run(1);
+    }
+    return Objects.requireNonNull(replies.remove(id), "no reply");
+  }
+
+  public ClientMessage.Reply commit(int server, List<Write> writes) {
+    return ask(
+        server,
+        id ->
+            new ClientMessage.Commit(
+                id, newTxn(), List.of(), writes, Timestamp.ZERO, TIMEOUT_MICROS));
+  }
+
+  /// Commits one value under ascending keys.
+  public ClientMessage.Ended put(int server, String value, String... keys) {
+    var ended =
+        assertInstanceOf(
+            ClientMessage.Ended.class,
+            commit(
+                server,
+                Stream.of(keys)
+                    .<Write>map(key -> new Write.Put(Key.utf8(key), Value.utf8(value)))
+                    .toList()));
+    assertInstanceOf(Outcome.Committed.class, ended.outcome(), ended::toString);
+    return ended;
+  }
+
+  /// @param at zero for the newest values
+  public ClientMessage.ReadDone read(int server, Reading.Mode mode, Timestamp at, String... keys) {
+    return assertInstanceOf(
+        ClientMessage.ReadDone.class,
+        ask(
+            server,
+            id ->
+                new ClientMessage.Read(
+                    id,
+                    Stream.of(keys).map(Key::utf8).map(Reading.Range::point).toList(),
+                    mode,
+                    TIMEOUT_MICROS,
+                    at)));
+  }
+
+  /// The values of a strict read.
+  public List<String> get(int server, String... keys) {
+    ClientMessage.ReadDone done = read(server, Reading.Mode.STRICT, Timestamp.ZERO, keys);
+    assertTrue(done.strong());
+    return values(done);
+  }
+
+  public static List<String> values(ClientMessage.ReadDone done) {
+    return done.results().stream()
+        .flatMap(result -> result.pages().stream())
+        .flatMap(page -> page.rows().stream())
+        .map(row -> row.value().toUtf8())
+        .toList();
+  }
+}
