@@ -1,0 +1,180 @@
+package meridian.federation.replica;
+
+import static meridian.federation.validate.TestParts.CONFIGURATION;
+import static meridian.federation.validate.TestParts.S1;
+import static meridian.federation.validate.TestParts.increment;
+import static meridian.federation.validate.TestParts.local;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import meridian.chain.Hash;
+import meridian.federation.agreement.BlockStore;
+import meridian.federation.replica.TestReplicas.Packet;
+import meridian.federation.transfer.PieceReply;
+import meridian.federation.transfer.Query;
+import meridian.model.Key;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.Value;
+import meridian.model.Write;
+import meridian.storage.CorruptRecord;
+import meridian.storage.TxnRecord;
+import meridian.storage.records.Records;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class StateTransferTest {
+  private static final Key A = Key.utf8("a");
+
+  private final TestReplicas net = new TestReplicas(List.of(S1));
+  private final TestReplicas.Site site = net.site(4, S1);
+  private final TxnId first = net.id(1);
+  private long count = 1;
+  private boolean hasLied;
+
+  @BeforeEach
+  void flushACounter() {
+    net.submit(increment(first, "a"));
+    net.run(50);
+    net.skip(6_000);
+  }
+
+  private void countFor(long millis) {
+    for (long left = millis; left > 0; left -= 100) {
+      net.submit(increment(net.id(1), "a"));
+      count++;
+      net.run(100);
+    }
+  }
+
+  private void write(Write write) {
+    net.submit(local(net.id(1), List.of(), write));
+    net.run(50);
+  }
+
+  private void assertRestored() {
+    assertTrue(site.replica.isAvailable());
+    net.assertEverywhere(count, S1, "a");
+    assertEquals(outcomes(net.replica(1, S1)), outcomes(site.replica));
+  }
+
+  private static List<TxnRecord> outcomes(FederatedReplica replica) {
+    return replica.state().versions().outcomes(Optional.empty(), Timestamp.MAX, 1_000);
+  }
+
+  private boolean hasTransferred() {
+    return net.delivered.stream()
+        .anyMatch(
+            packet ->
+                packet.message() instanceof ReplicaMessage.FetchState fetch
+                    && fetch.query() instanceof Query.OfCheckpoint);
+  }
+
+  @Test
+  void anEmptyDiskGetsTheStateWhileWritesGoOn() {
+    write(new Write.Put(Key.utf8("a1"), Value.EMPTY));
+    write(new Write.Delete(Key.utf8("a1")));
+    net.skip(11_000);
+    net.skip(100_000);
+    for (int i = 0; i < 3; i++) {
+      write(new Write.Put(Key.utf8("a2"), Value.wrap(new byte[300_000 + i])));
+    }
+    site.disk.wipe();
+    site.log.wipe();
+    site.restart();
+    site.replica.transferState(CONFIGURATION);
+    countFor(6_000);
+    assertRestored();
+    assertEquals(
+        Optional.empty(), new BlockStore(new Records(site.log.copy().open()), S1).committed(1));
+  }
+
+  @Test
+  void piecesStayTheSameWhileTheChainGrows() {
+    site.replica.transferState(CONFIGURATION);
+    countFor(3_000);
+    List<Packet> before = List.copyOf(net.delivered);
+    net.skip(11_000);
+    countFor(200);
+    for (Packet packet : before) {
+      if (packet.from() == 1
+          && packet.message() instanceof ReplicaMessage.StateReply(_, PieceReply reply)) {
+        net.delivered.clear();
+        net.send(
+            new Packet(
+                4, 1, new ReplicaMessage.FetchState(S1, reply.query(), reply.body().isPresent())));
+        net.run(50);
+        assertTrue(net.delivered.contains(packet), reply.query().toString());
+      }
+    }
+    assertRestored();
+  }
+
+  @Test
+  void aFaultyPeerCannotPlantAValue() {
+    write(new Write.Put(Key.utf8("a1"), Value.utf8("genuine")));
+    net.forges = this::forged;
+    site.replica.transferState(CONFIGURATION);
+    countFor(6_000);
+    assertTrue(hasLied);
+    assertRestored();
+  }
+
+  /// The first peer that is asked for the value lies about it.
+  private Packet forged(Packet packet) {
+    if (!(packet.message() instanceof ReplicaMessage.StateReply(_, PieceReply reply))
+        || reply.body().isEmpty()
+        || hasLied) {
+      return packet;
+    }
+    String body = new String(reply.body().get().unsafeBytes(), StandardCharsets.ISO_8859_1);
+    hasLied = body.contains("genuine");
+    byte[] bytes = body.replace("genuine", "planted").getBytes(StandardCharsets.ISO_8859_1);
+    return new Packet(
+        packet.from(),
+        packet.to(),
+        new ReplicaMessage.StateReply(
+            S1, new PieceReply(reply.query(), Hash.of(bytes), Optional.of(Value.wrap(bytes)))));
+  }
+
+  @Test
+  void anInterruptedTransferStartsAgain() {
+    net.drops =
+        packet ->
+            packet.message() instanceof ReplicaMessage.FetchState fetch
+                && fetch.query() instanceof Query.OutcomeRows;
+    site.replica.transferState(CONFIGURATION);
+    net.run(5_000);
+    net.drops = _ -> false;
+    site.restart();
+    assertFalse(site.replica.state().isWhole());
+    countFor(4_000);
+    assertRestored();
+  }
+
+  @Test
+  void damagedTablesCauseATransfer() {
+    assertTrue(site.disk.corruptTables(S1, new Random(1)));
+    site.restart();
+    countFor(4_000);
+    assertRestored();
+  }
+
+  @Test
+  void damagedRecordsAreRepairedInPlace() {
+    assertTrue(site.disk.corruptVersion(S1, A, new Random(1)));
+    assertTrue(site.disk.corruptOutcome(new Random(1)));
+    site.restart();
+    site.replica.damaged(
+        assertThrows(CorruptRecord.class, () -> site.replica.state().versions().outcome(first)));
+    countFor(2_000);
+    assertRestored();
+    assertFalse(hasTransferred());
+  }
+}

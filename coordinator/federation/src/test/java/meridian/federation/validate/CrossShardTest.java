@@ -1,0 +1,155 @@
+package meridian.federation.validate;
+
+import static meridian.federation.validate.TestParts.BOTH;
+import static meridian.federation.validate.TestParts.S1;
+import static meridian.federation.validate.TestParts.S2;
+import static meridian.federation.validate.TestParts.across;
+import static meridian.federation.validate.TestParts.committee;
+import static meridian.federation.validate.TestParts.increment;
+import static meridian.federation.validate.TestParts.number;
+import static meridian.federation.validate.TestParts.part;
+import static meridian.federation.validate.TestParts.payment;
+import static meridian.federation.validate.TestParts.running;
+import static meridian.federation.validate.TestParts.signed;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.chain.Hash;
+import meridian.federation.block.CommitProof;
+import meridian.federation.block.Phase;
+import meridian.federation.entry.ProvenReceipt;
+import meridian.federation.entry.Receipt;
+import meridian.federation.entry.Request;
+import meridian.federation.entry.Submission;
+import meridian.federation.membership.TestFederation;
+import meridian.log.Decision;
+import meridian.model.AbortReason;
+import meridian.model.Key;
+import meridian.model.Limits;
+import meridian.model.TxnId;
+import meridian.model.Value;
+import meridian.model.Write;
+import org.junit.jupiter.api.Test;
+
+class CrossShardTest {
+  private final TestChain one = new TestChain(S1);
+  private final TestChain two = new TestChain(S2);
+  private final TxnId txn = one.id(1);
+
+  private Submission decide(ProvenReceipt... votes) {
+    return new Submission.Decide(txn, List.of(votes));
+  }
+
+  @Test
+  void aDecisionNeedsTheOtherVotes() {
+    ProvenReceipt own = one.receipt(signed(across(txn, S1)));
+    ProvenReceipt yes = two.receipt(signed(across(txn, S2)));
+    one.assertRejected(decide());
+    one.assertRejected(decide(own));
+    one.assertRejected(decide(two.receipt(signed(across(two.id(2), S2)))));
+    one.assertRejected(
+        decide(
+            new ProvenReceipt(
+                new Receipt(txn, BOTH, Hash.ZERO, Verdicts.ORPHANED),
+                yes.index(),
+                yes.path(),
+                yes.proof())));
+    one.assertRejected(decide(yes), Verdicts.ORPHANED);
+    one.commit(decide(yes));
+    assertEquals(1, number(one.follower.state(), "a"));
+  }
+
+  @Test
+  void aPrepareCertificateProvesNoVote() {
+    one.vote(across(txn, S1));
+    ProvenReceipt yes = two.receipt(signed(across(txn, S2)));
+    CommitProof prepared =
+        CommitProof.of(TestFederation.certify(committee(S2), Phase.PREPARE, yes.proof().header()));
+    one.assertRejected(decide(new ProvenReceipt(yes.receipt(), yes.index(), yes.path(), prepared)));
+  }
+
+  @Test
+  void aYesForAnotherPlanAborts() {
+    ProvenReceipt debit = one.receipt(signed(running(txn, S1, payment("org1", 1))));
+    two.vote(running(txn, S2, payment("org1", 1_000)));
+    two.commit(decide(debit));
+    assertEquals(0, number(two.follower.state(), "y"));
+  }
+
+  @Test
+  void aFenceNeedsAnOldYes() {
+    var fence = new Submission.Fence(one.receipt(signed(across(txn, S1))));
+    var onNo = new Submission.Fence(one.receipt(signed(across(one.id(2), S1))));
+    two.assertRejected(fence);
+    two.after(5_001);
+    two.assertRejected(onNo);
+    two.commit(fence);
+    two.assertRejected(signed(across(txn, S2)));
+  }
+
+  @Test
+  void anIdThatWasUsedLocallyIsFencedWithoutChangingItsOutcome() {
+    Decision local = one.vote(increment(txn, "a"));
+    var fence = new Submission.Fence(two.receipt(signed(across(txn, S2))));
+    one.after(5_001);
+    two.commit(decide(one.receipt(fence)));
+    assertEquals(0, number(two.follower.state(), "z"));
+    assertEquals(local, one.follower.state().versions().outcome(txn).orElseThrow().decision());
+  }
+
+  @Test
+  void anIdThatWasFencedInABatchGetsNoSecondReceipt() {
+    TxnId program = txn.nextAttempt();
+    one.vote(running(txn, S1, payment("org1", 1)));
+    one.after(5_001);
+    one.commit(new Submission.Fence(two.receipt(signed(across(program, S2)))));
+    one.commit(decide(two.receipt(signed(1, S2, new Request.Cancel(txn, BOTH)))));
+    one.assertRejected(signed(across(program, S1)));
+  }
+
+  @Test
+  void aCommitIsNeverFencedBeforeOrAfterItIsForgotten() {
+    ProvenReceipt own = one.receipt(signed(across(txn, S1)));
+    ProvenReceipt other = two.receipt(signed(across(txn, S2)));
+    one.commit(decide(other));
+    learnWhatIsSettled();
+    assertTrue(one.follower.index().get(ChainIndex.receipt(txn)).isPresent());
+    one.assertRejected(new Submission.Fence(other));
+
+    two.commit(decide(own));
+    learnWhatIsSettled();
+    assertEquals(Optional.empty(), one.follower.index().get(ChainIndex.receipt(txn)));
+    one.assertRejected(new Submission.Fence(other));
+  }
+
+  private void learnWhatIsSettled() {
+    one.commit(new Submission.Settled(two.after(700_000).proof()));
+    one.after(700_000);
+    one.follower.index().forget(one.follower.settlement());
+  }
+
+  @Test
+  void aMemberThatHeldAKeyForLongLeavesItToOthers() {
+    one.vote(across(txn, S1));
+    one.after(3_000);
+    one.commit(decide(two.receipt(signed(across(txn, S2)))));
+    assertEquals(AbortReason.Kind.OVERLOADED, one.refusal(across(one.id(1), S1)));
+    assertInstanceOf(Decision.Commit.class, one.vote(across(one.id(2), S1)));
+    one.after(3_000);
+    assertEquals(AbortReason.Kind.LOCK_CONFLICT, one.refusal(across(one.id(1), S1)));
+  }
+
+  @Test
+  void eachMemberHasItsOwnShareOfUndecidedParts() {
+    Value large = Value.wrap(new byte[Limits.VALUE_BYTES_MAX]);
+    List<Write> writes =
+        Stream.of("a1", "a2", "a3").<Write>map(key -> new Write.Put(Key.utf8(key), large)).toList();
+    one.vote(part(txn, S1, BOTH, List.of(), writes));
+    assertEquals(AbortReason.Kind.OVERLOADED, one.refusal(across(one.id(1), S1)));
+    assertInstanceOf(Decision.Commit.class, one.vote(across(one.id(2), S1)));
+  }
+}

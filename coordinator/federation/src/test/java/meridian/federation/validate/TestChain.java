@@ -1,0 +1,124 @@
+package meridian.federation.validate;
+
+import static meridian.federation.validate.TestParts.CONFIGURATION;
+import static meridian.federation.validate.TestParts.DOMAIN;
+import static meridian.federation.validate.TestParts.START_MILLIS;
+import static meridian.federation.validate.TestParts.committee;
+import static meridian.federation.validate.TestParts.signed;
+/// A shard's chain without agreement: a leader builds each block, and a follower validates it.
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.chain.InvalidChain;
+import meridian.federation.block.Block;
+import meridian.federation.block.ChainHead;
+import meridian.federation.block.CommitProof;
+import meridian.federation.block.CommittedBlock;
+import meridian.federation.block.Contents;
+import meridian.federation.block.Phase;
+import meridian.federation.entry.Entry;
+import meridian.federation.entry.MemberIds;
+import meridian.federation.entry.ProvenReceipt;
+import meridian.federation.entry.Submission;
+import meridian.federation.membership.TestFederation;
+import meridian.federation.membership.View;
+import meridian.log.Decision;
+import meridian.model.AbortReason;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.state.ShardState;
+import meridian.state.VersionStore;
+import meridian.storage.Tables;
+import meridian.storage.lmdb.StoredRecords;
+import meridian.storage.memory.MemoryDisk;
+import meridian.storage.memory.MemoryRecords;
+import meridian.storage.records.Records;
+
+final class TestChain {
+  final Validator leader;
+  final Validator follower;
+  Timestamp time = Timestamp.ofMillis(START_MILLIS);
+  private final ShardId shard;
+  private long sequence;
+
+  TestChain(ShardId shard) {
+    this.shard = shard;
+    this.leader = validator(shard);
+    this.follower = validator(shard);
+  }
+
+  static Validator validator(ShardId shard) {
+    var versions = new VersionStore(shard, new MemoryDisk(new StoredRecords()).openState());
+    return new Validator(
+        DOMAIN,
+        new ShardState(shard, versions, Tables.empty()),
+        new ChainIndex(new Records(new MemoryRecords().open()), shard),
+        ValidatorState.genesis(CONFIGURATION, shard));
+  }
+
+  TxnId id(int member) {
+    return MemberIds.tag(new TxnId(time, shard.number(), sequence++, 0), member);
+  }
+
+  /// Commits an empty block some time later.
+  CommittedBlock after(long millis) {
+    time = time.plusMillis(millis);
+    return commit();
+  }
+
+  CommittedBlock commit(Submission... submissions) {
+    Block block = build(submissions);
+    follower.validate(block);
+    ChainHead head = leader.applied().head().append(block);
+    leader.apply(head, _ -> {});
+    follower.apply(head, _ -> {});
+    return new CommittedBlock(
+        block,
+        CommitProof.of(TestFederation.certify(committee(shard), Phase.COMMIT, block.header())));
+  }
+
+  ProvenReceipt receipt(Submission submission) {
+    return ProvenReceipt.allIn(commit(submission)).getFirst();
+  }
+
+  Decision vote(TxnPart part) {
+    return Entry.decode(commit(signed(part)).block().entries().getFirst()).verdict().orElseThrow();
+  }
+
+  AbortReason.Kind refusal(TxnPart part) {
+    return assertInstanceOf(Decision.Abort.class, vote(part)).reason().kind();
+  }
+
+  Block build(Submission... submissions) {
+    BlockBuilder block = leader.begin(time);
+    List.of(submissions).forEach(block::add);
+    return child(block.finish());
+  }
+
+  Block child(Contents contents) {
+    return leader.applied().head().child(View.first(CONFIGURATION), false, time, contents);
+  }
+
+  /// The leader includes submissions without checking them.
+  void assertRejected(Submission... submissions) {
+    assertRejected(build(submissions));
+  }
+
+  /// The leader claims a verdict.
+  void assertRejected(Submission submission, Decision verdict) {
+    var entry = new Entry(submission, Optional.of(verdict));
+    BlockBuilder block = leader.begin(time);
+    block.add(entry, entry.encode());
+    assertRejected(child(block.finish()));
+  }
+
+  void assertRejected(Block block) {
+    assertThrows(InvalidChain.class, () -> follower.validate(block));
+    leader.rewind();
+    follower.rewind();
+  }
+}

@@ -1,0 +1,143 @@
+package meridian.federation.validate;
+
+import static meridian.federation.validate.TestParts.S1;
+import static meridian.federation.validate.TestParts.S2;
+import static meridian.federation.validate.TestParts.across;
+import static meridian.federation.validate.TestParts.increment;
+import static meridian.federation.validate.TestParts.local;
+import static meridian.federation.validate.TestParts.number;
+import static meridian.federation.validate.TestParts.payment;
+import static meridian.federation.validate.TestParts.running;
+import static meridian.federation.validate.TestParts.signed;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.InvalidChain;
+import meridian.federation.block.Block;
+import meridian.federation.block.Contents;
+import meridian.federation.entry.Request;
+import meridian.federation.entry.Submission;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Observed;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.model.Value;
+import meridian.model.Write;
+import meridian.storage.Tables;
+import org.junit.jupiter.api.Test;
+
+class ValidatorFuzzTest {
+  private final Random random = new Random(1);
+  private final TestChain one = new TestChain(S1);
+  private final TestChain two = new TestChain(S2);
+
+  /// The auditor applies blocks late, and discards its speculative state in between.
+  @Test
+  void verdictsOnSignedGarbageDoNotDependOnWhatIsApplied() {
+    Validator auditor = TestChain.validator(S1);
+    List<Block> unapplied = new ArrayList<>();
+    for (int i = 0; i < 1_500; i++) {
+      one.time = one.time.plusMillis(random.nextInt(50) == 0 ? 100_000 : random.nextInt(3));
+      Optional<Submission> next =
+          decision()
+              .or(this::garbledRequest)
+              .filter(
+                  any ->
+                      one.leader.admission().admits(any)
+                          && one.leader.eligibility(any) == Eligibility.READY);
+      unapplied.add(one.commit(next.stream().toArray(Submission[]::new)).block());
+      auditor.validate(unapplied.getLast());
+      if (random.nextInt(40) == 0) {
+        auditor.rewind();
+        unapplied.forEach(auditor::extend);
+      }
+      while (unapplied.size() > random.nextInt(30)) {
+        auditor.apply(auditor.applied().head().append(unapplied.removeFirst()), _ -> {});
+      }
+    }
+    unapplied.forEach(block -> auditor.apply(auditor.applied().head().append(block), _ -> {}));
+    assertEquals(one.leader.state().digest(), auditor.state().digest());
+    assertNotEquals(0, number(auditor.state(), "b"));
+  }
+
+  private Optional<Submission> decision() {
+    if (random.nextBoolean()) {
+      return Optional.empty();
+    }
+    return one.leader.state().prepared().values().stream()
+        .map(Tables.Prepared::part)
+        .findFirst()
+        .map(this::decision);
+  }
+
+  /// Each vote comes from a new chain, where nothing is locked.
+  private Submission decision(TxnPart part) {
+    TxnPart other =
+        part.hasPrograms() ? running(part.txn(), S2, payment("org1", 3)) : across(part.txn(), S2);
+    var chain = new TestChain(S2);
+    chain.time = part.txn().begin();
+    return new Submission.Decide(part.txn(), List.of(chain.receipt(signed(other))));
+  }
+
+  private Optional<Submission> garbledRequest() {
+    TxnId txn = one.id(1);
+    Key key = Key.utf8("a" + random.nextInt(3));
+    long slot = Math.max(0, one.leader.state().slot() - random.nextInt(8));
+    TxnPart part =
+        switch (random.nextInt(5)) {
+          case 0 -> across(txn, S1);
+          case 1 -> running(txn, S1, payment("org1", 3));
+          case 2 ->
+              local(
+                  txn,
+                  List.of(new Observed(KeyRange.of(Key.EMPTY, key), slot)),
+                  new Write.Delete(key));
+          case 3 ->
+              local(
+                  txn,
+                  List.of(
+                      new Observed(KeyRange.point(Key.EMPTY), slot),
+                      new Observed(KeyRange.NONE, slot)),
+                  new Write.Put(key, Value.utf8("text")));
+          default -> increment(txn, key.toUtf8());
+        };
+    try {
+      return Optional.of(
+          signed(
+              1,
+              S1,
+              Decoder.decode(
+                  Mutations.of(Encoder.encode(new Request.Vote(part)::write), random),
+                  Request::read)));
+    } catch (InvalidChain malformed) {
+      return Optional.empty();
+    }
+  }
+
+  @Test
+  void noChangeOfALeafIsAccepted() {
+    TxnId txn = one.id(1);
+    Block block =
+        one.build(
+            signed(running(txn, S1, payment("org1", 3))),
+            new Submission.Decide(
+                txn, List.of(two.receipt(signed(running(txn, S2, payment("org1", 3)))))));
+    for (int i = 0; i < 1_000; i++) {
+      List<Value> leaves = new ArrayList<>(block.entries());
+      int at = random.nextInt(leaves.size());
+      leaves.set(at, Value.wrap(Mutations.of(leaves.get(at).unsafeBytes(), random)));
+      if (!leaves.equals(block.entries())) {
+        one.assertRejected(
+            one.child(new Contents(block.header().settled(), leaves, Optional.empty())));
+      }
+    }
+    one.follower.validate(block);
+  }
+}
