@@ -4,13 +4,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NavigableMap;
 import meridian.federation.entry.Request;
 import meridian.federation.entry.SignedRequest;
 import meridian.federation.validate.BlockBuilder;
 import meridian.federation.validate.Eligibility;
+import meridian.federation.validate.LockSearch;
 import meridian.federation.validate.Validator;
-import meridian.model.Key;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.node.Now;
@@ -26,10 +25,14 @@ final class BlockFiller {
   /// its way.
   private static final long SHORT_WAIT_MICROS = 30_000;
 
+  /// Beyond this much work for one block, requests get their votes without waiting.
+  private static final long SEARCHED_MAX = 200_000;
+
   private final Validator validator;
   private final BlockBuilder block;
   private final Now now;
   private final LockTable heldBack = new LockTable();
+  private long searched;
 
   BlockFiller(Validator validator, BlockBuilder block, Now now) {
     this.validator = validator;
@@ -82,15 +85,17 @@ final class BlockFiller {
 
   private boolean holdsBack(SubmissionQueue.Item item) {
     if (validator.locks().isEmpty()
+        || searched > SEARCHED_MAX
         || !(item.submission instanceof SignedRequest signed
             && signed.request() instanceof Request.Vote(TxnPart part))) {
       return false;
     }
-    NavigableMap<TxnId, Key> holders = validator.locks().conflicts(part);
-    boolean isLocked = !holders.isEmpty();
-    NavigableMap<TxnId, Key> obstacles = isLocked ? holders : heldBack.conflicts(part);
-    if (obstacles.isEmpty()
-        || now.monotonicMicros() - item.sinceMicros >= waitMicros(part, obstacles.firstKey())) {
+    searched += LockSearch.cost(validator.locks(), part) + LockSearch.cost(heldBack, part);
+    var holder = LockSearch.oldest(validator.locks(), part);
+    boolean isLocked = holder.isPresent();
+    var obstacle = holder.or(() -> LockSearch.oldest(heldBack, part));
+    if (obstacle.isEmpty()
+        || now.monotonicMicros() - item.sinceMicros >= waitMicros(part, obstacle.get().getKey())) {
       return false;
     }
     if (isLocked && !heldBack.contains(part.txn())) {

@@ -1,5 +1,6 @@
 package meridian.federation.transfer;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -17,12 +18,15 @@ import meridian.state.VersionStore;
 import meridian.storage.Tables;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
+import meridian.validation.ScanBudget;
 
 /// Reads the state after an earlier block, provided that the chain has logged no collection since.
 /// It leaves out whatever any replica may have collected, so all honest replicas produce the same
 /// pieces.
 final class CheckpointReader {
-  private static final int OUTCOMES_PER_READ = 2_000;
+  private static final int ROWS_PER_STEP = 2_000;
+
+  private record Scan(Query query, Query.OfCheckpoint position, Piece piece) {}
 
   private final Timestamp id;
   private final VersionStore versions;
@@ -33,6 +37,7 @@ final class CheckpointReader {
   private final Timestamp beginMax;
   private final byte[] manifest;
   private final ToLongFunction<TxnId> endedAt;
+  private Optional<Scan> unfinished = Optional.empty();
 
   /// @param endedAt the height at which a transaction ended; it may be 0 unless that was after the
   ///   checkpoint
@@ -48,89 +53,116 @@ final class CheckpointReader {
     this.endedAt = endedAt;
   }
 
-  Optional<Piece> read(Query.OfCheckpoint query) {
-    if (!query.checkpoint().equals(id)) {
+  Timestamp id() {
+    return id;
+  }
+
+  /// Takes one step of bounded work, since any number of later rows may lie between those of a
+  /// piece.
+  ///
+  /// @return nothing if the same query needs another step
+  Optional<Piece> step(Query.OfCheckpoint query) {
+    Scan scan =
+        unfinished
+            .filter(begun -> begun.query.equals(query))
+            .orElseGet(() -> new Scan(query, query, new Piece()));
+    var budget = new ScanBudget(ROWS_PER_STEP);
+    Optional<Query.OfCheckpoint> rest =
+        switch (scan.position) {
+          case Query.ManifestBytes bytes -> Optional.of(readManifest(bytes.offset(), scan.piece));
+          case Query.VersionRows rows -> Optional.of(readVersions(rows, scan.piece, budget));
+          case Query.OutcomeRows rows -> Optional.of(readOutcomes(rows, scan.piece));
+          case Query.IndexRows rows -> readIndex(rows, scan.piece);
+        };
+    unfinished =
+        rest.filter(next -> !scan.piece.isFull() && next.getClass() == query.getClass())
+            .map(next -> new Scan(query, next, scan.piece));
+    if (unfinished.isPresent()) {
       return Optional.empty();
     }
-    return Optional.of(
-        switch (query) {
-          case Query.ManifestBytes bytes -> manifestFrom(Math.min(bytes.offset(), manifest.length));
-          case Query.VersionRows rows -> versionsFrom(rows);
-          case Query.OutcomeRows rows -> outcomesAfter(rows.after());
-          case Query.IndexRows rows -> indexFrom(rows.from());
-        });
+    rest.ifPresent(scan.piece::followedBy);
+    return Optional.of(scan.piece);
   }
 
-  private Piece manifestFrom(int offset) {
-    int end = Math.min(manifest.length, offset + Piece.BYTES_TARGET);
-    return new Piece()
-        .add(Arrays.copyOfRange(manifest, offset, end))
-        .followedBy(
-            end < manifest.length
-                ? new Query.ManifestBytes(id, end)
-                : new Query.VersionRows(id, Key.EMPTY, Timestamp.MAX));
+  private Query.OfCheckpoint readManifest(int offset, Piece piece) {
+    int start = Math.min(offset, manifest.length);
+    int end = Math.min(manifest.length, start + Piece.BYTES_TARGET);
+    piece.add(Arrays.copyOfRange(manifest, start, end));
+    return end < manifest.length
+        ? new Query.ManifestBytes(id, end)
+        : new Query.VersionRows(id, Key.EMPTY, Timestamp.MAX);
   }
 
-  private Piece versionsFrom(Query.VersionRows query) {
-    var piece = new Piece().followedBy(new Query.OutcomeRows(id, Optional.empty()));
+  private Query.OfCheckpoint readVersions(
+      Query.VersionRows position, Piece piece, ScanBudget budget) {
+    List<Query.VersionRows> rest = new ArrayList<>(1);
     versions.scan(
-        KeyRange.from(query.from()),
+        KeyRange.from(position.from()),
         false,
-        (key, _) ->
-            addVersions(key, key.equals(query.from()) ? query.atMost() : Timestamp.MAX, piece));
-    return piece;
+        (key, newest) -> {
+          budget.visited(key, newest);
+          readKey(
+                  key,
+                  key.equals(position.from()) ? position.atMost() : Timestamp.MAX,
+                  piece,
+                  budget)
+              .ifPresent(rest::add);
+          return rest.isEmpty();
+        });
+    return rest.isEmpty() ? new Query.OutcomeRows(id, Optional.empty()) : rest.getFirst();
   }
 
-  /// Returns whether all of them fit.
-  private boolean addVersions(Key key, Timestamp atMost, Piece piece) {
+  /// Returns where to go on, if the piece is full or the budget is spent.
+  private Optional<Query.VersionRows> readKey(
+      Key key, Timestamp atMost, Piece piece, ScanBudget budget) {
     Optional<Version> next = versions.asOf(key, Timestamp.min(atMost, tables.ctsMax()));
     while (next.isPresent()) {
       Version version = next.get();
+      budget.visited(key, version);
       boolean isOldest = version.slot() <= tables.horizonSlot();
       if (version.slot() <= tables.slot() && !(isOldest && version.value().isEmpty())) {
-        if (piece.isFull()) {
-          piece.followedBy(new Query.VersionRows(id, key, version.ts()));
-          return false;
-        }
         piece.add(key, RecordCodec.encode(version));
+      }
+      if (!isOldest && (piece.isFull() || budget.isSpent())) {
+        return Optional.of(new Query.VersionRows(id, key, before(version)));
       }
       next = isOldest ? Optional.empty() : versions.asOf(key, before(version));
     }
-    return true;
+    return piece.isFull() || budget.isSpent()
+        ? Optional.of(new Query.VersionRows(id, key.next(), Timestamp.MAX))
+        : Optional.empty();
   }
 
   static Timestamp before(Version version) {
     return new Timestamp(version.ts().packed() - 1);
   }
 
-  private Piece outcomesAfter(Optional<TxnId> after) {
-    var piece = new Piece();
-    List<TxnRecord> page = versions.outcomes(after, beginMax, OUTCOMES_PER_READ);
-    while (!page.isEmpty()) {
-      for (TxnRecord outcome : page) {
-        if (!settlement.covers(outcome.txn(), outcome.participants())
-            && endedAt.applyAsLong(outcome.txn()) <= height
-            && piece.add(RecordCodec.encode(outcome)).isFull()) {
-          return piece.followedBy(new Query.OutcomeRows(id, Optional.of(outcome.txn())));
-        }
+  private Query.OfCheckpoint readOutcomes(Query.OutcomeRows position, Piece piece) {
+    Query.OfCheckpoint rest = new Query.IndexRows(id, Key.EMPTY);
+    for (TxnRecord outcome : versions.outcomes(position.after(), beginMax, ROWS_PER_STEP)) {
+      if (piece.isFull()) {
+        break;
       }
-      page = versions.outcomes(Optional.of(page.getLast().txn()), beginMax, OUTCOMES_PER_READ);
+      if (!settlement.covers(outcome.txn(), outcome.participants())
+          && endedAt.applyAsLong(outcome.txn()) <= height) {
+        piece.add(RecordCodec.encode(outcome));
+      }
+      rest = new Query.OutcomeRows(id, Optional.of(outcome.txn()));
     }
-    return piece.followedBy(new Query.IndexRows(id, Key.EMPTY));
+    return rest;
   }
 
-  private Piece indexFrom(Key from) {
-    var piece = new Piece();
-    for (var next = index.ceiling(from);
-        next.isPresent();
-        next = index.ceiling(next.get().name().next())) {
-      ChainIndex.Row row = next.get();
-      if (row.height() <= height
-          && !row.isSettled(settlement)
-          && piece.add(Encoder.encode(row::write)).isFull()) {
-        return piece.followedBy(new Query.IndexRows(id, row.name().next()));
+  private Optional<Query.OfCheckpoint> readIndex(Query.IndexRows position, Piece piece) {
+    Key from = position.from();
+    for (int i = 0; i < ROWS_PER_STEP && !piece.isFull(); i++) {
+      Optional<ChainIndex.Row> next = index.ceiling(from);
+      if (next.isEmpty()) {
+        return Optional.empty();
       }
+      next.filter(row -> row.height() <= height && !row.isSettled(settlement))
+          .ifPresent(row -> piece.add(Encoder.encode(row::write)));
+      from = next.get().name().next();
     }
-    return piece;
+    return Optional.of(new Query.IndexRows(id, from));
   }
 }

@@ -50,9 +50,8 @@ final class Piece {
     return this;
   }
 
-  Piece followedBy(Query query) {
+  void followedBy(Query query) {
     next = Optional.of(query);
-    return this;
   }
 
   boolean isFull() {

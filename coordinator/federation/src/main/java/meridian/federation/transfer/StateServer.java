@@ -1,6 +1,8 @@
 package meridian.federation.transfer;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -82,10 +84,19 @@ public final class StateServer {
       return;
     }
     serveAtMicros = now.monotonicMicros() + SERVE_MICROS;
-    waiting.forEach(
-        (peer, asked) ->
-            read(peer, asked.query).ifPresent(piece -> replies.accept(peer, reply(asked, piece))));
-    waiting.clear();
+    for (NodeId peer : List.copyOf(waiting.keySet())) {
+      Asked asked = Objects.requireNonNull(waiting.get(peer));
+      Optional<Piece> piece = read(peer, asked.query);
+      piece.ifPresent(whole -> replies.accept(peer, reply(asked, whole)));
+      // A checkpoint may take more steps, or its block may be about to be applied.
+      if (piece.isPresent() || !(asked.query instanceof Query.OfCheckpoint)) {
+        waiting.remove(peer);
+      }
+    }
+    deleteLateOutcomes();
+  }
+
+  private void deleteLateOutcomes() {
     Key from = Key.EMPTY;
     for (int i = 0; i < DELETIONS_PER_STEP && hasLateOutcomes && checkpoints.isEmpty(); i++) {
       Optional<Key> next = lateOutcomes.ceiling(from);
@@ -107,7 +118,9 @@ public final class StateServer {
     ShardState state = validator.state();
     return switch (query) {
       case Query.OfCheckpoint piece ->
-          Optional.ofNullable(checkpoints.get(peer)).flatMap(reader -> reader.read(piece));
+          Optional.ofNullable(checkpoints.get(peer))
+              .filter(reader -> reader.id().equals(piece.checkpoint()))
+              .flatMap(reader -> reader.step(piece));
       case Query.OneVersion one when one.slot() <= state.slot() ->
           version(one).map(found -> new Piece().add(one.key(), RecordCodec.encode(found)));
       case Query.OneOutcome one when one.slot() <= state.slot() ->

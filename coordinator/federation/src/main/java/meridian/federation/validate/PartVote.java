@@ -42,7 +42,7 @@ final class PartVote {
   }
 
   Decision cast() {
-    tip.work().add((long) part.reads().size() + part.writes().size());
+    tip.work().add(LockSearch.cost(tail.locks(), part));
     TxnPart validated = withoutScansAtVote();
     Optional<AbortReason> refusal =
         endedProgram().or(this::lockingLimits).or(() -> oversizedReads(validated));
@@ -187,9 +187,7 @@ final class PartVote {
   }
 
   private Optional<AbortReason> lockConflict() {
-    return tail.locks().isEmpty()
-        ? Optional.empty()
-        : Optional.ofNullable(tail.locks().conflicts(part).firstEntry())
-            .map(holder -> AbortReason.heldBy(holder.getValue(), holder.getKey()));
+    return LockSearch.oldest(tail.locks(), part)
+        .map(holder -> AbortReason.heldBy(holder.getValue(), holder.getKey()));
   }
 }

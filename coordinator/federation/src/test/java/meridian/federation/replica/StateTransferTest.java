@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
 import meridian.chain.Hash;
 import meridian.federation.agreement.BlockStore;
 import meridian.federation.replica.TestReplicas.Packet;
@@ -27,8 +28,10 @@ import meridian.storage.CorruptRecord;
 import meridian.storage.TxnRecord;
 import meridian.storage.records.Records;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class StateTransferTest {
   private static final Key A = Key.utf8("a");
 
@@ -89,7 +92,7 @@ class StateTransferTest {
     site.log.wipe();
     site.restart();
     site.replica.transferState(CONFIGURATION);
-    countFor(6_000);
+    countFor(3_000);
     assertRestored();
     assertEquals(
         Optional.empty(), new BlockStore(new Records(site.log.copy().open()), S1).committed(1));
@@ -101,6 +104,13 @@ class StateTransferTest {
     countFor(3_000);
     List<Packet> before = List.copyOf(net.delivered);
     net.skip(11_000);
+    net.submit(
+        local(
+            net.id(1),
+            List.of(),
+            IntStream.range(1_000, 3_100)
+                .mapToObj(i -> new Write.Delete(Key.utf8("a" + i)))
+                .toArray(Write[]::new)));
     countFor(200);
     for (Packet packet : before) {
       if (packet.from() == 1
@@ -109,7 +119,7 @@ class StateTransferTest {
         net.send(
             new Packet(
                 4, 1, new ReplicaMessage.FetchState(S1, reply.query(), reply.body().isPresent())));
-        net.run(50);
+        net.run(200);
         assertTrue(net.delivered.contains(packet), reply.query().toString());
       }
     }
@@ -121,7 +131,7 @@ class StateTransferTest {
     write(new Write.Put(Key.utf8("a1"), Value.utf8("genuine")));
     net.forges = this::forged;
     site.replica.transferState(CONFIGURATION);
-    countFor(6_000);
+    countFor(3_000);
     assertTrue(hasLied);
     assertRestored();
   }
@@ -154,7 +164,7 @@ class StateTransferTest {
     net.drops = _ -> false;
     site.restart();
     assertFalse(site.replica.state().isWhole());
-    countFor(4_000);
+    countFor(2_000);
     assertRestored();
   }
 
@@ -162,7 +172,7 @@ class StateTransferTest {
   void damagedTablesCauseATransfer() {
     assertTrue(site.disk.corruptTables(S1, new Random(1)));
     site.restart();
-    countFor(4_000);
+    countFor(2_000);
     assertRestored();
   }
 

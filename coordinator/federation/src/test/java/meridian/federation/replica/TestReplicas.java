@@ -4,8 +4,6 @@ import static meridian.federation.validate.TestParts.CONFIGURATION;
 import static meridian.federation.validate.TestParts.DOMAIN;
 import static meridian.federation.validate.TestParts.START_MILLIS;
 import static meridian.federation.validate.TestParts.number;
-/// Four members with two shards, on a network without delay. Every message passes through its
-// codec.
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayDeque;
@@ -38,6 +36,7 @@ import meridian.storage.memory.MemoryRecords;
 import meridian.storage.records.RecordStore;
 import meridian.storage.records.Records;
 
+/// Four members with two shards, on a network without delay. Every message passes through its
 final class TestReplicas {
   private static final long TICK_MILLIS = 50;
 

@@ -5,7 +5,6 @@ import static meridian.federation.validate.TestParts.DOMAIN;
 import static meridian.federation.validate.TestParts.START_MILLIS;
 import static meridian.federation.validate.TestParts.committee;
 import static meridian.federation.validate.TestParts.signed;
-/// A shard's chain without agreement: a leader builds each block, and a follower validates it.
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -38,6 +37,7 @@ import meridian.storage.memory.MemoryDisk;
 import meridian.storage.memory.MemoryRecords;
 import meridian.storage.records.Records;
 
+/// A shard's chain without agreement: a leader builds each block, and a follower validates it.
 final class TestChain {
   final Validator leader;
   final Validator follower;

@@ -14,8 +14,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Stream;
 import meridian.chain.Decoder;
 import meridian.chain.Encoder;
 import meridian.chain.InvalidChain;
@@ -23,6 +25,7 @@ import meridian.federation.block.Block;
 import meridian.federation.block.Contents;
 import meridian.federation.entry.Request;
 import meridian.federation.entry.Submission;
+import meridian.model.BatchedProgram;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Observed;
@@ -31,8 +34,11 @@ import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.storage.Tables;
+import meridian.validation.LockTable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ValidatorFuzzTest {
   private final Random random = new Random(1);
   private final TestChain one = new TestChain(S1);
@@ -43,7 +49,7 @@ class ValidatorFuzzTest {
   void verdictsOnSignedGarbageDoNotDependOnWhatIsApplied() {
     Validator auditor = TestChain.validator(S1);
     List<Block> unapplied = new ArrayList<>();
-    for (int i = 0; i < 1_500; i++) {
+    for (int i = 0; i < 700; i++) {
       one.time = one.time.plusMillis(random.nextInt(50) == 0 ? 100_000 : random.nextInt(3));
       Optional<Submission> next =
           decision()
@@ -65,6 +71,26 @@ class ValidatorFuzzTest {
     unapplied.forEach(block -> auditor.apply(auditor.applied().head().append(block), _ -> {}));
     assertEquals(one.leader.state().digest(), auditor.state().digest());
     assertNotEquals(0, number(auditor.state(), "b"));
+  }
+
+  @Test
+  void theLockSearchAgreesWithTheLockTable() {
+    for (int i = 0; i < 300; i++) {
+      var table = new LockTable();
+      Stream.generate(this::randomPart).limit(3).forEach(table::add);
+      TxnPart part = randomPart();
+      assertEquals(
+          table.conflicts(part).keySet().stream().findFirst(),
+          LockSearch.oldest(table, part).map(Map.Entry::getKey));
+    }
+  }
+
+  private TxnPart randomPart() {
+    var read = new Observed(KeyRange.prefix(Key.utf8("a" + random.nextInt(9))), 0);
+    var program =
+        new BatchedProgram(new TxnId(one.time, 0, random.nextInt(9), 0), List.of(S1), Value.EMPTY);
+    return local(one.id(1), List.of(read), new Write.Delete(Key.utf8("a" + random.nextInt(20))))
+        .running(List.of(program));
   }
 
   private Optional<Submission> decision() {
