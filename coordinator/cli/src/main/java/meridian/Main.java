@@ -14,6 +14,7 @@ import meridian.cli.GatewayCommand;
 import meridian.cli.ServerCommand;
 import meridian.cli.admin.AdminCommand;
 import meridian.cli.admin.InitUsersCommand;
+import meridian.cli.federation.FederationCommand;
 import meridian.cli.learner.LearnerCommand;
 import meridian.cli.ledger.LedgerCommand;
 import meridian.client.Version;
@@ -60,6 +61,7 @@ public final class Main implements Runnable {
           ChangesCommand.class,
           LedgerCommand.class,
           LearnerCommand.class,
+          FederationCommand.class,
           QuickStart.class);
 
   /// Commands of modules that depend on this one. The release has all of them.

@@ -4,6 +4,7 @@ import java.io.IOException;
 import meridian.config.NodeConfig;
 import meridian.exit.ExitCode;
 import meridian.identity.Dismissal;
+import meridian.server.FederatedProcess;
 import meridian.server.Process;
 import meridian.server.ProcessFailure;
 import meridian.storage.StoreUnusable;
@@ -26,7 +27,11 @@ final class Launch {
       return ExitCode.OK;
     }
     try {
-      new Process(config, out).run();
+      if (config.federation().isPresent()) {
+        new FederatedProcess(config, out).run();
+      } else {
+        new Process(config, out).run();
+      }
       return ExitCode.OK;
     } catch (IOException | StoreUnusable failure) {
       return ProcessFailure.report(failure, spec.commandLine().getErr());

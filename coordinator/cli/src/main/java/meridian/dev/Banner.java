@@ -1,9 +1,11 @@
 package meridian.dev;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import meridian.client.Version;
+import meridian.federation.membership.Configuration;
 import meridian.model.RegionId;
 import meridian.model.ShardMap;
 import meridian.runtime.Cluster;
@@ -48,6 +50,32 @@ final class Banner {
     return text.append(
             "  Ready after %.1f s. \\help shows commands, \\q quits.".formatted(millis / 1_000.0))
         .toString();
+  }
+
+  static String of(DevFederation federation, Path data, DevGateways gateways) {
+    Configuration first = federation.cluster().federation().orElseThrow();
+    var text =
+        new StringBuilder(
+            "Meridian %s: a federation of %d members that tolerates %d faulty, files in %s%n%n"
+                .formatted(Version.CURRENT, first.members().size(), first.faultsMax(), data));
+    for (Cluster.Member node : federation.cluster().nodes()) {
+      String tls = federation.clientTls(node.id());
+      List<String> row =
+          List.of(
+              node.id().toString(),
+              first.memberOf(node.id()).orElseThrow().name(),
+              node.region().name(),
+              "meridian shell --connect "
+                  + node.address()
+                  + (tls.isEmpty() ? "" : " --tls " + tls));
+      text.append("  ").append(TableLayout.fixed(4, 6, 10, 0).line(row)).append("\n");
+    }
+    return text
+        + "\n  Shards: "
+        + ranges(federation.cluster().layout().map().shards())
+        + "\n"
+        + gateways.banner()
+        + "  Ready. The shell is a client of n1. Try \\lie n2 twins, put a 1, and \\evidence.";
   }
 
   /// All nodes' addresses, as a client wants them.

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import meridian.client.Database;
 import meridian.client.Meridian;
@@ -16,12 +17,15 @@ import meridian.client.MeridianException;
 import meridian.client.Options;
 import meridian.config.BadConfig;
 import meridian.exit.ExitCode;
+import meridian.federation.membership.Configuration;
 import meridian.history.Recorder;
 import meridian.latency.LatencyPlan;
 import meridian.latency.LatencyRow;
+import meridian.model.NodeId;
 import meridian.paxos.FastPath;
 import meridian.server.Logging;
 import meridian.server.ProcessFailure;
+import meridian.shell.ClusterCommands;
 import meridian.shell.ShellOptions;
 import meridian.shell.ShellRunner;
 import meridian.storage.StoreUnusable;
@@ -66,6 +70,7 @@ import picocli.CommandLine.Spec;
       "  meridian dev --regions oregon,iowa,sydney --rtt oregon-sydney=80ms --data ./try",
       "  meridian dev -e 'put a 1; get a'",
       "  meridian dev --secure",
+      "  meridian dev --federation 4",
       "  meridian dev --headless --port 7101"
     })
 public final class DevCommand implements Callable<Integer> {
@@ -76,6 +81,12 @@ public final class DevCommand implements Callable<Integer> {
       List.of("--latency", "--regions", "--electorate", "--rtt", "--format", "--color");
 
   private static final List<String> OF_SHELL = List.of("--execute", "--keep-going", "--record");
+
+  private static final List<String> OF_GATEWAYS =
+      List.of("--postgres-port", "--http-port", "--http-origin");
+  private static final List<String> NOT_OF_FEDERATIONS =
+      List.of(
+          "--nodes", "--replicas", "--electorate", "--follow-load", "--ledger", "--clock-bound");
 
   @Spec private CommandSpec spec;
   @Mixin private DevOptions options;
@@ -131,14 +142,13 @@ public final class DevCommand implements Callable<Integer> {
             && (spec.commandLine().getParseResult().hasMatchedOption("--execute")
                 || !ShellRunner.isTerminal());
     try {
+      if (options.isFederation()) {
+        return runFederation(script);
+      }
       DevPlan plan = options.plan(script);
-      Optional<PrintWriter> out =
-          script ? Optional.empty() : Optional.of(spec.commandLine().getOut());
-      try (Stay stay = new Stay(plan.data(), options.isDataNew(), options.keepsData(script), out);
+      try (Stay stay = stay(plan.data(), script);
           var gateways = new DevGateways()) {
         gatewayOptions.check(plan.cluster().nodes().size());
-        // Who only serves is ended by a signal, and not as if something were wrong.
-        stay.endOnSignal(headless ? () -> Runtime.getRuntime().halt(ExitCode.OK) : () -> {});
         Logging.toFile(plan.data().resolve("dev.log"));
         if (options.isSecure() && Security.of(plan.data()).isEmpty()) {
           Security.make(plan.data(), plan.cluster());
@@ -182,19 +192,60 @@ public final class DevCommand implements Callable<Integer> {
     }
   }
 
+  private int runFederation(boolean script) throws BadConfig, IOException, InterruptedException {
+    refuse("a federation", NOT_OF_FEDERATIONS::contains);
+    gatewayOptions.check(Configuration.MEMBERS_MAX);
+    DevOptions.Federated plan = options.federation(script);
+    try (Stay stay = stay(plan.data(), script);
+        var gateways = new DevGateways()) {
+      Logging.toFile(plan.data().resolve("dev.log"));
+      DevFederation federation = stay.startFederation();
+      plan.delays().ifPresent(federation.wan()::emulate);
+      NodeId first = federation.running().getFirst();
+      if (!federation.clientTls(first).isEmpty()) {
+        refuse("a federation with TLS", OF_GATEWAYS::contains);
+      } else if (gatewayOptions.isEnabled(script)) {
+        gateways.start(federation, gatewayOptions);
+      }
+      federation
+          .awaitReady()
+          .ifPresent(trouble -> spec.commandLine().getErr().println("warning: " + trouble));
+      String banner = Banner.of(federation, plan.data(), gateways);
+      return headless
+          ? serve(banner)
+          : openShell(
+              how -> federation.connect(first, how), new FederationCommands(federation), banner);
+    }
+  }
+
+  private Stay stay(Path data, boolean script) {
+    var stay =
+        new Stay(
+            data,
+            options.isDataNew(),
+            options.keepsData(script),
+            script ? Optional.empty() : Optional.of(spec.commandLine().getOut()));
+    // A signal is the normal end of a headless cluster.
+    stay.endOnSignal(headless ? () -> Runtime.getRuntime().halt(ExitCode.OK) : () -> {});
+    return stay;
+  }
+
   private int openShell(DevCluster cluster, String banner) {
+    String region = cluster.members().getFirst().region().name();
+    return openShell(
+        how -> Meridian.connect(Banner.uri(cluster), how.withRegion(region)),
+        new DevCommands(cluster),
+        banner);
+  }
+
+  private int openShell(
+      Function<Options, Database> connect, ClusterCommands commands, String banner) {
     Optional<Recorder> recorder = shell.recorder();
-    Options how = Options.defaults().withRegion(cluster.members().getFirst().region().name());
-    try (Database database =
-        Meridian.connect(Banner.uri(cluster), recorder.map(how::withRecorder).orElse(how))) {
+    Options how = Options.defaults();
+    try (Database database = connect.apply(recorder.map(how::withRecorder).orElse(how))) {
       var commandLine = spec.commandLine();
       return ShellRunner.run(
-          database,
-          new DevCommands(cluster),
-          shell,
-          banner,
-          commandLine.getOut(),
-          commandLine.getErr());
+          database, commands, shell, banner, commandLine.getOut(), commandLine.getErr());
     } finally {
       recorder.ifPresent(Recorder::close);
     }

@@ -13,6 +13,7 @@ import meridian.client.Endpoint;
 import meridian.config.BadConfig;
 import meridian.config.GatewayConfig;
 import meridian.gateway.Gateway;
+import meridian.model.RegionId;
 import meridian.net.HostPort;
 import meridian.runtime.Cluster;
 import meridian.runtime.grpc.NodeServer;
@@ -39,7 +40,26 @@ final class DevGateways implements AutoCloseable {
   void start(DevCluster cluster, DevGatewayOptions options) throws IOException, BadConfig {
     Optional<Security> security = Security.of(cluster.plan().data());
     tls = security.isPresent() ? security.get().gatewayFiles() : TlsFiles.NONE;
-    vertx = Optional.of(NodeServer.vertx(1));
+    List<Cluster.Member> members = cluster.members();
+    for (int i = 0; i < cluster.plan().cluster().nodes().size(); i++) {
+      List<Endpoint> endpoints = new ArrayList<>();
+      members.forEach(member -> endpoints.add(new Endpoint(member.host(), member.port())));
+      Collections.rotate(endpoints, -i);
+      add(endpoints, members.get(i).region(), options);
+    }
+  }
+
+  /// Each gateway acts for one organization, so it cannot fail over.
+  void start(DevFederation federation, DevGatewayOptions options) throws IOException, BadConfig {
+    for (Cluster.Member server : federation.cluster().nodes()) {
+      add(List.of(new Endpoint(server.host(), server.port())), server.region(), options);
+    }
+  }
+
+  private void add(List<Endpoint> endpoints, RegionId region, DevGatewayOptions options)
+      throws IOException, BadConfig {
+    int offset = gateways.size();
+    vertx = vertx.or(() -> Optional.of(NodeServer.vertx(1)));
     var config =
         new GatewayConfig(
             Optional.empty(),
@@ -47,26 +67,21 @@ final class DevGateways implements AutoCloseable {
             tls,
             options.origins,
             GatewayConfig.CONNECTIONS_DEFAULT);
-    List<Cluster.Member> members = cluster.members();
-    for (int i = 0; i < cluster.plan().cluster().nodes().size(); i++) {
-      List<Endpoint> endpoints = new ArrayList<>();
-      members.forEach(member -> endpoints.add(new Endpoint(member.host(), member.port())));
-      Collections.rotate(endpoints, -i);
-      var gateway =
-          new Gateway(
-              config,
-              endpoints,
-              members.get(i).region().name(),
-              reason -> LOG.log(Level.ERROR, "{0}: restart dev to stop it", reason));
-      gateways.add(gateway);
-      postgresPorts.add(listen(gateway::listenForPostgres, options.postgresPort, POSTGRES_PORT, i));
-      httpPorts.add(
-          listen(
-              address -> gateway.listenForHttp(vertx.orElseThrow(), address),
-              options.httpPort,
-              HTTP_PORT,
-              i));
-    }
+    var gateway =
+        new Gateway(
+            config,
+            endpoints,
+            region.name(),
+            reason -> LOG.log(Level.ERROR, "{0}: restart dev to stop it", reason));
+    gateways.add(gateway);
+    postgresPorts.add(
+        listen(gateway::listenForPostgres, options.postgresPort, POSTGRES_PORT, offset));
+    httpPorts.add(
+        listen(
+            address -> gateway.listenForHttp(vertx.orElseThrow(), address),
+            options.httpPort,
+            HTTP_PORT,
+            offset));
   }
 
   /// Only a port that the user has chosen must be free.

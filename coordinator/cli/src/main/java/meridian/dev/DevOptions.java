@@ -11,7 +11,9 @@ import java.util.Optional;
 import meridian.config.BadConfig;
 import meridian.config.ClusterFile;
 import meridian.config.Electorates;
+import meridian.config.FederationSection;
 import meridian.config.Leaders;
+import meridian.federation.membership.Configuration;
 import meridian.latency.LatencyPlan;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -105,6 +107,106 @@ final class DevOptions {
           "The first node's port, the others follow (default: 7101, or any if that is taken).")
   private Optional<Integer> port = Optional.empty();
 
+  @Option(
+      names = "--federation",
+      paramLabel = "N",
+      description =
+          "Start a federation of 4 to 16 organizations, with one server each and two shards by default.")
+  private Optional<Integer> federation = Optional.empty();
+
+  @Option(
+      names = "--procedure",
+      paramLabel = "FILE",
+      description = "A procedure that the new federation agrees on; may be repeated.")
+  private List<Path> procedures = List.of();
+
+  private Optional<Path> existingFile() {
+    return data.map(dir -> dir.resolve(CLUSTER_FILE)).filter(Files::exists);
+  }
+
+  boolean isFederation() throws BadConfig {
+    return federation.isPresent()
+        || (existingFile().isPresent()
+            && ClusterFile.read(existingFile().get()).federation().isPresent());
+  }
+
+  /// The files of a federation, and the delays between its regions.
+  record Federated(Path data, Optional<RegionMatrix> delays) {}
+
+  /// Creates the files of a federation, unless the data directory has one.
+  ///
+  /// @throws BadConfig with everything that is wrong; nothing has been written then
+  Federated federation(boolean anyPort) throws BadConfig, IOException {
+    List<String> complaints = new ArrayList<>();
+    checkEphemeral(complaints);
+    Optional<FederationPlan> plan =
+        existingFile().isPresent()
+            ? Optional.empty()
+            : Optional.of(newFederation(anyPort, complaints));
+    Optional<RegionMatrix> delays =
+        delays(
+            plan.isPresent() ? plan.get().regions() : regionsOf(existingFederation(complaints)),
+            complaints);
+    if (!complaints.isEmpty()) {
+      throw new BadConfig(complaints);
+    }
+    Path folder = folder();
+    if (plan.isPresent()) {
+      plan.get().create(folder);
+    }
+    return new Federated(folder, delays);
+  }
+
+  private FederationPlan newFederation(boolean anyPort, List<String> complaints) {
+    int members =
+        within(
+            "--federation",
+            federation.orElseThrow(),
+            Configuration.MEMBERS_MIN,
+            Configuration.MEMBERS_MAX,
+            complaints);
+    procedures.stream()
+        .filter(file -> !Files.isRegularFile(file))
+        .forEach(file -> complaints.add("--procedure: there is no file " + file));
+    Optional<Integer> first =
+        port.map(_ -> checkedPort(members + FederationSection.PEER_PORT_OFFSET, complaints))
+            .or(
+                () ->
+                    Optional.of(PORT_USUAL)
+                        .filter(usual -> !anyPort && FederationPlan.arePortsFree(usual, members)));
+    return new FederationPlan(
+        members,
+        within("--shards", shards.orElse(2), 1, 100, complaints),
+        regions.isEmpty() ? List.of("oregon", "iowa", "belgium", "taiwan") : regions,
+        first,
+        secure,
+        procedures);
+  }
+
+  private ClusterFile existingFederation(List<String> complaints) throws BadConfig {
+    Path file = existingFile().orElseThrow();
+    ClusterFile cluster = again(file, complaints);
+    boolean matches =
+        cluster
+            .federation()
+            .map(Configuration::members)
+            .filter(
+                members ->
+                    federation.orElse(members.size()) == members.size()
+                        && (!secure || members.getFirst().authority().size() > 0))
+            .isPresent();
+    if (!matches || port.isPresent() || !procedures.isEmpty()) {
+      complaints.add(
+          file
+              + ": --federation, --secure, --port and --procedure cannot change an existing cluster: omit them, or name another directory");
+    }
+    return cluster;
+  }
+
+  private static List<String> regionsOf(ClusterFile cluster) {
+    return cluster.nodes().stream().map(node -> node.region().name()).toList();
+  }
+
   /// The regions to measure between, all that are known if none are named.
   ///
   /// @throws IllegalArgumentException if one is unknown, there are too few, or a round trip is
@@ -151,10 +253,15 @@ final class DevOptions {
   /// @throws IOException if there is no place for temporary files
   DevPlan plan(boolean anyPort) throws BadConfig, IOException {
     List<String> complaints = new ArrayList<>();
-    if (data.isPresent() && ephemeral) {
-      complaints.add("--ephemeral removes the files: omit --data, or keep them");
+    checkEphemeral(complaints);
+    if (!procedures.isEmpty()) {
+      complaints.add("--procedure requires --federation: otherwise create procedures in the shell");
     }
-    Optional<Path> known = data.map(dir -> dir.resolve(CLUSTER_FILE)).filter(Files::exists);
+    if (isFederation()) {
+      complaints.add(
+          "the data directory has a federation: start it with `meridian dev`, and connect to that");
+    }
+    Optional<Path> known = existingFile();
     ClusterFile cluster =
         known.isPresent() ? again(known.get(), complaints) : anew(anyPort, complaints);
     if (ledger) {
@@ -163,7 +270,7 @@ final class DevOptions {
     if (followLoad) {
       cluster = cluster.with(new Leaders(true, cluster.leaders().pins()));
     }
-    Optional<RegionMatrix> delays = delays(cluster, complaints);
+    Optional<RegionMatrix> delays = delays(regionsOf(cluster), complaints);
     if (clockBound.isPresent()) {
       int millis = within("--clock-bound", clockBound.get(), 1, 250, complaints);
       cluster = cluster.withClockBound(millis, delays.orElse(RegionMatrix.load()));
@@ -175,8 +282,17 @@ final class DevOptions {
     if (!complaints.isEmpty()) {
       throw new BadConfig(complaints);
     }
-    Path folder = data.isPresent() ? data.get() : Files.createTempDirectory("meridian-dev-");
-    return new DevPlan(cluster, folder, delays, fastPath.orElse(FastPath.NEAREST));
+    return new DevPlan(cluster, folder(), delays, fastPath.orElse(FastPath.NEAREST));
+  }
+
+  private void checkEphemeral(List<String> complaints) {
+    if (data.isPresent() && ephemeral) {
+      complaints.add("--ephemeral removes the files: omit --data, or keep them");
+    }
+  }
+
+  private Path folder() throws IOException {
+    return data.isPresent() ? data.get() : Files.createTempDirectory("meridian-dev-");
   }
 
   /// The cluster that the directory has, perhaps at other ports.
@@ -251,7 +367,7 @@ final class DevOptions {
     return cluster.at(new Cluster(members));
   }
 
-  private static boolean areFree(int first, int count) {
+  static boolean areFree(int first, int count) {
     for (int i = 0; i < count; i++) {
       try (var socket = new ServerSocket(first + i, 1, InetAddress.getByName(HOST))) {
         socket.getLocalPort();
@@ -262,7 +378,7 @@ final class DevOptions {
     return true;
   }
 
-  private Optional<RegionMatrix> delays(ClusterFile cluster, List<String> complaints) {
+  private Optional<RegionMatrix> delays(List<String> names, List<String> complaints) {
     if (noDelay && !rtt.isEmpty()) {
       complaints.add("--rtt sets delays, and --no-delay removes them: specify only one");
     }
@@ -270,9 +386,9 @@ final class DevOptions {
       return Optional.empty();
     }
     RegionMatrix matrix = RegionMatrix.load();
-    for (Cluster.Member node : cluster.nodes()) {
+    for (String name : names) {
       try {
-        matrix.require(node.region().name());
+        matrix.require(name);
       } catch (IllegalArgumentException unknown) {
         String complaint = "--regions: " + unknown.getMessage();
         if (!complaints.contains(complaint)) {

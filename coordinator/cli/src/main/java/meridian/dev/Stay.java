@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.config.BadConfig;
 import meridian.runtime.NodeDriver;
 
 /// The cluster of one `dev` and its files, and what becomes of them in the end: whether that comes
@@ -20,7 +21,7 @@ final class Stay implements AutoCloseable {
   /// cluster has started on them.
   private boolean removes;
 
-  private Optional<DevCluster> cluster = Optional.empty();
+  private Optional<Runnable> stopCluster = Optional.empty();
   private boolean isOver;
 
   /// @param data the folder that has all files
@@ -39,13 +40,29 @@ final class Stay implements AutoCloseable {
   /// @throws IOException if a port cannot be had
   /// @throws meridian.storage.StoreUnusable if a data directory cannot be used
   synchronized DevCluster start(DevPlan plan) throws IOException {
+    checkNotOver();
+    DevCluster started = DevCluster.start(plan, NodeDriver.HALT);
+    own(started::close);
+    return started;
+  }
+
+  /// Starts the federation that the folder has.
+  synchronized DevFederation startFederation() throws IOException, BadConfig {
+    checkNotOver();
+    var started = new DevFederation(data, NodeDriver.HALT);
+    own(started::close);
+    return started;
+  }
+
+  private void checkNotOver() throws IOException {
     if (isOver) {
       throw new IOException("stopped before the cluster had started");
     }
-    DevCluster started = DevCluster.start(plan, NodeDriver.HALT);
-    cluster = Optional.of(started);
+  }
+
+  private void own(Runnable stop) {
+    stopCluster = Optional.of(stop);
     removes = !keeps;
-    return started;
   }
 
   /// Has a signal that stops the process end this first.
@@ -74,10 +91,10 @@ final class Stay implements AutoCloseable {
       return false;
     }
     isOver = true;
-    cluster.ifPresent(DevCluster::close);
+    stopCluster.ifPresent(Runnable::run);
     if (removes) {
       remove(data);
-    } else if (cluster.isPresent()) {
+    } else if (stopCluster.isPresent()) {
       out.ifPresent(
           to -> {
             to.println("The files stay: meridian dev --data " + data + " reuses them.");

@@ -21,8 +21,7 @@ public record FederationStatus(
   public record Server(String node, String member, String address, String state, boolean accused) {}
 
   /// @param lag the blocks that peers have applied and this replica has not
-  public record Shard(
-      int shard, String view, String leader, long height, long lag, boolean voting) {}
+  public record Shard(int shard, long view, String leader, long height, long lag, boolean voting) {}
 
   /// Proof that a server has signed two blocks for one height.
   ///

@@ -1,0 +1,25 @@
+package meridian.cli.federation;
+
+import meridian.admin.client.AdminClient;
+import picocli.CommandLine.Option;
+
+/// How to reach a server of one's own organization.
+final class ServerOptions {
+  @Option(
+      names = "--at",
+      required = true,
+      paramLabel = "HOST:PORT",
+      description = "The client or health address of a server of your organization.")
+  private String at = "";
+
+  @Option(
+      names = "--tls",
+      paramLabel = "FILES",
+      description =
+          "Certificates for TLS: DIR/NAME, or ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS.")
+  private String tls = System.getenv().getOrDefault("MERIDIAN_TLS", "");
+
+  AdminClient client() {
+    return AdminClient.of(at, tls);
+  }
+}

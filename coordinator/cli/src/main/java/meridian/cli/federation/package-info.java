@@ -1,0 +1,2 @@
+/// `meridian federation` and its subcommands.
+package meridian.cli.federation;

@@ -1,0 +1,96 @@
+package meridian.dev;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import meridian.chain.PublicKey;
+import meridian.config.FederationSection;
+import meridian.federated.FederatedDirectory;
+import meridian.federated.MemberFiles;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.runtime.Cluster;
+
+/// A new federation on this machine. Member `org<i>` runs server `i`, and may write every key.
+///
+/// @param regions assigned to the members in turn
+/// @param firstPort empty for any free ports
+/// @param procedures files with the agreed procedures
+public record FederationPlan(
+    int members,
+    int shards,
+    List<String> regions,
+    Optional<Integer> firstPort,
+    boolean hasTls,
+    List<Path> procedures) {
+  private static final String CLUSTER = "dev";
+  private static final String HOST = "127.0.0.1";
+
+  /// Below the ports of outgoing connections, which could take that of a stopped server.
+  private static final int PORT_MIN = 12_000;
+
+  private static final int PORT_MAX = 28_000;
+
+  /// Creates the keys, the data directories and the cluster file in a folder.
+  public void create(Path folder) throws IOException {
+    Files.createDirectories(folder);
+    String agreed = copyProcedures(folder);
+    int port =
+        firstPort.orElseGet(
+            () ->
+                ThreadLocalRandom.current()
+                    .ints(PORT_MIN, PORT_MAX)
+                    .filter(first -> arePortsFree(first, members))
+                    .findFirst()
+                    .orElseThrow());
+    var text =
+        new StringBuilder(
+            "cluster: %s\nshards: {spread: %s}\nfederation:\n  procedures: %s\n  members:\n"
+                .formatted(CLUSTER, shards, agreed));
+    var nodes = new StringBuilder("nodes:\n");
+    for (int i = 0; i < members; i++) {
+      var server =
+          new Cluster.Member(
+              new NodeId(i + 1), new RegionId(regions.get(i % regions.size())), HOST, port + i);
+      MemberFiles files = filesOf(folder, "org" + (i + 1));
+      if (hasTls) {
+        files.certify(server);
+      }
+      text.append(
+          "    - "
+              + files.memberEntry(
+                  Optional.of(folder.relativize(files.authorityFile())).filter(_ -> hasTls),
+                  List.of("*"))
+              + "\n");
+      PublicKey key = FederatedDirectory.create(folder.resolve(server.id().toString())).publicKey();
+      nodes.append(
+          "  - "
+              + files.nodeEntry(server, key, server.port() + FederationSection.PEER_PORT_OFFSET)
+              + "\n");
+    }
+    Files.writeString(folder.resolve(DevOptions.CLUSTER_FILE), text.append(nodes));
+  }
+
+  private String copyProcedures(Path folder) throws IOException {
+    List<String> entries = new ArrayList<>();
+    for (Path file : procedures) {
+      String name = "procedure" + (entries.size() + 1) + ".txt";
+      Files.copy(file, folder.resolve(name));
+      entries.add("{file: " + name + ", write: [\"*\"]}");
+    }
+    return entries.toString();
+  }
+
+  static boolean arePortsFree(int first, int count) {
+    return DevOptions.areFree(first, count)
+        && DevOptions.areFree(first + FederationSection.PEER_PORT_OFFSET, count);
+  }
+
+  static MemberFiles filesOf(Path folder, String member) {
+    return new MemberFiles(folder.resolve(member), CLUSTER, member);
+  }
+}

@@ -1,0 +1,142 @@
+package meridian.federated;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.chain.Hash;
+import meridian.chain.Signer;
+import meridian.model.NodeId;
+import meridian.runtime.CachedStateStore;
+import meridian.storage.StoreUnusable;
+import meridian.storage.lmdb.DataDirectory;
+import meridian.storage.lmdb.LmdbRecords;
+import meridian.storage.lmdb.LmdbStores;
+import meridian.storage.lmdb.MapLimits;
+import meridian.storage.records.RecordStore;
+
+/// The open data directory of a federated server. Its key and its records belong together: a key
+/// whose records are gone must never sign again (rule D2).
+///
+/// The stores are in a folder named after the federation, and a file lists each federation for
+/// which the key was used. So a start with a wrong cluster file does not cost the key.
+public record FederatedDirectory(
+    DataDirectory directory, RecordStore records, CachedStateStore state) implements AutoCloseable {
+  private static final String KEY = "SERVER_KEY";
+  private static final String FEDERATIONS = "FEDERATIONS";
+  private static final String RECORDS = "records";
+  private static final String STORES = "stores";
+  private static final int NAME_BYTES = 8;
+
+  /// @throws StoreUnusable unless the directory is missing or empty
+  public static void requireEmpty(Path data) throws IOException {
+    if (Files.exists(data)) {
+      try (Stream<Path> files = Files.list(data)) {
+        if (files.anyMatch(file -> !file.endsWith("lost+found"))) {
+          throw new StoreUnusable(data + " is not empty. Name a new data directory.");
+        }
+      }
+    }
+  }
+
+  /// Creates a directory with a new server key.
+  public static Signer create(Path data) throws IOException {
+    requireEmpty(data);
+    Files.createDirectories(data);
+    Files.createFile(data.resolve(FEDERATIONS));
+    Signer signer = KeyFile.create(data.resolve(KEY));
+    KeyFile.syncFolder(data.resolve(".."));
+    return signer;
+  }
+
+  /// Reads the server's key.
+  public static Signer signer(Path data) throws IOException {
+    if (Files.notExists(data.resolve(KEY)) || Files.notExists(data.resolve(FEDERATIONS))) {
+      throw new StoreUnusable(
+          data
+              + " is not the data directory of a federated server. Create one with `meridian federation init`, or replace a lost one with `meridian federation rekey`.");
+    }
+    return KeyFile.read(data.resolve(KEY));
+  }
+
+  static FederatedDirectory open(Path data, Hash federation, NodeId self) throws IOException {
+    String name = HexFormat.of().formatHex(federation.bytes(), 0, NAME_BYTES);
+    checkFederations(data, name);
+    DataDirectory directory =
+        DataDirectory.open(data.resolve(name, STORES), new DataDirectory.Identity(name, self));
+    Optional<RecordStore> records = Optional.empty();
+    try {
+      records = Optional.of(openRecords(data, name));
+      return new FederatedDirectory(
+          directory,
+          records.get(),
+          new CachedStateStore(
+              LmdbStores.openState(directory, MapLimits.DEFAULT),
+              Runtime.getRuntime().maxMemory() / 8));
+    } catch (IOException | RuntimeException failure) {
+      records.ifPresent(RecordStore::close);
+      directory.close();
+      if (failure instanceof StoreUnusable unusable && unusable.isDamage()) {
+        throw lost(unusable.damage());
+      }
+      throw failure;
+    }
+  }
+
+  private static void checkFederations(Path data, String name) throws IOException {
+    for (String used : Files.readAllLines(data.resolve(FEDERATIONS))) {
+      if (used.equals(name)) {
+        if (Stream.of(RECORDS, STORES)
+            .anyMatch(part -> Files.notExists(data.resolve(name, part)))) {
+          throw lost(data.resolve(name) + " is missing or incomplete");
+        }
+      } else if (!DataDirectory.isUnused(data.resolve(used, STORES))) {
+        throw new StoreUnusable(
+            "%s belongs to federation %s, but the cluster file describes %s. Start with the original file, and make changes with `meridian federation approve`."
+                .formatted(data, used, name));
+      }
+    }
+  }
+
+  private static RecordStore openRecords(Path data, String name) throws IOException {
+    Path folder = data.resolve(name, RECORDS);
+    if (!Files.readAllLines(data.resolve(FEDERATIONS)).contains(name)) {
+      if (!DataDirectory.isUnused(data.resolve(name, STORES))) {
+        throw lost(data.resolve(FEDERATIONS) + " is damaged");
+      }
+      LmdbRecords.create(folder);
+      KeyFile.syncFolder(folder);
+      KeyFile.syncFolder(data.resolve(name));
+      Files.writeString(
+          data.resolve(FEDERATIONS),
+          name + "\n",
+          StandardOpenOption.APPEND,
+          StandardOpenOption.SYNC);
+    }
+    return LmdbRecords.open(folder);
+  }
+
+  private static StoreUnusable lost(String fault) {
+    return new StoreUnusable(
+        fault + ". Give this server a new data directory with `meridian federation rekey`.");
+  }
+
+  long usableBytes() {
+    try {
+      return directory.usableBytes();
+    } catch (IOException unknown) {
+      throw new UncheckedIOException(unknown);
+    }
+  }
+
+  @Override
+  public void close() {
+    state.close();
+    records.close();
+    directory.close();
+  }
+}

@@ -1,0 +1,343 @@
+package meridian.federated;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import meridian.admin.GatewayStatus;
+import meridian.config.FederatedConfig;
+import meridian.config.FederationSection;
+import meridian.config.NodeConfig;
+import meridian.federation.agreement.Agreement;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Member;
+import meridian.federation.membership.Server;
+import meridian.federation.membership.SignatureScheme;
+import meridian.federation.node.ByzantineNode;
+import meridian.federation.node.FederatedNode;
+import meridian.federation.node.ServerIdentity;
+import meridian.federation.replica.FederatedReplica;
+import meridian.host.HostedNode;
+import meridian.identity.Gatekeeper;
+import meridian.identity.Memory;
+import meridian.identity.NodeIdentity;
+import meridian.login.Audit;
+import meridian.login.Logins;
+import meridian.login.UserStore;
+import meridian.model.Digest;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.model.ShardId;
+import meridian.net.HostPort;
+import meridian.node.Envelope;
+import meridian.node.Stamp;
+import meridian.peerport.Peer;
+import meridian.peerport.PeerAuthenticator;
+import meridian.peerport.PeerPort;
+import meridian.runtime.Cluster;
+import meridian.runtime.Disk;
+import meridian.runtime.Features;
+import meridian.runtime.NodeClaims;
+import meridian.runtime.NodeDriver;
+import meridian.runtime.PeerStatus;
+import meridian.runtime.Wan;
+import meridian.runtime.grpc.NodeServer;
+import meridian.storage.StoreUnusable;
+import meridian.telemetry.Telemetry;
+
+/// A running server of a federation. Its client port serves its own organization as that of any
+/// server does, and its peer port serves the replicas. Any thread may call.
+public final class FederatedServer implements AutoCloseable {
+  private static final long FOLLOW_MILLIS = 100;
+
+  private final NodeConfig config;
+  private final ServerIdentity identity;
+  private final NodeAccess access;
+  private final UserStore users;
+  private final Audit audit;
+  private final Logins logins;
+  private final NodeServer server;
+  private final PeerPort peerPort;
+  private final Telemetry telemetry;
+
+  /// Releases what was opened, the last first.
+  private final Deque<Runnable> closers;
+
+  /// The configuration whose servers the peer port has. Only for the event loop.
+  private int connectedConfiguration;
+
+  private volatile Optional<GatewayStatus> gateway = Optional.empty();
+
+  /// @throws meridian.storage.StoreUnusable if the data directory cannot be used
+  /// @throws IOException if a port is taken
+  public static FederatedServer start(
+      Vertx vertx, NodeConfig config, Wan wan, NodeDriver.Fatal fatal) throws IOException {
+    Deque<Runnable> closers = new ArrayDeque<>();
+    try {
+      var started = new FederatedServer(vertx, config, wan, fatal, closers);
+      started.connect(vertx);
+      return started;
+    } catch (IOException | RuntimeException failure) {
+      closers.forEach(Runnable::run);
+      throw failure;
+    }
+  }
+
+  private FederatedServer(
+      Vertx vertx, NodeConfig config, Wan wan, NodeDriver.Fatal fatal, Deque<Runnable> closers)
+      throws IOException {
+    this.config = config;
+    this.closers = closers;
+    FederatedConfig own = config.federation().orElseThrow();
+    Path data = config.data().orElseThrow();
+    identity =
+        new ServerIdentity(
+            own.first(),
+            SignatureScheme.ED25519,
+            own.member(),
+            own.self().id(),
+            FederatedDirectory.signer(data));
+    refuseKeyOfAnotherServer(data);
+    FederatedDirectory stores = FederatedDirectory.open(data, own.first().hash(), identity.self());
+    closers.push(stores::close);
+    config.tls().saveRevocationsIn(data);
+
+    var node =
+        new FederatedNode(
+            identity, stores.records(), stores.state(), config.patience(), new SecureRandom());
+    access =
+        new NodeAccess(
+            node,
+            own.faultFile().isPresent()
+                ? new ByzantineNode(node, new FaultFile(own.faultFile().get()))
+                : node);
+    // There are no users, but a gateway's callers still need certificates.
+    users = new UserStore(() -> server().directory(), () -> false);
+    audit = new Audit(config.rights().audit());
+    closers.push(audit::close);
+    logins = new Logins(vertx, users, audit, Optional.empty());
+
+    var disk =
+        new Disk(stores.records(), stores.state(), stores::usableBytes, config.headroomBytes());
+    server =
+        listening(
+            config.listen(),
+            NodeServer.start(vertx, clientPort(), access, Optional.of(disk), wan, fatal));
+    closers.push(() -> server.close().await());
+    telemetry =
+        new Telemetry(
+            config,
+            server,
+            new Telemetry.Sources(List::of, Optional.of(stores.state())),
+            (_, _) -> 0L);
+    closers.push(telemetry::close);
+    var authenticator =
+        new PeerAuthenticator(
+            own.first().hash(), identity.self(), identity.signer(), config.tls().certificates());
+    peerPort =
+        new PeerPort(
+            vertx,
+            authenticator,
+            config.region(),
+            wan,
+            server.driver().meters(),
+            (from, body) ->
+                server
+                    .driver()
+                    .deliverFromNode(from, Stamp.NONE, new Envelope(body, false), body.length));
+    closers.push(() -> onLoop(peerPort::close).await());
+  }
+
+  /// An unknown key is no error: a configuration that this server has yet to fetch may have it.
+  private void refuseKeyOfAnotherServer(Path data) {
+    for (Peer peer : peersOf(identity.first())) {
+      if (peer.key().equals(identity.signer().publicKey())) {
+        throw new StoreUnusable(
+            "%s has the key of %s. Name the data directory of %s."
+                .formatted(data, peer.id(), identity.self()));
+      }
+    }
+  }
+
+  /// Keys identify disks here, so the gatekeeper has nothing to confirm or to store. The hash keeps
+  /// other organizations off this port even without TLS.
+  private NodeServer.Setup clientPort() {
+    NodeId self = identity.self();
+    var gatekeeper =
+        new Gatekeeper(
+            new Gatekeeper.Seat(
+                self,
+                new TreeSet<>(identity.member().servers().stream().map(Server::id).toList()),
+                false),
+            new Memory(NodeIdentity.member(self, self.number(), 0)),
+            Set.of(),
+            Gatekeeper.Store.NONE);
+    long organization =
+        new Digest().add(identity.first().hash().bytes()).add(identity.member().number()).value();
+    return new NodeServer.Setup(
+        self,
+        config.region(),
+        organization,
+        config.listen().host(),
+        config.listen().port(),
+        List.of(),
+        new Features(gatekeeper),
+        NodeDriver.Settings.DEFAULT,
+        config.tls().certificates(),
+        logins,
+        NodeClaims.UNCHECKED);
+  }
+
+  private void connect(Vertx vertx) throws IOException {
+    HostPort address = config.federation().orElseThrow().peerListen();
+    listening(
+        address, onLoop(() -> peerPort.start(address, peersOf(access.view().configuration()))));
+    server.sendEnvelopesThrough(peerPort);
+    dialOwnServers(identity.member());
+    long timer = server.loop().setPeriodic(FOLLOW_MILLIS, _ -> followConfiguration());
+    closers.push(() -> vertx.cancelTimer(timer));
+  }
+
+  private void followConfiguration() {
+    Configuration newest = access.view().configuration();
+    if (newest.number() > connectedConfiguration) {
+      connectedConfiguration = newest.number();
+      peerPort.setPeers(peersOf(newest));
+      newest.member(identity.member().number()).ifPresent(this::dialOwnServers);
+    }
+  }
+
+  private void dialOwnServers(Member member) {
+    server.join(
+        new Cluster(
+            member.servers().stream()
+                .map(
+                    one ->
+                        new Cluster.Member(
+                            one.id(), new RegionId(one.region()), one.host(), one.port()))
+                .toList()));
+  }
+
+  private List<Peer> peersOf(Configuration configuration) {
+    List<Peer> peers = new ArrayList<>();
+    for (Member member : configuration.members()) {
+      for (Server one : member.servers()) {
+        if (!one.id().equals(identity.self())) {
+          peers.add(
+              new Peer(
+                  one.id(),
+                  new RegionId(one.region()),
+                  new HostPort(one.host(), one.peerPort()),
+                  one.key(),
+                  FederationSection.authorities(member)));
+        }
+      }
+    }
+    return peers;
+  }
+
+  private <T> Future<T> onLoop(Supplier<Future<T>> action) {
+    return server
+        .loop()
+        .<Void>future(promise -> server.loop().runOnContext(promise::complete))
+        .compose(_ -> action.get());
+  }
+
+  private static <T> T listening(HostPort address, Future<T> started) throws IOException {
+    try {
+      return started.toCompletionStage().toCompletableFuture().join();
+    } catch (CompletionException failed) {
+      throw HostedNode.cannotListen(address, failed);
+    }
+  }
+
+  /// Asks for another leader of a shard, and describes the request.
+  public Future<String> depose(ShardId shard) {
+    return access.call(
+        (node, now, out) -> {
+          if (!identity.first().shards().contains(shard)) {
+            throw new IllegalArgumentException(
+                "there is no shard "
+                    + shard
+                    + ": expected s0 to "
+                    + identity.first().shards().getLast());
+          }
+          FederatedReplica replica =
+              node.replica(shard)
+                  .orElseThrow(
+                      () ->
+                          new IllegalArgumentException(
+                              shard
+                                  + " is not on this server: ask "
+                                  + identity.member().serverOf(shard).id()));
+          Agreement agreement = replica.agreement();
+          NodeId leader = agreement.leader();
+          replica.depose(now, out);
+          return "%s asks to replace %s as leader of %s; that takes %d members"
+              .formatted(
+                  identity.member().name(), leader, shard, agreement.committee().weakQuorum());
+        });
+  }
+
+  public NodeConfig config() {
+    return config;
+  }
+
+  public ServerIdentity identity() {
+    return identity;
+  }
+
+  public NodeAccess access() {
+    return access;
+  }
+
+  public NodeServer server() {
+    return server;
+  }
+
+  public List<PeerStatus> peers() {
+    return peerPort.status();
+  }
+
+  public Telemetry telemetry() {
+    return telemetry;
+  }
+
+  public UserStore users() {
+    return users;
+  }
+
+  public Logins logins() {
+    return logins;
+  }
+
+  public Audit audit() {
+    return audit;
+  }
+
+  public Optional<GatewayStatus> gateway() {
+    return gateway;
+  }
+
+  public void reportGateway(GatewayStatus status) {
+    gateway = Optional.of(status);
+  }
+
+  /// Stops at once, as a crash would. Not for an event loop.
+  @Override
+  public synchronized void close() {
+    while (!closers.isEmpty()) {
+      closers.pop().run();
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package meridian.federated;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.admin.FederationStatus;
+import meridian.coordinate.Committed;
+import meridian.federation.agreement.Agreement;
+import meridian.federation.block.Evidence;
+import meridian.federation.membership.Configuration;
+import meridian.federation.node.FederatedNode;
+import meridian.federation.replica.FederatedReplica;
+import meridian.model.Timestamp;
+import meridian.node.Now;
+
+/// A federated node at one moment, for other threads.
+///
+/// @param trouble why a replica cannot serve
+public record FederatedView(
+    long takenMicros,
+    Configuration configuration,
+    List<FederationStatus.Shard> shards,
+    List<Evidence> evidence,
+    Optional<String> trouble,
+    Committed committed,
+    int inFlight,
+    long rejectedMessages) {
+  /// Longer than a view change. Idle leaders propose blocks too.
+  private static final long BLOCK_AGE_MILLIS_MAX = 5_000;
+
+  static FederatedView of(FederatedNode node, Now now) {
+    List<Agreement> agreements = node.replicas().stream().map(FederatedReplica::agreement).toList();
+    return new FederatedView(
+        now.monotonicMicros(),
+        node.configuration(),
+        agreements.stream().map(FederatedView::shard).toList(),
+        node.evidence(),
+        node.replicas().stream()
+            .flatMap(one -> trouble(one, now).map(why -> one.state().shard() + " " + why).stream())
+            .findFirst(),
+        node.coordinator().committed(),
+        node.coordinator().inFlight(),
+        node.rejectedMessages());
+  }
+
+  private static FederationStatus.Shard shard(Agreement agreement) {
+    long height = agreement.applied().height();
+    return new FederationStatus.Shard(
+        agreement.committee().shard().number(),
+        agreement.view().round(),
+        agreement.leader().toString(),
+        height,
+        Math.max(0, agreement.peerHeight() - height),
+        agreement.isVoting());
+  }
+
+  private static Optional<String> trouble(FederatedReplica replica, Now now) {
+    if (!replica.isAvailable()) {
+      return Optional.of("is restoring its state");
+    }
+    Agreement agreement = replica.agreement();
+    if (agreement.hasLostLog()) {
+      return Optional.of("has lost records that it has signed: use `meridian federation rekey`");
+    }
+    if (!agreement.isVoting()) {
+      return Optional.of("does not vote: its configuration lacks the key in this data directory");
+    }
+    return agreement
+            .applied()
+            .header()
+            .time()
+            .plusMillis(BLOCK_AGE_MILLIS_MAX)
+            .isBefore(Timestamp.ofMicros(now.wallMicros()))
+        ? Optional.of(
+            "has applied no recent block: check the connections to the other members, and the clocks")
+        : Optional.empty();
+  }
+}

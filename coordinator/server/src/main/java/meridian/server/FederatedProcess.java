@@ -1,0 +1,79 @@
+package meridian.server;
+
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import meridian.config.FederatedConfig;
+import meridian.config.GatewayConfig;
+import meridian.config.NodeConfig;
+import meridian.exit.ExitCode;
+import meridian.federated.FederatedServer;
+import meridian.http.FederationRoutes;
+import meridian.http.HttpApi;
+import meridian.net.HostPort;
+import meridian.runtime.NodeDriver;
+import meridian.runtime.Wan;
+import meridian.runtime.grpc.NodeServer;
+
+/// A process that is one server of a federation.
+public record FederatedProcess(NodeConfig config, PrintWriter out) {
+  /// Runs until a signal ends the process.
+  ///
+  /// @throws IOException if a port is taken
+  /// @throws meridian.storage.StoreUnusable if the data directory cannot be used
+  public void run() throws IOException, InterruptedException {
+    Logging.toStandardError(config.telemetry());
+    Vertx vertx = NodeServer.vertx(2);
+    Wan wan = new Wan();
+    config.delays().ifPresent(wan::emulate);
+    try (FederatedServer node = FederatedServer.start(vertx, config, wan, NodeDriver.HALT)) {
+      Optional<HttpApi> health = new FederationRoutes(vertx, node).serve();
+      config.clockFault().ifPresent(file -> new ClockFault(file, node.server().clock()).follow());
+      Optional<GatewaySupervisor> gateway =
+          config.gateway().map(child -> startGateway(child, node));
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, gateway), "meridian-stop"));
+      announce(node, health);
+      new CountDownLatch(1).await();
+    } finally {
+      vertx.close();
+    }
+  }
+
+  private GatewaySupervisor startGateway(GatewayConfig.Child child, FederatedServer node) {
+    return new GatewaySupervisor(
+        GatewayCommandLine.of(
+            child, config, config.federation().map(own -> own.self().host()), node.server().port()),
+        System.err::println,
+        node::reportGateway);
+  }
+
+  private void announce(FederatedServer node, Optional<HttpApi> health) {
+    FederatedConfig own = config.federation().orElseThrow();
+    out.printf(
+        "meridian: %s of cluster %s listens on %s%s%n",
+        config.title(),
+        config.cluster().name(),
+        new HostPort(config.listen().host(), node.server().port()),
+        config.tls().certificates().map(ours -> ", with TLS as " + ours.current()).orElse(""));
+    out.printf(
+        "meridian: member %s of federation %.16s, peer port %s, data in %s%n",
+        own.member().name(), own.first().hash(), own.peerListen(), config.data().orElseThrow());
+    health.ifPresent(
+        api ->
+            out.printf(
+                "meridian: health at %s://%s/healthz%n",
+                config.tls().health() ? "https" : "http",
+                new HostPort(config.health().orElseThrow().host(), api.port())));
+    out.flush();
+  }
+
+  private void stop(FederatedServer node, Optional<GatewaySupervisor> gateway) {
+    gateway.ifPresent(GatewaySupervisor::close);
+    node.close();
+    out.println("meridian: " + config.title() + " has stopped");
+    out.flush();
+    Runtime.getRuntime().halt(ExitCode.OK); // instead of the signal's exit code
+  }
+}
