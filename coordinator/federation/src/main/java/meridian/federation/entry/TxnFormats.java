@@ -108,7 +108,7 @@ public final class TxnFormats {
     }
   }
 
-  static Decision readVerdict(Decoder in) {
+  public static Decision readVerdict(Decoder in) {
     if (!in.flag()) {
       return new Decision.Abort(
           new AbortReason(
@@ -128,7 +128,7 @@ public final class TxnFormats {
     return new Decision.Commit(ts, inputs.isEmpty() ? Inputs.NONE : new Inputs(inputs));
   }
 
-  static void writeVerdict(Decision verdict, Encoder out) {
+  public static void writeVerdict(Decision verdict, Encoder out) {
     switch (verdict) {
       case Decision.Abort(AbortReason reason) -> {
         writeChoice(reason.kind(), out.flag(false));

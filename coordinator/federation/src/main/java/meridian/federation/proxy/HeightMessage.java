@@ -2,6 +2,7 @@ package meridian.federation.proxy;
 
 import meridian.chain.Decoder;
 import meridian.chain.Encoder;
+import meridian.federation.fast.KeyFilter;
 import meridian.federation.membership.Formats;
 import meridian.model.Message;
 import meridian.model.ShardId;
@@ -11,7 +12,9 @@ public sealed interface HeightMessage extends Message {
   ShardId shard();
 
   /// Asks for the height of a replica's highest certificate.
-  record Query(ShardId shard, long round) implements HeightMessage {}
+  ///
+  /// @param keys the reply waits for the replica's fast votes on writes to these
+  record Query(ShardId shard, long round, KeyFilter keys) implements HeightMessage {}
 
   /// Answers a query.
   record Reply(ShardId shard, long round, long height) implements HeightMessage {}
@@ -23,13 +26,15 @@ public sealed interface HeightMessage extends Message {
 
   static HeightMessage read(Decoder in) {
     ShardId shard = Formats.readShard(in);
-    return in.flag() ? new Reply(shard, in.u63(), in.u63()) : new Query(shard, in.u63());
+    return in.flag()
+        ? new Reply(shard, in.u63(), in.u63())
+        : new Query(shard, in.u63(), new KeyFilter(in.i64()));
   }
 
   default void write(Encoder out) {
     out.i32(shard().number());
     switch (this) {
-      case Query query -> out.flag(false).i64(query.round());
+      case Query query -> out.flag(false).i64(query.round()).i64(query.keys().bits());
       case Reply reply -> out.flag(true).i64(reply.round()).i64(reply.height());
     }
   }

@@ -4,7 +4,9 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import meridian.federation.agreement.Agreement;
+import meridian.federation.fast.KeyFilter;
 import meridian.federation.membership.Committee;
 import meridian.model.NodeId;
 import meridian.node.Effects;
@@ -41,7 +43,9 @@ final class HeightQuorum {
   }
 
   /// Starts a round if the awaited one has not begun, or its replies are late.
-  void ask(long awaited, Agreement agreement, Now now, Effects out) {
+  ///
+  /// @param keys of all unconfirmed reads, since a round also confirms those of earlier rounds
+  void ask(long awaited, Supplier<KeyFilter> keys, Agreement agreement, Now now, Effects out) {
     long pause =
         awaited > started && heightsByRound.size() < ROUNDS_MAX ? GATHER_MICROS : RETRY_MICROS;
     if (hasConfirmed(awaited)
@@ -53,26 +57,13 @@ final class HeightQuorum {
     }
     startedMicros = now.monotonicMicros();
     heightsByRound.put(++started, new TreeMap<>());
-    var query = new HeightMessage.Query(agreement.committee().shard(), started);
+    var query = new HeightMessage.Query(agreement.committee().shard(), started, keys.get());
     agreement.committee().replicas().forEach(replica -> out.send(replica, query));
   }
 
-  void on(HeightMessage message, NodeId from, Agreement agreement, Effects out) {
-    if (!agreement.committee().contains(from)) {
-      return;
-    }
-    switch (message) {
-      case HeightMessage.Query query -> {
-        if (agreement.isVoting()) {
-          out.send(
-              from,
-              new HeightMessage.Reply(query.shard(), query.round(), agreement.certifiedHeight()));
-        }
-      }
-      case HeightMessage.Reply reply ->
-          Optional.ofNullable(heightsByRound.get(reply.round()))
-              .ifPresent(heights -> heights.put(from, reply.height()));
-    }
+  void on(HeightMessage.Reply reply, NodeId from) {
+    Optional.ofNullable(heightsByRound.get(reply.round()))
+        .ifPresent(heights -> heights.put(from, reply.height()));
   }
 
   /// Confirms the newest round whose heights are applied, and returns whether there was one.

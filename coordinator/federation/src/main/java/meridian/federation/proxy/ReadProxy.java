@@ -3,11 +3,14 @@ package meridian.federation.proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage.ReadRequest;
 import meridian.federation.agreement.Agreement;
+import meridian.federation.fast.KeyFilter;
 import meridian.federation.replica.FederatedReplica;
 import meridian.log.Ballot;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.node.Effects;
@@ -48,6 +51,10 @@ final class ReadProxy implements SnapshotReads.Host {
       this.from = from;
       this.round = round;
       this.sinceMicros = now.monotonicMicros();
+    }
+
+    Stream<KeyRange> keys() {
+      return request.ranges().stream().map(Reading.Range::keys);
     }
 
     boolean isOfOneKey() {
@@ -121,7 +128,12 @@ final class ReadProxy implements SnapshotReads.Host {
       hasChanged = false;
       waiting.removeIf(read -> answer(read, now, out));
     }
-    quorum.ask(awaitedRound, agreement, now, out);
+    quorum.ask(awaitedRound, this::unconfirmedKeys, agreement, now, out);
+  }
+
+  private KeyFilter unconfirmedKeys() {
+    return KeyFilter.of(
+        waiting.stream().filter(read -> !quorum.hasConfirmed(read.round)).flatMap(Waiting::keys));
   }
 
   /// Answers a read if it need not wait, and returns whether it did.
@@ -137,6 +149,10 @@ final class ReadProxy implements SnapshotReads.Host {
     }
     read.slot = Math.min(read.slot, state.slot());
     boolean isLate = waitedMicros > UNDECIDED_WAIT_MICROS;
+    // Even a weak read should see what this server has acknowledged by a fast vote.
+    if (!isLate && read.keys().anyMatch(replica.fastPath().learner()::hasUnappliedWrite)) {
+      return false;
+    }
     boolean isClear =
         read.request.mode() == Reading.Mode.NEAREST || (isClosed(read) && !meetsUndecided(read));
     try {
@@ -178,8 +194,7 @@ final class ReadProxy implements SnapshotReads.Host {
         && state.prepared().values().stream()
             .filter(prepared -> prepared.slot() <= read.slot || !read.isOfOneKey())
             .flatMap(prepared -> prepared.part().writes().stream())
-            .anyMatch(
-                RangeMaxima.writesTo(read.request.ranges().stream().map(Reading.Range::keys)));
+            .anyMatch(RangeMaxima.writesTo(read.keys()));
   }
 
   private void refuse(Waiting read, String why, Effects out) {

@@ -31,6 +31,7 @@ public final class RequestProxy {
 
   private final VoteProxy votes;
   private final HeightQuorum quorum;
+  private final HeightResponder heights;
   private ReadProxy reads;
   private long reviewedMicros;
 
@@ -39,6 +40,7 @@ public final class RequestProxy {
     this.ballot = new Ballot(1, self);
     this.votes = new VoteProxy(replica, member, ballot);
     this.quorum = new HeightQuorum(random.nextLong(Long.MAX_VALUE / 2));
+    this.heights = new HeightResponder(replica);
     this.reads = new ReadProxy(replica, quorum);
   }
 
@@ -80,8 +82,11 @@ public final class RequestProxy {
 
   /// Handles a message of another replica, which may be Byzantine.
   public void on(HeightMessage message, NodeId from, Effects out) {
-    if (replica.isAvailable()) {
-      quorum.on(message, from, replica.agreement(), out);
+    if (replica.isAvailable() && replica.agreement().committee().contains(from)) {
+      switch (message) {
+        case HeightMessage.Query query -> heights.on(query, from, out);
+        case HeightMessage.Reply reply -> quorum.on(reply, from);
+      }
     }
   }
 
@@ -102,6 +107,11 @@ public final class RequestProxy {
       reads.changed();
     }
     if (replica.isAvailable()) {
+      replica
+          .fastPath()
+          .takeLearned()
+          .forEach(fast -> votes.learned(fast.part(), fast.vote(), out));
+      heights.endTurn(out);
       reads().endTurn(now, out);
     }
   }

@@ -1,5 +1,6 @@
 package meridian.federation.proxy;
 
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,8 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.node.Effects;
 import meridian.node.Now;
+import meridian.program.Inputs;
+import meridian.state.ProgramEffects;
 import meridian.state.ShardState;
 import meridian.storage.Tables;
 import meridian.storage.TxnRecord;
@@ -32,8 +35,8 @@ import meridian.validation.Tail;
 import meridian.validation.VoteReads;
 
 /// Turns coordinators' questions into requests, and reports what the applied chain says about them.
-/// It never reports an outcome that is not in the chain (rule U2). Ids carry the member's number
-/// towards the replica, and lose it towards coordinators.
+/// It never reports an outcome that the chain may lack (rules U2, Y3). Ids carry the member's
+/// number towards the replica, and lose it towards coordinators.
 final class VoteProxy {
   private static final long RETRY_MICROS = 100_000;
 
@@ -123,6 +126,33 @@ final class VoteProxy {
     } else {
       report(step.txn(), out);
     }
+  }
+
+  /// Reports a fast vote to the coordinators that have sent this part.
+  void learned(TxnPart part, Decision.Commit yes, Effects out) {
+    var message =
+        new CoordinatorMessage.Status(shard, MemberIds.untag(part.txn()), statusAfter(part, yes));
+    Map<NodeId, Waiter> waiting = waiters.getOrDefault(part.txn(), Collections.emptySortedMap());
+    for (NodeId coordinator : List.copyOf(waiting.keySet())) {
+      if (Objects.requireNonNull(waiting.get(coordinator))
+          .hash
+          .equals(OptionalLong.of(part.hash()))) {
+        waiting.remove(coordinator);
+        out.send(coordinator, message);
+      }
+    }
+  }
+
+  /// What [#applied] would report for the same vote.
+  private static TxnStatus statusAfter(TxnPart part, Decision.Commit yes) {
+    if (!part.isOnlyParticipant()) {
+      return new TxnStatus.Prepared(yes.ts(), yes.inputs());
+    }
+    if (part.hasPrograms() && part.isOfClient()) {
+      var end = ProgramEffects.of(part, yes.inputs()).ends().getFirst();
+      return new TxnStatus.Settled(new Decision.Commit(yes.ts(), Inputs.NONE, Optional.of(end)));
+    }
+    return new TxnStatus.Settled(yes);
   }
 
   /// Tells the waiting coordinators what the state knows, and returns whether it knows anything.

@@ -225,6 +225,10 @@ public final class FederatedReplica {
     return running.agreement();
   }
 
+  public FastPath fastPath() {
+    return running.fastPath();
+  }
+
   public List<Evidence> evidence() {
     return host.evidence();
   }

@@ -90,11 +90,12 @@ final class OwnRequests {
     hasNewLeader = true;
   }
 
-  void send(NodeId leader, Now now) {
+  /// Returns the requests that it has sent for the first time.
+  List<SignedRequest> send(NodeId leader, Now now) {
     renewClaim(now);
     resend(leader, now);
     if (unsigned.isEmpty()) {
-      return;
+      return List.of();
     }
     List<Request> requests = List.copyOf(unsigned.values());
     List<SignedRequest> signed = new ArrayList<>();
@@ -110,6 +111,7 @@ final class OwnRequests {
     host.send(List.of(leader), false, signed);
     unsigned.clear();
     unsignedBytes = 0;
+    return signed;
   }
 
   /// Drops what a new configuration forbids.

@@ -13,6 +13,7 @@ import meridian.federation.block.CommitProof;
 import meridian.federation.block.Contents;
 import meridian.federation.entry.ProvenReceipt;
 import meridian.federation.entry.Submission;
+import meridian.federation.fast.FastMessage;
 import meridian.federation.membership.Formats;
 import meridian.federation.transfer.PieceReply;
 import meridian.federation.transfer.Query;
@@ -43,6 +44,7 @@ public final class ReplicaCodec {
         out.flag(fetch.wantsBody());
       }
       case ReplicaMessage.StateReply state -> state.reply().write(out.u8(5));
+      case ReplicaMessage.Fast fast -> fast.message().write(out.u8(6));
     }
     return out.toBytes();
   }
@@ -71,6 +73,7 @@ public final class ReplicaCodec {
               in.optional(CommitProof::read));
       case 4 -> new ReplicaMessage.FetchState(shard, Query.read(in), in.flag());
       case 5 -> new ReplicaMessage.StateReply(shard, PieceReply.read(in));
+      case 6 -> new ReplicaMessage.Fast(shard, FastMessage.read(in));
       default -> throw new InvalidChain("unknown type of replica message");
     };
   }

@@ -15,6 +15,8 @@ import meridian.federation.block.Evidence;
 import meridian.federation.entry.Request;
 import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.Submission;
+import meridian.federation.fast.FastHost;
+import meridian.federation.fast.FastMessage;
 import meridian.federation.membership.Committee;
 import meridian.federation.transfer.Query;
 import meridian.federation.transfer.Recovery;
@@ -31,7 +33,7 @@ import meridian.storage.records.Table;
 
 /// A replica's identity, network and disk. It holds back the votes and agreement records of a step
 /// until the step ends, so one that fails on damaged state is like a crash before it.
-final class ReplicaHost implements Host, Recovery.Environment {
+final class ReplicaHost implements Host, FastHost, Recovery.Environment {
   private final ShardId shard;
   private final NodeId self;
   private final Signer signer;
@@ -71,6 +73,11 @@ final class ReplicaHost implements Host, Recovery.Environment {
   @Override
   public void send(NodeId to, AgreementMessage message) {
     send(to, new ReplicaMessage.Consensus(shard, message));
+  }
+
+  @Override
+  public void send(NodeId to, FastMessage message) {
+    send(to, new ReplicaMessage.Fast(shard, message));
   }
 
   void send(NodeId to, ReplicaMessage message) {
@@ -144,11 +151,13 @@ final class ReplicaHost implements Host, Recovery.Environment {
     return shard;
   }
 
-  NodeId self() {
+  @Override
+  public NodeId self() {
     return self;
   }
 
-  Signer signer() {
+  @Override
+  public Signer signer() {
     return signer;
   }
 

@@ -5,6 +5,7 @@ import java.util.Optional;
 import meridian.federation.agreement.AgreementMessage;
 import meridian.federation.block.CommitProof;
 import meridian.federation.entry.ProvenReceipt;
+import meridian.federation.fast.FastMessage;
 import meridian.federation.transfer.PieceReply;
 import meridian.federation.transfer.Query;
 import meridian.model.Message;
@@ -23,10 +24,13 @@ public sealed interface ReplicaMessage extends Message {
   /// Only votes wait. Whatever is applied is already durable at a quorum.
   @Override
   default boolean waitsForDisk() {
-    return this instanceof Consensus consensus && consensus.message.waitsForDisk();
+    return (this instanceof Consensus consensus && consensus.message.waitsForDisk())
+        || (this instanceof Fast fast && fast.message.waitsForDisk());
   }
 
   record Consensus(ShardId shard, AgreementMessage message) implements ReplicaMessage {}
+
+  record Fast(ShardId shard, FastMessage message) implements ReplicaMessage {}
 
   /// Encoded submissions. The receiver decodes one at a time, and only while it has room.
   ///

@@ -23,6 +23,7 @@ final class RunningReplica {
   private final ClusterSender relays;
   private final StateKeeper keeper;
   private final StateServer server;
+  private final FastPath fastPath;
   private final Agreement agreement;
 
   RunningReplica(
@@ -39,13 +40,14 @@ final class RunningReplica {
     this.relays = new ClusterSender(validator, pool, host);
     this.keeper = new StateKeeper(validator, manifests, host);
     this.server = new StateServer(validator, records);
+    this.fastPath = new FastPath(validator, records, host);
     this.agreement =
         new PbftReplica(
             validator.admission().committee().domain(),
             host.self(),
             host.signer(),
             validator.applied().head(),
-            new ShardApplication(validator, pool, own, host, this::apply),
+            new ShardApplication(validator, pool, own, fastPath.voter(), host, this::apply),
             host);
   }
 
@@ -60,6 +62,7 @@ final class RunningReplica {
           agreement.receive(from, consensus.message(), now);
         }
       }
+      case ReplicaMessage.Fast fast -> fastPath.receive(from, fast.message(), agreement, now);
       case ReplicaMessage.Submit submit -> pool.receive(from, submit, now);
       case ReplicaMessage.Relay relay -> relays.receive(from, relay);
       case ReplicaMessage.FetchState fetch -> server.ask(from, fetch.query(), fetch.wantsBody());
@@ -68,8 +71,9 @@ final class RunningReplica {
   }
 
   void advance(Now now) {
-    own.send(agreement.leader(), now);
+    fastPath.submitted(own.send(agreement.leader(), now), agreement.leader());
     agreement.tick(now);
+    fastPath.advance(agreement, pool, own, now);
     relays.tick(agreement.leader(), now);
     server.tick(
         now, (peer, reply) -> host.send(peer, new ReplicaMessage.StateReply(host.shard(), reply)));
@@ -82,6 +86,7 @@ final class RunningReplica {
       own.configurationChanged();
     }
     pool.applied(head.header());
+    fastPath.applied();
     relays.applied(committed, effects);
     server.applied(effects);
     keeper.applied(head.header(), effects);
@@ -93,6 +98,10 @@ final class RunningReplica {
 
   Agreement agreement() {
     return agreement;
+  }
+
+  FastPath fastPath() {
+    return fastPath;
   }
 
   OwnRequests own() {

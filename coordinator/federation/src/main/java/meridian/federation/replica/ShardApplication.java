@@ -11,6 +11,8 @@ import meridian.federation.block.ChainHead;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.block.Contents;
 import meridian.federation.block.Header;
+import meridian.federation.fast.Adoption;
+import meridian.federation.fast.FastVoter;
 import meridian.federation.membership.View;
 import meridian.federation.validate.BlockBuilder;
 import meridian.federation.validate.Validator;
@@ -26,6 +28,7 @@ final class ShardApplication implements Application {
   private final Validator validator;
   private final SubmissionPool pool;
   private final OwnRequests own;
+  private final FastVoter fastVoter;
   private final ReplicaHost host;
   private final BiConsumer<CommittedBlock, ChainHead> applier;
   private long retryAtMicros;
@@ -35,11 +38,13 @@ final class ShardApplication implements Application {
       Validator validator,
       SubmissionPool pool,
       OwnRequests own,
+      FastVoter fastVoter,
       ReplicaHost host,
       BiConsumer<CommittedBlock, ChainHead> applier) {
     this.validator = validator;
     this.pool = pool;
     this.own = own;
+    this.fastVoter = fastVoter;
     this.host = host;
     this.applier = applier;
   }
@@ -60,7 +65,7 @@ final class ShardApplication implements Application {
   @Override
   public Contents openView(
       Header parent, Timestamp time, View certifiedIn, List<Value> attachments) {
-    return validator.begin(time).finish();
+    return Adoption.newViewBlock(validator, time, certifiedIn, attachments);
   }
 
   @Override
@@ -107,6 +112,6 @@ final class ShardApplication implements Application {
 
   @Override
   public Value viewChangeAttachment() {
-    return Value.EMPTY;
+    return fastVoter.viewChangeAttachment();
   }
 }

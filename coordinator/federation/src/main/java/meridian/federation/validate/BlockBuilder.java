@@ -6,8 +6,10 @@ import java.util.Optional;
 import meridian.federation.block.Contents;
 import meridian.federation.entry.Entry;
 import meridian.federation.entry.Receipt;
+import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.Submission;
 import meridian.model.Timestamp;
+import meridian.model.TxnPart;
 import meridian.model.Value;
 
 /// Builds the next block. Each entry takes effect on the validator's tip at once, so only an empty
@@ -20,9 +22,9 @@ public final class BlockBuilder {
   private int entries;
   private long bytes;
 
-  BlockBuilder(Speculation tip, Timestamp time) {
+  BlockBuilder(Speculation tip, Timestamp time, boolean opensView) {
     this.tip = tip;
-    tip.begin(time);
+    tip.begin(time, opensView);
   }
 
   public boolean isEmpty() {
@@ -38,6 +40,17 @@ public final class BlockBuilder {
     var entry = new Entry(submission, Verdicts.of(submission, tip));
     add(entry, entry.encode());
     return entry;
+  }
+
+  /// Adds an admitted request to a new-view block, unless its vote cannot have been fast (rule Y4).
+  public void adopt(SignedRequest request) {
+    Optional<TxnPart> part = FastLimits.partOf(request);
+    if (part.isPresent() && Verdicts.eligibility(request, tip) == Eligibility.READY) {
+      var entry = new Entry(request, Verdicts.of(request, tip));
+      if (FastLimits.isRepeatable(part.get(), entry.verdict().orElseThrow())) {
+        add(entry, entry.encode());
+      }
+    }
   }
 
   void add(Entry entry, Value encoded) {

@@ -128,7 +128,7 @@ final class PartVote {
 
   private Optional<AbortReason> lockingLimits() {
     int member = MemberIds.memberOf(part.txn());
-    return part.isOnlyParticipant()
+    return part.isOnlyParticipant() || tip.opensView()
         ? Optional.empty()
         : exceededShare(member).or(() -> coolingOff(member));
   }

@@ -60,6 +60,7 @@ final class Speculation {
   private Admission admission;
   private Settlement settlement;
   private Timestamp time;
+  private boolean opensView;
   private long height;
   private long slot;
 
@@ -79,7 +80,8 @@ final class Speculation {
   }
 
   /// Starts a block. One without entries need not be ended.
-  void begin(Timestamp blockTime) {
+  void begin(Timestamp blockTime, boolean isNewViewBlock) {
+    opensView = isNewViewBlock;
     time = blockTime;
     work.reset();
   }
@@ -202,6 +204,7 @@ final class Speculation {
     unapplied.add(new Executed(open, admission, retention.copy(), locks.copy(), settlement));
     open = BlockEffects.empty();
     height++;
+    opensView = false;
     return Timestamp.min(tail.watermark(), locks.decidedThrough());
   }
 
@@ -257,6 +260,11 @@ final class Speculation {
 
   Timestamp time() {
     return time;
+  }
+
+  /// Whether the open block repeats fast votes, which were judged at another time (rule Y4).
+  boolean opensView() {
+    return opensView;
   }
 
   Tail tail() {

@@ -46,7 +46,11 @@ public final class Validator {
   }
 
   public BlockBuilder begin(Timestamp time) {
-    return new BlockBuilder(tip, time);
+    return new BlockBuilder(tip, time, false);
+  }
+
+  public BlockBuilder beginNewView(Timestamp time) {
+    return new BlockBuilder(tip, time, true);
   }
 
   /// Checks the contents of an untrusted child of the tip, and makes it the tip.
@@ -54,10 +58,11 @@ public final class Validator {
   /// @throws InvalidChain naming the block and its fault; call [#rewind] before anything else
   public void validate(Block block) {
     try {
-      BlockBuilder rebuilt = begin(block.header().time());
+      BlockBuilder rebuilt =
+          new BlockBuilder(tip, block.header().time(), block.header().opensView());
       for (Value leaf : block.entries()) {
         if (!Receipt.isReceipt(leaf)) {
-          Formats.require(!rebuilt.isFull(), "it exceeds the limits of a block");
+          Formats.require(tip.opensView() || !rebuilt.isFull(), "it exceeds the limits of a block");
           rebuilt.add(checked(Entry.decode(leaf)), leaf);
         }
       }
@@ -83,7 +88,7 @@ public final class Validator {
 
   /// Makes a child of the tip the new tip. It must be known to be valid.
   public void extend(Block block) {
-    tip.begin(block.header().time());
+    tip.begin(block.header().time(), block.header().opensView());
     for (Value leaf : block.entries()) {
       if (!Receipt.isReceipt(leaf)) {
         tip.execute(Entry.decode(leaf));

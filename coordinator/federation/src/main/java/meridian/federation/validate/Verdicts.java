@@ -39,7 +39,8 @@ final class Verdicts {
   }
 
   private static Eligibility ofRequest(SignedRequest signed, Speculation tip) {
-    if (signed.request().time().isAfter(tip.time().plusMillis(Limits.AHEAD_MILLIS_MAX))) {
+    if (!tip.opensView()
+        && signed.request().time().isAfter(tip.time().plusMillis(Limits.AHEAD_MILLIS_MAX))) {
       return Eligibility.NOT_YET;
     }
     return switch (signed.request()) {

@@ -1,0 +1,78 @@
+package meridian.federation.fast;
+
+import java.util.List;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.chain.InvalidChain;
+import meridian.chain.Signature;
+import meridian.federation.entry.Request;
+import meridian.federation.entry.SignedRequest;
+import meridian.federation.entry.Submission;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.View;
+import meridian.federation.validate.FastLimits;
+import meridian.model.TxnPart;
+
+/// A request that has a replica's tentative vote in one view.
+///
+/// @param quorum the tentative votes of a quorum once the replica has cast a fast vote, else empty
+record Candidate(View view, SignedRequest request, List<Signature> quorum) {
+  static final String PURPOSE = "tentative-vote";
+
+  /// Of a request or a vote within `FastLimits`.
+  static final int ENCODED_BYTES_MAX = 8 * 1024;
+
+  /// Covers the request's path and signature, and the largest quorum.
+  private static final int OVERHEAD_BYTES = 1_200;
+
+  /// A short program can write much.
+  private static final int BYTES_PER_PROGRAM = 8 * 1024;
+
+  static Hash hashOf(SignedRequest request) {
+    return Hash.of(request.bytes().unsafeBytes());
+  }
+
+  /// What a tentative vote signs.
+  static byte[] statement(View view, Hash request) {
+    var out = new Encoder().hash(request);
+    view.write(out);
+    return out.toBytes();
+  }
+
+  Hash hash() {
+    return hashOf(request);
+  }
+
+  TxnPart part() {
+    return ((Request.Vote) request.request()).part();
+  }
+
+  boolean hasFastVote() {
+    return !quorum.isEmpty();
+  }
+
+  /// What it counts against its member's share; at least the length of its encoding.
+  int weightBytes() {
+    return OVERHEAD_BYTES + request.bytes().size() + BYTES_PER_PROGRAM * part().programs().size();
+  }
+
+  static SignedRequest readRequest(Decoder in) {
+    if (Decoder.decode(in.bytes(ENCODED_BYTES_MAX), Submission::read)
+            instanceof SignedRequest signed
+        && FastLimits.partOf(signed).isPresent()) {
+      return signed;
+    }
+    throw new InvalidChain("a request does not qualify for the fast path");
+  }
+
+  static Candidate read(Decoder in) {
+    return new Candidate(
+        View.read(in), readRequest(in), in.list(Configuration.MEMBERS_MAX, Signature::read));
+  }
+
+  void write(Encoder out) {
+    view.write(out);
+    out.bytes(Encoder.encode(request::write)).list(quorum, Signature::write);
+  }
+}

@@ -1,0 +1,101 @@
+package meridian.federation.fast;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.federation.agreement.AgreementMessage.ViewChange;
+import meridian.federation.membership.Committee;
+import meridian.model.BatchedProgram;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.state.ShardState;
+import meridian.storage.records.Table;
+import meridian.validation.LockTable;
+
+/// A replica's durable tentative votes, of which no two conflict (rule Y1).
+final class Candidates {
+  private final Table table;
+  private final Map<TxnId, Candidate> byTxn = new LinkedHashMap<>();
+  private final LockTable locks = new LockTable();
+
+  /// Maps the ids of parts and of their programs to those of the parts.
+  private final Map<TxnId, TxnId> owners = new LinkedHashMap<>();
+
+  Candidates(Table table) {
+    this.table = table;
+    table
+        .names()
+        .forEach(name -> index(Decoder.decode(table.get(name).orElseThrow(), Candidate::read)));
+  }
+
+  /// Whether the applied chain has voted on an id, or never will.
+  static boolean isUsed(TxnId txn, ShardState state) {
+    return !txn.begin().isAfter(state.watermark())
+        || state.prepared().containsKey(txn)
+        || state.versions().outcome(txn).isPresent();
+  }
+
+  Collection<Candidate> all() {
+    return byTxn.values();
+  }
+
+  Optional<Candidate> get(TxnId txn) {
+    return Optional.ofNullable(byTxn.get(txn));
+  }
+
+  /// The candidates that share an id with a part, or do not commute with it.
+  Set<TxnId> conflicts(TxnPart part) {
+    Set<TxnId> found = new TreeSet<>(locks.conflicts(part).keySet());
+    idsOf(part).filter(owners::containsKey).map(owners::get).forEach(found::add);
+    return found;
+  }
+
+  /// Members have equal shares of what fits in a view change.
+  boolean hasRoomFor(Candidate candidate, Committee committee) {
+    NodeId server = candidate.request().server();
+    int used =
+        all().stream()
+            .filter(other -> other.request().server().equals(server))
+            .mapToInt(Candidate::weightBytes)
+            .sum();
+    return used + candidate.weightBytes()
+        <= ViewChange.ATTACHMENT_BYTES_MAX / committee.replicas().size();
+  }
+
+  void put(Candidate candidate) {
+    table.put(nameOf(candidate), Encoder.encode(candidate::write));
+    index(candidate);
+  }
+
+  void remove(Candidate candidate) {
+    TxnPart part = candidate.part();
+    table.delete(nameOf(candidate));
+    byTxn.remove(part.txn());
+    locks.remove(part.txn());
+    idsOf(part).forEach(owners::remove);
+  }
+
+  private void index(Candidate candidate) {
+    TxnPart part = candidate.part();
+    if (byTxn.put(part.txn(), candidate) == null) {
+      locks.add(part);
+      idsOf(part).forEach(id -> owners.put(id, part.txn()));
+    }
+  }
+
+  private static Stream<TxnId> idsOf(TxnPart part) {
+    return Stream.concat(Stream.of(part.txn()), part.programs().stream().map(BatchedProgram::txn));
+  }
+
+  private static Key nameOf(Candidate candidate) {
+    return Key.wrap(candidate.hash().bytes());
+  }
+}

@@ -1,0 +1,106 @@
+package meridian.federation.fast;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.chain.Hash;
+import meridian.federation.entry.SignedRequest;
+import meridian.federation.fast.FastMessage.FastRequest;
+import meridian.federation.fast.FastMessage.FastVote;
+import meridian.federation.membership.Committee;
+import meridian.federation.membership.Server;
+import meridian.federation.validate.FastLimits;
+import meridian.federation.validate.Validator;
+import meridian.log.Decision;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.model.TxnPart;
+import meridian.state.ShardState;
+import meridian.validation.LockTable;
+
+/// Asks for fast votes on this server's requests, and counts them (rule Y3).
+public final class FastLearner {
+  /// More than any member's share of tentative votes.
+  private static final int REQUESTS_MAX = 128;
+
+  /// A YES that the chain is certain to contain.
+  public record Learned(TxnPart part, Decision.Commit vote) {}
+
+  private record Poll(TxnPart part, Map<NodeId, FastVote> votes) {}
+
+  private final Validator validator;
+  private final FastHost host;
+  private final Map<Hash, Poll> polls = new LinkedHashMap<>();
+
+  /// Learned, but not applied here.
+  private final LockTable unapplied = new LockTable();
+
+  public FastLearner(Validator validator, FastHost host) {
+    this.validator = validator;
+    this.host = host;
+  }
+
+  /// Asks only if the leader is in another region. Nearer to it, a fast vote saves no time that
+  /// would justify its signatures.
+  public void ask(List<SignedRequest> requests, NodeId leader) {
+    if (regionOf(leader).equals(regionOf(host.self()))) {
+      return;
+    }
+    for (SignedRequest request : requests) {
+      Optional<TxnPart> part = FastLimits.partOf(request);
+      if (part.isPresent() && polls.size() + unapplied.size() < REQUESTS_MAX) {
+        polls.put(Candidate.hashOf(request), new Poll(part.get(), new TreeMap<>()));
+        host.broadcast(committee(), new FastRequest(request));
+      }
+    }
+  }
+
+  /// Counts the vote of a replica, and returns the result if it completes a quorum.
+  public Optional<Learned> onVote(NodeId from, FastVote vote) {
+    Poll poll = polls.get(vote.request());
+    if (poll == null
+        || !committee().governs(vote.view())
+        || !(vote.vote() instanceof Decision.Commit yes)) {
+      return Optional.empty();
+    }
+    poll.votes().put(from, vote);
+    if (poll.votes().values().stream().filter(vote::equals).count() < committee().quorum()) {
+      return Optional.empty();
+    }
+    polls.remove(vote.request());
+    if (!unapplied.contains(poll.part().txn())) {
+      unapplied.add(poll.part());
+    }
+    return Optional.of(new Learned(poll.part(), yes));
+  }
+
+  /// Whether the applied state lacks a write to these keys that this server has acknowledged.
+  public boolean hasUnappliedWrite(KeyRange keys) {
+    return !unapplied.isEmpty() && unapplied.writesIn(keys);
+  }
+
+  /// Call it after each applied block.
+  public void applied() {
+    ShardState state = validator.state();
+    polls.values().removeIf(poll -> Candidates.isUsed(poll.part().txn(), state));
+    for (TxnPart part : unapplied.inOrderOfAge()) {
+      if (Candidates.isUsed(part.txn(), state)) {
+        unapplied.remove(part.txn());
+      }
+    }
+  }
+
+  private Optional<String> regionOf(NodeId server) {
+    return committee()
+        .configuration()
+        .memberOf(server)
+        .flatMap(member -> member.server(server))
+        .map(Server::region);
+  }
+
+  private Committee committee() {
+    return validator.admission().committee();
+  }
+}

@@ -1,0 +1,67 @@
+package meridian.federation.fast;
+
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.chain.InvalidChain;
+import meridian.chain.Signature;
+import meridian.federation.entry.SignedRequest;
+import meridian.federation.entry.TxnFormats;
+import meridian.federation.membership.View;
+import meridian.log.Decision;
+
+/// The messages of the fast path. A request is named by the hash of its signed bytes.
+public sealed interface FastMessage {
+  /// Asks all replicas for a fast vote on a request of the sender.
+  record FastRequest(SignedRequest request) implements FastMessage {}
+
+  /// In this view the sender supports no request that conflicts with this one (rule Y1).
+  record TentativeVote(View view, Hash request, Signature signature) implements FastMessage {}
+
+  /// The vote that the chain will contain, if a quorum sends the same (rules Y2, Y3).
+  record FastVote(View view, Hash request, Decision vote) implements FastMessage {}
+
+  /// Asks a replica to keep a note until the chain has it (rule Y5).
+  record StoreNote(Hash note) implements FastMessage {}
+
+  /// The note is on the sender's disk, or in its chain.
+  record NoteStored(Hash note) implements FastMessage {}
+
+  default boolean waitsForDisk() {
+    return switch (this) {
+      case TentativeVote _, FastVote _, NoteStored _ -> true;
+      case FastRequest _, StoreNote _ -> false;
+    };
+  }
+
+  static FastMessage read(Decoder in) {
+    return switch (in.u8()) {
+      case 1 -> new FastRequest(Candidate.readRequest(in));
+      case 2 -> new TentativeVote(View.read(in), Hash.read(in), Signature.read(in));
+      case 3 ->
+          new FastVote(
+              View.read(in),
+              Hash.read(in),
+              Decoder.decode(in.bytes(Candidate.ENCODED_BYTES_MAX), TxnFormats::readVerdict));
+      case 4 -> new StoreNote(Hash.read(in));
+      case 5 -> new NoteStored(Hash.read(in));
+      default -> throw new InvalidChain("unknown type of fast-path message");
+    };
+  }
+
+  default void write(Encoder out) {
+    switch (this) {
+      case FastRequest(SignedRequest request) -> out.u8(1).bytes(Encoder.encode(request::write));
+      case TentativeVote(View view, Hash request, Signature signature) -> {
+        view.write(out.u8(2));
+        signature.write(out.hash(request));
+      }
+      case FastVote(View view, Hash request, Decision vote) -> {
+        view.write(out.u8(3));
+        out.hash(request).bytes(Encoder.encode(to -> TxnFormats.writeVerdict(vote, to)));
+      }
+      case StoreNote(Hash note) -> out.u8(4).hash(note);
+      case NoteStored(Hash note) -> out.u8(5).hash(note);
+    }
+  }
+}

@@ -1,0 +1,161 @@
+package meridian.federation.fast;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.chain.Hash;
+import meridian.chain.Signature;
+import meridian.federation.agreement.Agreement;
+import meridian.federation.block.Header;
+import meridian.federation.entry.SignedRequest;
+import meridian.federation.fast.FastMessage.FastVote;
+import meridian.federation.fast.FastMessage.TentativeVote;
+import meridian.federation.membership.Committee;
+import meridian.federation.validate.Validator;
+import meridian.log.Decision;
+import meridian.model.Limits;
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.model.Value;
+import meridian.node.Now;
+import meridian.storage.records.Records;
+
+/// Casts a replica's tentative and fast votes (rules Y1, Y2).
+public final class FastVoter {
+  /// A new-view block skips rule J5, so tentative votes must enforce it.
+  private static final long AHEAD_MILLIS_MAX = Limits.AHEAD_MILLIS_MAX / 2;
+
+  private final Validator validator;
+  private final FastHost host;
+  private final Candidates candidates;
+  private final TentativeTally tally;
+
+  private final PreparedEntries entries = new PreparedEntries();
+  private Map<TxnId, Decision.Commit> independent = new TreeMap<>();
+  private boolean hasNewCandidates;
+
+  private long sweptHeight = -1;
+  private boolean hasNewVotes;
+
+  public FastVoter(Validator validator, Records records, FastHost host) {
+    this.validator = validator;
+    this.host = host;
+    this.candidates = new Candidates(records.table(validator.state().shard(), 't'));
+    this.tally = new TentativeTally(host.self());
+  }
+
+  public void onRequest(NodeId from, SignedRequest request, Agreement agreement, Now now) {
+    Committee committee = agreement.committee();
+    var candidate = new Candidate(agreement.view(), request, List.of());
+    if (agreement.isVoting()
+        && from.equals(request.server())
+        && !request
+            .request()
+            .time()
+            .isAfter(Timestamp.ofMicros(now.wallMicros()).plusMillis(AHEAD_MILLIS_MAX))
+        && candidates.hasRoomFor(candidate, committee)
+        && validator.admission().admits(request)
+        && candidates.conflicts(candidate.part()).isEmpty()
+        && !Candidates.isUsed(candidate.part().txn(), validator.state())) {
+      candidates.put(candidate);
+      hasNewCandidates = true;
+      Hash hash = candidate.hash();
+      Signature signature =
+          committee.sign(
+              host.self(),
+              host.signer(),
+              Candidate.PURPOSE,
+              Candidate.statement(candidate.view(), hash));
+      host.broadcast(committee, new TentativeVote(candidate.view(), hash, signature));
+    }
+  }
+
+  public void onTentativeVote(NodeId from, TentativeVote vote) {
+    if (from.equals(vote.signature().server())) {
+      tally.add(vote);
+      hasNewVotes = true;
+    }
+  }
+
+  /// Drops obsolete votes and casts new ones. The agreement's records must have been written
+  /// before.
+  public void advance(Agreement agreement) {
+    if (candidates.all().isEmpty()) {
+      entries.update(List.of());
+      return;
+    }
+    Header applied = agreement.applied().header();
+    if (applied.height() != sweptHeight) {
+      sweptHeight = applied.height();
+      candidates.all().stream()
+          .filter(candidate -> isObsolete(candidate, applied))
+          .toList()
+          .forEach(candidates::remove);
+    }
+    // Only an applied block of this view ensures that the next view starts from one (rule Y4).
+    if (!agreement.isVoting() || !applied.view().equals(agreement.view())) {
+      return;
+    }
+    if (entries.update(agreement.prepared()) || hasNewCandidates) {
+      independent = entries.independentVotes(candidates, validator.state());
+      hasNewCandidates = false;
+      hasNewVotes = true;
+    }
+    if (hasNewVotes) {
+      hasNewVotes = false;
+      independent.forEach(
+          (txn, yes) ->
+              candidates
+                  .get(txn)
+                  .filter(candidate -> !candidate.hasFastVote())
+                  .ifPresent(candidate -> castFastVote(candidate, yes, agreement.committee())));
+    }
+  }
+
+  private boolean isObsolete(Candidate candidate, Header applied) {
+    return applied.view().isAfter(candidate.view())
+        || Candidates.isUsed(candidate.part().txn(), validator.state());
+  }
+
+  private void castFastVote(Candidate candidate, Decision.Commit yes, Committee committee) {
+    Optional<List<Signature>> quorum = tally.quorumFor(candidate, committee);
+    if (quorum.isPresent()) {
+      candidates.put(new Candidate(candidate.view(), candidate.request(), quorum.get()));
+      host.send(
+          candidate.request().server(), new FastVote(candidate.view(), candidate.hash(), yes));
+    }
+  }
+
+  /// The requests with a tentative vote. Their keys stay reserved until the chain has voted on
+  /// them.
+  public List<SignedRequest> requests() {
+    return candidates.all().stream().map(Candidate::request).toList();
+  }
+
+  /// The unapplied transactions that may write some keys, and may already be acknowledged because
+  /// of this replica's fast vote (rule U1).
+  public List<TxnId> pendingWriters(KeyFilter keys) {
+    return candidates.all().stream()
+        .filter(Candidate::hasFastVote)
+        .map(Candidate::part)
+        .filter(keys::mayBeWrittenBy)
+        .map(TxnPart::txn)
+        .toList();
+  }
+
+  public boolean isPending(TxnId txn) {
+    return candidates.get(txn).filter(Candidate::hasFastVote).isPresent();
+  }
+
+  /// The fast votes that the next leader may have to repeat.
+  public Value viewChangeAttachment() {
+    Committee committee = validator.admission().committee();
+    return Adoption.encode(
+        candidates.all().stream()
+            .filter(candidate -> candidate.hasFastVote() && committee.governs(candidate.view()))
+            .toList());
+  }
+}

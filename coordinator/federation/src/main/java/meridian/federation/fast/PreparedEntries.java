@@ -1,0 +1,89 @@
+package meridian.federation.fast;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import meridian.federation.block.Block;
+import meridian.federation.block.Header;
+import meridian.federation.entry.Entry;
+import meridian.federation.entry.Receipt;
+import meridian.federation.entry.Request;
+import meridian.federation.entry.SignedRequest;
+import meridian.federation.entry.Submission;
+import meridian.federation.validate.FastLimits;
+import meridian.log.Decision;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.state.ShardState;
+
+/// The entries that a replica has prepared and not applied.
+final class PreparedEntries {
+  /// Each range may be compared with every key of every candidate.
+  private static final int RANGES_MAX = 256;
+
+  private final Map<Header, List<Entry>> blocks = new LinkedHashMap<>();
+
+  /// Returns whether the blocks have changed.
+  boolean update(List<Block> prepared) {
+    boolean hasChanged =
+        blocks.keySet().retainAll(prepared.stream().map(Block::header).toList())
+            || blocks.size() < prepared.size();
+    prepared.forEach(block -> blocks.computeIfAbsent(block.header(), _ -> decode(block)));
+    return hasChanged;
+  }
+
+  /// The votes on candidates that stay the same if a view change discards the entries before them
+  /// (rule Y2).
+  Map<TxnId, Decision.Commit> independentVotes(Candidates candidates, ShardState state) {
+    Map<TxnId, Decision.Commit> votes = new LinkedHashMap<>();
+    Set<TxnId> dependent = new TreeSet<>();
+    long ranges = 0;
+    for (Entry entry : blocks.values().stream().flatMap(List::stream).toList()) {
+      Optional<TxnPart> affected = affectedPart(entry, state);
+      if (affected.isEmpty()) {
+        continue;
+      }
+      TxnPart part = affected.get();
+      if (entry.submission() instanceof SignedRequest signed
+          && entry.verdict().orElseThrow() instanceof Decision.Commit yes
+          && !dependent.contains(part.txn())
+          && FastLimits.isRepeatable(part, yes)
+          && candidates
+              .get(part.txn())
+              .filter(candidate -> candidate.request().bytes().equals(signed.bytes()))
+              .isPresent()) {
+        votes.put(part.txn(), yes);
+      }
+      ranges += part.reads().stream().filter(read -> !read.range().isPoint()).count();
+      if (ranges > RANGES_MAX) {
+        break;
+      }
+      dependent.addAll(candidates.conflicts(part));
+    }
+    return votes;
+  }
+
+  /// The part that an entry accepts or decides. If a decided part is not applied, an earlier entry
+  /// has it.
+  private static Optional<TxnPart> affectedPart(Entry entry, ShardState state) {
+    if (entry.submission() instanceof Submission.Decide decide) {
+      return Optional.ofNullable(state.prepared().get(decide.txn()))
+          .map(prepared -> prepared.part());
+    }
+    return entry.submission() instanceof SignedRequest signed
+            && signed.request() instanceof Request.Vote(TxnPart part)
+            && entry.verdict().orElseThrow() instanceof Decision.Commit
+        ? Optional.of(part)
+        : Optional.empty();
+  }
+
+  private static List<Entry> decode(Block block) {
+    return block.entries().stream()
+        .filter(leaf -> !Receipt.isReceipt(leaf))
+        .map(Entry::decode)
+        .toList();
+  }
+}

@@ -1,0 +1,64 @@
+package meridian.federation.fast;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import meridian.chain.Hash;
+import meridian.chain.Signature;
+import meridian.federation.fast.FastMessage.TentativeVote;
+import meridian.federation.membership.Committee;
+import meridian.model.NodeId;
+
+/// The latest tentative votes of each replica. They may arrive before their request, and are
+/// verified only when they complete a quorum.
+final class TentativeTally {
+  private static final int VOTES_PER_REPLICA_MAX = 512;
+
+  private final Map<NodeId, SequencedMap<Hash, TentativeVote>> byReplica = new TreeMap<>();
+  private final NodeId self;
+
+  TentativeTally(NodeId self) {
+    this.self = self;
+  }
+
+  /// Adds a vote that came directly from its signer.
+  void add(TentativeVote vote) {
+    var votes = byReplica.computeIfAbsent(vote.signature().server(), _ -> new LinkedHashMap<>());
+    votes.putLast(vote.request(), vote);
+    if (votes.size() > VOTES_PER_REPLICA_MAX) {
+      votes.pollFirstEntry();
+    }
+  }
+
+  Optional<List<Signature>> quorumFor(Candidate candidate, Committee committee) {
+    Hash request = candidate.hash();
+    List<Signature> offered =
+        byReplica.values().stream()
+            .flatMap(votes -> Stream.ofNullable(votes.get(request)))
+            .filter(vote -> vote.view().equals(candidate.view()))
+            .map(TentativeVote::signature)
+            .toList();
+    if (offered.size() < committee.quorum()) {
+      return Optional.empty();
+    }
+    byte[] statement = Candidate.statement(candidate.view(), request);
+    List<Signature> valid = new ArrayList<>();
+    for (Signature signature : offered) {
+      if (signature.server().equals(self)
+          || committee.verifies(Candidate.PURPOSE, statement, signature)) {
+        valid.add(signature);
+      } else {
+        byReplica.remove(signature.server());
+      }
+      if (valid.size() == committee.quorum()) {
+        return Optional.of(valid);
+      }
+    }
+    return Optional.empty();
+  }
+}

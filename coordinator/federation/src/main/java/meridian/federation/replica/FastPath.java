@@ -1,0 +1,122 @@
+package meridian.federation.replica;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import meridian.chain.Hash;
+import meridian.federation.agreement.Agreement;
+import meridian.federation.entry.MemberIds;
+import meridian.federation.entry.Request;
+import meridian.federation.entry.SignedRequest;
+import meridian.federation.fast.FastLearner;
+import meridian.federation.fast.FastMessage;
+import meridian.federation.fast.FastMessage.FastRequest;
+import meridian.federation.fast.FastMessage.FastVote;
+import meridian.federation.fast.FastMessage.NoteStored;
+import meridian.federation.fast.FastMessage.StoreNote;
+import meridian.federation.fast.FastMessage.TentativeVote;
+import meridian.federation.fast.FastVoter;
+import meridian.federation.fast.Notes;
+import meridian.federation.validate.Validator;
+import meridian.model.NodeId;
+import meridian.node.Now;
+import meridian.storage.records.Records;
+
+/// Connects the parts of the fast path to a replica's messages and queues.
+public final class FastPath {
+  private static final long REQUEUE_MICROS = 1_000_000;
+
+  private final FastVoter voter;
+  private final FastLearner learner;
+  private final Notes notes;
+  private final ReplicaHost host;
+  private final List<FastLearner.Learned> learned = new ArrayList<>();
+
+  /// What was stored at the previous requeuing.
+  private Set<Hash> oldNotes = new LinkedHashSet<>();
+
+  private Set<SignedRequest> oldRequests = new LinkedHashSet<>();
+  private long requeueAtMicros;
+
+  FastPath(Validator validator, Records records, ReplicaHost host) {
+    this.voter = new FastVoter(validator, records, host);
+    this.learner = new FastLearner(validator, host);
+    this.notes = new Notes(validator, records, host);
+    this.host = host;
+  }
+
+  public FastVoter voter() {
+    return voter;
+  }
+
+  public FastLearner learner() {
+    return learner;
+  }
+
+  public Notes notes() {
+    return notes;
+  }
+
+  /// The fast votes on this server's requests since the last call.
+  public List<FastLearner.Learned> takeLearned() {
+    List<FastLearner.Learned> taken = List.copyOf(learned);
+    learned.clear();
+    return taken;
+  }
+
+  /// Reports requests that this server has just sent to the leader.
+  void submitted(List<SignedRequest> requests, NodeId leader) {
+    learner.ask(requests, leader);
+    for (SignedRequest signed : requests) {
+      if (signed.request() instanceof Request.Note(Hash note) && !oldNotes.contains(note)) {
+        notes.offer(note);
+      }
+    }
+  }
+
+  void receive(NodeId from, FastMessage message, Agreement agreement, Now now) {
+    if (!agreement.committee().contains(from)) {
+      return;
+    }
+    switch (message) {
+      case FastRequest(SignedRequest request) -> voter.onRequest(from, request, agreement, now);
+      case TentativeVote vote -> voter.onTentativeVote(from, vote);
+      case FastVote vote -> learner.onVote(from, vote).ifPresent(learned::add);
+      case StoreNote(Hash note) -> notes.onStore(from, note);
+      case NoteStored(Hash note) -> notes.onStored(from, note);
+    }
+  }
+
+  void applied() {
+    learner.applied();
+    notes.applied();
+  }
+
+  void advance(Agreement agreement, SubmissionPool pool, OwnRequests own, Now now) {
+    // A vote may be deleted only together with, or after, the block that makes it obsolete.
+    host.release();
+    voter.advance(agreement);
+    if (now.monotonicMicros() >= requeueAtMicros) {
+      requeueAtMicros = now.monotonicMicros() + REQUEUE_MICROS;
+      requeue(pool, own, now);
+    }
+  }
+
+  /// Queues what has been stored for long, since its sender may have failed (rule V3). A note gets
+  /// this server's signature, which outlasts the removal of its sender.
+  private void requeue(SubmissionPool pool, OwnRequests own, Now now) {
+    for (SignedRequest request : voter.requests()) {
+      if (oldRequests.contains(request) && request.request() instanceof Request.Vote vote) {
+        pool.addProof(MemberIds.memberOf(vote.txn()), request, now);
+      }
+    }
+    for (Hash note : notes.unlogged()) {
+      if (oldNotes.contains(note)) {
+        var _ = own.submit(new Request.Note(note), now); // repeated if the queue is full
+      }
+    }
+    oldRequests = new LinkedHashSet<>(voter.requests());
+    oldNotes = new LinkedHashSet<>(notes.unlogged());
+  }
+}

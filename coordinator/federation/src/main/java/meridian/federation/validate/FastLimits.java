@@ -1,0 +1,36 @@
+package meridian.federation.validate;
+
+import java.util.Optional;
+import meridian.federation.entry.Request;
+import meridian.federation.entry.SignedRequest;
+import meridian.log.Decision;
+import meridian.model.TxnPart;
+
+/// Which votes can be fast. A new-view block must hold all of them and repeat each exactly, so they
+/// are small, and scan no ranges (rule Y4).
+public final class FastLimits {
+  private static final int BYTES_MAX = 4 * 1024;
+  private static final int ACCESSES_MAX = 64;
+
+  private FastLimits() {}
+
+  /// The part that a request wants a vote on, if that vote can be fast.
+  public static Optional<TxnPart> partOf(SignedRequest signed) {
+    return signed.request() instanceof Request.Vote(TxnPart part)
+            && signed.bytes().size() <= BYTES_MAX
+            && part.reads().size() + part.writes().size() <= ACCESSES_MAX
+            && part.reads().stream()
+                .allMatch(
+                    read -> read.range().isPoint() && (part.hasPrograms() || !read.isAtVote()))
+        ? Optional.of(part)
+        : Optional.empty();
+  }
+
+  /// Whether a vote is a small YES at the proposed timestamp. A raised timestamp may depend on
+  /// blocks that a view change discards.
+  public static boolean isRepeatable(TxnPart part, Decision vote) {
+    return vote instanceof Decision.Commit yes
+        && yes.ts().equals(part.ts())
+        && yes.inputs().sizeBytes() <= BYTES_MAX;
+  }
+}
