@@ -17,6 +17,10 @@ import meridian.model.Value;
 /// A server's heads, and the addresses of all servers.
 public record Offer(List<Server> servers, List<Head> heads) {
   public static final int BYTES_MAX = Heads.BYTES_MAX;
+
+  /// Follows an address, before the name of a node that is not the first of its server.
+  public static final String NODE_SEPARATOR = "/";
+
   private static final int VERSION = 1;
   private static final int COUNT_MAX = 65_536;
   private static final int ADDRESS_BYTES_MAX = 300;

@@ -28,6 +28,7 @@ public record Greeting(
           Feature.FEEDS,
           Feature.LEDGER,
           Feature.EXPIRY,
+          Feature.SIBLINGS,
           Feature.WATCHES,
           Feature.RANGE_DELETION);
 

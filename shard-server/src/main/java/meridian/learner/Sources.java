@@ -110,12 +110,17 @@ final class Sources {
     if (reported.isEmpty() || reported.equals(members)) {
       return;
     }
-    long votes =
+    // A server has one vote, however many nodes it runs.
+    List<Source> voters =
         byAddress.values().stream()
+            .filter(source -> !source.address.contains(Offer.NODE_SEPARATOR))
+            .toList();
+    long votes =
+        voters.stream()
             .flatMap(source -> source.offer.stream())
             .filter(offer -> offer.servers().equals(reported))
             .count();
-    if (votes > byAddress.size() / 2) {
+    if (votes > voters.size() / 2) {
       members = reported;
       List<String> addresses = reported.stream().map(Offer.Server::address).toList();
       byAddress.keySet().retainAll(addresses);

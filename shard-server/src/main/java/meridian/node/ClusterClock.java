@@ -4,7 +4,10 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import meridian.model.Limits;
 import meridian.model.Loops;
 import meridian.model.NodeId;
@@ -62,6 +65,8 @@ public final class ClusterClock {
   private final long reachedMicros;
   private int othersForMajority;
   private final Map<NodeId, Heard> others = new TreeMap<>();
+  private NodeId self = NodeId.NONE;
+  private UnaryOperator<NodeId> serverOf = UnaryOperator.identity();
 
   /// The largest limit in a log.
   private long loggedMicros = NEVER;
@@ -102,8 +107,27 @@ public final class ClusterClock {
     this.othersForMajority = isNew ? Math.min(others, servers / 2 + 1) : servers / 2;
   }
 
-  /// Another server's clocks, as of when it sent something.
-  public void heard(NodeId server, Stamp sent, Now now) {
+  /// Makes the nodes of one server count once, since they read the same clock (rule N25).
+  public void groupBy(NodeId self, UnaryOperator<NodeId> serverOf) {
+    this.self = self;
+    this.serverOf = serverOf;
+  }
+
+  /// The servers that run these nodes.
+  public Set<NodeId> serversOf(Set<NodeId> nodes) {
+    return nodes.stream().map(serverOf).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /// Another node's clocks, as of when it sent something.
+  public void heard(NodeId node, Stamp sent, Now now) {
+    NodeId server = serverOf.apply(node);
+    // It may have been heard before the map listed it. A majority that was reached must remain.
+    if (!server.equals(node) && others.size() > othersForMajority && others.remove(node) != null) {
+      isCurrent = false;
+    }
+    if (server.equals(serverOf.apply(self))) {
+      return;
+    }
     Heard known = others.get(server);
     if (known == null || !known.sent().equals(sent)) { // else one of several messages of a frame
       others.put(server, new Heard(sent, now.monotonicMicros()));

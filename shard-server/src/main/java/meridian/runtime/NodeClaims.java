@@ -22,6 +22,11 @@ public interface NodeClaims {
         }
       };
 
+  /// The server whose certificate a node uses.
+  default NodeId serverOf(NodeId node) {
+    return node;
+  }
+
   /// What this node says to show that a certificate is its own; empty if it has nothing to say.
   String proof(X509Certificate own);
 

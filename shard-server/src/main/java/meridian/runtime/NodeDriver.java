@@ -260,6 +260,11 @@ public final class NodeDriver {
         });
   }
 
+  /// Gives the node a turn soon. Any thread.
+  public void wakeUp() {
+    loop.runOnContext(go -> tick());
+  }
+
   private void tick() {
     tickDue = true;
     scheduleTurn();

@@ -68,6 +68,9 @@ public enum Feature {
   /// Programs that compute tuples. An earlier release cannot read them from a log.
   COMPUTED_TUPLES("computed-tuples", true),
 
+  /// Several nodes in one server. An earlier release would give them replicas of the same shard.
+  SIBLINGS("siblings", true),
+
   /// The ledger. An earlier release cannot read its log entries and messages.
   LEDGER("ledger", false),
 

@@ -9,7 +9,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 
 /// Reads what has been flushed. Every answer is as of the last flush that finished before it. Only
-/// from the thread that steps the node.
+/// from the thread that steps the node, except that a store without a cache allows prefetching.
 ///
 /// A flush may finish between any two reads, also within one step. It may add a peer's versions,
 /// and drop versions behind the horizon. A caller that combines reads must allow for both.

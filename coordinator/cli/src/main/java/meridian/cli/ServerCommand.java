@@ -9,6 +9,7 @@ import meridian.config.BadConfig;
 import meridian.config.FederatedConfig;
 import meridian.config.JoinKeys;
 import meridian.config.NodeConfig;
+import meridian.config.NodeCount;
 import meridian.config.Overlay;
 import meridian.exit.ExitCode;
 import meridian.identity.Dismissal;
@@ -74,6 +75,14 @@ public final class ServerCommand implements Callable<Integer> {
               + " and always if it is named and --join has a server outside the cluster file.")
   private Optional<String> replaces = Optional.empty();
 
+  @Option(
+      names = "--nodes-per-server",
+      paramLabel = "N",
+      description =
+          "How many nodes this server runs, to use more cores. The default, 'auto', grows to one"
+              + " per four cores under sustained load.")
+  private Optional<String> nodeCount = Optional.empty();
+
   @Option(names = "--region", paramLabel = "NAME", description = "A new server's region.")
   private Optional<String> region = Optional.empty();
 
@@ -108,6 +117,8 @@ public final class ServerCommand implements Callable<Integer> {
                   node,
                   "data",
                   data,
+                  NodeCount.KEY,
+                  nodeCount,
                   "clock-fault",
                   clockFault,
                   FederatedConfig.PEER_LISTEN,

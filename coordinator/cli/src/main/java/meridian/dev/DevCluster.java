@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import meridian.config.ClusterFile;
 import meridian.config.NodeConfig;
+import meridian.config.NodeCount;
 import meridian.config.RightsConfig;
 import meridian.config.TelemetryConfig;
 import meridian.config.TlsConfig;
@@ -161,6 +162,7 @@ public final class DevCluster implements AutoCloseable {
             TelemetryConfig.DEFAULT,
             Optional.empty(),
             Optional.empty(),
+            NodeCount.ONE,
             "# Started by meridian dev, with this cluster file:\n" + plan.cluster().toYaml());
     List<Service> services = List.of(RemoteCommands.of(this));
     HostedNode node = Nodes.start(vertx, config, wan, services, why -> stopped(member.id(), why));

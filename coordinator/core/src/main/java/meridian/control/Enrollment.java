@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import meridian.directory.ClusterMap;
 import meridian.directory.Refused;
+import meridian.directory.Siblings;
 import meridian.directory.Succession;
 import meridian.directory.Succession.Candidate;
 import meridian.model.NodeId;
@@ -38,6 +39,16 @@ public record Enrollment(Host host, LocalMap local) {
           }
           return joined(map, candidate, replaces);
         });
+  }
+
+  /// Adds a node to this server. The same disk gets the same number when it asks again.
+  public ClusterMap.Node admitSibling(long disk) throws Refused {
+    if (!host.isInUse(Feature.SIBLINGS)) {
+      throw Refused.temporary(
+          "a server runs one node until all servers have started and any upgrade is finished");
+    }
+    return new Admin(host, local)
+        .join(disk, map -> Siblings.joined(map, host.self().orElseThrow(), disk));
   }
 
   /// Makes the cluster's first change. A replacement does not wait for other servers that are down,

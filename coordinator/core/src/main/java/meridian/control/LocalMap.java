@@ -157,6 +157,7 @@ public final class LocalMap {
   /// Whether this is a server that listens where its map says. A founder's address is fixed.
   private boolean isDialled() {
     return host.self()
+        .map(this::serverOf)
         .flatMap(map()::node)
         .filter(own -> own.disk() == 0 || host.address().stream().allMatch(own.address()::equals))
         .isPresent();

@@ -70,7 +70,7 @@ public final class MapSync {
 
   private static ClusterMap at(ClusterMap map, NodeId id, HostPort address) {
     return map.node(id)
-        .filter(node -> node.disk() != 0)
+        .filter(node -> node.disk() != 0 && !node.isSibling())
         .map(node -> map.with(node.at(address)))
         .orElse(map);
   }

@@ -48,11 +48,11 @@ final class ClockQuorum {
   }
 
   /// The number of servers of which a majority must be heard.
-  int servers() {
+  int servers(ClusterClock clock) {
     if (isOwnClockConfirmed && configuration > 0 && !holdsKeys()) {
       return 1;
     }
-    int holders = router.servers().size();
+    int holders = clock.serversOf(router.servers()).size();
     return reporters.size() > members / 2 ? Math.min(holders, members) : holders;
   }
 
@@ -64,7 +64,7 @@ final class ClockQuorum {
   /// servers otherwise (rule K9).
   void refresh(ClusterClock clock, Now now, Effects out) {
     if (now.monotonicMicros() - askedMicros >= REFRESH_MICROS && clock.isDisputed()) {
-      clock.forgetSilent(router.servers());
+      clock.forgetSilent(clock.serversOf(router.servers()));
       ask(now, out);
     }
   }

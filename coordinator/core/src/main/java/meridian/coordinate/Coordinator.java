@@ -167,7 +167,7 @@ public final class Coordinator implements Node {
   /// Tells a clock that has not heard a majority yet how many servers there are.
   void countServers(ClusterClock clock) {
     if (!clock.hasHeardMajority()) {
-      clock.count(clockQuorum.servers());
+      clock.count(clockQuorum.servers(clock));
     }
   }
 

@@ -23,6 +23,10 @@ public final class CoordinatorNode implements Node {
     this.clusterClock = new ClusterClock(servers, false, Timestamp.ZERO);
   }
 
+  public ClusterClock clusterClock() {
+    return clusterClock;
+  }
+
   public Coordinator coordinator() {
     return coordinator;
   }

@@ -247,11 +247,19 @@ public record ClusterMap(
     }
     return with(
         new Node(
-            wanted.isServer() ? wanted : nextNode(), region, address, disk, State.IN, replaces));
+            wanted.isServer() ? wanted : unusedFrom(Rebuilds.nextServerNumber(this)),
+            region,
+            address,
+            disk,
+            State.IN,
+            replaces));
   }
 
-  NodeId nextNode() throws Refused {
-    long number = Rebuilds.nextServerNumber(this);
+  NodeId unusedFrom(long least) throws Refused {
+    long number = least;
+    while (nodes.containsKey(new NodeId(number))) {
+      number++;
+    }
     if (number > NodeId.SERVER_MAX) {
       throw new Refused("the cluster has used all " + NodeId.SERVER_MAX + " node numbers");
     }

@@ -70,7 +70,7 @@ public final class Planner {
   /// One node's replica of a shard goes to another.
   public List<Order> move(ShardId id, NodeId source, NodeId to) throws Refused {
     Shard shard = shard(id);
-    NodeId from = Siblings.among(map, shard.members(), source);
+    NodeId from = Siblings.memberOf(map, id, source);
     checkExists(from);
     if (!shard.members().contains(from)) {
       throw new Refused(
@@ -84,7 +84,7 @@ public final class Planner {
     checkExists(gone);
     List<Order> orders = new ArrayList<>();
     for (Shard shard : map.shards().values()) {
-      NodeId member = Siblings.among(map, shard.members(), gone);
+      NodeId member = Siblings.memberOf(map, shard.shard().id(), gone);
       if (shard.members().contains(member)) {
         orders.add(checked(shard, replaced(shard.members(), member, newcomer(shard, by))));
       }

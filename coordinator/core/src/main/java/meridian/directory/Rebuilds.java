@@ -116,7 +116,7 @@ public final class Rebuilds {
   /// The map that gives no new server a number of a roster. A rebuild may have lost that join, and
   /// servers refuse a second disk under one number.
   public static ClusterMap withNumbersUsed(ClusterMap map, Collection<NodeId> roster) {
-    long highest = roster.stream().mapToLong(NodeId::number).max().orElse(0);
+    long highest = roster.stream().map(map::serverOf).mapToLong(NodeId::number).max().orElse(0);
     return highest > lastNumber(map)
         ? map.with(map.wishes().with(Map.of(USED_NUMBER, String.valueOf(highest))))
         : map;
@@ -125,10 +125,15 @@ public final class Rebuilds {
   /// A shard may have reported a member whose join no surviving map has.
   private static long lastNumber(ClusterMap map) {
     long used = Long.parseLong(map.wishes().settings().getOrDefault(USED_NUMBER, "0"));
+    long listed =
+        map.nodes().values().stream()
+            .mapToLong(node -> node.server().number())
+            .reduce(used, Math::max);
     return map.shards().values().stream()
         .flatMap(shard -> shard.members().stream())
+        .map(map::serverOf)
         .mapToLong(NodeId::number)
-        .reduce(Math.max(used, map.nodes().lastKey().number()), Math::max);
+        .reduce(listed, Math::max);
   }
 
   private static Optional<Long> unusedNumber(ClusterMap map) {

@@ -8,12 +8,17 @@ import java.util.stream.Stream;
 import meridian.directory.ClusterMap.Node;
 import meridian.directory.ClusterMap.State;
 import meridian.model.NodeId;
+import meridian.model.ShardId;
 
 /// The nodes that a server runs beside its first, to use more cores (rule N24). A sibling is a full
 /// member of the cluster, but shares its server's process, address and certificate, and fails with
 /// it.
 
 public final class Siblings {
+  /// Operators and certificates name new servers n4, n5 and so on. Siblings leave those numbers
+  /// free.
+  private static final long FIRST_NUMBER = 10_001;
+
   private Siblings() {}
 
   /// The map with one more node on a server. A disk that asks again keeps its number.
@@ -26,9 +31,12 @@ public final class Siblings {
             .filter(node -> node.state() == State.IN)
             .orElseThrow(
                 () -> Refused.temporary(server + " is not in service, so it adds no node"));
+    if (!Rebuilds.awaitedServers(map).isEmpty()) {
+      throw Refused.temporary("the rebuilt directory may not know all numbers that are in use yet");
+    }
+    NodeId id = map.unusedFrom(Math.max(FIRST_NUMBER, Rebuilds.nextServerNumber(map)));
     return map.with(
-        new Node(
-            map.nextNode(), first.region(), first.address(), disk, State.IN, NodeId.NONE, server));
+        new Node(id, first.region(), first.address(), disk, State.IN, NodeId.NONE, server));
   }
 
   /// A server's siblings that are not retired.
@@ -46,7 +54,8 @@ public final class Siblings {
   }
 
   /// The member that a name stands for, or else the name itself.
-  public static NodeId among(ClusterMap map, List<NodeId> members, NodeId name) {
+  public static NodeId memberOf(ClusterMap map, ShardId shard, NodeId name) {
+    List<NodeId> members = map.shard(shard).map(ClusterMap.Shard::members).orElse(List.of());
     return namedBy(map, name).stream().filter(members::contains).findFirst().orElse(name);
   }
 

@@ -10,6 +10,8 @@ import meridian.commit.CoordinatorMessage;
 import meridian.log.Ballot;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.node.ClusterClock;
 import meridian.node.Now;
 import meridian.node.Stamp;
 import org.junit.jupiter.api.Test;
@@ -26,7 +28,7 @@ class ClockQuorumTest {
         A,
         Stamp.NONE,
         new Now(0, 0));
-    return quorum.servers();
+    return quorum.servers(new ClusterClock(1, true, Timestamp.ZERO));
   }
 
   @Test

@@ -98,17 +98,19 @@ class SiblingsTest {
     Planner planner = new Planner(map, _ -> true);
     assertTrue(
         String.valueOf(
-                assertThrows(Refused.class, () -> planner.move(FIRST, n(2), n(4))).getMessage())
-            .contains("n1 and n4 run on the same server"));
+                assertThrows(Refused.class, () -> planner.move(FIRST, n(2), n(10_001)))
+                    .getMessage())
+            .contains("n1 and n10001 run on the same server"));
     assertThrows(Refused.class, () -> planner.replicas(FIRST, 5));
     assertThrows(Refused.class, () -> planner.drain(List.of(n(1))));
-    assertThrows(Refused.class, () -> planner.replace(n(2), n(4)));
+    assertThrows(Refused.class, () -> planner.replace(n(2), n(10_001)));
     assertThrows(Refused.class, () -> planner.check(new Policy(Key.EMPTY, List.of(), 5, false)));
-    assertThrows(Refused.class, () -> planner.move(ShardId.DIRECTORY, n(1), n(4)));
+    assertThrows(Refused.class, () -> planner.move(ShardId.DIRECTORY, n(1), n(10_001)));
     assertThrows(
         Refused.class,
-        () -> OpenOrders.with(map, new Planner.Order(FIRST, 0, List.of(n(1), n(4), n(3)))));
-    assertEquals(List.of(n(4), n(2), n(3)), planner.move(FIRST, n(1), n(4)).getFirst().members());
+        () -> OpenOrders.with(map, new Planner.Order(FIRST, 0, List.of(n(1), n(10_001), n(3)))));
+    assertEquals(
+        List.of(n(10_001), n(2), n(3)), planner.move(FIRST, n(1), n(10_001)).getFirst().members());
   }
 
   @Test
@@ -118,9 +120,9 @@ class SiblingsTest {
     HostPort address = map.node(n(1)).orElseThrow().address();
     var candidate = new Succession.Candidate(REGION, address, 99, NodeId.NONE);
     ClusterMap after = settled(Succession.replacing(map, n(1), candidate, isUp), isUp);
-    assertEquals(4, after.replicasOf(n(7)));
+    assertEquals(4, after.replicasOf(n(4)));
     assertEquals(List.of(n(1)), Succession.finished(after));
-    assertEquals(Optional.of(n(7)), Succession.at(after, address));
+    assertEquals(Optional.of(n(4)), Succession.at(after, address));
   }
 
   @Test
@@ -128,6 +130,7 @@ class SiblingsTest {
     ClusterMap map = cluster(1, 2, 1, 1);
     HostPort moved = new HostPort("elsewhere", 1);
     assertEquals(
-        moved, map.with(map.node(n(1)).orElseThrow().at(moved)).node(n(4)).orElseThrow().address());
+        moved,
+        map.with(map.node(n(1)).orElseThrow().at(moved)).node(n(10_001)).orElseThrow().address());
   }
 }

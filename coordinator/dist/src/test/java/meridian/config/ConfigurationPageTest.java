@@ -46,6 +46,7 @@ class ConfigurationPageTest {
       cluster | path or inline contents of the cluster file
       node | server's node id
       data | server's data directory
+      nodes-per-server | how many [nodes](../operate/cores.md) a server runs: `auto`, or 1 to 16
       region | region of a coordinator or joining server
       join | comma-separated addresses of running servers, for a new server
       replaces | lost server that an empty data directory replaces: `n3`, or `auto` to match by address

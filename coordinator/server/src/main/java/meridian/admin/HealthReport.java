@@ -3,6 +3,7 @@ package meridian.admin;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The health of a node. A caller without the configured health token gets only `healthy`.
 public record HealthReport(
@@ -34,6 +35,28 @@ public record HealthReport(
       boolean connected,
       Optional<Long> rttMicros,
       Optional<String> trouble) {}
+
+  /// The report of a server, including another of its nodes.
+  public HealthReport withSibling(HealthReport other) {
+    return new HealthReport(
+        healthy && other.healthy,
+        trouble.or(other::trouble),
+        tls,
+        warning,
+        usersHeardMillisAgo,
+        node,
+        region,
+        cluster,
+        featuresInUse,
+        inFlight.map(own -> own + other.inFlight.orElse(0)),
+        Optional.of(
+            Stream.of(shards, other.shards)
+                .flatMap(Optional::stream)
+                .flatMap(List::stream)
+                .toList()),
+        peers,
+        gateway);
+  }
 
   public HealthReport withoutDetails() {
     return RecordJson.read(HealthReport.class, JsonObject.of("fit", healthy));

@@ -24,7 +24,9 @@ public record MapView(
     List<Integer> withdrawals,
     boolean isMerging,
     List<String> unmetPolicies) {
-  /// A server.
+  /// A node.
+  ///
+  /// @param server of a sibling: the server that runs it
   public record Node(
       Optional<Long> replaces,
       String node,
@@ -34,7 +36,8 @@ public record MapView(
       long disk,
       String state,
       long replicas,
-      boolean up) {
+      boolean up,
+      Optional<String> server) {
     public boolean isInService() {
       return state.equals("in");
     }

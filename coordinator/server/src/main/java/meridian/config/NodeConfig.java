@@ -70,6 +70,7 @@ public record NodeConfig(
     TelemetryConfig telemetry,
     Optional<GatewayConfig.Child> gateway,
     Optional<FederatedConfig> federation,
+    NodeCount nodeCount,
     String effective) {
   private static final System.Logger LOG = System.getLogger("meridian.cluster");
   private static final List<String> SHARED =
@@ -123,7 +124,13 @@ public record NodeConfig(
     keys.addAll(
         isServer
             ? List.of(
-                "node", "data", CLOCK_FAULT, JoinKeys.JOIN, JoinKeys.REGION, JoinKeys.REPLACES)
+                "node",
+                "data",
+                CLOCK_FAULT,
+                NodeCount.KEY,
+                JoinKeys.JOIN,
+                JoinKeys.REGION,
+                JoinKeys.REPLACES)
             : List.of("region"));
     return new Section(told.merged(keys), complaints);
   }
@@ -199,6 +206,7 @@ public record NodeConfig(
       RightsConfig rights = RightsConfig.read(top);
       TelemetryConfig telemetry = TelemetryConfig.read(top);
       Optional<GatewayConfig.Child> gateway = GatewayConfig.ofNode(top);
+      NodeCount nodeCount = isServer && federation.isEmpty() ? NodeCount.read(top) : NodeCount.ONE;
       Section pace = top.below("tuning");
       Tuning tuning = tuning(pace);
       CoordinatorLimits patience = patience(pace, tuning);
@@ -228,6 +236,7 @@ public record NodeConfig(
               telemetry,
               gateway,
               federation,
+              nodeCount,
               effective.toString()));
     }
 
@@ -450,6 +459,29 @@ public record NodeConfig(
           (int) pace.number("reads", usual.readsMax(), 1, 1_000_000),
           Math.max(usual.skewMillisMax(), tuning.clockOffsetMillisMax()));
     }
+  }
+
+  /// The configuration of another node in this server's process.
+  public NodeConfig ofSibling(NodeId id, Path directory) {
+    return new NodeConfig(
+        cluster,
+        Optional.of(id),
+        region,
+        Optional.of(directory),
+        listen,
+        health,
+        tls,
+        rights,
+        delays,
+        clockFault,
+        tuning,
+        patience,
+        headroomBytes,
+        telemetry,
+        Optional.empty(),
+        federation,
+        nodeCount,
+        effective);
   }
 
   /// Whether this is one of the first servers of its cluster.

@@ -22,6 +22,11 @@ record BoundNumbers(Optional<NodeKey> key, Function<NodeId, Optional<ClusterMap.
   }
 
   @Override
+  public NodeId serverOf(NodeId node) {
+    return rows.apply(node).map(ClusterMap.Node::server).orElse(node);
+  }
+
+  @Override
   public String proof(X509Certificate own) {
     return key.map(ours -> ours.prove(own)).orElse("");
   }

@@ -7,13 +7,13 @@ import meridian.control.Chore;
 import meridian.directory.Refused;
 
 /// The threads that repeat the chores of a node's control plane.
-final class ChoreThreads implements AutoCloseable {
+public final class ChoreThreads implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger("meridian.cluster");
 
   private final List<Thread> threads;
   private volatile boolean isClosed;
 
-  ChoreThreads(List<Chore> chores) {
+  public ChoreThreads(List<Chore> chores) {
     this.threads =
         chores.stream()
             .map(
@@ -25,7 +25,7 @@ final class ChoreThreads implements AutoCloseable {
             .toList();
   }
 
-  void start() {
+  public void start() {
     threads.forEach(Thread::start);
   }
 

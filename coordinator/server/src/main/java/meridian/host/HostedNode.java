@@ -30,6 +30,7 @@ import meridian.coordinate.CoordinatorNode;
 import meridian.coordinate.Router;
 import meridian.coordinate.ServerNode;
 import meridian.directory.ClusterMap;
+import meridian.directory.Siblings;
 import meridian.identity.Quarantine;
 import meridian.model.Hlc;
 import meridian.model.NodeId;
@@ -52,8 +53,11 @@ import meridian.runtime.Features;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
 import meridian.runtime.NodeDriver;
+import meridian.runtime.PageFaults;
 import meridian.runtime.PeerStatus;
+import meridian.runtime.Prefetcher;
 import meridian.runtime.Wan;
+import meridian.runtime.grpc.Colocation;
 import meridian.runtime.grpc.NodeServer;
 import meridian.shard.Layout;
 import meridian.shard.PlacementPolicy;
@@ -73,6 +77,7 @@ public final class HostedNode {
   private static final SecureRandom CHANCE = new SecureRandom();
 
   private final NodeConfig config;
+  private final NodeGroup group;
   private final NodeServer server;
   private final Overseer overseer;
   private final DirectoryServices directory;
@@ -92,6 +97,7 @@ public final class HostedNode {
   private HostedNode(
       Vertx vertx,
       NodeConfig config,
+      NodeGroup group,
       NodeServer server,
       Overseer overseer,
       DirectoryServices directory,
@@ -101,6 +107,7 @@ public final class HostedNode {
       Optional<StoredBytes> stored,
       Telemetry.Sources sources) {
     this.config = config;
+    this.group = group;
     this.server = server;
     this.overseer = overseer;
     this.directory = directory;
@@ -135,11 +142,26 @@ public final class HostedNode {
   public static HostedNode start(
       Vertx vertx, NodeConfig config, Wan wan, List<Service> services, NodeDriver.Fatal fatal)
       throws IOException {
+    return start(vertx, config, new NodeGroup(1), wan, services, fatal);
+  }
+
+  /// The same, as the next node of a group.
+  public static HostedNode start(
+      Vertx vertx,
+      NodeConfig config,
+      NodeGroup group,
+      Wan wan,
+      List<Service> services,
+      NodeDriver.Fatal fatal)
+      throws IOException {
     List<AutoCloseable> stores = new ArrayList<>();
     try {
-      return config.node().isPresent()
-          ? server(vertx, config, config.node().get(), wan, services, fatal, stores)
-          : coordinator(vertx, config, wan, services, fatal);
+      HostedNode node =
+          config.node().isPresent()
+              ? server(vertx, config, group, config.node().get(), wan, services, fatal, stores)
+              : coordinator(vertx, config, group, wan, services, fatal);
+      group.add(node);
+      return node;
     } catch (IOException | RuntimeException failure) {
       close(stores);
       throw failure;
@@ -149,6 +171,7 @@ public final class HostedNode {
   private static HostedNode server(
       Vertx vertx,
       NodeConfig config,
+      NodeGroup group,
       NodeId self,
       Wan wan,
       List<Service> services,
@@ -159,12 +182,16 @@ public final class HostedNode {
     DataDirectory data =
         DataDirectory.open(where, new DataDirectory.Identity(config.cluster().identity(), self));
     stores.add(data);
-    config.tls().saveRevocationsIn(where);
-    LmdbStores.Opened opened = stores(data, config, self);
+
+    Colocation place = group.nextPlace();
+    NodeId first = group.serverOf(self);
+    if (first.equals(self)) {
+      config.tls().saveRevocationsIn(where);
+    }
+    LmdbStores.Opened opened = stores(data, config, first);
     LogStore log = opened.log();
     stores.add(log);
-    CachedStateStore state =
-        new CachedStateStore(opened.state(), Runtime.getRuntime().maxMemory() / 8);
+    CachedStateStore state = new CachedStateStore(opened.state(), place.heapBytes() / 8);
     stores.add(state);
     Timestamp bound = log.recoveredClockBound();
     Hlc hlc = new Hlc(bound, config.tuning().clockOffsetMillisMax());
@@ -202,28 +229,38 @@ public final class HostedNode {
     DirectoryServices directory = new DirectoryServices(vertx, features, config.rights());
     MapKeeper map = new MapKeeper(config, features);
     shards.followListing(map::listsSelf);
+    // A new sibling has no map yet.
+    shards
+        .clusterClock()
+        .groupBy(self, first.equals(self) ? map::serverOf : group.first().map()::serverOf);
     shards.followFeeds(map.feeds()::current);
     Coordinator coordinator = coordinator(self, config, hlc, features, directory, map);
     ServerNode node = new ServerNode(shards, coordinator);
     node.gatherLeaders(self, new ProcessGathering(self, leaders, map::map));
+    Prefetcher prefetcher = new Prefetcher(node, opened.state(), PageFaults::count);
+    stores.add(prefetcher);
     Connections connections = new Connections(config.others());
     FirstSleep asleep =
         new FirstSleep(
-            new Quarantine(node, features::isConfirmed), log.recovered().isEmpty(), connections);
+            new Quarantine(prefetcher, features::isConfirmed),
+            log.recovered().isEmpty(),
+            connections);
     Overseer overseer = Overseer.of(self, config.region(), node, asleep);
     Disk disk = new Disk(log, state, () -> usableBytes(data), config.headroomBytes());
     NodeServer server =
         listen(
             vertx,
-            setup(self, config, services, features, directory, map),
+            setup(self, config, services, features, directory, map, place),
             overseer,
             Optional.of(disk),
             wan,
             fatal);
     connections.of = Optional.of(server);
+    prefetcher.onReady(server.driver()::wakeUp);
     return new HostedNode(
         vertx,
         config,
+        group,
         server,
         overseer,
         directory,
@@ -277,7 +314,12 @@ public final class HostedNode {
   }
 
   private static HostedNode coordinator(
-      Vertx vertx, NodeConfig config, Wan wan, List<Service> services, NodeDriver.Fatal fatal)
+      Vertx vertx,
+      NodeConfig config,
+      NodeGroup group,
+      Wan wan,
+      List<Service> services,
+      NodeDriver.Fatal fatal)
       throws IOException {
     NodeId self = incarnation();
     Hlc hlc = new Hlc(Timestamp.ZERO, config.tuning().clockOffsetMillisMax());
@@ -287,11 +329,12 @@ public final class HostedNode {
     MapKeeper map = new MapKeeper(config, features);
     CoordinatorNode node =
         new CoordinatorNode(coordinator(self, config, hlc, features, directory, map), hlc, servers);
+    node.clusterClock().groupBy(self, map::serverOf);
     Overseer overseer = Overseer.of(self, config.region(), node);
     NodeServer server =
         listen(
             vertx,
-            setup(self, config, services, features, directory, map),
+            setup(self, config, services, features, directory, map, Colocation.NONE),
             overseer,
             Optional.empty(),
             wan,
@@ -299,6 +342,7 @@ public final class HostedNode {
     return new HostedNode(
         vertx,
         config,
+        group,
         server,
         overseer,
         directory,
@@ -375,7 +419,8 @@ public final class HostedNode {
       List<Service> services,
       Features features,
       DirectoryServices directory,
-      MapKeeper map) {
+      MapKeeper map,
+      Colocation place) {
     return new NodeServer.Setup(
         self,
         config.region(),
@@ -387,7 +432,8 @@ public final class HostedNode {
         NodeDriver.Settings.DEFAULT,
         config.tls().certificates(),
         directory.logins(),
-        BoundNumbers.of(config, map));
+        BoundNumbers.of(config, map),
+        place);
   }
 
   /// How far the others are, as far as anybody knows before the first message.
@@ -445,6 +491,10 @@ public final class HostedNode {
 
   public void reportGateway(GatewayStatus status) {
     gateway = Optional.of(status);
+  }
+
+  public NodeGroup group() {
+    return group;
   }
 
   public NodeConfig config() {
@@ -539,7 +589,8 @@ public final class HostedNode {
   /// processes run; with nothing, to let the load decide.
   ///
   /// @return why that cannot be, if it cannot
-  public Optional<String> pinLeader(ShardId shard, Optional<NodeId> node) {
+  public Optional<String> pinLeader(ShardId shard, Optional<NodeId> name) {
+    Optional<NodeId> node = name.map(id -> Siblings.memberOf(map.map(), shard, id));
     Layout layout = new Layout(map.map().shardMap(), map.map().directory());
     Optional<String> complaint = Leaders.complaint(layout, shard, node);
     if (complaint.isPresent()) {

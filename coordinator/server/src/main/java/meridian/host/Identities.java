@@ -9,12 +9,15 @@ import java.util.stream.Collectors;
 import meridian.client.Version;
 import meridian.config.Joined;
 import meridian.config.NodeConfig;
+import meridian.directory.ClusterMap;
+import meridian.directory.Refused;
 import meridian.identity.Gatekeeper;
 import meridian.identity.Memory;
 import meridian.identity.NodeIdentity;
 import meridian.model.NodeId;
 import meridian.runtime.Cluster;
 import meridian.runtime.Features;
+import meridian.runtime.NodeAdmission;
 import meridian.storage.Feature;
 import meridian.storage.lmdb.DataDirectory;
 
@@ -73,6 +76,20 @@ public final class Identities {
   public static void enroll(Path data, NodeId server, long disk, HostedNode sponsor) {
     long cluster = sponsor.server().ask(gatekeeper -> gatekeeper.joined(server, disk)).await();
     DataDirectory.keep(data, FILE, new Memory(NodeIdentity.member(server, disk, cluster)).encode());
+  }
+
+  /// Adds a node to a server, and prepares its data directory. It can be repeated after a crash.
+  public static void enrollSibling(Path data, HostedNode first) throws Refused {
+    long disk = Joined.prepare(data);
+    ClusterMap.Node node = first.map().enrollment().admitSibling(disk);
+    long cluster = first.server().ask(gatekeeper -> gatekeeper.joined(node.id(), disk)).await();
+    var granted = new NodeAdmission.Granted(node.id(), first.config().cluster().toYaml());
+    Joined.complete(
+        data,
+        node.region(),
+        node.address(),
+        NodeAdmission.Replaces.NONE,
+        new NodeAdmission.Welcome(granted, cluster));
   }
 
   private static Optional<Memory> kept(Path data) {

@@ -83,6 +83,10 @@ public final class MapKeeper implements AutoCloseable {
     return local.servers();
   }
 
+  NodeId serverOf(NodeId node) {
+    return local.serverOf(node);
+  }
+
   boolean listsSelf() {
     return local.listsSelf();
   }

@@ -26,6 +26,7 @@ import meridian.control.Host;
 import meridian.control.LocalReplica;
 import meridian.directory.ClusterMap;
 import meridian.directory.Refused;
+import meridian.directory.Siblings;
 import meridian.identity.Gatekeeper;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -204,9 +205,17 @@ final class ProcessHost implements Host {
         new Input.Mapped(
             now.shardMap(),
             now.directory(),
-            Optional.of(new Input.Mapped.Leading(leaders.followLoad(), leaders.pins())),
+            Optional.of(
+                new Input.Mapped.Leading(leaders.followLoad(), pinnedMembers(leaders, now))),
             clocksOf(now),
             now.configurations()));
+  }
+
+  /// A pin to a server holds for whichever of its nodes has the replica.
+  private static SortedMap<ShardId, NodeId> pinnedMembers(Leaders leaders, ClusterMap map) {
+    SortedMap<ShardId, NodeId> pins = new TreeMap<>(leaders.pins());
+    pins.replaceAll((shard, name) -> Siblings.memberOf(map, shard, name));
+    return pins;
   }
 
   private Optional<Input.Mapped.Clocks> clocksOf(ClusterMap now) {

@@ -135,7 +135,7 @@ final class DiagnosticRoutes {
     @Override
     public <Q extends Request, A> A call(String name, Route<Q, A> route, Q request)
         throws AdminException, InterruptedException {
-      return peers.client(MapFile.node(name)).send(route, request, headers);
+      return peers.client(MapFile.node(name)).sendTo(name, route, request, headers);
     }
   }
 }

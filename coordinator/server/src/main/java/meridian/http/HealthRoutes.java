@@ -16,6 +16,7 @@ import meridian.config.Contents;
 import meridian.directory.ClusterMap;
 import meridian.host.DirectoryServices;
 import meridian.host.HostedNode;
+import meridian.host.NodeGroup;
 import meridian.host.NodeView;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
@@ -49,10 +50,25 @@ public final class HealthRoutes {
   static void register(Handlers handlers, Vertx vertx, HostedNode node) {
     handlers.immediate(
         Routes.HEALTH,
-        (caller, _) -> caller.user().isAdmin() ? report(node) : report(node).withoutDetails());
+        (caller, _) ->
+            caller.user().isAdmin()
+                ? ofServer(node.group())
+                : ofServer(node.group()).withoutDetails());
     // Ordered, so that anonymous callers cannot occupy every worker.
     handlers.async(
-        Routes.SHARDS, (caller, _) -> vertx.executeBlocking(() -> shards(node, caller.user())));
+        Routes.SHARDS,
+        (caller, _) -> vertx.executeBlocking(() -> shards(node.group(), caller.user())));
+  }
+
+  /// A sibling that is still joining has no replicas, and does not make its server unhealthy.
+  private static HealthReport ofServer(NodeGroup group) {
+    return group.siblings().stream()
+        .filter(
+            node ->
+                !node.view().replicas().isEmpty()
+                    || node.map().map().replicasOf(node.server().self()) > 0)
+        .map(HealthRoutes::report)
+        .reduce(report(group.first()), HealthReport::withSibling);
   }
 
   public static HealthReport report(HostedNode node) {
@@ -151,21 +167,24 @@ public final class HealthRoutes {
         size.map(StoredBytes.Amount::isAll));
   }
 
-  private static NodeShards shards(HostedNode node, User user) {
+  private static NodeShards shards(NodeGroup group, User user) {
     long endNanos = System.nanoTime() + COUNT_NANOS;
-    SortedMap<NodeId, PeerStatus> peers = node.server().peers();
     return new NodeShards(
-        node.view().node().toString(),
-        node.view().replicas().stream()
-            .filter(replica -> !replica.shard().equals(ShardId.DIRECTORY))
-            .map(
-                replica ->
-                    status(
-                        replica,
-                        peers,
-                        Optional.of(keys(replica.range(), user)),
-                        node.amount(replica.shard(), () -> System.nanoTime() < endNanos)))
-            .toList());
+        group.first().view().node().toString(),
+        group.all().stream().flatMap(node -> shards(node, user, endNanos)).toList());
+  }
+
+  private static Stream<ReplicaStatus> shards(HostedNode node, User user, long endNanos) {
+    SortedMap<NodeId, PeerStatus> peers = node.server().peers();
+    return node.view().replicas().stream()
+        .filter(replica -> !replica.shard().equals(ShardId.DIRECTORY))
+        .map(
+            replica ->
+                status(
+                    replica,
+                    peers,
+                    Optional.of(keys(replica.range(), user)),
+                    node.amount(replica.shard(), () -> System.nanoTime() < endNanos)));
   }
 
   /// Shard boundaries are keys or prefixes, so showing them requires the right to read them.

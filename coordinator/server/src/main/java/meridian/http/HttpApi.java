@@ -6,11 +6,16 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import meridian.admin.client.AdminClient;
 import meridian.config.TlsConfig;
 import meridian.host.HostedNode;
+import meridian.host.NodeGroup;
 import meridian.model.NodeId;
 import meridian.net.HostPort;
 import meridian.runtime.grpc.H2cUpgrades;
@@ -86,10 +91,24 @@ public final class HttpApi {
 
   /// Serves the admin routes on the client port, except to web pages. gRPC gets all other requests.
   public static void serveOnClientPort(Vertx vertx, HostedNode node) {
-    ApiRouter router = new ApiRouter(vertx, node, Gate.Port.CLIENT);
+    Function<HostedNode, ApiRouter> create =
+        target -> new ApiRouter(vertx, target, Gate.Port.CLIENT);
+    Map<HostedNode, ApiRouter> routers = new HashMap<>(Map.of(node, create.apply(node)));
     StatusRoutes.recordHistory(vertx, node);
     node.server()
-        .operators(request -> !request.headers().contains("origin") && router.tryHandle(request));
+        .operators(
+            request ->
+                !request.headers().contains("origin")
+                    && routers
+                        .computeIfAbsent(addressee(node.group(), request), create)
+                        .tryHandle(request));
+  }
+
+  /// A connection reaches any node of the server. The first answers, unless another is named.
+  private static HostedNode addressee(NodeGroup group, HttpServerRequest request) {
+    return Optional.ofNullable(request.getHeader(AdminClient.NODE_HEADER))
+        .flatMap(group::named)
+        .orElseGet(group::first);
   }
 
   public int port() {

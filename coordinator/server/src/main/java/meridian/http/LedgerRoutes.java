@@ -80,7 +80,7 @@ final class LedgerRoutes {
                   throw new AdminException(
                       ErrorReason.UNAVAILABLE, self + " answers at the address of " + target);
                 }
-                return peers.client(target).send(route, request, headers);
+                return peers.client(target).sendTo(target.toString(), route, request, headers);
               });
         });
   }
@@ -159,7 +159,12 @@ final class LedgerRoutes {
     List<Offer.Server> servers =
         node.map().map().nodes().values().stream()
             .filter(server -> server.state() != ClusterMap.State.RETIRED)
-            .map(server -> new Offer.Server(server.id(), server.address().toString()))
+            .map(
+                server ->
+                    new Offer.Server(
+                        server.id(),
+                        server.address()
+                            + (server.isSibling() ? Offer.NODE_SEPARATOR + server.id() : "")))
             .toList();
     return inspect(shards -> Optional.of(Offer.of(servers, shards.ledger())))
         .orElseThrow()

@@ -72,7 +72,8 @@ final class MapRoutes {
         node.disk(),
         node.state().name().toLowerCase(Locale.ROOT),
         map.replicasOf(node.id()),
-        keeper.isUp(node.id()));
+        keeper.isUp(node.id()),
+        Optional.of(node.server().toString()).filter(_ -> node.isSibling()));
   }
 
   private static MapView.Shard shard(

@@ -14,6 +14,7 @@ import meridian.node.Room;
 import meridian.runtime.DiskStatus;
 import meridian.telemetry.Metric;
 import meridian.telemetry.MetricCatalog;
+import meridian.telemetry.ProcessMetrics;
 import meridian.telemetry.Scrape;
 import meridian.tls.Certificates;
 import meridian.tls.Credentials;
@@ -28,21 +29,30 @@ final class MetricsRoutes {
 
   static String text(HostedNode node) {
     try (Scrape scrape = new Scrape()) {
-      node.counters()
-          .counts()
-          .forEach((meter, count) -> scrape.add(MetricCatalog.of(meter), count));
-      scrape.add(MetricCatalog.HEALTHY, HealthRoutes.report(node).healthy() ? 1 : 0);
-      scrape.add(MetricCatalog.QUEUE, node.view().inFlight(), "requests");
-      scrape.add(MetricCatalog.WATCHES, node.view().watches());
-      scrape.add(MetricCatalog.LEASES, node.leaseCount());
-      damage(scrape, node);
-      feeds(scrape, node);
-      node.gateway().ifPresent(gateway -> gateway(scrape, gateway));
-      node.disk().ifPresent(disk -> disk(scrape, disk));
-      node.config().tls().certificates().ifPresent(certificates -> expiry(scrape, certificates));
-      node.telemetry().addTo(scrape);
+      ProcessMetrics.addTo(scrape);
+      List<HostedNode> nodes = node.group().all();
+      for (HostedNode each : nodes) {
+        if (nodes.size() > 1) {
+          scrape.setSibling(each.equals(nodes.getFirst()) ? "" : each.server().self().toString());
+        }
+        add(scrape, each);
+      }
       return scrape.finish();
     }
+  }
+
+  private static void add(Scrape scrape, HostedNode node) {
+    node.counters().counts().forEach((meter, count) -> scrape.add(MetricCatalog.of(meter), count));
+    scrape.add(MetricCatalog.HEALTHY, HealthRoutes.report(node).healthy() ? 1 : 0);
+    scrape.add(MetricCatalog.QUEUE, node.view().inFlight(), "requests");
+    scrape.add(MetricCatalog.WATCHES, node.view().watches());
+    scrape.add(MetricCatalog.LEASES, node.leaseCount());
+    damage(scrape, node);
+    feeds(scrape, node);
+    node.gateway().ifPresent(gateway -> gateway(scrape, gateway));
+    node.disk().ifPresent(disk -> disk(scrape, disk));
+    node.config().tls().certificates().ifPresent(certificates -> expiry(scrape, certificates));
+    node.telemetry().addTo(scrape);
   }
 
   private static void feeds(Scrape scrape, HostedNode node) {

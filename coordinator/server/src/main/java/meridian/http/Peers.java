@@ -59,7 +59,9 @@ final class Peers {
       ClusterMap.Node server, HistoryRequest request, Map<String, String> headers) {
     return VirtualThreads.call(
         () -> {
-          NodeReport report = client(node.addressOf(server)).send(Routes.REPORT, request, headers);
+          NodeReport report =
+              client(node.addressOf(server))
+                  .sendTo(server.id().toString(), Routes.REPORT, request, headers);
           String cluster = report.health().cluster().orElse("");
           if (!report.stats().node().equals(server.id().toString())
               || !cluster.equals(node.config().cluster().name())) {

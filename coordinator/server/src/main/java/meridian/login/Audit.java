@@ -88,7 +88,10 @@ public final class Audit implements AutoCloseable {
         lines.add(new JsonObject().put("at", Instant.now().toString()).put("lost", missing));
       }
       if (!lines.isEmpty()) {
-        append(lines);
+        // The nodes of a server share the file, and must not rotate it twice.
+        synchronized (Audit.class) {
+          append(lines);
+        }
         lines.clear();
       }
     }

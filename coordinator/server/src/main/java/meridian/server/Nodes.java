@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import meridian.config.NodeConfig;
 import meridian.host.HostedNode;
+import meridian.host.NodeGroup;
 import meridian.http.HttpApi;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.Wan;
@@ -18,7 +19,19 @@ public final class Nodes {
   public static HostedNode start(
       Vertx vertx, NodeConfig config, Wan wan, List<Service> services, NodeDriver.Fatal fatal)
       throws IOException {
-    HostedNode node = HostedNode.start(vertx, config, wan, services, fatal);
+    return start(vertx, config, new NodeGroup(1), wan, services, fatal);
+  }
+
+  /// The same, as the next node of a group.
+  public static HostedNode start(
+      Vertx vertx,
+      NodeConfig config,
+      NodeGroup group,
+      Wan wan,
+      List<Service> services,
+      NodeDriver.Fatal fatal)
+      throws IOException {
+    HostedNode node = HostedNode.start(vertx, config, group, wan, services, fatal);
     HttpApi.serveOnClientPort(vertx, node);
     return node;
   }

@@ -17,6 +17,7 @@ import meridian.console.Console;
 import meridian.console.Controls;
 import meridian.exit.ExitCode;
 import meridian.host.HostedNode;
+import meridian.host.NodeGroup;
 import meridian.host.NodeView;
 import meridian.http.HttpApi;
 import meridian.identity.Dismissal;
@@ -24,10 +25,8 @@ import meridian.model.NodeId;
 import meridian.net.HostPort;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.PeerStatus;
-import meridian.runtime.Wan;
-import meridian.runtime.grpc.NodeServer;
 
-/// A process that is one node: starts it, says so, and waits until it is told to stop.
+/// A server or coordinator process: starts its nodes, says so, and waits until it is told to stop.
 public final class Process {
   private static final long HAND_OVER_MILLIS = 1_500;
   private static final long LOOK_MILLIS = 20;
@@ -56,13 +55,13 @@ public final class Process {
   /// @throws Dismissal if the cluster does not admit this node; it has stopped then
   public void run() throws IOException, InterruptedException {
     Logging.toStandardError(config.telemetry());
-    Vertx vertx = NodeServer.vertx(2);
-    Wan wan = new Wan();
-    config.delays().ifPresent(wan::emulate);
+    ServerNodes nodes = new ServerNodes(config, this::fatal);
+    Vertx vertx = nodes.vertx();
     HostedNode node;
     Optional<HttpApi> health;
     try {
-      node = Nodes.start(vertx, config, wan, List.of(), this::fatal);
+      nodes.start();
+      node = nodes.group().first();
       health =
           config.health().isPresent()
               ? Optional.of(
@@ -76,9 +75,8 @@ public final class Process {
       vertx.close();
       throw failure;
     }
-    config.clockFault().ifPresent(file -> new ClockFault(file, node.server().clock()).follow());
-    node.join(config.cluster().cluster());
-    Thread hook = new Thread(() -> stop(node), "meridian-stop");
+    nodes.join();
+    Thread hook = new Thread(() -> stop(nodes), "meridian-stop");
     Runtime.getRuntime().addShutdownHook(hook);
     announce(node, health);
     gateway = config.gateway().map(child -> startGateway(child, node));
@@ -92,7 +90,7 @@ public final class Process {
       hook.join(); // it ends the process
     }
     gateway.ifPresent(GatewaySupervisor::close);
-    node.crash();
+    nodes.close();
     vertx.close().await();
     throw dismissal;
   }
@@ -153,7 +151,7 @@ public final class Process {
             data ->
                 out.println(
                     "meridian: %d shards here, data in %s"
-                        .formatted(node.view().replicas().size() - hostsDirectory(node), data)));
+                        .formatted(replicaCount(node.group()) - hostsDirectory(node), data)));
     if (node.view().replicas().stream().anyMatch(NodeView.Replica::isNewcomer)) {
       out.println("meridian: its disk is new: it takes part once all other servers have answered");
     }
@@ -180,37 +178,49 @@ public final class Process {
                 : ", without TLS: any client that reaches it can use it");
   }
 
+  private static int replicaCount(NodeGroup group) {
+    return group.all().stream().mapToInt(node -> node.view().replicas().size()).sum();
+  }
+
   private static int hostsDirectory(HostedNode node) {
     return node.view().replica(meridian.model.ShardId.DIRECTORY).isPresent() ? 1 : 0;
   }
 
   /// Clients wait least if somebody else leads before this node goes.
-  private void stop(HostedNode node) {
+  private void stop(ServerNodes nodes) {
     gateway.ifPresent(GatewaySupervisor::close);
     try {
-      handOver(node);
+      handOver(nodes.group());
     } catch (InterruptedException hurried) {
       Thread.currentThread().interrupt();
     }
-    node.crash();
+    nodes.close();
     out.println("meridian: " + config.title() + " has stopped");
     out.flush();
     // Otherwise a signal would be what the exit code tells of.
     Runtime.getRuntime().halt(ExitCode.OK);
   }
 
-  private static void handOver(HostedNode node) throws InterruptedException {
+  private static void handOver(NodeGroup group) throws InterruptedException {
+    List<HostedNode> nodes = group.all();
+    nodes.forEach(Process::transferLeaders);
+
+    boolean alone =
+        group.first().server().peers().values().stream()
+            .noneMatch(peer -> peer.connected() && group.named(peer.node().toString()).isEmpty());
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(alone ? 0 : HAND_OVER_MILLIS);
+    while (nodes.stream().anyMatch(node -> !node.led().isEmpty()) && System.nanoTime() < end) {
+      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+    }
+  }
+
+  private static void transferLeaders(HostedNode node) {
     Map<NodeId, PeerStatus> peers = node.server().peers();
     for (NodeView.Replica replica : node.led()) {
       replica.members().stream()
           .filter(member -> peers.containsKey(member) && peers.get(member).connected())
           .findFirst()
           .ifPresent(target -> node.transferLeader(node.server().self(), replica.shard(), target));
-    }
-    boolean alone = peers.values().stream().noneMatch(PeerStatus::connected);
-    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(alone ? 0 : HAND_OVER_MILLIS);
-    while (!node.led().isEmpty() && System.nanoTime() < end) {
-      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
     }
   }
 }

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /// Resource usage of the process, under the names that Prometheus client libraries use.
-final class ProcessMetrics {
+public final class ProcessMetrics {
   private static final Path STATUS = Path.of("/proc/self/status");
   private static final String RESIDENT = "VmRSS:";
   private static final int KIB = 1024;
@@ -20,7 +20,7 @@ final class ProcessMetrics {
   private ProcessMetrics() {}
 
   /// Omits metrics that the operating system does not provide.
-  static void addTo(Scrape scrape) {
+  public static void addTo(Scrape scrape) {
     resident().ifPresent(bytes -> scrape.add(MetricCatalog.RESIDENT_MEMORY, bytes));
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
       scrape.add(MetricCatalog.OPEN_FILES, unix.getOpenFileDescriptorCount());

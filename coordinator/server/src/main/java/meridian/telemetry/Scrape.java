@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.runtime.Histogram;
 
@@ -31,11 +30,19 @@ public final class Scrape implements AutoCloseable {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final Map<Metric, HistogramSnapshot.Builder> histograms = new HashMap<>();
 
+  private Labels common = Labels.EMPTY;
+
+  /// Labels the series that follow. To Prometheus an empty label is no label, so the series of a
+  /// server's first node continue when it gets siblings.
+  public void setSibling(String name) {
+    common = Labels.of("sibling", name);
+  }
+
   /// Adds a counter or a gauge, with a value for each of its labels.
   public void add(Metric metric, Number value, String... labels) {
     List<Tag> tags =
-        IntStream.range(0, labels.length)
-            .mapToObj(i -> Tag.of(metric.labels().get(i), labels[i]))
+        labelsOf(metric, labels).stream()
+            .map(label -> Tag.of(label.getName(), label.getValue()))
             .toList();
     if (metric.type() == Metric.Type.COUNTER) {
       Counter.builder(metric.name())
@@ -59,11 +66,15 @@ public final class Scrape implements AutoCloseable {
             metric, _ -> HistogramSnapshot.builder().name(metric.name()).help(metric.description()))
         .dataPoint(
             HistogramSnapshot.HistogramDataPointSnapshot.builder()
-                .labels(Labels.of(metric.labels(), List.of(labels)))
+                .labels(labelsOf(metric, labels))
                 .classicHistogramBuckets(
                     ClassicHistogramBuckets.of(BOUNDS_SECONDS, histogram.counts()))
                 .sum(histogram.sumMicros() / 1e6)
                 .build());
+  }
+
+  private Labels labelsOf(Metric metric, String... values) {
+    return Labels.of(metric.labels(), List.of(values)).merge(common);
   }
 
   /// Returns the Prometheus text format. Call it once.

@@ -152,7 +152,6 @@ public final class Telemetry implements AutoCloseable {
     peers().forEach(peer -> add(scrape, peer));
     shards().forEach(shard -> add(scrape, shard));
     replicas.addTo(scrape);
-    ProcessMetrics.addTo(scrape);
   }
 
   private static void add(Scrape scrape, CachedStateStore.Usage usage) {

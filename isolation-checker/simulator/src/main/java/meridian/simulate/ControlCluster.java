@@ -1,6 +1,8 @@
 package meridian.simulate;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import meridian.directory.ClusterMap;
 import meridian.model.NodeId;
@@ -22,6 +24,7 @@ final class ControlCluster extends Fleet {
 
   private final ControlPlan plan;
   private final ControlClients clients;
+  private final Map<NodeId, NodeId> serverOfSibling = new TreeMap<>();
 
   ControlCluster(long seed, ControlPlan plan, Trace trace) {
     super(seed, plan, plan.mix(), trace);
@@ -65,6 +68,19 @@ final class ControlCluster extends Fleet {
   void add(Site site) {
     addMachine(site.id(), site, place(site)).boot();
     clients.added(site.id());
+  }
+
+  void addSibling(NodeId server, Site site) {
+    serverOfSibling.put(site.id(), server);
+    add(site);
+  }
+
+  /// The nodes in the same process as a node, including itself.
+  List<NodeId> colocated(NodeId node) {
+    NodeId server = serverOfSibling.getOrDefault(node, node);
+    return nodes().stream()
+        .filter(any -> serverOfSibling.getOrDefault(any, any).equals(server))
+        .toList();
   }
 
   /// A node is gone for good.

@@ -91,8 +91,15 @@ final class ControlFaults {
     long micros = chance.between(SECONDS / 10, 4 * SECONDS);
     switch ((int) chance.between(0, 6)) {
       case 0, 1 ->
-          nemesis.begin(new Fault.Crash(node, chance.pick(List.of(CrashPoint.values())), micros));
-      case 2 -> nemesis.begin(new Fault.Pause(node, micros));
+          cluster
+              .colocated(node)
+              .forEach(
+                  each ->
+                      nemesis.begin(
+                          new Fault.Crash(
+                              each, chance.pick(List.of(CrashPoint.values())), micros)));
+      case 2 ->
+          cluster.colocated(node).forEach(each -> nemesis.begin(new Fault.Pause(each, micros)));
       case 3 -> isolate(node, micros);
       case 4 ->
           nemesis.begin(

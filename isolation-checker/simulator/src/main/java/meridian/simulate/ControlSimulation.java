@@ -26,6 +26,10 @@ public final class ControlSimulation {
   /// Tests and mutants rely on the runs of the seeds up to this one.
   private static final long PINNED_SEEDS = 1_000;
 
+  /// Those of the pinned swarm seeds. In later runs siblings come last, and leave the rest as it
+  /// was.
+  private static final long SEEDS_WITHOUT_SIBLINGS = 50;
+
   private ControlSimulation() {}
 
   /// Runs and judges one seed.
@@ -47,7 +51,8 @@ public final class ControlSimulation {
           cluster,
           chance,
           hasLedger ? Optional.of(new LedgerChecks(cluster)) : Optional.empty(),
-          hasWatchers(seed, cluster.plan()));
+          hasWatchers(seed, cluster.plan()),
+          seed > SEEDS_WITHOUT_SIBLINGS && seed % 3 != 0);
       long presents = cluster.oracles().promises().presents();
       cluster.world().tally().count("reads of the present by the clock", presents);
       return cluster.oracles().summary(seed, "control", cluster.world());
@@ -68,7 +73,11 @@ public final class ControlSimulation {
   }
 
   private static void play(
-      ControlCluster cluster, Chance chance, Optional<LedgerChecks> ledger, boolean hasWatchers) {
+      ControlCluster cluster,
+      Chance chance,
+      Optional<LedgerChecks> ledger,
+      boolean hasWatchers,
+      boolean hasSiblings) {
     Operator operator = new Operator(cluster, DEADLINE_MICROS);
     ControlFaults faults = new ControlFaults(cluster, operator);
     Episodes episodes = new Episodes(cluster, operator, faults);
@@ -121,6 +130,9 @@ public final class ControlSimulation {
     Chance disasters = chance.split("disaster");
     for (int percent = 30; !hasWatchers && disasters.percent(percent); percent /= 3) {
       episodes.play(Kind.DISASTER);
+    }
+    if (hasSiblings) {
+      new SiblingEpisode(cluster, operator, episodes).play();
     }
     faults.stop();
     judge(cluster, operator);

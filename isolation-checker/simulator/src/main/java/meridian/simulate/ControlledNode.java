@@ -162,7 +162,9 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
             Gate.OPEN,
             (request, client) -> Optional.empty());
     if (!site.id().isServer()) {
-      return new CoordinatorNode(coordinator, hlc, plan.founders().size());
+      var alone = new CoordinatorNode(coordinator, hlc, plan.founders().size());
+      alone.clusterClock().groupBy(site.id(), id -> local().serverOf(id));
+      return alone;
     }
     long others = plan.founders().stream().filter(founder -> !founder.equals(site.id())).count();
     var server = Nodes.server(boot, plan.layout(), plan.tuning(), hlc, coordinator);
@@ -172,6 +174,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     if (cluster.gathersLeaders()) {
       server.gatherLeaders(site.id(), new SimGathering(boot.chance().split("gathering")));
     }
+    server.shards().clusterClock().groupBy(site.id(), id -> local().serverOf(id));
     server.shards().followListing(() -> local().listsSelf());
     server.shards().followFeeds(() -> local().feeds().current());
     return new FirstSleep(
@@ -194,9 +197,18 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
         new Enrollment(this, local)
             .admit(candidate, LostServer.namedBy(replaces, candidate.address()))
             .id();
-    long identity = peer.ask(gatekeeper -> gatekeeper.joined(id, candidate.disk()));
-    Volume volume = Volume.joined(NodeIdentity.member(id, candidate.disk(), identity));
-    return new Site(id, candidate.region(), candidate.address(), volume);
+    return new Site(id, candidate.region(), candidate.address(), joined(id, candidate.disk()));
+  }
+
+  /// Adds a node to this server.
+  Site enrollSibling(long disk) throws Refused {
+    NodeId id = new Enrollment(this, local).admitSibling(disk).id();
+    return new Site(id, site.region(), site.address(), joined(id, disk));
+  }
+
+  private Volume joined(NodeId id, long disk) {
+    long identity = peer.ask(gatekeeper -> gatekeeper.joined(id, disk));
+    return Volume.joined(NodeIdentity.member(id, disk, identity));
   }
 
   LocalMap local() {

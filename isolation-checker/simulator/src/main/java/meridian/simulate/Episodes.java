@@ -245,7 +245,7 @@ final class Episodes {
   }
 
   /// While all servers restart, the operator may have a map from before a server has joined.
-  private static boolean isRetired(ClusterMap map, NodeId server) {
+  static boolean isRetired(ClusterMap map, NodeId server) {
     return map.node(server).filter(node -> node.state() == State.RETIRED).isPresent();
   }
 

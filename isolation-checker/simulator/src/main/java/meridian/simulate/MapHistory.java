@@ -87,6 +87,10 @@ final class MapHistory {
         .forEach(
             (id, shard) ->
                 means(by, "configuration " + shard.configuration() + " of " + id, shard.members()));
+    for (ClusterMap.Shard shard : map.shards().values()) {
+      long servers = shard.members().stream().map(map::serverOf).distinct().count();
+      Invariant.check(servers == shard.members().size(), "replicas share a server: %s", shard);
+    }
     var migrations = map.cuts().migrations();
     migrations
         .with(Migrations.Withdrawal.NEVER)

@@ -284,6 +284,18 @@ final class Operator {
     return site.id();
   }
 
+  /// Has a server start another node.
+  void addSibling(NodeId server) {
+    long disk = ++disks;
+    cluster.addSibling(
+        server,
+        insist(
+            "a sibling of " + server,
+            own -> own.enrollSibling(disk),
+            command -> ask(server, command)));
+    cluster.count("sibling");
+  }
+
   void set(NodeId id, ClusterMap.State state) {
     insist(id + " to be " + state, server -> server.admin().set(id, state));
   }

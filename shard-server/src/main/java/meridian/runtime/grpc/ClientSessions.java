@@ -52,12 +52,13 @@ final class ClientSessions {
     private static final long LOOK_MILLIS = 500;
 
     /// A quarter of the heap, and 2 and 60 seconds: no transaction runs longer than that.
-    static final CoordinatorLimits DEFAULT =
-        new CoordinatorLimits(
-            Math.max(BYTES_LEAST, Runtime.getRuntime().maxMemory() / 4),
-            LOOK_MILLIS,
-            4,
-            (int) (Limits.TXN_MILLIS_MAX / LOOK_MILLIS));
+    static CoordinatorLimits of(long heapBytes) {
+      return new CoordinatorLimits(
+          Math.max(BYTES_LEAST, heapBytes / 4),
+          LOOK_MILLIS,
+          4,
+          (int) (Limits.TXN_MILLIS_MAX / LOOK_MILLIS));
+    }
   }
 
   private static final System.Logger LOG = System.getLogger("meridian.clients");

@@ -222,8 +222,15 @@ final class FrameStream {
   /// Ends the stream and says why, as far as this end can; `whenOver` is not told.
   void refuse(GrpcStatus status, String why) {
     if (!over) {
-      over = true;
       meters.add(Meter.STREAMS_REFUSED, 1);
+      end(status, why);
+    }
+  }
+
+  /// The same, without counting a refusal.
+  void end(GrpcStatus status, String why) {
+    if (!over) {
+      over = true;
       try {
         end.accept(status, why);
       } catch (IllegalStateException brokenAlready) {

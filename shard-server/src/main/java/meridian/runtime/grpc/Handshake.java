@@ -17,6 +17,10 @@ record Handshake(PeerFrame.Hello us, Optional<Certificates> certificates, NodeCl
   /// reword: [Rejections], [JoinCall] and released servers match them.
   static final String OTHER_FILE = "were started with different cluster files";
 
+  /// Ends a stream that has reached the right process, but another of its nodes. [PeerDialler]
+  /// matches these words.
+  static final String OTHER_NODE = "another node of its server has answered";
+
   /// @param callee the server that is dialled, or `NodeId.NONE` in an answer
   PeerFrame.Hello hello(Greeting greeting, NodeId callee) {
     String proof =
@@ -32,7 +36,7 @@ record Handshake(PeerFrame.Hello us, Optional<Certificates> certificates, NodeCl
   ///
   /// @param shown its certificate, over TLS
   Optional<String> complaintAbout(PeerFrame.Hello them, Optional<X509Certificate> shown) {
-    return complaintAboutCertificate(them.node(), them.region(), shown)
+    return complaintAboutCertificate(claims.serverOf(them.node()), them.region(), shown)
         .map(what -> refusal(them.node().toString(), what))
         .or(() -> complaintAbout(them))
         .or(

@@ -77,9 +77,38 @@ public final class NodeServer {
       NodeDriver.Settings driver,
       Optional<Certificates> certificates,
       Authenticator authenticator,
-      NodeClaims claims) {
+      NodeClaims claims,
+      Colocation colocation) {
     public Setup {
       services = List.copyOf(services);
+    }
+
+    /// Of a node that has its port to itself.
+    public Setup(
+        NodeId self,
+        RegionId region,
+        long cluster,
+        String host,
+        int port,
+        List<Service> services,
+        Features features,
+        NodeDriver.Settings driver,
+        Optional<Certificates> certificates,
+        Authenticator authenticator,
+        NodeClaims claims) {
+      this(
+          self,
+          region,
+          cluster,
+          host,
+          port,
+          services,
+          features,
+          driver,
+          certificates,
+          authenticator,
+          claims,
+          Colocation.NONE);
     }
 
     /// Without TLS, and of a node that lets every client in.
@@ -148,7 +177,14 @@ public final class NodeServer {
   /// @return fails with a message for people if the port cannot be had
   public static Future<NodeServer> start(
       Vertx vertx, Setup setup, Node node, Optional<Disk> disk, Wan wan, NodeDriver.Fatal fatal) {
-    return start(vertx, setup, node, disk, wan, fatal, ClientSessions.CoordinatorLimits.DEFAULT);
+    return start(
+        vertx,
+        setup,
+        node,
+        disk,
+        wan,
+        fatal,
+        ClientSessions.CoordinatorLimits.of(setup.colocation.heapBytes()));
   }
 
   static Future<NodeServer> start(
@@ -159,7 +195,7 @@ public final class NodeServer {
       Wan wan,
       NodeDriver.Fatal fatal,
       ClientSessions.CoordinatorLimits patience) {
-    ContextInternal loop = ((VertxInternal) vertx).createEventLoopContext();
+    ContextInternal loop = setup.colocation.newContext((VertxInternal) vertx);
     return onLoop(
         loop, () -> new NodeServer(loop, setup, node, disk, wan, fatal, patience).listen());
   }
@@ -230,6 +266,7 @@ public final class NodeServer {
             request -> driver.deliverFromClient(NodeId.REAPER_CLIENT, request, 0));
     driver.onCrowded(crowded -> clients.setReading(!crowded));
     GrpcServer grpc = GrpcServer.server(loop.owner(), Services.grpcServerOptions());
+    peers.acceptor().sharePortWith(setup.colocation.isLocal());
     grpc.callHandler(Services.PEER_SERVED, peers.acceptor()::accept);
     grpc.callHandler(Services.STORE_SERVED, clients::accept);
     setup.services.forEach(grpc::addService);
@@ -238,7 +275,7 @@ public final class NodeServer {
     tls = setup.certificates.map(ours -> new TlsPort(ours, ClientAuth.REQUIRED, name, counter));
     HttpServerOptions plain = Services.serverOptions();
     server =
-        new PortGuard(PortGuard.Bounds.OF_NODE, name, counter)
+        new PortGuard(PortGuard.Bounds.ofNode(setup.colocation.heapBytes()), name, counter)
             .server(
                 loop.owner(),
                 tls.map(port -> port.secured(plain)).orElse(plain),

@@ -7,6 +7,7 @@ import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.server.GrpcServerRequest;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
+import java.util.function.Predicate;
 import meridian.model.NodeId;
 import meridian.runtime.Meters;
 import meridian.runtime.NodeAdmission;
@@ -23,6 +24,7 @@ final class PeerAcceptor {
   private final Meters meters;
   private final RecentWarnings refusals = new RecentWarnings();
   private NodeAdmission admission = NodeAdmission.CLOSED;
+  private Predicate<NodeId> isLocal = _ -> false;
 
   PeerAcceptor(Peers peers, Handshake handshake, ContextInternal loop, Meters meters) {
     this.peers = peers;
@@ -35,6 +37,10 @@ final class PeerAcceptor {
   /// Who lets new servers in.
   void admission(NodeAdmission by) {
     admission = by;
+  }
+
+  void sharePortWith(Predicate<NodeId> nodes) {
+    isLocal = nodes;
   }
 
   void accept(GrpcServerRequest<Buffer, Buffer> request) {
@@ -84,9 +90,13 @@ final class PeerAcceptor {
       return !hasOurNumber && them.callee().isServer() && !them.callee().equals(us.node());
     }
 
-    /// This server has the address of one that it replaces. The stream must not displace the one
-    /// that is meant for it.
+    /// This node shares its port with the callee, or has replaced it. The stream must not displace
+    /// the one that is meant for this node.
     private void redirect(PeerFrame.Hello them) {
+      if (isLocal.test(them.callee())) {
+        stream.end(GrpcStatus.UNAVAILABLE, Handshake.OTHER_NODE);
+        return;
+      }
       if (handshake.complaintAbout(them, stream.certificate()).isEmpty()) {
         stream.offer(PeerFrame.ofHello(peers.hello(NodeId.NONE)));
       }

@@ -21,6 +21,7 @@ import meridian.wire.BadMessage;
 final class PeerDialler {
   private static final long PAUSE_MILLIS_FIRST = 20;
   private static final long PAUSE_MILLIS_MAX = 1_000;
+  private static final long TURN_MILLIS_MAX = 10;
 
   /// How long a server may take to be reached, and then to say who it is.
   private static final long ANSWER_MILLIS_MAX = 5_000;
@@ -97,6 +98,12 @@ final class PeerDialler {
     last.ifPresent(Dial::close);
     last = Optional.empty();
     if (closed) {
+      return;
+    }
+    if (why.equals(Handshake.OTHER_NODE)) {
+      // The nodes take turns. The jitter keeps several callers from missing theirs in lockstep.
+      loop.owner()
+          .setTimer(1 + ThreadLocalRandom.current().nextLong(TURN_MILLIS_MAX), id -> dial());
       return;
     }
     peers.unreachable(member.id(), why);

@@ -31,12 +31,13 @@ public final class PortGuard {
   /// @param idleMillis after which a connection is closed that is silent, or has no session
   public record Bounds(int connections, long unreadBytes, int idleMillis) {
     private static final int IDLE_MILLIS = 60_000;
-    private static final long HEAP = Runtime.getRuntime().maxMemory();
 
     /// For clients and nodes. The largest frame always fits. Vert.x doubles a buffer that is full,
     /// so an eighth of the heap in bytes takes up to a quarter.
-    static final Bounds OF_NODE =
-        new Bounds(10_000, Math.max(PeerFrame.BYTES_MAX + (1L << 20), HEAP / 8), IDLE_MILLIS);
+    static Bounds ofNode(long heapBytes) {
+      return new Bounds(
+          10_000, Math.max(PeerFrame.BYTES_MAX + (1L << 20), heapBytes / 8), IDLE_MILLIS);
+    }
 
     /// For the health address, which has no sessions and takes short requests.
     public static final Bounds OF_HEALTH = new Bounds(256, 16L << 20, IDLE_MILLIS);

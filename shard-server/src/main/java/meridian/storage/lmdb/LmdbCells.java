@@ -10,8 +10,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -27,7 +29,7 @@ import org.lmdbjava.LmdbNativeException;
 import org.lmdbjava.Txn;
 
 /// Cells in one LMDB environment. An update is one write transaction, synced when it returns. One
-/// thread updates, another may read meanwhile: a read sees the last finished update, and keeps its
+/// thread updates, others may read meanwhile: a read sees the last finished update, and keeps its
 /// snapshot no longer than it lasts, so that no pages are pinned.
 final class LmdbCells implements Cells {
   private static final System.Logger LOG = System.getLogger("meridian.storage");
@@ -49,7 +51,7 @@ final class LmdbCells implements Cells {
 
   private static final long SMALL_BYTES = 64 * 1024 * 1024;
   private static final int FILE_MODE = 0600;
-  private static final int READERS_MAX = 8;
+  private static final int READERS_MAX = 32;
 
   private final Path folder;
   private final LmdbFile file;
@@ -58,14 +60,14 @@ final class LmdbCells implements Cells {
   private final Env<ByteBuffer> env;
   private final Dbi<ByteBuffer> dbi;
 
-  /// Held while a transaction of the reader is active, and while the map is moved: LMDB leaves it
-  /// to the process that these exclude each other.
-  private final ReentrantLock gate = new ReentrantLock();
+  /// A read takes one permit, and moving or closing the map takes all: LMDB leaves it to the
+  /// process that these exclude each other.
+  private final Semaphore gate = new Semaphore(READERS_MAX, true);
 
-  /// Reset between reads. Guarded by `gate`.
-  private final Txn<ByteBuffer> readTxn;
+  /// A read transaction, which is reset between reads.
+  private record ReadSlot(Txn<ByteBuffer> txn, LmdbView view) {}
 
-  private final LmdbView reader;
+  private final Queue<ReadSlot> idle = new ArrayBlockingQueue<>(READERS_MAX);
 
   /// For names in write transactions.
   private final ByteBuffer nameIn = ByteBuffer.allocateDirect(NAME_BYTES_MAX);
@@ -74,8 +76,7 @@ final class LmdbCells implements Cells {
 
   private long mapBytes;
 
-  /// Guarded by `gate`.
-  private boolean unreadable;
+  private volatile boolean unreadable;
 
   /// LMDB removes the old map before it creates a larger one. If that fails, the start of any
   /// transaction reads unmapped memory and crashes the process. Guarded by `gate`.
@@ -144,10 +145,14 @@ final class LmdbCells implements Cells {
     this.env = env;
     this.mapBytes = mapBytes;
     this.dbi = env.openDbi((byte[]) null);
-    this.readTxn = env.txnRead();
-    this.reader = new LmdbView(dbi, readTxn, ByteBuffer.allocateDirect(NAME_BYTES_MAX));
-    readTxn.reset();
     ends.begin();
+  }
+
+  private ReadSlot newSlot() {
+    Txn<ByteBuffer> txn = env.txnRead();
+    var view = new LmdbView(dbi, txn, ByteBuffer.allocateDirect(NAME_BYTES_MAX));
+    txn.reset();
+    return new ReadSlot(txn, view);
   }
 
   @Override
@@ -163,7 +168,7 @@ final class LmdbCells implements Cells {
 
   @Override
   public <R> R read(Function<Reader, R> query) {
-    gate.lock();
+    gate.acquireUninterruptibly();
     try {
       if (env.isClosed()) {
         throw new IllegalStateException(folder + " is closed");
@@ -172,12 +177,14 @@ final class LmdbCells implements Cells {
         throw new UncheckedIOException(
             new IOException("enlarging " + folder + " has failed before"));
       }
-      readTxn.renew();
+      ReadSlot slot = Objects.requireNonNullElseGet(idle.poll(), this::newSlot);
+      slot.txn.renew();
       try {
-        reader.renew();
-        return query.apply(reader);
+        slot.view.renew();
+        return query.apply(slot.view);
       } finally {
-        readTxn.reset();
+        slot.txn.reset();
+        idle.add(slot);
       }
     } catch (LmdbException | InternalError failure) {
       // The second is how Java tells of a page that could not be read.
@@ -185,7 +192,7 @@ final class LmdbCells implements Cells {
       ends.suspect();
       throw failure("Reading", failure);
     } finally {
-      gate.unlock();
+      gate.release();
     }
   }
 
@@ -222,21 +229,23 @@ final class LmdbCells implements Cells {
 
   @Override
   public synchronized void close() {
-    gate.lock();
+    gate.acquireUninterruptibly(READERS_MAX);
     try {
       if (!env.isClosed()) {
-        reader.close();
-        if (!unmapped) {
-          readTxn.renew(); // LMDB frees an active transaction, and would keep an inactive one.
+        for (ReadSlot slot : idle) {
+          slot.view.close();
+          if (!unmapped) {
+            slot.txn.renew(); // LMDB frees an active transaction, and would keep an inactive one.
+          }
+          slot.txn.close();
         }
-        readTxn.close();
         env.close();
         if (!unreadable) {
           ends.forget();
         }
       }
     } finally {
-      gate.unlock();
+      gate.release(READERS_MAX);
     }
   }
 
@@ -284,7 +293,7 @@ final class LmdbCells implements Cells {
     } catch (IOException refused) {
       throw new LogStore.NoSpace("No free space for " + folder + ": " + refused.getMessage());
     }
-    gate.lock();
+    gate.acquireUninterruptibly(READERS_MAX);
     try {
       env.setMapSize(larger);
       mapBytes = larger;
@@ -293,7 +302,7 @@ final class LmdbCells implements Cells {
       unmapped = true;
       throw failure("Enlarging", failure);
     } finally {
-      gate.unlock();
+      gate.release(READERS_MAX);
     }
   }
 

@@ -67,7 +67,10 @@ final class MapCommands {
             List.of(
                 node.node(),
                 node.region(),
-                node.host() + ":" + node.port(),
+                node.host()
+                    + ":"
+                    + node.port()
+                    + node.server().map(server -> "(" + server + ")").orElse(""),
                 isIn ? (node.up() ? "up" : "does not answer") : state,
                 String.valueOf(node.replicas()),
                 bytes(held),

@@ -388,10 +388,13 @@ final class ShardCommands {
           (at.startsWith(AdminClient.HTTPS) ? AdminClient.HTTPS : "")
               + new HostPort(node.host(), node.port());
       try {
+        AdminClient client = admin.client(address);
         return Optional.of(
-            admin
-                .client(address)
-                .send(Routes.REBUILD, new ClusterRequest.Rebuild(name, true, false)));
+            client.sendTo(
+                node.node(),
+                Routes.REBUILD,
+                new ClusterRequest.Rebuild(name, true, false),
+                client.loginHeaders()));
       } catch (AdminException unanswered) {
         warn(
             "%s could not be asked at %s whether its replica is usable: run this command with --at set to that server"

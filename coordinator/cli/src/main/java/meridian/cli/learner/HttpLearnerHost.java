@@ -113,7 +113,11 @@ final class HttpLearnerHost implements LearnerHost, AutoCloseable {
   private CompletableFuture<HttpResponse<byte[]>> send(String address, String path, int bytesMax) {
     try {
       String scheme = credentials.isPresent() ? "https://" : "http://";
-      var request = HttpRequest.newBuilder(URI.create(scheme + HostPort.parse(address) + path));
+      String[] parts = address.split(Offer.NODE_SEPARATOR, 2);
+      var request = HttpRequest.newBuilder(URI.create(scheme + HostPort.parse(parts[0]) + path));
+      if (parts.length > 1) {
+        request.header(AdminClient.NODE_HEADER, parts[1]);
+      }
       config.login().ifPresent(login -> request.header("authorization", login.authorization()));
       return http.sendAsync(
           request.build(),

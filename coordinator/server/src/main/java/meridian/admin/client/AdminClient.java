@@ -36,6 +36,9 @@ import meridian.tls.TlsFiles;
 public final class AdminClient implements AutoCloseable {
   public static final String HTTPS = "https://";
 
+  /// Selects one of the nodes that share a client port.
+  public static final String NODE_HEADER = "meridian-node";
+
   /// Long enough for a directory commit, or for measuring shards on disk.
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -119,11 +122,7 @@ public final class AdminClient implements AutoCloseable {
 
   public <Q extends Request, A> A send(Route<Q, A> route, Q parameters)
       throws AdminException, InterruptedException {
-    Map<String, String> credentials = new TreeMap<>();
-    login.ifPresent(user -> credentials.put("authorization", user.authorization()));
-    Optional.ofNullable(System.getenv(HealthToken.VARIABLE))
-        .ifPresent(token -> credentials.put(HealthToken.HEADER, token.strip()));
-    return send(route, parameters, credentials);
+    return send(route, parameters, loginHeaders());
   }
 
   /// @param credentials headers to send instead of this client's login and health token
@@ -154,6 +153,24 @@ public final class AdminClient implements AutoCloseable {
       throw AdminException.unconfirmed(
           isChange, "unexpected response from " + address + ": " + malformed.getMessage());
     }
+  }
+
+  /// The headers with this client's login and health token.
+  public Map<String, String> loginHeaders() {
+    Map<String, String> credentials = new TreeMap<>();
+    login.ifPresent(user -> credentials.put("authorization", user.authorization()));
+    Optional.ofNullable(System.getenv(HealthToken.VARIABLE))
+        .ifPresent(token -> credentials.put(HealthToken.HEADER, token.strip()));
+    return credentials;
+  }
+
+  /// Asks a certain node of the server at this client port.
+  public <Q extends Request, A> A sendTo(
+      String node, Route<Q, A> route, Q parameters, Map<String, String> credentials)
+      throws AdminException, InterruptedException {
+    Map<String, String> headers = new TreeMap<>(credentials);
+    headers.put(NODE_HEADER, node);
+    return send(route, parameters, headers);
   }
 
   /// On the client port, gRPC refuses such a request for its content type.

@@ -1,0 +1,41 @@
+package meridian.config;
+
+/// How many nodes a server may run.
+///
+/// @param isAutomatic whether it adds them only when the cluster needs them
+public record NodeCount(int nodes, boolean isAutomatic) {
+  public static final NodeCount ONE = new NodeCount(1, false);
+  public static final String KEY = "nodes-per-server";
+
+  private static final String AUTO = "auto";
+  private static final int NODES_MAX = 16;
+
+  /// Every node connects to every other, so more must be asked for.
+  private static final int AUTOMATIC_MAX = 8;
+
+  /// For the event loop, the log, the state and the garbage collector.
+  private static final int CORES_PER_NODE = 4;
+
+  /// Write buffers and the largest message do not shrink with a node's share of the heap.
+  private static final long HEAP_BYTES_PER_NODE = 1L << 30;
+
+  static NodeCount read(Section top) {
+    String text = top.text(KEY, AUTO);
+    if (text.equals(AUTO)) {
+      return automatic(
+          Runtime.getRuntime().availableProcessors(), Runtime.getRuntime().maxMemory());
+    }
+    if (text.matches("[1-9][0-9]?") && Integer.parseInt(text) <= NODES_MAX) {
+      return new NodeCount(Integer.parseInt(text), false);
+    }
+    top.complain(KEY, "expected auto, or a number from 1 to " + NODES_MAX);
+    return ONE;
+  }
+
+  static NodeCount automatic(int cores, long heapBytes) {
+    return new NodeCount(
+        Math.clamp(
+            Math.min(cores / CORES_PER_NODE, heapBytes / HEAP_BYTES_PER_NODE), 1, AUTOMATIC_MAX),
+        true);
+  }
+}

@@ -1,0 +1,61 @@
+package meridian.host;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import meridian.model.NodeId;
+import meridian.runtime.grpc.Colocation;
+
+/// The nodes that run in one server process. The first has the server's number, and the others are
+/// its [meridian.directory.Siblings]. One thread at a time starts nodes; any may look them up.
+public final class NodeGroup {
+  private final int capacity;
+  private final List<HostedNode> started = new CopyOnWriteArrayList<>();
+
+  /// @param capacity the number of nodes among which memory is divided
+  public NodeGroup(int capacity) {
+    this.capacity = capacity;
+  }
+
+  public int capacity() {
+    return capacity;
+  }
+
+  /// A node that has stopped keeps its place until the process restarts.
+  public int startedCount() {
+    return started.size();
+  }
+
+  public HostedNode first() {
+    return started.getFirst();
+  }
+
+  /// The running nodes other than the first.
+  public List<HostedNode> siblings() {
+    return started.stream().skip(1).filter(node -> !node.isStopped()).toList();
+  }
+
+  /// The first node and its running siblings.
+  public List<HostedNode> all() {
+    return Stream.concat(started.stream().limit(1), siblings().stream()).toList();
+  }
+
+  /// @param name such as n4
+  public Optional<HostedNode> named(String name) {
+    return all().stream().filter(node -> node.server().self().toString().equals(name)).findFirst();
+  }
+
+  /// The number of the server, for a node that is about to start.
+  NodeId serverOf(NodeId starting) {
+    return started.isEmpty() ? starting : first().server().self();
+  }
+
+  Colocation nextPlace() {
+    return new Colocation(started.size(), capacity, id -> named(id.toString()).isPresent());
+  }
+
+  void add(HostedNode node) {
+    started.add(node);
+  }
+}

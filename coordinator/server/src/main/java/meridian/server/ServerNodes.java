@@ -1,0 +1,196 @@
+package meridian.server;
+
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.config.Joined;
+import meridian.config.NodeConfig;
+import meridian.control.Chore;
+import meridian.directory.ClusterMap;
+import meridian.directory.Refused;
+import meridian.host.ChoreThreads;
+import meridian.host.HostedNode;
+import meridian.host.Identities;
+import meridian.host.NodeGroup;
+import meridian.identity.Dismissal;
+import meridian.model.NodeId;
+import meridian.runtime.NodeDriver;
+import meridian.runtime.Wan;
+import meridian.runtime.grpc.NodeServer;
+import meridian.storage.Feature;
+import meridian.storage.StoreUnusable;
+
+/// Starts and stops the nodes of a process. A sibling that has joined holds data, so it starts
+/// whatever the number of cores is now, until it is retired.
+final class ServerNodes implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger("meridian.cluster");
+
+  private final NodeConfig config;
+  private final NodeDriver.Fatal fatal;
+  private final NodeGroup group;
+  private final Vertx vertx;
+  private final Wan wan = new Wan();
+  private final Set<Path> opened = new HashSet<>();
+  private final Queue<NodeId> retired = new ConcurrentLinkedQueue<>();
+  private Optional<ChoreThreads> growth = Optional.empty();
+
+  ServerNodes(NodeConfig config, NodeDriver.Fatal fatal) {
+    this.config = config;
+    this.fatal = fatal;
+    this.group =
+        new NodeGroup(Math.max(config.nodeCount().nodes(), 1 + joinedDirectories().size()));
+    this.vertx = NodeServer.vertx(group.capacity() + 1);
+    config.delays().ifPresent(wan::emulate);
+  }
+
+  Vertx vertx() {
+    return vertx;
+  }
+
+  NodeGroup group() {
+    return group;
+  }
+
+  /// Starts the first node and the siblings that have joined. They dial no founder yet.
+  void start() throws IOException {
+    var _ = start(config, fatal);
+    for (Path directory : joinedDirectories()) {
+      var _ = startSibling(directory);
+    }
+  }
+
+  private HostedNode start(NodeConfig own, NodeDriver.Fatal onFailure) throws IOException {
+    HostedNode node = Nodes.start(vertx, own, group, wan, List.of(), onFailure);
+    config.clockFault().ifPresent(file -> new ClockFault(file, node.server().clock()).follow());
+    return node;
+  }
+
+  /// Dials the cluster, and from now on adds siblings when they are wanted.
+  void join() throws IOException {
+    for (HostedNode node : group.all()) {
+      node.join(config.cluster().cluster());
+    }
+    if (group.capacity() > 1 && config.listen().port() != 0) {
+      long loop = group.first().server().ask(_ -> Thread.currentThread().threadId()).await();
+      var load =
+          new SustainedLoad(
+              () -> ManagementFactory.getThreadMXBean().getThreadCpuTime(loop), System.nanoTime());
+      growth =
+          Optional.of(
+              new ChoreThreads(
+                  List.of(
+                      new Chore("sibling-starter", Duration.ofSeconds(1), () -> adjust(load)))));
+      growth.get().start();
+    }
+  }
+
+  private void adjust(SustainedLoad load) throws Refused {
+    for (NodeId id = retired.poll(); id != null; id = retired.poll()) {
+      group.named(id.toString()).ifPresent(HostedNode::crash);
+    }
+    while (group.startedCount() < config.nodeCount().nodes() && wantsSiblings(load)) {
+      try {
+        addSibling();
+      } catch (IOException failure) {
+        throw new UncheckedIOException(failure);
+      }
+    }
+  }
+
+  /// More nodes mean smaller batches, so they pay only under load. Once one server has siblings,
+  /// the others follow: they replicate its writes.
+  private boolean wantsSiblings(SustainedLoad load) {
+    HostedNode first = group.first();
+    ClusterMap map = first.map().map();
+    // Until then 0.2.0 may open the data directory.
+    if (!first.server().features().isInUse(Feature.SIBLINGS)) {
+      return false;
+    }
+    boolean hasGrown =
+        map.nodes().values().stream()
+            .anyMatch(node -> node.isSibling() && node.state() == ClusterMap.State.IN);
+    return !config.nodeCount().isAutomatic()
+        || (map.automation().balances() && (hasGrown || load.isHigh(System.nanoTime())));
+  }
+
+  private void addSibling() throws Refused, IOException {
+    Path directory =
+        IntStream.iterate(1, index -> index + 1)
+            .mapToObj(index -> parent().resolve(Integer.toString(index)))
+            .filter(any -> !opened.contains(any))
+            .findFirst()
+            .orElseThrow();
+    if (Joined.of(directory).isEmpty()) {
+      Identities.enrollSibling(directory, group.first());
+    }
+    Optional<HostedNode> node = startSibling(directory);
+    if (node.isPresent()) {
+      node.get().join(config.cluster().cluster());
+    }
+  }
+
+  /// @return nothing if it is retired
+  private Optional<HostedNode> startSibling(Path directory) throws IOException {
+    NodeId id = Joined.of(directory).orElseThrow().self().id();
+    boolean isRetired =
+        group.first().server().features().greeting().identity().roster().isRetired(id);
+    Optional<HostedNode> node =
+        isRetired
+            ? Optional.empty()
+            : Optional.of(start(config.ofSibling(id, directory), why -> stopped(id, why)));
+    opened.add(directory);
+    LOG.log(
+        Level.INFO,
+        isRetired ? "{0} is retired: delete {1}" : "this server also runs {0}, with data in {1}",
+        id,
+        directory);
+    return node;
+  }
+
+  private void stopped(NodeId sibling, Throwable why) {
+    if (why instanceof Dismissal dismissal && dismissal.reason() == Dismissal.Reason.RETIRED) {
+      retired.add(sibling);
+    } else {
+      fatal.stopped(why);
+    }
+  }
+
+  private Path parent() {
+    return config.data().orElseThrow().resolve("siblings");
+  }
+
+  private List<Path> joinedDirectories() {
+    if (config.data().isEmpty() || !Files.isDirectory(parent())) {
+      return List.of();
+    }
+    try (Stream<Path> all = Files.list(parent())) {
+      return all.filter(Files::isDirectory)
+          .filter(any -> Joined.of(any).isPresent())
+          .sorted()
+          .toList();
+    } catch (IOException failure) {
+      throw new StoreUnusable(
+          parent() + " cannot be read (" + failure + "). Check its disk.", failure);
+    }
+  }
+
+  /// Stops all nodes at once. The caller closes Vert.x.
+  @Override
+  public void close() {
+    growth.ifPresent(ChoreThreads::close);
+    group.all().reversed().forEach(HostedNode::crash);
+  }
+}

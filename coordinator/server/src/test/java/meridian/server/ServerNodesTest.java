@@ -1,0 +1,145 @@
+package meridian.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import meridian.admin.HistoryRequest;
+import meridian.admin.Routes;
+import meridian.admin.client.AdminClient;
+import meridian.cert.Authority;
+import meridian.cert.Authority.Validity;
+import meridian.config.NodeConfig;
+import meridian.config.Overlay;
+import meridian.directory.ClusterMap;
+import meridian.host.HostedNode;
+import meridian.host.MapKeeper;
+import meridian.host.NodeGroup;
+import meridian.http.HttpApi;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.Value;
+import meridian.net.HostPort;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A server with two nodes on one port, and with a certificate that names only the first.
+@Tag("slow")
+@Timeout(120)
+class ServerNodesTest {
+  private static final NodeId SIBLING = new NodeId(10_001);
+  private static final List<Key> KEYS = List.of(Key.utf8("a"), Key.utf8("z"));
+
+  @TempDir private Path folder;
+  private final List<Throwable> failures = new CopyOnWriteArrayList<>();
+  private final List<ServerNodes> running = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    for (ServerNodes nodes : running) {
+      nodes.close();
+      nodes.vertx().close().await();
+    }
+    running.clear();
+  }
+
+  private NodeGroup start(int port, int count) throws Exception {
+    Path file =
+        Files.writeString(
+            folder.resolve("server.yaml"),
+            """
+    {node: 1, data: data, tls: first, nodes-per-server: %d, cluster: {cluster: shop,
+      shards: {split: [m]}, nodes: [{id: 1, region: oregon, host: 127.0.0.1, port: %d}]}}
+    """
+                .formatted(count, port));
+    var nodes =
+        new ServerNodes(
+            NodeConfig.server(new Overlay(Optional.of(file), Map.of(), Map.of())), failures::add);
+    running.add(nodes);
+    nodes.start();
+    nodes.join();
+    return nodes.group();
+  }
+
+  private void await(BooleanSupplier condition) throws InterruptedException {
+    while (!condition.getAsBoolean()) {
+      assertEquals(List.of(), failures);
+      Thread.sleep(10);
+    }
+  }
+
+  private static void checkData(HostedNode node) {
+    KEYS.forEach(
+        key ->
+            assertEquals(
+                Optional.of(Value.utf8("kept")),
+                node.server().reaper().transact(tx -> tx.get(key))));
+  }
+
+  @Test
+  void aSiblingTakesAShardAndRunsUntilItIsRetired() throws Exception {
+    Authority.create(folder, "shop", Validity.ofDays(1))
+        .signNode("first", "oregon", Optional.of(1L), List.of(), Validity.ofDays(1));
+    int port;
+    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = socket.getLocalPort();
+    }
+    HostedNode grown = start(port, 2).first();
+    grown
+        .server()
+        .reaper()
+        .transact(
+            tx -> {
+              KEYS.forEach(key -> tx.put(key, Value.utf8("kept")));
+              return true;
+            });
+    await(() -> grown.map().map().replicasOf(SIBLING) == 1 && grown.view().replicas().size() == 2);
+    checkMonitoring(grown);
+    stop();
+
+    NodeGroup group = start(port, 1);
+    assertEquals(
+        2,
+        group.all().stream()
+            .map(node -> node.server().ask(_ -> Thread.currentThread()).await())
+            .distinct()
+            .count());
+    await(() -> group.all().stream().mapToInt(node -> node.led().size()).sum() == 3);
+    group.all().forEach(ServerNodesTest::checkData);
+
+    MapKeeper keeper = group.first().map();
+    keeper.admin().set(SIBLING, ClusterMap.State.DRAINING);
+    await(() -> keeper.map().replicasOf(SIBLING) == 0);
+    keeper.admin().set(SIBLING, ClusterMap.State.RETIRED);
+    await(() -> group.siblings().isEmpty());
+    checkData(group.first());
+  }
+
+  private void checkMonitoring(HostedNode first) throws Exception {
+    int port =
+        HttpApi.start(running.getFirst().vertx(), new HostPort("127.0.0.1", 0), first).port();
+    try (var client = AdminClient.of("127.0.0.1:" + port, "")) {
+      assertEquals(3, client.send(Routes.HEALTH).shards().orElseThrow().size());
+      assertEquals(2, client.send(Routes.SHARDS).shards().size());
+      String metrics = client.send(Routes.METRICS);
+      assertTrue(metrics.contains("meridian_streams_refused_total{sibling=\"n10001\"}"), metrics);
+      assertEquals(
+          List.of("n1", "n10001"),
+          client.send(Routes.STATUS, HistoryRequest.NONE).servers().stream()
+              .map(server -> server.report().orElseThrow().stats().node())
+              .toList());
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package meridian.runtime;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.commit.ParticipantMessage;
+import meridian.log.LogEntry;
+import meridian.model.Key;
+import meridian.model.Message;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.TxnPart;
+import meridian.model.Write;
+import meridian.paxos.PaxosMessage;
+import meridian.storage.StateReader;
+import meridian.txn.Reading;
+
+/// What a message will make a replica read from the state store.
+///
+/// @param bytes about how much memory the message takes
+record Prefetch(ShardId shard, List<Reading.Range> ranges, Timestamp at, long bytes) {
+  private static final int SCAN_KEYS_MAX = 1_000;
+  private static final long SCAN_BYTES_MAX = 1 << 20;
+  private static final long OVERHEAD_BYTES = 256;
+
+  /// Nothing for the kinds of messages that name no keys.
+  static Optional<Prefetch> of(Message message) {
+    return switch (message) {
+      case ParticipantMessage.ReadRequest m -> Optional.of(ofRead(m));
+      case ParticipantMessage.PrepareTxn m -> Optional.of(ofPart(m.part()));
+      case PaxosMessage.Accept m -> Optional.of(ofAccept(m));
+      default -> Optional.empty();
+    };
+  }
+
+  private static Prefetch ofRead(ParticipantMessage.ReadRequest read) {
+    long bytes = OVERHEAD_BYTES;
+    for (Reading.Range range : read.ranges()) {
+      bytes +=
+          OVERHEAD_BYTES
+              + range.keys().start().size()
+              + range.keys().end().map(Key::size).orElse(0);
+    }
+    return new Prefetch(
+        read.shard(), read.ranges(), read.isSnapshot() ? read.at() : Timestamp.MAX, bytes);
+  }
+
+  private static Prefetch ofPart(TxnPart part) {
+    List<Reading.Range> ranges = new ArrayList<>();
+    part.reads().forEach(read -> ranges.add(new Reading.Range(read.range(), SCAN_KEYS_MAX, false)));
+    addUpdates(part, ranges);
+    return new Prefetch(part.shard(), ranges, Timestamp.MAX, OVERHEAD_BYTES + part.sizeBytes());
+  }
+
+  private static Prefetch ofAccept(PaxosMessage.Accept accept) {
+    List<Reading.Range> ranges = new ArrayList<>();
+    long bytes = OVERHEAD_BYTES;
+    for (LogEntry entry : accept.entries()) {
+      entry.command().content().ifPresent(part -> addUpdates(part, ranges));
+      bytes += entry.sizeBytes();
+    }
+    return new Prefetch(accept.shard(), ranges, Timestamp.MAX, bytes);
+  }
+
+  /// Other writes do not depend on the stored value.
+  private static void addUpdates(TxnPart part, List<Reading.Range> ranges) {
+    for (Write write : part.writes()) {
+      if (write instanceof Write.Add || write instanceof Write.Computed) {
+        ranges.add(Reading.Range.point(write.key()));
+      }
+    }
+  }
+
+  /// Brings the pages into memory, and discards what it reads.
+  void run(StateReader store) {
+    try {
+      for (Reading.Range range : ranges) {
+        if (range.keys().isPoint()) {
+          var _ = store.version(shard, range.keys().start(), at);
+        } else {
+          int keys = range.limit() > 0 ? Math.min(range.limit(), SCAN_KEYS_MAX) : SCAN_KEYS_MAX;
+          var _ = store.page(shard, range.keys(), range.reverse(), at, keys, SCAN_BYTES_MAX);
+        }
+      }
+    } catch (RuntimeException unreadable) {
+      // The replica meets the same damage, and repairs or reports it.
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package meridian.runtime;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.LongSupplier;
+import meridian.model.ShardId;
+import meridian.node.Effects;
+import meridian.node.ForwardingNode;
+import meridian.node.Input;
+import meridian.node.Node;
+import meridian.node.Now;
+import meridian.storage.StateReader;
+
+/// Keeps reads that miss the page cache off the event loop. While the process takes page faults, a
+/// message that names keys waits until another thread has read them. To the node this is a delay in
+/// the network: it reads the keys again, now from memory.
+public final class Prefetcher implements ForwardingNode, AutoCloseable {
+  static final long COLD_MICROS = 5_000_000;
+  static final long HELD_BYTES_MAX = 32L << 20;
+  private static final long SAMPLE_MICROS = 100_000;
+
+  /// In one sample. A single fault may be a page of code.
+  private static final long FAULTS_MIN = 2;
+
+  private static final int THREADS = 16;
+
+  /// Messages of one kind keep their order within a shard.
+  private record QueueId(ShardId shard, Class<?> kind) {}
+
+  private record Held(Input input, Prefetch prefetch) {}
+
+  /// It occupies one thread at most, so a slow shard leaves threads to the others.
+  private static final class Queue {
+    final List<Held> reading = new ArrayList<>();
+    final List<Held> waiting = new ArrayList<>();
+    volatile boolean isReading;
+  }
+
+  private final Node node;
+  private final StateReader store;
+  private final LongSupplier pageFaults;
+  private final Map<QueueId, Queue> queues = new LinkedHashMap<>();
+  private final ExecutorService threads =
+      Executors.newFixedThreadPool(
+          THREADS, Thread.ofPlatform().daemon().name("meridian-prefetch-", 1).factory());
+  private volatile Runnable wakeUp = () -> {};
+  private long heldBytes;
+  private long faults;
+  private long sampleAtMicros;
+  private long coldUntilMicros;
+
+  /// @param store read by several threads at once, so not a [CachedStateStore]
+  public Prefetcher(Node node, StateReader store, LongSupplier pageFaults) {
+    this.node = node;
+    this.store = store;
+    this.pageFaults = pageFaults;
+    this.faults = pageFaults.getAsLong();
+  }
+
+  /// Sets how another thread asks for a turn. Otherwise messages wait for the next tick.
+  public void onReady(Runnable action) {
+    wakeUp = action;
+  }
+
+  @Override
+  public Node node() {
+    return node;
+  }
+
+  @Override
+  public void step(Input input, Now now, Effects out) {
+    boolean isCold = now.monotonicMicros() < coldUntilMicros;
+    if ((!isCold && queues.isEmpty()) || !hold(input, isCold)) {
+      node.step(input, now, out);
+    } else if (heldBytes > HELD_BYTES_MAX) {
+      // The disk does not keep up. Reading on the loop slows the senders down.
+      for (Queue queue : queues.values()) {
+        release(queue.reading, now, out);
+        release(queue.waiting, now, out);
+      }
+    }
+  }
+
+  private boolean hold(Input input, boolean isCold) {
+    if (!(input instanceof Input.Deliver deliver)) {
+      return false;
+    }
+    Optional<Prefetch> found = Prefetch.of(deliver.message());
+    if (found.isEmpty()) {
+      return false;
+    }
+    Prefetch prefetch = found.get();
+    QueueId id = new QueueId(prefetch.shard(), deliver.message().getClass());
+    if (!queues.containsKey(id) && (!isCold || prefetch.ranges().isEmpty())) {
+      return false;
+    }
+    queues.computeIfAbsent(id, _ -> new Queue()).waiting.add(new Held(input, prefetch));
+    heldBytes += prefetch.bytes();
+    return true;
+  }
+
+  @Override
+  public void finish(Now now, Effects out) {
+    sample(now.monotonicMicros());
+    if (!queues.isEmpty()) {
+      queues.values().removeIf(queue -> !queue.isReading && !advance(queue, now, out));
+    }
+    node.finish(now, out);
+  }
+
+  private void sample(long nowMicros) {
+    if (nowMicros >= sampleAtMicros) {
+      sampleAtMicros = nowMicros + SAMPLE_MICROS;
+      long before = faults;
+      faults = pageFaults.getAsLong();
+      if (faults - before >= FAULTS_MIN) {
+        coldUntilMicros = nowMicros + COLD_MICROS;
+      }
+    }
+  }
+
+  /// Delivers what has been read, and returns whether the queue has started another batch.
+  private boolean advance(Queue queue, Now now, Effects out) {
+    release(queue.reading, now, out);
+    if (queue.waiting.isEmpty() || now.monotonicMicros() >= coldUntilMicros) {
+      release(queue.waiting, now, out);
+      return false;
+    }
+    List<Prefetch> batch = queue.waiting.stream().map(Held::prefetch).toList();
+    queue.reading.addAll(queue.waiting);
+    queue.waiting.clear();
+    queue.isReading = true;
+    threads.execute(
+        () -> {
+          try {
+            batch.forEach(prefetch -> prefetch.run(store));
+          } finally {
+            queue.isReading = false;
+            wakeUp.run();
+          }
+        });
+    return true;
+  }
+
+  private void release(List<Held> messages, Now now, Effects out) {
+    for (Held held : messages) {
+      heldBytes -= held.prefetch().bytes();
+      node.step(held.input(), now, out);
+    }
+    messages.clear();
+  }
+
+  /// Waits for the reads under way. The driver must have stopped.
+  @Override
+  public void close() {
+    threads.close();
+  }
+}

@@ -1,0 +1,40 @@
+package meridian.runtime.grpc;
+
+import io.netty.channel.EventLoop;
+import io.vertx.core.ThreadingModel;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import meridian.model.NodeId;
+
+/// How a node shares its process with others. They listen on one port, whose connections Vert.x
+/// deals out in turn, so each connection is served by its node's own event loop.
+///
+/// @param position selects the event loop
+/// @param nodes the number of nodes among which memory is divided
+/// @param isLocal whether a node listens in this process now
+
+public record Colocation(int position, int nodes, Predicate<NodeId> isLocal) {
+  public static final Colocation NONE = new Colocation(0, 1, _ -> false);
+
+  /// The part of the heap from which this node takes its budgets.
+  public long heapBytes() {
+    return Runtime.getRuntime().maxMemory() / nodes;
+  }
+
+  /// Vert.x's own choice could put two nodes on one loop.
+  ContextInternal newContext(VertxInternal vertx) {
+    if (nodes == 1) {
+      return vertx.createEventLoopContext();
+    }
+    List<EventLoop> loops = new ArrayList<>();
+    vertx.nettyEventLoopGroup().forEach(loop -> loops.add((EventLoop) loop));
+    return vertx
+        .contextBuilder()
+        .withThreadingModel(ThreadingModel.EVENT_LOOP)
+        .withEventLoop(loops.get(position % loops.size()))
+        .build();
+  }
+}
