@@ -25,6 +25,7 @@ public record Greeting(
       EnumSet.of(
           Feature.COMPUTED_TUPLES,
           Feature.REBUILD_MARKS,
+          Feature.STATE_BLOCKS,
           Feature.FEEDS,
           Feature.LEDGER,
           Feature.EXPIRY,

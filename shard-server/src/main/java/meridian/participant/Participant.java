@@ -27,6 +27,7 @@ import meridian.state.Forgetting;
 import meridian.state.KeptInputs;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
+import meridian.storage.Feature;
 import meridian.storage.TxnRecord;
 
 /// One replica's part in transactions: every replica keeps the shard state and reports what it has
@@ -497,7 +498,9 @@ public final class Participant {
   /// @throws CorruptRecord if one of them is stored damaged
   public void forget(Now now) {
     keptInputs.tick();
-    forgetting.tick(now);
+    if (!group.isInUse(Feature.STATE_BLOCKS)) {
+      forgetting.tick(now); // Otherwise the state store forgets during flushes.
+    }
   }
 
   /// Everything that had arrived was stepped.

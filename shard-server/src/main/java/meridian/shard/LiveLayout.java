@@ -51,7 +51,9 @@ final class LiveLayout {
   }
 
   boolean isInUse(Feature feature) {
-    return features.map(inUse -> inUse.test(feature)).orElse(feature != Feature.LEDGER);
+    return features
+        .map(inUse -> inUse.test(feature))
+        .orElse(feature != Feature.LEDGER && feature != Feature.STATE_BLOCKS);
   }
 
   void followFeeds(Supplier<ProtectedTimestamps> current) {

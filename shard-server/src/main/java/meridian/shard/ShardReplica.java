@@ -15,6 +15,7 @@ import meridian.log.LogEntry;
 import meridian.log.Tentative;
 import meridian.model.Invariant;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -38,6 +39,7 @@ import meridian.state.ShardState;
 import meridian.state.StateMessage;
 import meridian.state.VersionStore;
 import meridian.storage.CorruptRecord;
+import meridian.storage.Feature;
 import meridian.storage.LogArchive;
 import meridian.storage.RecoveredLog;
 import meridian.storage.StateFlush;
@@ -510,6 +512,11 @@ public final class ShardReplica implements StateMachine {
 
   /// A log that only tells how time passes need not be brought to disk so often.
   private long flushMicros() {
+    if (shardState().ownership().ceded().filter(KeyRange.ALL::equals).isPresent()
+        && group.isInUse(Feature.STATE_BLOCKS)) {
+      // It dissolves only after flushes have forgotten its outcomes (rule H9).
+      return Math.min(tuning.flushMicros(), tuning.settings().collectMicros());
+    }
     return versions.unflushedBytes() > 0
         ? tuning.flushMicros()
         : IDLE_FLUSHES * tuning.flushMicros();
@@ -517,7 +524,10 @@ public final class ShardReplica implements StateMachine {
 
   private void begin(Cargo cargo, StateFlush flush, Effects out) {
     flushing = Optional.of(new Flush(cargo, flush.tables()));
-    out.flush(flush);
+    // The tables of a transfer may have a later watermark than the state that answers meanwhile.
+    Optional<ShardMap> forgetsUnder =
+        cargo == Cargo.STATE ? Optional.of(group.map()) : Optional.empty();
+    out.flush(group.isInUse(Feature.STATE_BLOCKS) ? flush.inBlocks(forgetsUnder) : flush);
   }
 
   /// What was on its way to the state store is durable.

@@ -12,10 +12,12 @@ import meridian.storage.TxnRecord;
 
 /// Drops outcomes that nobody will ask about any more (rule G3). Each replica does so by itself and
 /// a little at a time: what is remembered below the watermark makes no difference to anyone.
+///
+/// Once [meridian.storage.Feature#STATE_BLOCKS] is in use, the state store does this instead.
 public final class Forgetting {
   private static final long STEP_MICROS = 100_000;
 
-  /// Outcomes looked at in a step; more than a shard can bring about in that time.
+  /// Outcomes looked at in a step.
   private static final int OUTCOMES_PER_STEP = 2_000;
 
   private final ShardState shardState;
@@ -56,9 +58,14 @@ public final class Forgetting {
       passing = true;
       risen = false;
     }
-    records.stream()
-        .filter(record -> shardState.isSettledElsewhere(record, isDissolved))
-        .forEach(record -> shardState.versions().forget(record.txn()));
+    List<TxnRecord> settled =
+        records.stream()
+            .filter(record -> shardState.isSettledElsewhere(record, isDissolved))
+            .toList();
+    settled.forEach(record -> shardState.versions().forget(record.txn()));
+    if (settled.size() > OUTCOMES_PER_STEP / 2) {
+      stepMicros -= STEP_MICROS; // There is a backlog, so the next tick continues.
+    }
     passing = !records.isEmpty();
     after = passing ? Optional.of(records.getLast().txn()) : Optional.empty();
   }

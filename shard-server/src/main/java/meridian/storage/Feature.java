@@ -71,6 +71,9 @@ public enum Feature {
   /// Several nodes in one server. An earlier release would give them replicas of the same shard.
   SIBLINGS("siblings", true),
 
+  /// Old versions and outcomes in blocks. An earlier release would misread the state store.
+  STATE_BLOCKS("state-blocks", true),
+
   /// The ledger. An earlier release cannot read its log entries and messages.
   LEDGER("ledger", false),
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.ShardId;
+import meridian.model.ShardMap;
 import meridian.model.TxnId;
 
 /// Brings the state store up to a slot, all of it or nothing.
@@ -21,6 +22,9 @@ import meridian.model.TxnId;
 /// @param erases whether some of the shard is to be erased, and nothing else done; its tables go
 ///   last
 /// @param chain changes of the ledger archive, which an erasure may have too
+/// @param usesBlocks whether the store may write the layout of [Feature#STATE_BLOCKS]
+/// @param forgetsUnder if present, the store forgets the outcomes that are settled according to the
+///   tables and this map (rule G3)
 public record StateFlush(
     ShardId shard,
     List<SnapshotRow> rows,
@@ -30,7 +34,9 @@ public record StateFlush(
     List<Key> repaired,
     List<SnapshotRow> substitutes,
     boolean erases,
-    Optional<ChainFlush> chain) {
+    Optional<ChainFlush> chain,
+    boolean usesBlocks,
+    Optional<ShardMap> forgetsUnder) {
   public StateFlush {
     rows = List.copyOf(rows);
     outcomes = List.copyOf(outcomes);
@@ -49,7 +55,25 @@ public record StateFlush(
         repaired,
         substitutes,
         erases,
-        Optional.of(changes));
+        Optional.of(changes),
+        usesBlocks,
+        forgetsUnder);
+  }
+
+  /// The same flush in the layout of [Feature#STATE_BLOCKS].
+  public StateFlush inBlocks(Optional<ShardMap> forgetsUnder) {
+    return new StateFlush(
+        shard,
+        rows,
+        outcomes,
+        forgotten,
+        tables,
+        repaired,
+        substitutes,
+        erases,
+        chain,
+        true,
+        forgetsUnder);
   }
 
   /// One that erases some of a shard.
@@ -63,6 +87,8 @@ public record StateFlush(
         List.of(),
         List.of(),
         true,
+        Optional.empty(),
+        false,
         Optional.empty());
   }
 
@@ -75,7 +101,18 @@ public record StateFlush(
       Tables tables,
       List<Key> repaired,
       List<SnapshotRow> substitutes) {
-    this(shard, rows, outcomes, forgotten, tables, repaired, substitutes, false, Optional.empty());
+    this(
+        shard,
+        rows,
+        outcomes,
+        forgotten,
+        tables,
+        repaired,
+        substitutes,
+        false,
+        Optional.empty(),
+        false,
+        Optional.empty());
   }
 
   /// A flush that repairs nothing.

@@ -99,7 +99,7 @@ class ConvergenceTest {
   void replicasShowTheCommittedWritesThroughAbsencesRestartsAndDamage() {
     long pieces = 0;
     long repairs = 0;
-    for (long seed = 1; seed <= 25; seed++) {
+    for (long seed = 1; seed <= Integer.getInteger("convergence.seeds", 29); seed++) {
       run(seed);
       pieces +=
           bench.delivered.stream()
@@ -121,6 +121,7 @@ class ConvergenceTest {
     bench.run(1_000_000, A, B, C);
     NodeId rotting = ALL.get(random.nextInt(3));
     for (int phase = 0; phase < 10; phase++) {
+      bench.usesBlocks = seed > 25 && phase >= seed % 4;
       NodeId absent = random.nextBoolean() ? ALL.get(random.nextInt(3)) : NodeId.NONE;
       NodeId[] present = ALL.stream().filter(id -> !id.equals(absent)).toArray(NodeId[]::new);
       int writePercent = random.nextBoolean() ? 5 : 70;

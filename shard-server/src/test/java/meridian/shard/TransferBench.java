@@ -32,6 +32,7 @@ import meridian.participant.Settings;
 import meridian.paxos.FastPath;
 import meridian.paxos.Timing;
 import meridian.state.StateMessage;
+import meridian.storage.Feature;
 import meridian.storage.StateFlush;
 import meridian.storage.StateStore;
 import meridian.storage.Tables;
@@ -95,17 +96,21 @@ final class TransferBench {
     }
 
     final ShardNode boot(NodeId id, Now now) {
-      return new ShardNode(
-          id,
-          layout,
-          tuning,
-          new Hlc(Timestamp.ZERO, 500),
-          log.recoveredClockBound(),
-          log.recovered(),
-          log.archive(),
-          state,
-          new Random(id.number()),
-          now);
+      var booted =
+          new ShardNode(
+              id,
+              layout,
+              tuning,
+              new Hlc(Timestamp.ZERO, 500),
+              log.recoveredClockBound(),
+              log.recovered(),
+              log.archive(),
+              state,
+              new Random(id.number()),
+              now);
+      booted.useOnly(
+          feature -> feature == Feature.STATE_BLOCKS ? usesBlocks : feature != Feature.LEDGER);
+      return booted;
     }
 
     ShardReplica replica() {
@@ -116,6 +121,8 @@ final class TransferBench {
   final Map<NodeId, Machine> machines = new LinkedHashMap<>();
   final List<Letter> letters = new ArrayList<>();
   final List<Letter> delivered = new ArrayList<>();
+
+  boolean usesBlocks;
 
   /// What is never delivered.
   Predicate<Letter> lost = _ -> false;

@@ -147,6 +147,14 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     }
   }
 
+  private boolean isInUseByShards(Feature feature) {
+    return switch (feature) {
+      case LEDGER -> isInUse(feature);
+      case STATE_BLOCKS -> cluster.usesStateBlocks(site.id());
+      default -> true;
+    };
+  }
+
   private Node assemble(Machine.Boot boot) {
     Founding plan = cluster.plan();
     Hlc hlc = Nodes.hlc(boot, plan.tuning());
@@ -168,7 +176,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     }
     long others = plan.founders().stream().filter(founder -> !founder.equals(site.id())).count();
     var server = Nodes.server(boot, plan.layout(), plan.tuning(), hlc, coordinator);
-    server.shards().useOnly(feature -> feature != Feature.LEDGER || isInUse(feature));
+    server.shards().useOnly(this::isInUseByShards);
     server.shards().signWith(site.volume()::ledgerKey);
     server.shards().followRoster(peer.features()::hasReplacedDisk);
     if (cluster.gathersLeaders()) {

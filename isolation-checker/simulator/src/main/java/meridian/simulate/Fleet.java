@@ -29,6 +29,7 @@ abstract sealed class Fleet implements Observer, Topology permits Cluster, Contr
   private final boolean gathersLeaders;
   private final boolean usesSegments;
   private final World world;
+  private final StateLayouts stateLayouts;
   private final Oracles oracles;
   private final MapHistory maps = new MapHistory(this);
   private final PeerNetwork peers;
@@ -42,6 +43,7 @@ abstract sealed class Fleet implements Observer, Topology permits Cluster, Contr
     this.gathersLeaders = seed > (plan instanceof ControlPlan ? 50 : 1_000) && seed % 7 != 0;
     this.usesSegments = SegmentedLog.isUsedBy(seed, plan);
     this.world = new World(seed, new Cluster.ProductionWire(), this::oneWayMicros, trace);
+    this.stateLayouts = new StateLayouts(seed, plan instanceof ControlPlan);
     this.oracles = new Oracles(world, plan.layout(), plan.tuning());
     this.peers = new PeerNetwork(world, this::oneWayMicros, new IdentityChecks(this));
     this.interference = new Interference(world, this);
@@ -66,6 +68,10 @@ abstract sealed class Fleet implements Observer, Topology permits Cluster, Contr
   /// The round trips to servers that a node knows when it starts.
   Map<NodeId, Long> knownRoundTrips(NodeId node) {
     return node.isServer() ? Map.of(node, 0L) : Map.of();
+  }
+
+  boolean usesStateBlocks(NodeId server) {
+    return stateLayouts.usesBlocks(server, world.nowMicros());
   }
 
   /// How long a node waits before it repeats a chore.

@@ -13,9 +13,16 @@ public final class CellNames {
     return NameCheck.isIntact(name, content);
   }
 
-  /// Whether the cell holds a version of some key.
+  /// Whether the cell holds a version of some key, or a block of versions.
   public static boolean isVersion(byte[] name) {
-    return StateNames.isVersion(name) && !Layer.mayBeLink(name);
+    return (StateNames.isVersion(name) && !Layer.mayBeLink(name)) || name[0] == StateNames.HISTORY;
+  }
+
+  /// What identifies a cell's records on every replica. Replicas cut their blocks differently, so
+  /// all of a shard's blocks of one kind count as one.
+  public static byte[] acrossReplicas(byte[] name) {
+    boolean isBlock = name[0] == StateNames.HISTORY || OutcomeBlock.isBlock(name);
+    return Arrays.copyOf(name, isBlock ? StateNames.PREFIX_BYTES : name.length);
   }
 
   public static boolean isOutcome(byte[] name) {

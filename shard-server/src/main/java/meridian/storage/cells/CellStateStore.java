@@ -87,54 +87,19 @@ public final class CellStateStore implements StateStore {
 
   @Override
   public Optional<TxnRecord> outcome(ShardId shard, TxnId txn) {
-    byte[] name = StateNames.outcome(shard, txn);
-    return cells
-        .read(reader -> reader.get(name))
-        .map(content -> decodeOutcome(shard, name, content));
-  }
-
-  private TxnRecord decodeOutcome(ShardId shard, byte[] name, byte[] content) {
-    return Seal.body(name, content)
-        .map(format::outcome)
-        .orElseThrow(
-            () -> new CorruptRecord(shard, StateNames.txnOf(name), "an outcome is damaged"));
+    return cells.read(reader -> new OutcomeCells(shard, format).find(reader, txn));
   }
 
   @Override
   public List<TxnRecord> outcomesAfter(
       ShardId shard, Optional<TxnId> after, int most, long bytesMax) {
-    byte[] prefix = StateNames.outcomes(shard);
-    byte[] start = after.map(txn -> StateNames.outcome(shard, txn)).orElse(prefix);
     return cells.read(
-        reader -> {
-          List<TxnRecord> outcomes = new ArrayList<>();
-          boolean more = reader.seek(start);
-          if (more && java.util.Arrays.equals(reader.name(), start)) {
-            more = reader.next();
-          }
-          long bytes = 0;
-          while (more
-              && outcomes.size() < most
-              && bytes < bytesMax
-              && Layer.startsWith(reader.name(), prefix)) {
-            byte[] content = reader.content();
-            outcomes.add(decodeOutcome(shard, reader.name(), content));
-            bytes += content.length;
-            more = reader.next();
-          }
-          return outcomes;
-        });
+        reader -> new OutcomeCells(shard, format).after(reader, after, most, bytesMax));
   }
 
   @Override
   public Optional<TxnId> newestOutcome(ShardId shard) {
-    byte[] prefix = StateNames.outcomes(shard);
-    return cells.read(
-        reader ->
-            reader.seekBelow(StateNames.pastOutcomes(shard))
-                    && Layer.startsWith(reader.name(), prefix)
-                ? Optional.of(StateNames.txnOf(reader.name()))
-                : Optional.empty());
+    return cells.read(new OutcomeCells(shard, format)::newest);
   }
 
   @Override
@@ -197,7 +162,9 @@ public final class CellStateStore implements StateStore {
     boolean isAny =
         VersionWriter.of(writer, shard, everything).erase(ERASED_KEYS)
             || deleteSome(writer, StateNames.outcomes(shard))
-            || deleteSome(writer, StateNames.garbageOf(shard));
+            || deleteSome(writer, StateNames.garbageOf(shard))
+            || deleteSome(writer, StateNames.historyOf(shard))
+            || deleteSome(writer, StateNames.forgetting(shard));
     if (isAny) {
       put(writer, StateNames.tables(shard), format.encode(everything));
     } else {
@@ -225,20 +192,22 @@ public final class CellStateStore implements StateStore {
 
   private void write(StateFlush flush, Cells.Writer writer) {
     ShardId shard = flush.shard();
-    List<TxnRecord> outcomes = new ArrayList<>(flush.outcomes());
-    outcomes.sort(Comparator.comparing(TxnRecord::txn)); // As below.
-    for (TxnRecord outcome : outcomes) {
-      put(writer, StateNames.outcome(shard, outcome.txn()), format.encode(outcome));
+    var outcomes = new OutcomeCells(shard, format);
+    outcomes.write(writer, flush.outcomes(), flush.usesBlocks());
+    flush.forgotten().forEach(txn -> outcomes.delete(writer, txn));
+    if (flush.forgetsUnder().isPresent()) {
+      new OutcomeCollector(writer, outcomes, flush.tables(), flush.forgetsUnder().get())
+          .collect(flush.outcomes().size());
     }
-    flush.forgotten().forEach(txn -> writer.delete(StateNames.outcome(shard, txn)));
     put(writer, StateNames.tables(shard), format.encode(flush.tables()));
 
     var versions = VersionWriter.of(writer, shard, flush.tables());
     List<SnapshotRow> rows = new ArrayList<>(flush.rows());
     rows.sort(Comparator.comparing(SnapshotRow::key)); // Neighbours share pages.
-    for (SnapshotRow row : rows) {
-      versions.add(row);
-      versions.collectChanged(row);
+    if (flush.usesBlocks()) {
+      new VersionPacker(versions).write(rows);
+    } else {
+      rows.forEach(versions::write);
     }
     for (Key key : flush.repaired()) {
       versions.dropDamaged(key);

@@ -1,5 +1,6 @@
 package meridian.storage.cells;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -75,6 +76,12 @@ public interface Cells extends AutoCloseable {
 
     /// That content without its first bytes; nothing where it is shorter.
     byte[] contentAfter(int bytes);
+
+    /// A part of that content; fewer bytes where it ends sooner.
+    default byte[] contentSlice(int offset, int bytesMax) {
+      byte[] start = contentStart(offset + bytesMax);
+      return Arrays.copyOfRange(start, Math.min(offset, start.length), start.length);
+    }
 
     /// The content of a cell, if it is there.
     Optional<byte[]> get(byte[] name);

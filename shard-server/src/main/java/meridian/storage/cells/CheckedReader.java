@@ -171,6 +171,11 @@ class CheckedReader implements Cells.Reader {
   }
 
   @Override
+  public final byte[] contentSlice(int offset, int bytesMax) {
+    return stored.contentSlice(offset, bytesMax);
+  }
+
+  @Override
   public final long count() {
     return stored.count();
   }

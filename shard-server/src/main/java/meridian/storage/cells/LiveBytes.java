@@ -38,10 +38,10 @@ public final class LiveBytes {
       if (next.isEmpty()) {
         return false;
       }
-      if (VersionCells.head(cells)
-          .filter(head -> head.get(head.position() + Long.BYTES) != 0)
-          .isPresent()) {
-        count(next.get(), cells.contentBytes());
+      if (VersionContent.head(cells).filter(head -> !VersionContent.isDeletion(head)).isPresent()) {
+        // Without the pointers, which differ between replicas.
+        int pointerBytes = Pointer.bytesIn(cells.contentStart(NameCheck.START_BYTES));
+        count(next.get(), cells.contentBytes() - pointerBytes);
       }
       rest = new KeyRange(next.get().next(), rest.end());
     }

@@ -9,7 +9,7 @@ import java.util.Optional;
 /// for one.
 final class NameCheck {
   /// How much of a content the check needs.
-  static final int START_BYTES = Seal.bytesBeforeBody(VersionCells.HEAD_BYTES);
+  static final int START_BYTES = Seal.bytesBeforeBody(VersionContent.HEAD_BYTES);
 
   private NameCheck() {}
 
@@ -50,7 +50,7 @@ final class NameCheck {
   }
 
   private static int headBytes(byte[] name) {
-    return StateNames.isVersion(name) ? VersionCells.HEAD_BYTES : 0;
+    return StateNames.isVersion(name) ? VersionContent.HEAD_BYTES : 0;
   }
 
   private static byte[] flipped(byte[] bytes, int bit) {

@@ -14,6 +14,9 @@ import java.util.zip.CRC32C;
 /// tells whose record it is where the body is lost, and spares reading a large value to learn its
 /// slot.
 final class Seal {
+  /// The largest body without a head that fits one overflow page of LMDB.
+  static final int PAGE_BODY_BYTES = 4_072;
+
   private static final int CHECKSUM_BYTES = Integer.BYTES;
 
   private static final VarHandle INT =
@@ -27,12 +30,17 @@ final class Seal {
     System.arraycopy(head, 0, content, CHECKSUM_BYTES, head.length);
     System.arraycopy(body, 0, content, start, body.length);
     INT.set(content, start - CHECKSUM_BYTES, checksum(body, 0));
-    INT.set(content, 0, headChecksum(name, content, head.length));
+    resealHead(name, content, head.length);
     return content;
   }
 
   static byte[] seal(byte[] name, byte[] body) {
     return seal(name, new byte[0], body);
+  }
+
+  /// Updates the first checksum after a change of the head.
+  static void resealHead(byte[] name, byte[] content, int headBytes) {
+    INT.set(content, 0, headChecksum(name, content, headBytes));
   }
 
   /// How much of a content must be there to check a head of so many bytes.

@@ -15,8 +15,13 @@ final class StateNames {
   static final byte GARBAGE = 5;
   static final byte CHAIN_INDEX = 6;
   static final byte BLOCK = 7;
+  static final byte HISTORY = 8;
+  static final byte FORGETTING = 9;
 
-  private static final int TXN_BYTES = 3 * Long.BYTES + Integer.BYTES;
+  /// The kind and the shard.
+  static final int PREFIX_BYTES = 1 + Integer.BYTES;
+
+  static final int TXN_BYTES = 3 * Long.BYTES + Integer.BYTES;
 
   private StateNames() {}
 
@@ -67,9 +72,9 @@ final class StateNames {
         .array();
   }
 
-  /// The transaction whose outcome a cell holds.
+  /// The transaction whose outcome a cell holds; of a block, the last one.
   static TxnId txnOf(byte[] name) {
-    ByteBuffer in = ByteBuffer.wrap(name, name.length - TXN_BYTES, TXN_BYTES);
+    ByteBuffer in = ByteBuffer.wrap(name, PREFIX_BYTES, TXN_BYTES);
     return new TxnId(
         new Timestamp(in.getLong()),
         in.getLong(),
@@ -103,7 +108,29 @@ final class StateNames {
     return ByteBuffer.wrap(name).getInt(name.length - Integer.BYTES);
   }
 
+  /// Where the next flush continues to forget outcomes.
+  static byte[] forgetting(ShardId shard) {
+    return ofShard(FORGETTING, shard, 0).array();
+  }
+
+  /// The prefix of the names of a shard's [HistoryBlocks].
+  static byte[] historyOf(ShardId shard) {
+    return ofShard(HISTORY, shard, 0).array();
+  }
+
+  static byte[] history(ShardId shard, long end, long expirySlot) {
+    return ofShard(HISTORY, shard, 2 * Long.BYTES).putLong(end).putLong(expirySlot).array();
+  }
+
+  static long endOfHistory(byte[] name) {
+    return ByteBuffer.wrap(name).getLong(PREFIX_BYTES);
+  }
+
+  static long expiryOfHistory(byte[] name) {
+    return ByteBuffer.wrap(name).getLong(PREFIX_BYTES + Long.BYTES);
+  }
+
   private static ByteBuffer ofShard(byte kind, ShardId shard, int more) {
-    return ByteBuffer.allocate(1 + Integer.BYTES + more).put(kind).putInt(shard.number());
+    return ByteBuffer.allocate(PREFIX_BYTES + more).put(kind).putInt(shard.number());
   }
 }

@@ -33,7 +33,8 @@ public final class StoredBytes {
 
   /// Counts for as long as there is time.
   public Amount of(ShardId shard, BooleanSupplier hasTime) {
-    return of(Layer.of(shard, Key.EMPTY), hasTime);
+    long inBlocks = cells.read(reader -> HistoryBlocks.liveBytes(reader, shard));
+    return of(Layer.of(shard, Key.EMPTY), hasTime).plus(new Amount(inBlocks, true));
   }
 
   /// Counts what lives in a range, for as long as there is time.

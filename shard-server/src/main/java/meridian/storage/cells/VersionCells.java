@@ -1,6 +1,5 @@
 package meridian.storage.cells;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -10,38 +9,35 @@ import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
-import meridian.storage.CorruptRecord;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StatePiece;
 import meridian.storage.Version;
-import meridian.wire.BadMessage;
-import meridian.wire.LifetimeCodec;
-import meridian.wire.WireReader;
-import meridian.wire.WireWriter;
 
-/// Reads versions out of cells. See [Layer] for where they lie.
+/// Reads versions out of cells and blocks. See [Layer] and [KeyHistory] for where they lie.
 final class VersionCells {
-  /// Slot, and the kind of the body.
-  static final int HEAD_BYTES = Long.BYTES + 1;
-
   /// About what a version takes beside its key and value.
   private static final int VERSION_BYTES = 16;
-
-  private static final byte DELETION = 0;
-  private static final byte VALUE = 1;
-
-  /// The body is an `ExpiringValue` message.
-  private static final byte EXPIRING_VALUE = 2;
 
   private VersionCells() {}
 
   /// The newest version at or before a timestamp.
   static Optional<Version> newest(Cells.Reader cells, ShardId shard, Key key, Timestamp atMost) {
     Layer layer = Layer.of(shard, key);
-    return cells.seek(layer.version(key, atMost))
-            && Layer.startsWith(cells.name(), layer.versions(key))
-        ? Optional.of(read(cells, cells.name(), shard, key))
-        : Optional.empty();
+    if (cells.seek(layer.version(key, atMost))
+        && Layer.startsWith(cells.name(), layer.versions(key))) {
+      return Optional.of(VersionContent.read(cells, shard, key));
+    }
+    if (atMost.equals(Timestamp.MAX)) {
+      return Optional.empty();
+    }
+    KeyHistory history = KeyHistory.of(cells, shard, key);
+    return history.seek(atMost) ? Optional.of(history.version()) : Optional.empty();
+  }
+
+  /// Goes to the oldest cell of a key; false if it has none.
+  static boolean seekOldest(Cells.Reader cells, ShardId shard, Key key) {
+    Layer layer = Layer.of(shard, key);
+    return cells.seekBelow(layer.link(key)) && Layer.startsWith(cells.name(), layer.versions(key));
   }
 
   /// The oldest version at or after a timestamp.
@@ -49,10 +45,19 @@ final class VersionCells {
     Layer layer = Layer.of(shard, key);
     byte[] name = layer.version(key, atLeast);
     // Newer versions come first, and nothing lies between a name and itself with a zero appended.
-    return cells.seekBelow(Arrays.copyOf(name, name.length + 1))
-            && Layer.startsWith(cells.name(), layer.versions(key))
-        ? Optional.of(read(cells, cells.name(), shard, key))
-        : Optional.empty();
+    if (!cells.seekBelow(Arrays.copyOf(name, name.length + 1))
+        || !Layer.startsWith(cells.name(), layer.versions(key))) {
+      return Optional.empty();
+    }
+    List<Pointer> pointers = Pointer.here(cells);
+    if (pointers.isEmpty() || pointers.getFirst().ts().isBefore(atLeast)) {
+      return Optional.of(VersionContent.read(cells, shard, key));
+    }
+    Timestamp ofCell = Layer.timestampOf(cells.name());
+    KeyHistory history = new KeyHistory(cells, shard, key, pointers);
+    return history.skipWhile(ts -> !ts.isBefore(atLeast))
+        ? Optional.of(history.version())
+        : newest(cells, shard, key, ofCell);
   }
 
   /// See [meridian.storage.StateReader#page].
@@ -76,11 +81,11 @@ final class VersionCells {
         var _ = cells.seek(prefix);
       }
       List<Version> versions = new ArrayList<>(2);
-      versions.add(read(cells, cells.name(), shard, found));
+      versions.add(VersionContent.read(cells, shard, found));
       boolean isOnKey = true;
       if (versions.getFirst().ts().isAfter(at)) {
         newest(cells, shard, found, at).ifPresent(versions::add);
-        isOnKey = versions.size() > 1;
+        isOnKey = versions.size() > 1 && Layer.startsWith(cells.name(), prefix);
       }
       rows.add(new SnapshotRow(found, versions));
       for (Version version : versions) {
@@ -126,12 +131,22 @@ final class VersionCells {
     long bytes = 0;
     boolean more = cells.seek(layer.version(key, atMost));
     while (more && bytes < bytesMax && Layer.startsWith(cells.name(), prefix)) {
-      if (stopsAtDamage && !isWhole(cells.name(), cells.content())) {
-        break;
+      if (stopsAtDamage && !VersionContent.isWhole(cells.name(), cells.content())) {
+        return versions;
       }
-      versions.add(read(cells, cells.name(), shard, key));
+      versions.add(VersionContent.read(cells, shard, key));
       bytes += bytes(key, versions.getLast());
       more = cells.next();
+    }
+    if (bytes < bytesMax) {
+      KeyHistory history = KeyHistory.of(cells, shard, key);
+      more = history.seek(atMost);
+      while (more
+          && (!stopsAtDamage || VersionContent.isWhole(history.name(), history.content()))) {
+        versions.add(history.version());
+        bytes += bytes(key, versions.getLast());
+        more = bytes < bytesMax && history.next();
+      }
     }
     return versions;
   }
@@ -162,7 +177,7 @@ final class VersionCells {
     return new StatePiece(rows, bytesLeft > 0);
   }
 
-  private static long bytes(Key key, Version version) {
+  static long bytes(Key key, Version version) {
     return (long) VERSION_BYTES
         + key.size()
         + version.value().map(Value::size).orElse(0)
@@ -201,10 +216,19 @@ final class VersionCells {
     byte[] name = cells.name();
     boolean more = true;
     while (more && Layer.startsWith(name, prefix)) {
-      versions.add(read(cells, name, shard, key));
+      versions.add(VersionContent.read(cells, shard, key));
       bytes += bytes(key, versions.getLast());
       if (bytes >= bytesMax) {
         return Optional.empty();
+      }
+      List<Pointer> pointers = Pointer.here(cells);
+      if (!pointers.isEmpty()) {
+        KeyHistory history = new KeyHistory(cells, shard, key, pointers);
+        while (bytes < bytesMax && history.next()) {
+          versions.add(history.version());
+          bytes += bytes(key, versions.getLast());
+        }
+        return bytes < bytesMax ? from(cells, shard, key.next()) : Optional.empty();
       }
       more = cells.next();
       name = more ? cells.name() : name;
@@ -246,35 +270,6 @@ final class VersionCells {
     return Optional.empty();
   }
 
-  /// The content of a version's cell.
-  static byte[] encode(byte[] name, Version version) {
-    ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES).putLong(version.slot());
-    Value value = version.value().orElse(Value.EMPTY);
-    if (version.lifetime().isNone()) {
-      head.put(version.value().isPresent() ? VALUE : DELETION);
-      return Seal.seal(name, head.array(), value.unsafeBytes());
-    }
-    WireWriter body = new WireWriter();
-    LifetimeCodec.expiring(body, value, version.lifetime());
-    return Seal.seal(name, head.put(EXPIRING_VALUE).array(), body.toByteArray());
-  }
-
-  /// The content of a link's cell: a seal, which vouches for the name. A release that does not know
-  /// it never reads the content of a link.
-  static byte[] encodeLink(byte[] name) {
-    return Seal.seal(name, new byte[HEAD_BYTES], new byte[0]);
-  }
-
-  /// The head of the version that was gone to, unless it is damaged.
-  static Optional<ByteBuffer> head(Cells.Reader cells) {
-    return Seal.head(
-        cells.name(), cells.contentStart(Seal.bytesBeforeBody(HEAD_BYTES)), HEAD_BYTES);
-  }
-
-  static boolean isWhole(byte[] name, byte[] content) {
-    return Seal.body(name, content, HEAD_BYTES).isPresent();
-  }
-
   /// @param here the name of the cell that was gone to
   private static Key firstBehind(Cells.Reader cells, Layer start, byte[] here) {
     Layer layer = start;
@@ -306,29 +301,5 @@ final class VersionCells {
   /// The last key of a layer takes its links along, so one that is left over tells of a loss.
   private static NamesLost leadsNowhere(Layer layer) {
     return new NamesLost("a link to long keys of " + layer.shard() + " leads to none");
-  }
-
-  private static Version read(Cells.Reader cells, byte[] name, ShardId shard, Key key) {
-    byte[] start = cells.contentStart(Seal.bytesBeforeBody(HEAD_BYTES));
-    byte[] body = cells.contentAfter(start.length);
-    if (!Seal.isWhole(name, start, HEAD_BYTES, body)) {
-      throw new CorruptRecord(shard, key, "a version is damaged");
-    }
-    ByteBuffer head = Seal.headOfWhole(start);
-    long slot = head.getLong();
-    byte kind = head.get();
-    Timestamp ts = Layer.timestampOf(name);
-    if (kind != EXPIRING_VALUE) {
-      return new Version(
-          ts, slot, kind == DELETION ? Optional.empty() : Optional.of(Value.wrap(body)));
-    }
-    try {
-      return WireReader.readAll(
-          body,
-          LifetimeCodec.expiring(
-              (value, lifetime) -> new Version(ts, slot, Optional.of(value), lifetime)));
-    } catch (BadMessage unreadable) {
-      throw new CorruptRecord(shard, key, "a version is unreadable: " + unreadable.getMessage());
-    }
   }
 }

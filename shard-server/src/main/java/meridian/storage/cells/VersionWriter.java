@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.ShardId;
+import meridian.model.Timestamp;
 import meridian.storage.SnapshotRow;
 import meridian.storage.Tables;
 import meridian.storage.Version;
@@ -38,16 +39,48 @@ record VersionWriter(
         new GarbageLists(cells, shard, slotLast));
   }
 
+  /// Adds each version of a row as a cell, and collects the key.
+  void write(SnapshotRow row) {
+    if (!row.versions().isEmpty()) {
+      unpack(row.key(), row.versions().getLast().ts());
+    }
+    add(row);
+    collectChanged(row);
+  }
+
+  /// Gives each version of a key its own cell again, if a change at a timestamp would otherwise
+  /// fall among those in blocks. Blocks are immutable.
+  private void unpack(Key key, Timestamp changed) {
+    if (!VersionCells.seekOldest(cells, shard, key)
+        || Layer.timestampOf(cells.name()).isBefore(changed)) {
+      return;
+    }
+    List<Pointer> pointers = Pointer.here(cells);
+    if (pointers.isEmpty()) {
+      return;
+    }
+    putWithoutPointers(cells.name(), cells.content());
+    KeyHistory history = new KeyHistory(cells, shard, key, pointers);
+    while (history.next()) {
+      putWithoutPointers(history.name(), history.content());
+    }
+    garbage.add(key);
+  }
+
+  private void putWithoutPointers(byte[] name, byte[] content) {
+    cells.put(name, Pointer.replace(name, content, List.of()));
+  }
+
   /// Adds the versions of a key. One that is there and whole stays as it is; a damaged one gives
   /// way, which is how a repair comes in.
-  void add(SnapshotRow row) {
+  private void add(SnapshotRow row) {
     Key key = row.key();
     Layer layer = Layer.of(shard, key);
     for (Version version : row.versions()) {
       byte[] name = layer.version(key, version.ts());
-      byte[] content = VersionCells.encode(name, version);
+      byte[] content = VersionContent.encode(name, version);
       if (!cells.putIfAbsent(name, content)
-          && !VersionCells.isWhole(name, cells.get(name).orElseThrow())) {
+          && !VersionContent.isWhole(name, cells.get(name).orElseThrow())) {
         cells.put(name, content);
       }
     }
@@ -57,10 +90,10 @@ record VersionWriter(
   }
 
   /// Writes the links that lead to a key, where they are missing, damaged or without a seal.
-  private void link(Key key) {
+  void link(Key key) {
     for (int depth = Layer.depthOf(key) - 1; depth >= 0; depth--) {
       byte[] name = Layer.of(shard, key, depth).link(key);
-      byte[] content = VersionCells.encodeLink(name);
+      byte[] content = VersionContent.encodeLink(name);
       if (!Arrays.equals(content, cells.get(name).orElse(NO_CONTENT))) {
         cells.put(name, content);
       }
@@ -71,11 +104,13 @@ record VersionWriter(
   /// peer that is far ahead may have a deletion or a sum of its own making at that timestamp,
   /// before its horizon (rule M5), while this replica still builds on the true version.
   void substitute(SnapshotRow row) {
+    unpack(row.key(), Timestamp.ZERO);
     Layer layer = Layer.of(shard, row.key());
     for (Version version : row.versions()) {
       byte[] name = layer.version(row.key(), version.ts());
-      Optional<byte[]> damaged = cells.get(name).filter(cell -> !VersionCells.isWhole(name, cell));
-      byte[] content = VersionCells.encode(name, version);
+      Optional<byte[]> damaged =
+          cells.get(name).filter(cell -> !VersionContent.isWhole(name, cell));
+      byte[] content = VersionContent.encode(name, version);
       if (damaged.isPresent() && NameCheck.haveSameSeal(damaged.get(), content)) {
         cells.put(name, content);
       }
@@ -85,12 +120,13 @@ record VersionWriter(
   /// Drops the first damaged version of a key, of which it is known that it was collected
   /// elsewhere, and with it all below: it may be what deleted them.
   void dropDamaged(Key key) {
+    unpack(key, Timestamp.ZERO);
     byte[] prefix = Layer.of(shard, key).versions(key);
     List<byte[]> dropped = new ArrayList<>();
     boolean isSomeKept = false;
     boolean more = cells.seek(prefix);
     while (more && Layer.startsWith(cells.name(), prefix)) {
-      if (dropped.isEmpty() && VersionCells.isWhole(cells.name(), cells.content())) {
+      if (dropped.isEmpty() && VersionContent.isWhole(cells.name(), cells.content())) {
         isSomeKept = true;
       } else {
         dropped.add(cells.name());
@@ -102,7 +138,7 @@ record VersionWriter(
 
   /// After versions of a key were added: drops what nobody will read again of it, and lists the key
   /// if there will be more of that: if it is deleted, or has other versions than the newest.
-  void collectChanged(SnapshotRow row) {
+  private void collectChanged(SnapshotRow row) {
     if (!isPieced && isNewKey(row)) {
       return;
     }
@@ -149,7 +185,7 @@ record VersionWriter(
     if (head.isPresent() && head.get().getLong() > slotLast) {
       return; // A later flush has changed and listed it again.
     }
-    boolean deleted = head.isPresent() && head.get().get() == 0;
+    boolean deleted = head.isPresent() && VersionContent.isDeletion(head.get());
     long bytesKept = Math.min(cells.contentBytes(), PAGE_BYTES);
     long bytesDead = 0;
     while (bytesDead <= bytesKept && cells.next() && Layer.startsWith(cells.name(), prefix)) {
@@ -181,7 +217,7 @@ record VersionWriter(
       Optional<ByteBuffer> head = headHere();
       isOver = head.isPresent() && head.get().getLong() > horizonSlot;
       if (head.isPresent() && !isOver) {
-        boolean deletion = head.get().get() == 0;
+        boolean deletion = VersionContent.isDeletion(head.get());
         dropped = seen.size() + (deletion ? 1 : 0);
       }
       seen.add(cells.name());
@@ -250,6 +286,6 @@ record VersionWriter(
   }
 
   private Optional<ByteBuffer> headHere() {
-    return VersionCells.head(cells);
+    return VersionContent.head(cells);
   }
 }

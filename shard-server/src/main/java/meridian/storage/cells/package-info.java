@@ -11,8 +11,13 @@
 ///   01 shard                        how far the sweep for garbage has come
 ///   02 shard                        the tables as of the last flush
 ///   03 shard transaction            how it ended
+///   03 shard transaction counts     a block of outcomes that ends with this one
 ///   04 layer chunk 00 00 ~ts        a version, newest first
 ///   04 layer chunk 00 01            a link: longer keys go on in a layer of their own
+///   05 shard slot number            keys to collect when the horizon reaches the slot
+///   06 shard, 07 shard height       the ledger archive
+///   08 shard end slot               a block of overwritten versions
+///   09 shard                        how far the forgetting of outcomes has come
 /// ```
 ///
 /// Numbers are big-endian, so that their order is the order of their bytes. Every content is sealed

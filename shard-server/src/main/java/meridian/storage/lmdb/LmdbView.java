@@ -90,13 +90,18 @@ final class LmdbView implements Cells.Writer, AutoCloseable {
 
   @Override
   public byte[] contentAfter(int bytes) {
+    return contentSlice(bytes, CONTENT_BYTES_MAX);
+  }
+
+  @Override
+  public byte[] contentSlice(int offset, int bytesMax) {
     ByteBuffer content = cursor.val();
     int length = content.remaining();
-    if (length <= bytes || length > CONTENT_BYTES_MAX) {
+    if (length <= offset || length > CONTENT_BYTES_MAX) {
       return NOTHING;
     }
-    byte[] copy = new byte[length - bytes];
-    content.get(content.position() + bytes, copy);
+    byte[] copy = new byte[Math.min(length - offset, bytesMax)];
+    content.get(content.position() + offset, copy);
     return copy;
   }
 

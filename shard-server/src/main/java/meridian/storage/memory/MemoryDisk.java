@@ -209,13 +209,15 @@ public final class MemoryDisk {
   }
 
   private boolean isSpared(byte[] name) {
-    return spared.filter(names -> names.contains(ByteBuffer.wrap(name))).isPresent();
+    return spared
+        .filter(names -> names.contains(ByteBuffer.wrap(CellNames.acrossReplicas(name))))
+        .isPresent();
   }
 
   private byte[] hit(MemoryCells cells, List<byte[]> names, RandomGenerator random) {
     byte[] name = names.get(random.nextInt(names.size()));
     if (cells.equals(state)) {
-      spared.ifPresent(all -> all.add(ByteBuffer.wrap(name.clone())));
+      spared.ifPresent(all -> all.add(ByteBuffer.wrap(CellNames.acrossReplicas(name))));
     }
     return name;
   }

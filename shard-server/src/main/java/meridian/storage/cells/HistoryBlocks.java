@@ -1,0 +1,119 @@
+package meridian.storage.cells;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import meridian.model.ShardId;
+
+/// A shard's overwritten versions: an append-only byte stream, cut into blocks. A block's name has
+/// the position of its end and the horizon slot at which it expires. Blocks are dropped whole and
+/// in order, so a key only ever loses its oldest versions. The last dropped block stays as an empty
+/// marker, so that no position is used twice.
+///
+/// An instance appends during one flush.
+final class HistoryBlocks {
+  /// Bounds a flush after the horizon has jumped. It also drops twice what it has added.
+  private static final int DROPPED_MAX = 20_000;
+
+  private static final int BODY_AT = Seal.bytesBeforeBody(0);
+
+  private final Cells.Writer cells;
+  private final ShardId shard;
+  private final long liveFrom;
+  private final ByteBuffer block = ByteBuffer.allocate(Seal.PAGE_BODY_BYTES);
+  private long blockPosition;
+  private long expirySlot;
+  private int added;
+
+  HistoryBlocks(Cells.Writer cells, ShardId shard) {
+    this.cells = cells;
+    this.shard = shard;
+    this.liveFrom = liveFrom(cells, shard);
+    this.blockPosition = end(cells, shard);
+  }
+
+  /// The position before which everything is collected.
+  static long liveFrom(Cells.Reader cells, ShardId shard) {
+    return seek(cells, shard, 0) && cells.contentBytes() == BODY_AT
+        ? StateNames.endOfHistory(cells.name())
+        : 0;
+  }
+
+  /// The bytes that are not collected yet.
+  static long liveBytes(Cells.Reader cells, ShardId shard) {
+    return end(cells, shard) - liveFrom(cells, shard);
+  }
+
+  private static long end(Cells.Reader cells, ShardId shard) {
+    return cells.seekBelow(StateNames.history(shard, Long.MAX_VALUE, 0)) && isAtBlock(cells, shard)
+        ? StateNames.endOfHistory(cells.name())
+        : 0;
+  }
+
+  /// Goes to the first block that ends after a position.
+  private static boolean seek(Cells.Reader cells, ShardId shard, long position) {
+    return cells.seek(StateNames.history(shard, position + 1, 0)) && isAtBlock(cells, shard);
+  }
+
+  private static boolean isAtBlock(Cells.Reader cells, ShardId shard) {
+    return Layer.startsWith(cells.name(), StateNames.historyOf(shard));
+  }
+
+  /// The content of a version that is not collected. It has its own checksums.
+  static byte[] read(Cells.Reader cells, ShardId shard, Pointer pointer) {
+    if (seek(cells, shard, pointer.position())) {
+      long fromEnd = StateNames.endOfHistory(cells.name()) - pointer.position();
+      long offset = cells.contentBytes() - fromEnd;
+      if (offset >= BODY_AT) {
+        return cells.contentSlice((int) offset, pointer.length());
+      }
+    }
+    throw new NamesLost("a block of old versions of " + shard + " is missing");
+  }
+
+  /// Appends a version, and returns the pointers for the version that overwrites it.
+  ///
+  /// @param neededUntil the horizon slot from which nobody reads it (rule G5)
+  List<Pointer> append(byte[] name, byte[] content, long neededUntil) {
+    if (content.length > block.remaining()) {
+      writeBlock();
+    }
+    var pointer =
+        new Pointer(Layer.timestampOf(name), blockPosition + block.position(), content.length);
+    block.put(content);
+    expirySlot = Math.max(expirySlot, neededUntil);
+    return pointer.forSuccessor(Pointer.in(name, content), liveFrom);
+  }
+
+  /// Stores what was appended, and drops the blocks that have expired.
+  void finish(long horizonSlot) {
+    if (block.position() > 0) {
+      writeBlock();
+    }
+    long droppedTo = liveFrom;
+    for (int left = DROPPED_MAX + 2 * added; left > 0 && seek(cells, shard, droppedTo); left--) {
+      if (StateNames.expiryOfHistory(cells.name()) > horizonSlot) {
+        break;
+      }
+      droppedTo = StateNames.endOfHistory(cells.name());
+      cells.deleteHere();
+    }
+    if (droppedTo > liveFrom) {
+      cells.delete(StateNames.history(shard, liveFrom, 0));
+      put(StateNames.history(shard, droppedTo, 0), new byte[0]);
+    }
+  }
+
+  private void writeBlock() {
+    blockPosition += block.position();
+    put(
+        StateNames.history(shard, blockPosition, expirySlot),
+        Arrays.copyOf(block.array(), block.position()));
+    block.clear();
+    added++;
+  }
+
+  private void put(byte[] name, byte[] body) {
+    cells.put(name, Seal.seal(name, body));
+  }
+}

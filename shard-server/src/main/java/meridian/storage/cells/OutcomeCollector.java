@@ -1,0 +1,86 @@
+package meridian.storage.cells;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.storage.Tables;
+
+/// Forgets outcomes during a flush (rule G3). A block is normally dropped without decoding its
+/// records. One that straddles the watermark, or waits for a participant, is rewritten without its
+/// settled outcomes, so an unavailable shard retains only those that it shares.
+///
+/// @param tables of the flush, so the watermark is durable when an outcome disappears
+/// @param map tells which shards are dissolved, and ask nothing any more
+record OutcomeCollector(Cells.Writer cells, OutcomeCells outcomes, Tables tables, ShardMap map) {
+  /// The blocks that any flush may drop, or the outcomes that it may decode.
+  private static final int WORK_MIN = 20_000;
+
+  /// More than one, so that forgetting overtakes any write rate.
+  private static final int WORK_PER_ADDED = 2;
+
+  /// Continues where the last flush stopped. At the watermark, the pass ends.
+  ///
+  /// @param added the number of outcomes that this flush adds
+  void collect(int added) {
+    byte[] progress = StateNames.forgetting(outcomes.shard());
+    byte[] from =
+        cells
+            .get(progress)
+            .flatMap(content -> Seal.body(progress, content))
+            .orElse(StateNames.outcomes(outcomes.shard()));
+    cells.delete(progress);
+    int workLeft = WORK_MIN + WORK_PER_ADDED * added;
+    while (outcomes.seek(cells, from)) {
+      if (workLeft <= 0) {
+        cells.put(progress, Seal.seal(progress, from));
+        return;
+      }
+      byte[] name = cells.name();
+      Timestamp newest = StateNames.txnOf(name).begin();
+      workLeft -= OutcomeBlock.isBlock(name) ? collectBlock(newest) : collectSingle();
+      if (newest.isAfter(tables.watermark())) {
+        return;
+      }
+      from = Arrays.copyOf(name, name.length + 1);
+    }
+  }
+
+  /// Returns the work done.
+  private int collectBlock(Timestamp newest) {
+    OutcomeBlock block = new OutcomeBlock(cells);
+    if (isSettled(newest, block.participants())) {
+      cells.deleteHere();
+      return 1;
+    }
+    OutcomeCells.deleteFromBlock(cells, entry -> isSettled(entry.checked()));
+    return block.size();
+  }
+
+  private int collectSingle() {
+    if (isSettled(Seal.body(cells.name(), cells.content()))) {
+      cells.deleteHere();
+    }
+    return 1;
+  }
+
+  /// A damaged record stays until scrubbing has it repaired.
+  private boolean isSettled(Optional<byte[]> record) {
+    return record
+        .map(outcomes.format()::outcome)
+        .filter(outcome -> isSettled(outcome.txn().begin(), outcome.participants()))
+        .isPresent();
+  }
+
+  private boolean isSettled(Timestamp begin, List<ShardId> participants) {
+    for (ShardId other : participants) {
+      boolean mayAsk = !other.equals(outcomes.shard()) && !map.isDissolved(other);
+      if (mayAsk && tables.resolved().getOrDefault(other, Timestamp.ZERO).isBefore(begin)) {
+        return false;
+      }
+    }
+    return !begin.isAfter(tables.watermark());
+  }
+}

@@ -1,0 +1,124 @@
+package meridian.storage.cells;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import meridian.model.Key;
+import meridian.storage.SnapshotRow;
+import meridian.storage.Version;
+
+/// Adds versions during one flush so that a key keeps one cell: what is overwritten moves to
+/// [HistoryBlocks]. A large value is not copied. It keeps its cell, as do the key's newer versions,
+/// until [VersionWriter] collects it.
+final class VersionPacker {
+  /// A larger cell has its own pages in LMDB, and so does not spread out the live keys.
+  private static final int PACKED_BYTES_MAX = 2_000;
+
+  /// Limits the work for a key with many cells, as after an upgrade or a transfer.
+  private static final int BACKLOG_CELLS_MAX = 64;
+
+  private final VersionWriter versions;
+  private final Cells.Writer cells;
+  private final HistoryBlocks history;
+
+  VersionPacker(VersionWriter versions) {
+    this.versions = versions;
+    this.cells = versions.cells();
+    this.history = new HistoryBlocks(cells, versions.shard());
+  }
+
+  /// Adds rows with distinct keys, and drops the blocks that the horizon has passed.
+  void write(List<SnapshotRow> rows) {
+    for (SnapshotRow row : rows) {
+      if (versions.isPieced()) {
+        versions.write(row); // Later pieces may bring versions that belong in between.
+      } else if (!isPackable(row.versions()) || !overwrite(row.key(), row.versions())) {
+        versions.write(row);
+        pack(row.key(), BACKLOG_CELLS_MAX + 2 * row.versions().size());
+      }
+    }
+    history.finish(versions.horizonSlot());
+  }
+
+  private boolean isPackable(List<Version> added) {
+    for (int i = 1; i < added.size(); i++) {
+      Version older = added.get(i);
+      if (!older.ts().isBefore(added.get(i - 1).ts())
+          || VersionCells.bytes(Key.EMPTY, older) > PACKED_BYTES_MAX) {
+        return false;
+      }
+    }
+    return !added.isEmpty() && added.getLast().slot() > versions.horizonSlot();
+  }
+
+  /// The common case: the key has no cell, or one that is small and older than what is added.
+  /// Otherwise changes nothing and returns false.
+  private boolean overwrite(Key key, List<Version> added) {
+    Layer layer = Layer.of(versions.shard(), key);
+    byte[] prefix = layer.versions(key);
+    List<Pointer> pointers = List.of();
+    if (cells.seek(prefix) && Layer.startsWith(cells.name(), prefix)) {
+      byte[] name = cells.name();
+      if (cells.contentBytes() > PACKED_BYTES_MAX
+          || !Layer.timestampOf(name).isBefore(added.getLast().ts())) {
+        return false;
+      }
+      byte[] content = cells.content();
+      if (!isOldestCell(prefix, content)) {
+        return false;
+      }
+      cells.deleteHere();
+      pointers = history.append(name, content, added.getLast().slot());
+    }
+    for (int i = added.size() - 1; i > 0; i--) {
+      byte[] name = layer.version(key, added.get(i).ts());
+      pointers =
+          history.append(name, encode(name, added.get(i), pointers), added.get(i - 1).slot());
+    }
+    Version newest = added.getFirst();
+    byte[] name = layer.version(key, newest.ts());
+    cells.put(name, encode(name, newest, pointers));
+    versions.link(key);
+    if (newest.value().isEmpty()) {
+      versions.garbage().add(key);
+    }
+    return true;
+  }
+
+  /// Whether the cursor is at the key's oldest cell. If so, it stays there.
+  private boolean isOldestCell(byte[] prefix, byte[] content) {
+    if (Pointer.bytesIn(content) > 0 && NameCheck.isIntact(cells.name(), content)) {
+      return true;
+    }
+    return cells.next()
+        ? !Layer.startsWith(cells.name(), prefix) && cells.previous()
+        : cells.last();
+  }
+
+  private static byte[] encode(byte[] name, Version version, List<Pointer> pointers) {
+    byte[] content = VersionContent.encode(name, version);
+    return pointers.isEmpty() ? content : Pointer.replace(name, content, pointers);
+  }
+
+  /// Moves a key's overwritten cells to the blocks, from the oldest up to the first large one.
+  private void pack(Key key, int cellsMax) {
+    byte[] prefix = Layer.of(versions.shard(), key).versions(key);
+    for (int i = 0; i < cellsMax && VersionCells.seekOldest(cells, versions.shard(), key); i++) {
+      if (cells.contentBytes() > PACKED_BYTES_MAX) {
+        return;
+      }
+      byte[] name = cells.name();
+      byte[] content = cells.content();
+      boolean isOverwritten = cells.previous() && Layer.startsWith(cells.name(), prefix);
+      Optional<ByteBuffer> head = isOverwritten ? VersionContent.head(cells) : Optional.empty();
+      if (head.isEmpty()) {
+        return;
+      }
+      byte[] newerName = cells.name();
+      byte[] newer = cells.content();
+      List<Pointer> pointers = history.append(name, content, head.get().getLong());
+      cells.delete(name);
+      cells.put(newerName, Pointer.replace(newerName, newer, pointers));
+    }
+  }
+}
