@@ -39,14 +39,7 @@ public record FederationPlan(
   public void create(Path folder) throws IOException {
     Files.createDirectories(folder);
     String agreed = copyProcedures(folder);
-    int port =
-        firstPort.orElseGet(
-            () ->
-                ThreadLocalRandom.current()
-                    .ints(PORT_MIN, PORT_MAX)
-                    .filter(first -> arePortsFree(first, members))
-                    .findFirst()
-                    .orElseThrow());
+    int port = firstPort.orElseGet(() -> freePorts(members));
     var text =
         new StringBuilder(
             "cluster: %s\nshards: {spread: %s}\nfederation:\n  procedures: %s\n  members:\n"
@@ -83,6 +76,15 @@ public record FederationPlan(
       entries.add("{file: " + name + ", write: [\"*\"]}");
     }
     return entries.toString();
+  }
+
+  /// The first of some consecutive client ports that are free, as are their default peer ports.
+  public static int freePorts(int count) {
+    return ThreadLocalRandom.current()
+        .ints(PORT_MIN, PORT_MAX)
+        .filter(first -> arePortsFree(first, count))
+        .findFirst()
+        .orElseThrow();
   }
 
   static boolean arePortsFree(int first, int count) {

@@ -3,12 +3,12 @@ package meridian.federated;
 import java.util.List;
 import java.util.Optional;
 import meridian.admin.FederationStatus;
-import meridian.coordinate.Committed;
 import meridian.federation.agreement.Agreement;
 import meridian.federation.block.Evidence;
 import meridian.federation.membership.Configuration;
 import meridian.federation.node.FederatedNode;
 import meridian.federation.replica.FederatedReplica;
+import meridian.host.NodeView;
 import meridian.model.Timestamp;
 import meridian.node.Now;
 
@@ -21,8 +21,7 @@ public record FederatedView(
     List<FederationStatus.Shard> shards,
     List<Evidence> evidence,
     Optional<String> trouble,
-    Committed committed,
-    int inFlight,
+    NodeView coordinator,
     long rejectedMessages) {
   /// Longer than a view change. Idle leaders propose blocks too.
   private static final long BLOCK_AGE_MILLIS_MAX = 5_000;
@@ -37,8 +36,8 @@ public record FederatedView(
         node.replicas().stream()
             .flatMap(one -> trouble(one, now).map(why -> one.state().shard() + " " + why).stream())
             .findFirst(),
-        node.coordinator().committed(),
-        node.coordinator().inFlight(),
+        NodeView.of(
+            node.identity().self(), node.identity().region(), List.of(), node.coordinator()),
         node.rejectedMessages());
   }
 

@@ -50,7 +50,6 @@ import meridian.runtime.Cluster;
 import meridian.runtime.Disk;
 import meridian.runtime.DiskStatus;
 import meridian.runtime.Features;
-import meridian.runtime.Meter;
 import meridian.runtime.Meters;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.PageFaults;
@@ -568,16 +567,7 @@ public final class HostedNode {
 
   /// What this node has counted since its start.
   public Meters.Snapshot counters() {
-    NodeView view = view();
-    return server
-        .counters()
-        .with(Meter.COMMITS, view.committed().all())
-        .with(Meter.COMMITS_FAST, view.committed().fast())
-        .with(Meter.PROGRAMS, view.programs().ended())
-        .with(Meter.PROGRAMS_WAITED, view.programs().waited())
-        .with(Meter.PROGRAMS_HANDED_ON, view.programs().handedOn())
-        .with(Meter.PROGRAM_BATCHES, view.programs().batches())
-        .with(Meter.PROGRAM_BATCHES_REFUSED, view.programs().refused());
+    return view().addTo(server.counters());
   }
 
   /// Asks whoever leads a shard, as far as this node knows or that node says, to let another lead.

@@ -16,6 +16,8 @@ import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.runtime.Meter;
+import meridian.runtime.Meters;
 import meridian.shard.LoggedMaps;
 import meridian.shard.ShardReplica;
 
@@ -40,7 +42,7 @@ public record NodeView(
     wanted = List.copyOf(wanted);
   }
 
-  static NodeView of(
+  public static NodeView of(
       NodeId node, RegionId region, List<Replica> replicas, Coordinator coordinator) {
     return new NodeView(
         node,
@@ -188,6 +190,18 @@ public record NodeView(
         boolean isSpent) {
       this(writtenBytes, flushedBytes, copies, logged, isSpent, Optional.empty());
     }
+  }
+
+  /// Adds the coordinator's counts to those of its server.
+  public Meters.Snapshot addTo(Meters.Snapshot counters) {
+    return counters
+        .with(Meter.COMMITS, committed.all())
+        .with(Meter.COMMITS_FAST, committed.fast())
+        .with(Meter.PROGRAMS, programs.ended())
+        .with(Meter.PROGRAMS_WAITED, programs.waited())
+        .with(Meter.PROGRAMS_HANDED_ON, programs.handedOn())
+        .with(Meter.PROGRAM_BATCHES, programs.batches())
+        .with(Meter.PROGRAM_BATCHES_REFUSED, programs.refused());
   }
 
   public Optional<Replica> replica(ShardId shard) {

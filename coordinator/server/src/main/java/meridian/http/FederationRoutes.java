@@ -26,7 +26,6 @@ import meridian.model.ShardId;
 import meridian.net.HostPort;
 import meridian.runtime.Cluster;
 import meridian.runtime.DiskStatus;
-import meridian.runtime.Meter;
 import meridian.telemetry.MetricCatalog;
 import meridian.telemetry.Scrape;
 import meridian.tls.Certificates;
@@ -130,7 +129,7 @@ public final class FederationRoutes {
         Optional.of(node.config().region().name()),
         Optional.of(node.config().cluster().name()),
         Optional.empty(),
-        Optional.of(node.access().view().inFlight()),
+        Optional.of(node.access().view().coordinator().inFlight()),
         Optional.empty(),
         Optional.of(node.peers().stream().map(HealthRoutes::peer).toList()),
         node.gateway());
@@ -179,13 +178,12 @@ public final class FederationRoutes {
   private String metrics() {
     FederatedView view = node.access().view();
     try (Scrape scrape = new Scrape()) {
-      node.server()
-          .counters()
-          .with(Meter.COMMITS, view.committed().all())
+      view.coordinator()
+          .addTo(node.server().counters())
           .counts()
           .forEach((meter, count) -> scrape.add(MetricCatalog.of(meter), count));
       scrape.add(MetricCatalog.HEALTHY, trouble().isEmpty() ? 1 : 0);
-      scrape.add(MetricCatalog.QUEUE, view.inFlight(), "requests");
+      scrape.add(MetricCatalog.QUEUE, view.coordinator().inFlight(), "requests");
       scrape.add(MetricCatalog.FEDERATION_EVIDENCE, view.evidence().size());
       scrape.add(MetricCatalog.FEDERATION_REJECTED, view.rejectedMessages());
       view.shards().forEach(shard -> addShard(scrape, shard));

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import javax.net.ssl.SSLHandshakeException;
 import meridian.chain.Decoder;
 import meridian.chain.Encoder;
 import meridian.federation.membership.Formats;
@@ -86,7 +87,13 @@ final class Outbound {
         .connect(options)
         .onComplete(_ -> isDialling = false)
         .onSuccess(this::connected)
-        .onFailure(failure -> lost(NetworkErrors.describe(failure)));
+        .onFailure(failure -> lost(explain(failure)));
+  }
+
+  private static String explain(Throwable failure) {
+    return failure instanceof SSLHandshakeException
+        ? "the TLS handshake failed: its certificate must be valid for its host, and come from its member's authority in the cluster file"
+        : NetworkErrors.describe(failure);
   }
 
   private void connected(NetSocket socket) {

@@ -26,7 +26,7 @@ public record ServerIdentity(
         .toList();
   }
 
-  RegionId region() {
+  public RegionId region() {
     return new RegionId(member.server(self).orElseThrow().region());
   }
 }

@@ -52,6 +52,9 @@ final class VoteProxy {
   private final Ballot ballot;
   private final Map<TxnId, Map<NodeId, Waiter>> waiters = new LinkedHashMap<>();
 
+  /// Why awaited transactions were cancelled. Their clients would otherwise retry in vain.
+  private final Map<TxnId, AbortReason> refusals = new TreeMap<>();
+
   VoteProxy(FederatedReplica replica, int member, Ballot ballot) {
     this.replica = replica;
     this.shard = replica.state().shard();
@@ -72,6 +75,7 @@ final class VoteProxy {
   /// NO.
   private void refused(TxnPart part, AbortReason refusal, NodeId from, Now now, Effects out) {
     if (refusal.kind() == AbortReason.Kind.INVALID) {
+      refusals.put(part.txn(), refusal);
       cancel(part.txn(), part.participants(), now);
     } else {
       out.send(
@@ -185,9 +189,10 @@ final class VoteProxy {
   }
 
   private TxnStatus statusOf(TxnRecord outcome) {
-    if (!(outcome.decision() instanceof Decision.Abort(AbortReason reason))) {
+    if (!(outcome.decision() instanceof Decision.Abort(AbortReason logged))) {
       return new TxnStatus.Settled(outcome.decision());
     }
+    AbortReason reason = refusals.getOrDefault(outcome.txn(), logged);
     boolean isCancelled =
         reason.kind() == AbortReason.Kind.RECOVERED || reason.kind() == AbortReason.Kind.CANCELLED;
     if (isCancelled && mayBeOfAnotherMember(outcome.txn())) {
@@ -260,6 +265,7 @@ final class VoteProxy {
                     .removeIf(
                         waiter -> now.monotonicMicros() - waiter.sinceMicros > INTEREST_MICROS));
     waiters.values().removeIf(Map::isEmpty);
+    refusals.keySet().retainAll(waiters.keySet());
   }
 
   private TxnPart tagged(TxnPart part) {

@@ -129,6 +129,26 @@ class FederatedNodeTest {
     assertEquals(List.of("kept"), federation.get(3, "a"));
   }
 
+  @Test
+  void anUnloggedRequestIsNeverReportedAsAborted() {
+    federation.drop((_, _) -> true);
+    TxnId txn = federation.newTxn();
+    var ended =
+        (ClientMessage.Ended)
+            federation.ask(
+                1,
+                id ->
+                    new ClientMessage.Commit(
+                        id,
+                        txn,
+                        List.of(),
+                        List.of(new Write.Delete(Key.utf8("a"))),
+                        Timestamp.ZERO,
+                        100_000));
+    assertInstanceOf(Outcome.Unknown.class, ended.outcome());
+    assertInstanceOf(Outcome.Unknown.class, resolve(1, txn));
+  }
+
   private Outcome resolve(int server, TxnId txn) {
     return ((ClientMessage.Ended)
             federation.ask(

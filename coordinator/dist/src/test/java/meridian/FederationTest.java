@@ -1,0 +1,214 @@
+package meridian;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import meridian.client.Database;
+import meridian.client.From;
+import meridian.client.Options;
+import meridian.client.PermanentException;
+import meridian.dev.DevFederation;
+import meridian.dev.FederationPlan;
+import meridian.exit.ExitCode;
+import meridian.federation.block.Evidence;
+import meridian.federation.block.EvidenceFile;
+import meridian.federation.node.ByzantineFault;
+import meridian.federation.node.ServerIdentity;
+import meridian.model.ErrorReason;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.model.Value;
+import meridian.tls.TlsFiles;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Four organizations with TLS, set up and used through the commands and the client.
+@Tag("slow")
+class FederationTest {
+  private static final NodeId FIRST = new NodeId(1);
+  private static final NodeId SECOND = new NodeId(2);
+  private static final NodeId THIRD = new NodeId(3);
+  private static final Key OWN = Key.utf8("org1/a");
+
+  @TempDir private Path folder;
+  private final List<Throwable> crashes = new CopyOnWriteArrayList<>();
+
+  private static String run(int exitCode, String words, Object... more) {
+    String[] args =
+        Stream.concat(Stream.of(words.split(" ")), Stream.of(more).map(Object::toString))
+            .toArray(String[]::new);
+    var out = new StringWriter();
+    var err = new StringWriter();
+    assertEquals(
+        exitCode,
+        Main.commandLine(args)
+            .setOut(new PrintWriter(out))
+            .setErr(new PrintWriter(err))
+            .execute(args),
+        () -> out + "" + err);
+    return (exitCode == 0 ? out : err).toString();
+  }
+
+  /// @param words ends with the option for the address
+  private static String at(
+      DevFederation federation, NodeId node, int exitCode, String words, Object... more) {
+    return run(
+        exitCode,
+        words,
+        Stream.concat(
+                Stream.of(
+                    federation.cluster().node(node).orElseThrow().address(),
+                    "--tls",
+                    federation.clientTls(node)),
+                Stream.of(more))
+            .toArray());
+  }
+
+  private void init() throws IOException {
+    List<String> members = new ArrayList<>();
+    List<String> nodes = new ArrayList<>();
+    int port = FederationPlan.freePorts(4);
+    for (int i = 1; i <= 4; i++) {
+      var lines =
+          new JsonObject(
+              run(
+                  0,
+                  "federation init --cluster-name trade --member org%s --node %1$s --write org%1$s/ --write sql --address 127.0.0.1:%s --format json"
+                      .formatted(i, port++),
+                  "--data",
+                  folder.resolve("n" + i),
+                  "--dir",
+                  folder.resolve("org" + i)));
+      members.add(lines.getString("member"));
+      nodes.add(lines.getString("node"));
+    }
+    Files.writeString(
+        folder.resolve("pay.txt"),
+        """
+        pay(caller text, to text, amount number) {
+          add ("balance/" ++ caller) 0 - amount
+          add ("balance/" ++ to) amount
+        }
+        """);
+    Files.writeString(
+        folder.resolve("cluster.yaml"),
+        """
+        cluster: trade
+        shards: {split: [balance/org2]}
+        federation: {members: %s, procedures: [{file: pay.txt, write: [balance/]}]}
+        nodes: %s
+        """
+            .formatted(members, nodes));
+  }
+
+  @Test
+  void membersTradeBesideAnEquivocatingServer() throws Exception {
+    init();
+    Options patient = Options.defaults().withTimeout(Duration.ofSeconds(50));
+    try (var federation = new DevFederation(folder, crashes::add);
+        Database first = federation.connect(FIRST, patient)) {
+      assertEquals(Optional.empty(), federation.awaitReady());
+      pay(first, "org1");
+      refusals(first);
+      commands(federation);
+      equivocation(federation, first);
+      federation.kill(THIRD);
+      federation.start(THIRD);
+      try (Database third = federation.connect(THIRD, patient)) {
+        assertEquals(Optional.of(Value.number(10)), third.get(Key.utf8("balance/org3")));
+      }
+    }
+    assertEquals(List.of(), crashes);
+  }
+
+  private static void pay(Database database, String caller) {
+    database.call(
+        "pay",
+        Map.of("caller", Value.utf8(caller), "to", Value.utf8("org3"), "amount", Value.number(5)));
+  }
+
+  private static void refusals(Database first) {
+    refused("calling member's name", () -> pay(first, "org2"));
+    refused("org1 may not write", () -> first.put(Key.utf8("balance/org1"), Value.number(9)));
+    String unsupported = "not supported in a federation";
+    refused(unsupported, () -> first.put(OWN, Value.EMPTY, Duration.ofMinutes(1)));
+    refused(unsupported, () -> first.leases().grant(Duration.ofMinutes(1)));
+    refused(unsupported, () -> first.deleteRange(KeyRange.prefix(OWN)));
+    refused(unsupported, () -> first.watch(KeyRange.ALL, From.now()));
+    refused(unsupported, () -> first.procedures().remove("pay"));
+    refused(unsupported, () -> first.changeAccess("ada", List.of()));
+  }
+
+  private static void refused(String expected, Executable request) {
+    contains(expected, assertThrows(PermanentException.class, request).toString());
+  }
+
+  private static void contains(String expected, String text) {
+    assertTrue(text.contains(expected), text);
+  }
+
+  private void commands(DevFederation federation) {
+    contains("org4", at(federation, FIRST, 0, "federation status --at"));
+    contains("takes 2 members", at(federation, FIRST, 0, "federation depose s0 --at"));
+    contains(
+        "no shard s9",
+        at(
+            federation,
+            FIRST,
+            ExitCode.of(ErrorReason.INVALID_ARGUMENT),
+            "federation depose s9 --at"));
+    contains(
+        "not supported in a federation",
+        at(federation, FIRST, ExitCode.of(ErrorReason.INVALID_ARGUMENT), "admin nodes --at"));
+    at(federation, FIRST, 0, "backup --connect", "--to", folder.resolve("backup"));
+    // This client trusts the server, but its own certificate is from another member's authority.
+    var foreign =
+        TlsFiles.of(
+            folder.resolve("org1/ca.crt"),
+            folder.resolve("org2/admin.crt"),
+            folder.resolve("org2/admin.key"));
+    run(
+        ExitCode.of(ErrorReason.UNAVAILABLE),
+        "federation status --at",
+        federation.cluster().nodes().getFirst().address(),
+        "--tls",
+        foreign);
+  }
+
+  private void equivocation(DevFederation federation, Database first) throws IOException {
+    federation.lie(SECOND, ByzantineFault.TWINS);
+    assertTimeoutPreemptively(
+        Duration.ofMinutes(1),
+        () -> {
+          while (federation.api(FIRST).evidence().isEmpty()) {
+            first.put(OWN, Value.EMPTY);
+          }
+        });
+    pay(first, "org1");
+    at(federation, FIRST, 0, "federation evidence --at", "--out", folder.resolve("proofs"));
+    ServerIdentity identity = federation.server(FIRST).identity();
+    try (Stream<Path> files = Files.list(folder.resolve("proofs"))) {
+      Evidence evidence = EvidenceFile.decode(Files.readAllBytes(files.findFirst().orElseThrow()));
+      assertEquals(SECOND, evidence.culprit());
+      assertTrue(evidence.isValid(identity.domain(), identity.first()));
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package meridian.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.cert.Authority;
+import meridian.chain.Ed25519Signer;
+import meridian.chain.Hash;
+import meridian.chain.PublicKey;
+import meridian.model.Key;
+import meridian.net.HostPort;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FederationSectionTest {
+  @TempDir private Path folder;
+
+  private static PublicKey key(int number) {
+    return new Ed25519Signer(new Hash(0, 0, 0, number).bytes()).publicKey();
+  }
+
+  private static String cluster() {
+    var members = new StringBuilder("cluster: trade\nfederation:\n  archive: whole\n  members:\n");
+    var nodes = new StringBuilder("nodes:\n");
+    for (int i = 1; i <= 4; i++) {
+      members.append("    - {name: org%s, key: \"%s\", write: [a/]}\n".formatted(i, key(-i)));
+      nodes.append(
+          "  - {id: %s, member: org%1$s, key: \"%s\", region: local, host: 127.0.0.1, port: 710%1$s}\n"
+              .formatted(i, key(i)));
+    }
+    return members.append(nodes).toString();
+  }
+
+  private NodeConfig read(String cluster, String more) throws IOException, BadConfig {
+    Files.writeString(folder.resolve("cluster.yaml"), cluster);
+    Path file =
+        Files.writeString(
+            folder.resolve("node.yaml"),
+            "{cluster: cluster.yaml, node: 1, data: n1, " + more + "}");
+    return NodeConfig.server(new Overlay(Optional.of(file), Map.of(), Map.of()));
+  }
+
+  private void refuses(String cluster, String more, String expected) {
+    String complaints =
+        assertThrows(BadConfig.class, () -> read(cluster, more)).complaints().toString();
+    assertTrue(complaints.contains(expected), complaints);
+  }
+
+  @Test
+  void readsTheServersOwnMember() throws Exception {
+    FederatedConfig config = read(cluster(), "").federation().orElseThrow();
+    assertEquals(List.of(Key.utf8("a/")), config.member().writable());
+    assertEquals(new HostPort("127.0.0.1", 9101), config.peerListen());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      .*org4.*       | ''                          | 4 to 16 members
+      member: org4   | member: org5                | neither a member nor a learner
+      127.0.0.1      | a.example                   | has no authority
+      7102           | 9101                        | must be valid, and unique
+      ed25519:       | rsa:                        | 64 hexadecimal digits
+      .a/.           | "a/,"                       | expected a list
+      a/             | ""                          | for all keys
+      write          | writes                      | unknown key
+      whole          | half                        | whole or dispersed
+      archive: whole | procedures: [{file: p.txt}] | no such file
+      \\z            | clocks: {bound: 10ms}       | not supported in a federation
+      \\z            | shards: {replicas: 3}       | not supported in a federation
+      """)
+  void refusesAnInvalidClusterFile(String pattern, String replacement, String expected) {
+    refuses(cluster().replaceAll(pattern, replacement), "", expected);
+  }
+
+  @Test
+  void refusesSharedAndWeakCredentials() throws IOException {
+    refuses(cluster().replace(key(2).toString(), key(1).toString()), "", "occurs twice");
+    refuses(cluster().replace(key(2).toString(), "ed25519:" + "0".repeat(64)), "", "weak");
+    Authority.create(folder, "trade", Authority.Validity.ofDays(1));
+    refuses(
+        cluster().replace("write:", "authority: ca.crt, write:"),
+        "",
+        "authority of another organization");
+  }
+
+  @Test
+  void beyondLoopbackRequiresTlsAndAllowsNoFault() {
+    refuses(cluster(), "insecure: true, listen: '0.0.0.0:7101'", "requires TLS");
+    refuses(cluster(), "peer-listen: '0.0.0.0:9101'", "requires TLS");
+    refuses(cluster(), "peer-listen: '0.0.0.0:9101', byzantine-fault: fault", "for testing");
+  }
+}

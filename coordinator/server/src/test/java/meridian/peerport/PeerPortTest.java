@@ -1,0 +1,177 @@
+package meridian.peerport;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.ContextInternal;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import meridian.chain.Ed25519Signer;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.chain.Signer;
+import meridian.federated.MemberFiles;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.net.HostPort;
+import meridian.node.Envelope;
+import meridian.node.Stamp;
+import meridian.runtime.Cluster;
+import meridian.runtime.Meters;
+import meridian.runtime.PeerStatus;
+import meridian.runtime.Wan;
+import meridian.runtime.grpc.NodeServer;
+import meridian.tls.Certificates;
+import meridian.tls.Pem;
+import meridian.tls.TlsFiles;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PeerPortTest {
+  private static final RegionId REGION = new RegionId("local");
+  private static final NodeId LISTENER = new NodeId(1);
+  private static final NodeId CALLER = new NodeId(2);
+
+  private final Vertx vertx = NodeServer.vertx(1);
+  private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
+  @TempDir private Path folder;
+  private HostPort address = new HostPort("127.0.0.1", 0);
+
+  @AfterEach
+  void stop() {
+    vertx.close().await();
+  }
+
+  private static Signer signer(long number) {
+    return new Ed25519Signer(new Hash(0, 0, 0, number).bytes());
+  }
+
+  private MemberFiles files(long member) {
+    return new MemberFiles(folder.resolve("org" + member), "test", "org" + member);
+  }
+
+  private Optional<Certificates> certify(int member, NodeId server) throws IOException {
+    files(member).certify(new Cluster.Member(server, REGION, address.host(), 1));
+    return Optional.of(
+        Certificates.open(TlsFiles.parse(files(member).serverTls(server).toString(), folder)));
+  }
+
+  /// Every peer has the listener's address, so that nothing else is dialled.
+  private Peer peer(int number, boolean hasTls) {
+    return new Peer(
+        new NodeId(number),
+        REGION,
+        address,
+        signer(number).publicKey(),
+        hasTls ? Pem.certificates(files(number).authorityFile()) : List.of());
+  }
+
+  private PeerPort start(PeerAuthenticator own, int port, List<Peer> peers) {
+    var started =
+        new PeerPort(
+            vertx,
+            own,
+            REGION,
+            new Wan(),
+            new Meters(),
+            (from, body) -> received.add(from + ":" + body.length));
+    onLoop().compose(_ -> started.start(new HostPort(address.host(), port), peers)).await();
+    return started;
+  }
+
+  private Future<Void> onLoop() {
+    return ((ContextInternal) vertx.getOrCreateContext()).succeededFuture();
+  }
+
+  private PeerPort listen(Optional<Certificates> tls) throws IOException {
+    try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      address = new HostPort(address.host(), probe.getLocalPort());
+    }
+    return start(
+        new PeerAuthenticator(Hash.ZERO, LISTENER, signer(1), tls),
+        address.port(),
+        List.of(peer(2, tls.isPresent()), peer(3, tls.isPresent())));
+  }
+
+  private PeerPort call(Hash federation, Signer key, Optional<Certificates> tls) {
+    return start(
+        new PeerAuthenticator(federation, CALLER, key, tls), 0, List.of(peer(1, tls.isPresent())));
+  }
+
+  private static void await(PeerPort port, Predicate<PeerStatus> condition) {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+    while (!condition.test(port.status().getFirst())) {
+      assertTrue(System.nanoTime() < deadline, () -> port.status().toString());
+      LockSupport.parkNanos(1_000_000);
+    }
+  }
+
+  @Test
+  void aServerNeedsItsOwnOrganizationsAuthorityAndItsKey() throws Exception {
+    var genuine = certify(2, CALLER);
+    var ofAnotherMember = certify(3, CALLER);
+    PeerPort listener = listen(certify(1, LISTENER));
+    await(
+        call(Hash.ZERO, signer(2), ofAnotherMember),
+        status -> status.trouble().contains("authority of its organization"));
+    await(
+        call(Hash.ZERO, signer(3), genuine), status -> status.trouble().contains("lacks the key"));
+    await(
+        call(Hash.of(), signer(2), genuine),
+        status -> status.trouble().contains("different cluster files"));
+    PeerPort caller = call(Hash.ZERO, signer(2), genuine);
+    await(caller, PeerStatus::connected);
+
+    var rekeyed =
+        new Peer(CALLER, REGION, address, signer(9).publicKey(), peer(2, true).authorities());
+    onLoop().onSuccess(_ -> listener.setPeers(List.of(rekeyed)));
+    await(caller, status -> status.trouble().contains("lacks the key"));
+    await(call(Hash.ZERO, signer(9), genuine), PeerStatus::connected);
+  }
+
+  @Test
+  void envelopesArriveInOrderAndNoiseOnlyClosesItsConnection() throws Exception {
+    listen(Optional.empty());
+    PeerPort caller = call(Hash.ZERO, signer(2), Optional.empty());
+    await(caller, PeerStatus::connected);
+    var random = new SplittableRandom(1);
+    for (int kind = 0; kind < 8; kind++) {
+      for (int length : List.of(-1, 0, 7, 104, 1 << 20)) {
+        byte[] noise = new byte[length > 0 && length < 1_000 ? length : 0];
+        random.nextBytes(noise);
+        try (var socket = new Socket(address.host(), address.port())) {
+          socket.setSoTimeout(9_000); // before the timeout for silence
+          socket.getOutputStream().write(new Encoder().u8(kind).i32(length).raw(noise).toBytes());
+          socket.getInputStream().readAllBytes();
+        }
+      }
+    }
+    List<Integer> sizes =
+        IntStream.rangeClosed(1, 1_000).mapToObj(i -> i == 500 ? 3 << 20 : i).toList();
+    onLoop()
+        .onSuccess(
+            _ -> {
+              sizes.forEach(
+                  size -> caller.send(LISTENER, Stamp.NONE, new Envelope(new byte[size], false)));
+              caller.flush();
+            });
+    for (int size : sizes) {
+      assertEquals("n2:" + size, received.poll(30, TimeUnit.SECONDS));
+    }
+  }
+}
