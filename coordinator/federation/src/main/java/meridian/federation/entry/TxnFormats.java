@@ -42,7 +42,7 @@ public final class TxnFormats {
     out.list(shards, (shard, to) -> to.i32(shard.number()));
   }
 
-  static TxnPart readPart(Decoder in) {
+  public static TxnPart readPart(Decoder in) {
     TxnPart part =
         TxnPart.of(
             in.txn(),
@@ -61,7 +61,7 @@ public final class TxnFormats {
     return programs.isEmpty() ? part : part.running(programs);
   }
 
-  static void writePart(TxnPart part, Encoder out) {
+  public static void writePart(TxnPart part, Encoder out) {
     out.txn(part.txn()).i32(part.shard().number()).timestamp(part.ts()).timestamp(part.deadline());
     writeShards(part.participants(), out.i64(part.coordinator().number()));
     writeChoice(part.isolation(), out);

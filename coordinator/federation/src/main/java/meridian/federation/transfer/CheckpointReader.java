@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 import meridian.chain.Encoder;
-import meridian.codec.RecordCodec;
 import meridian.federation.validate.ChainIndex;
 import meridian.federation.validate.Settlement;
 import meridian.federation.validate.Validator;
@@ -121,7 +120,7 @@ final class CheckpointReader {
       budget.visited(key, version);
       boolean isOldest = version.slot() <= tables.horizonSlot();
       if (version.slot() <= tables.slot() && !(isOldest && version.value().isEmpty())) {
-        piece.add(key, RecordCodec.encode(version));
+        piece.add(key, StateFormats.encode(version));
       }
       if (!isOldest && (piece.isFull() || budget.isSpent())) {
         return Optional.of(new Query.VersionRows(id, key, before(version)));
@@ -145,7 +144,7 @@ final class CheckpointReader {
       }
       if (!settlement.covers(outcome.txn(), outcome.participants())
           && endedAt.applyAsLong(outcome.txn()) <= height) {
-        piece.add(RecordCodec.encode(outcome));
+        piece.add(StateFormats.encode(outcome));
       }
       rest = new Query.OutcomeRows(id, Optional.of(outcome.txn()));
     }

@@ -5,15 +5,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import meridian.chain.Decoder;
 import meridian.chain.Encoder;
-import meridian.codec.RecordCodec;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.storage.SnapshotRow;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
-import meridian.wire.BadMessage;
 
 /// Some items of state, and the query for those that follow.
 final class Piece {
@@ -22,18 +21,9 @@ final class Piece {
 
   /// @param key empty unless the item is a version
   record Item(Key key, Value bytes) {
-    <T> T decode(Format<T> format) {
-      try {
-        return format.decode(bytes.unsafeBytes());
-      } catch (BadMessage malformed) {
-        throw new IllegalStateException(
-            "f + 1 replicas have confirmed a malformed record", malformed);
-      }
+    <T> T decode(Function<Decoder, T> reader) {
+      return Decoder.decode(bytes.unsafeBytes(), reader);
     }
-  }
-
-  interface Format<T> {
-    T decode(byte[] bytes) throws BadMessage;
   }
 
   private final List<Item> items = new ArrayList<>();
@@ -72,7 +62,7 @@ final class Piece {
     for (Item item : items) {
       versions
           .computeIfAbsent(item.key, _ -> new ArrayList<>())
-          .add(item.decode(RecordCodec::decodeVersion));
+          .add(item.decode(StateFormats::readVersion));
     }
     return versions.entrySet().stream()
         .map(row -> new SnapshotRow(row.getKey(), row.getValue()))
@@ -80,7 +70,7 @@ final class Piece {
   }
 
   List<TxnRecord> outcomes() {
-    return items.stream().map(item -> item.decode(RecordCodec::decodeTxnRecord)).toList();
+    return items.stream().map(item -> item.decode(StateFormats::readOutcome)).toList();
   }
 
   static Piece read(Decoder in) {

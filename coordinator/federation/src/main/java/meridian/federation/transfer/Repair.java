@@ -3,7 +3,6 @@ package meridian.federation.transfer;
 import java.util.List;
 import java.util.Optional;
 import meridian.federation.membership.Committee;
-import meridian.harness.torture.Progress;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -14,7 +13,6 @@ import meridian.storage.CorruptRecord;
 import meridian.storage.StateFlush;
 import meridian.storage.StateReader;
 import meridian.storage.Tables;
-import org.springframework.core.env.Environment;
 
 /// Replaces a damaged version or outcome with the copy that f + 1 peers have.
 public final class Repair implements Recovery {

@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import meridian.chain.Decoder;
 import meridian.chain.Encoder;
 import meridian.chain.Hash;
-import meridian.codec.RecordCodec;
 import meridian.federation.validate.BlockEffects;
 import meridian.federation.validate.Validator;
 import meridian.model.Key;
@@ -122,13 +121,13 @@ public final class StateServer {
               .filter(reader -> reader.id().equals(piece.checkpoint()))
               .flatMap(reader -> reader.step(piece));
       case Query.OneVersion one when one.slot() <= state.slot() ->
-          version(one).map(found -> new Piece().add(one.key(), RecordCodec.encode(found)));
+          version(one).map(found -> new Piece().add(one.key(), StateFormats.encode(found)));
       case Query.OneOutcome one when one.slot() <= state.slot() ->
           Optional.of(
               state
                   .versions()
                   .outcome(one.txn())
-                  .map(found -> new Piece().add(RecordCodec.encode(found)))
+                  .map(found -> new Piece().add(StateFormats.encode(found)))
                   .orElseGet(Piece::new));
       case Query.OneVersion _, Query.OneOutcome _ -> Optional.empty();
     };

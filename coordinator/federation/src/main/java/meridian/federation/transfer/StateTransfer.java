@@ -7,7 +7,6 @@ import meridian.chain.Encoder;
 import meridian.federation.entry.Request;
 import meridian.federation.membership.Committee;
 import meridian.federation.validate.ChainIndex;
-import meridian.harness.torture.Progress;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.node.Now;
@@ -17,7 +16,6 @@ import meridian.storage.StateReader;
 import meridian.storage.Tables;
 import meridian.storage.TxnRecord;
 import meridian.storage.records.Records;
-import org.springframework.core.env.Environment;
 
 /// Has the shard log a checkpoint, and replaces the stored state with it. The old state is erased
 /// only when peers have confirmed the manifest.
@@ -107,11 +105,7 @@ public final class StateTransfer implements Recovery {
       case Query.OutcomeRows _ -> flush(List.of(), piece.outcomes(), Manifest.INCOMPLETE);
       case Query.IndexRows _ -> {
         var index = new ChainIndex(records, committee.shard());
-        piece
-            .items()
-            .forEach(
-                item ->
-                    index.put(Decoder.decode(item.bytes().unsafeBytes(), ChainIndex.Row::read)));
+        piece.items().forEach(item -> index.put(item.decode(ChainIndex.Row::read)));
       }
     }
   }

@@ -24,6 +24,7 @@ import meridian.federation.replica.TestReplicas.Packet;
 import meridian.federation.validate.Mutations;
 import meridian.model.Key;
 import meridian.model.ShardId;
+import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
@@ -88,6 +89,27 @@ class FederatedReplicaTest {
     net.assertEverywhere(-5, S1, "b");
     net.assertEverywhere(1, S1, "a");
     net.assertEverywhere(5, S2, "y");
+  }
+
+  @Test
+  void aTransferCarriesUndecidedPartsAndTheResultsOfPrograms() {
+    pay();
+    net.run(50);
+    net.drops = packet -> packet.message() instanceof ReplicaMessage.Relay;
+    pay();
+    net.run(50);
+    net.replica(4, S1).transferState(CONFIGURATION);
+    net.run(2_000);
+    ShardState original = net.replica(1, S1).state();
+    ShardState copy = net.replica(4, S1).state();
+    assertEquals(1, copy.prepared().size());
+    assertEquals(original.tables(), copy.tables());
+    assertEquals(
+        original.versions().outcomes(Optional.empty(), Timestamp.MAX, 9),
+        copy.versions().outcomes(Optional.empty(), Timestamp.MAX, 9));
+    net.drops = _ -> false;
+    net.run(1_100);
+    net.assertEverywhere(-10, S1, "b");
   }
 
   @Test

@@ -12,6 +12,7 @@ import static meridian.federation.validate.TestParts.payment;
 import static meridian.federation.validate.TestParts.running;
 import static meridian.federation.validate.TestParts.signed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,6 +26,7 @@ import meridian.federation.entry.ProvenReceipt;
 import meridian.federation.entry.Receipt;
 import meridian.federation.entry.Request;
 import meridian.federation.entry.Submission;
+import meridian.federation.membership.Configuration;
 import meridian.federation.membership.TestFederation;
 import meridian.log.Decision;
 import meridian.model.AbortReason;
@@ -70,6 +72,15 @@ class CrossShardTest {
     CommitProof prepared =
         CommitProof.of(TestFederation.certify(committee(S2), Phase.PREPARE, yes.proof().header()));
     one.assertRejected(decide(new ProvenReceipt(yes.receipt(), yes.index(), yes.path(), prepared)));
+  }
+
+  @Test
+  void aCertificateExpiresWithTheSecondChangeOfConfiguration() {
+    var head = new Submission.Settled(two.commit().proof());
+    Configuration second = TestParts.CONFIGURATION.successor(TestParts.CONFIGURATION.members());
+    Admission admission = one.follower.admission().succeededBy(second);
+    assertTrue(admission.admits(head));
+    assertFalse(admission.succeededBy(second.successor(second.members())).admits(head));
   }
 
   @Test
