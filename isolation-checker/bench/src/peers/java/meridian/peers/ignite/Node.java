@@ -25,6 +25,7 @@ public final class Node {
       initialize(server, Integer.parseInt(args[2]));
       Files.createFile(folder.resolve("ready"));
     }
+    server.waitForInitAsync().join(); // A node joins the cluster only in this call.
     System.in.readAllBytes(); // until the benchmark is gone
     Runtime.getRuntime().halt(0);
   }
