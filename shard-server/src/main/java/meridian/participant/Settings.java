@@ -107,6 +107,23 @@ public record Settings(
         budgets);
   }
 
+  /// The same with another retention of outcomes. A short one also limits the duration of
+  /// transactions, which their outcomes must outlast, and makes collection more frequent.
+  public Settings retainingOutcomes(long millis) {
+    return new Settings(
+        orphanMicros,
+        millis,
+        Math.min(collectMicros, 1_000 * millis / 10),
+        closedLagMillis,
+        closeMicros,
+        snapshotMillis,
+        aheadMillisMax,
+        waitersMax,
+        unappliedMax,
+        Math.min(txnMillisMax, millis / 2),
+        budgets);
+  }
+
   /// For production.
   public static final Settings DEFAULT =
       new Settings(

@@ -81,6 +81,7 @@ class ConfigurationPageTest {
       tuning.closed-lag | lag of the closed timestamp, for nearby reads
       tuning.close-every | interval between closed timestamps
       tuning.snapshots | minimum MVCC retention; at most 1h
+      tuning.outcomes | for benchmarks: retention of outcomes, 10s to 10m; transactions longer than half of it may abort
       tuning.flush-bytes | unflushed bytes per shard
       tuning.flush-entries | unflushed entries per shard
       tuning.flush-after | maximum delay before a flush

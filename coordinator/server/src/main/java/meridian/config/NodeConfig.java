@@ -88,6 +88,7 @@ public record NodeConfig(
   private static final long HEADROOM_BYTES = 64L << 20;
   private static final long CLOSE_MICROS_MIN = 10_000;
   private static final long SNAPSHOT_MILLIS_MAX = 3_600_000;
+  private static final long OUTCOME_MILLIS_MIN = 10_000;
 
   /// Reads what a server was told.
   ///
@@ -445,7 +446,13 @@ public record NodeConfig(
         pace.complain(
             "snapshots", "expected 1h or less: all MVCC versions in this period are retained");
       }
-      return usual.closing(lag, Math.max(every, CLOSE_MICROS_MIN), snapshots);
+      long outcomes = pace.micros("outcomes", usual.outcomeMillis() * 1_000) / 1_000;
+      if (outcomes < OUTCOME_MILLIS_MIN || outcomes > usual.outcomeMillis()) {
+        pace.complain("outcomes", "expected 10s to 10m");
+      }
+      return usual
+          .closing(lag, Math.max(every, CLOSE_MICROS_MIN), snapshots)
+          .retainingOutcomes(outcomes);
     }
 
     private static CoordinatorLimits patience(Section pace, Tuning tuning) {

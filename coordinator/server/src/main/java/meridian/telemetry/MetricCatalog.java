@@ -202,6 +202,12 @@ public final class MetricCatalog {
       add("jvm_threads_current", Metric.Type.GAUGE, "", "Platform threads");
   public static final Metric HEAP_USED =
       add("jvm_memory_used_bytes", Metric.Type.GAUGE, "area", "Heap in use");
+  public static final Metric HEAP_ALLOCATED =
+      add(
+          "jvm_memory_allocated_bytes_total",
+          Metric.Type.COUNTER,
+          "",
+          "Bytes allocated on the heap");
   public static final Metric HEAP_MAX =
       add("jvm_memory_max_bytes", Metric.Type.GAUGE, "area", "Heap limit");
   public static final Metric HEAP_LIVE =

@@ -1,5 +1,6 @@
 package meridian.telemetry;
 
+import com.sun.management.ThreadMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
@@ -27,6 +28,9 @@ public final class ProcessMetrics {
       scrape.add(MetricCatalog.MAX_FILES, unix.getMaxFileDescriptorCount());
     }
     scrape.add(MetricCatalog.THREADS, ManagementFactory.getThreadMXBean().getThreadCount());
+    if (ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads) {
+      scrape.add(MetricCatalog.HEAP_ALLOCATED, threads.getTotalThreadAllocatedBytes());
+    }
     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
     scrape.add(MetricCatalog.HEAP_USED, heap.getUsed(), "heap");
     scrape.add(MetricCatalog.HEAP_MAX, heap.getMax(), "heap");
