@@ -29,9 +29,10 @@ final class Proposer {
   /// When each uncommitted block was proposed, by height.
   private final NavigableMap<Long, Long> inFlight = new TreeMap<>();
 
-  /// The minimum in this view, which reflects distance rather than load.
+  /// The minimum since the last idle block, so that it reflects distance rather than load.
   private OptionalLong latencyMicros = OptionalLong.empty();
 
+  private long idleHeight;
   private long proposedAtMicros = -IDLE_MICROS;
   private View view;
 
@@ -61,6 +62,9 @@ final class Proposer {
       }
       Block block = tip.child(view, false, time, contents.get());
       proposedAtMicros = now.monotonicMicros();
+      if (block.entries().isEmpty()) {
+        idleHeight = block.height();
+      }
       inFlight.put(block.height(), proposedAtMicros);
       state.blocks().push(block);
       voter.propose(block, List.of(), now);
@@ -74,6 +78,9 @@ final class Proposer {
       latencyMicros = OptionalLong.empty();
     }
     while (!inFlight.isEmpty() && inFlight.firstKey() <= state.height()) {
+      if (inFlight.firstKey() == idleHeight) {
+        latencyMicros = OptionalLong.empty();
+      }
       long sample = now.monotonicMicros() - inFlight.pollFirstEntry().getValue();
       latencyMicros = OptionalLong.of(Math.min(sample, latencyMicros.orElse(sample)));
     }

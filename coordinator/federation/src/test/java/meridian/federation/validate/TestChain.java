@@ -38,7 +38,7 @@ import meridian.storage.memory.MemoryRecords;
 import meridian.storage.records.Records;
 
 /// A shard's chain without agreement: a leader builds each block, and a follower validates it.
-final class TestChain {
+public final class TestChain {
   final Validator leader;
   final Validator follower;
   Timestamp time = Timestamp.ofMillis(START_MILLIS);
@@ -51,7 +51,7 @@ final class TestChain {
     this.follower = validator(shard);
   }
 
-  static Validator validator(ShardId shard) {
+  public static Validator validator(ShardId shard) {
     var versions = new VersionStore(shard, new MemoryDisk(new StoredRecords()).openState());
     return new Validator(
         DOMAIN,
