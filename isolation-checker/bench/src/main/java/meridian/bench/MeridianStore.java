@@ -71,7 +71,10 @@ final class MeridianStore implements Store {
   /// Opens one connection for all clients, as an application in one region does.
   static MeridianStore shared(List<String> endpoints, Options options) {
     return new MeridianStore(
-        List.of(Meridian.connect(String.join(",", endpoints), options)), Access.USUAL);
+        List.of(
+            Meridian.connect(
+                String.join(",", endpoints), options.withConnectTimeout(LOAD_TIMEOUT))),
+        Access.USUAL);
   }
 
   /// The same store asked in another way. The connections stay this one's to close.

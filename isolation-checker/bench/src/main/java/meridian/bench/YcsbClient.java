@@ -124,6 +124,9 @@ record YcsbClient(
 
   private Status next(Child child) throws CannotMeasure, IOException {
     for (Optional<String> line = child.readLine(); line.isPresent(); line = child.readLine()) {
+      if (line.get().startsWith("site.ycsb.DBException")) {
+        break; // YCSB would continue with fewer threads.
+      }
       Optional<Status> status = Status.parse(line.get(), System.nanoTime());
       if (status.isPresent()) {
         return status.get();
