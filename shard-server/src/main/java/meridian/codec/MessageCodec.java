@@ -58,7 +58,7 @@ public final class MessageCodec {
       case 4, 7, 50, 51, 52, 53, 54, 55, 56, 57, 58, 72, 73 -> CoordinatorCodec.read(in);
       case 24, 25, 26, 29, 30, 34, 35, 38 -> StateCodec.read(in);
       case 60, 61, 62 -> SequencerCodec.read(in);
-      case 85 -> ServerCodec.read(in);
+      case 85, 86 -> ServerCodec.read(in);
       case LEDGER -> LedgerCodec.read(in, LEDGER, LedgerCodec::message);
       case CLIENT -> in.message(CLIENT, ClientCodec::read);
       default -> PaxosCodec.read(in);

@@ -1,8 +1,10 @@
 package meridian.codec;
 
 import meridian.paxos.ServerMessage;
+import meridian.paxos.ServerMessage.Heartbeat;
 import meridian.paxos.ServerMessage.ServerLoad;
 import meridian.wire.BadMessage;
+import meridian.wire.ModelCodec;
 import meridian.wire.WireReader;
 import meridian.wire.WireWriter;
 
@@ -12,12 +14,32 @@ final class ServerCodec {
 
   static void write(WireWriter out, ServerMessage message) {
     switch (message) {
+      case Heartbeat heartbeat -> out.message(86, heartbeat, ServerCodec::heartbeat);
       case ServerLoad load -> out.message(85, load, ServerCodec::load);
     }
   }
 
   static ServerMessage read(WireReader in) throws BadMessage {
-    return in.message(85, ServerCodec::load);
+    return in.field() == 85
+        ? in.message(85, ServerCodec::load)
+        : in.message(86, ServerCodec::heartbeat);
+  }
+
+  private static void heartbeat(WireWriter out, Heartbeat heartbeat) {
+    out.list(1, heartbeat.shards(), ServerCodec::led);
+  }
+
+  private static Heartbeat heartbeat(WireReader in) throws BadMessage {
+    return new Heartbeat(in.list(1, ServerCodec::led));
+  }
+
+  private static void led(WireWriter out, Heartbeat.Led led) {
+    ModelCodec.shard(out, 1, led.shard());
+    out.message(2, led.ballot(), RecordCodec::ballot);
+  }
+
+  private static Heartbeat.Led led(WireReader in) throws BadMessage {
+    return new Heartbeat.Led(ModelCodec.shard(in, 1), in.message(2, RecordCodec::ballot));
   }
 
   private static void load(WireWriter out, ServerLoad load) {

@@ -18,6 +18,9 @@ import meridian.state.ShardState;
 /// Has a leader log which outcomes and versions the replicas may delete (rules G3, G5), and tells
 /// the other shards what is settled here.
 final class GarbageCollector {
+  /// Each round costs work at every other shard, so an idle shard backs off to this many periods.
+  private static final long IDLE_PERIODS_MAX = 6;
+
   private final ShardId shard;
   private final Settings settings;
   private final Group group;
@@ -46,7 +49,9 @@ final class GarbageCollector {
   }
 
   void tick(Voter leading, Timestamp clock, Now now, Effects out) {
-    if (now.monotonicMicros() - collectedMicros >= settings.collectMicros()) {
+    long usual = settings.collectMicros();
+    long periodMicros = Math.max(usual, Math.min(group.idleMicros() / 2, IDLE_PERIODS_MAX * usual));
+    if (now.monotonicMicros() - collectedMicros >= periodMicros) {
       collectedMicros = now.monotonicMicros();
       collect(leading, clock, now, out);
     }
@@ -79,7 +84,7 @@ final class GarbageCollector {
   private void tellResolved(Effects out) {
     Timestamp resolved = shardState.resolvedThrough();
     Timestamp settled = shardState.closedThrough();
-    boolean isOneEnough = group.map().migrations().count() > 0;
+    boolean isOneEnough = group.map().migrations().count() > 0 || group.sharesMessages();
     SortedSet<NodeId> told = new TreeSet<>();
     for (ShardMap.Shard other : group.otherShards()) {
       ShardId to = isOneEnough ? ParticipantMessage.Resolved.EVERY : other.id();

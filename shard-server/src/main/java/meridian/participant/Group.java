@@ -22,6 +22,12 @@ public interface Group {
   /// Whether new entries may be appended now: this replica leads and is not handing over.
   boolean mayPropose();
 
+  /// For how long this replica has been idle, or zero (rule B10).
+  long idleMicros();
+
+  /// Whether this node addresses routine messages to servers instead of shards.
+  boolean sharesMessages();
+
   /// Whether all servers support a feature, as far as this one knows.
   default boolean isInUse(Feature feature) {
     return false;

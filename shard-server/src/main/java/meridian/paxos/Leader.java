@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.log.Ballot;
@@ -543,6 +544,21 @@ public final class Leader {
                 .count()
             + 1
         >= configuration.majority();
+  }
+
+  /// Names the followers for which the server's heartbeat replaces this leader's next one. Nobody
+  /// answers that, so a follower that lacks an entry, or whose last answer is getting old, still
+  /// gets an `Accept` (rule B10).
+  public void shareHeartbeat(Now now, Consumer<NodeId> recipients) {
+    long answeredSince =
+        now.monotonicMicros() - timing.suspectMicros() + 2 * timing.heartbeatMicros();
+    for (Map.Entry<NodeId, Progress> entry : followers.entrySet()) {
+      Progress follower = entry.getValue();
+      if (follower.wanted > acceptor.log().slotLast() && follower.heardMicros >= answeredSince) {
+        follower.sentMicros = now.monotonicMicros();
+        recipients.accept(entry.getKey());
+      }
+    }
   }
 
   /// Time has passed: heartbeats, and what has been under way for too long.

@@ -302,6 +302,14 @@ public final class Replica {
     }
   }
 
+  /// A server's heartbeat says that it still leads a ballot (rule B10).
+  public void heartbeat(Ballot led, Now now) {
+    if (newcomer.isEmpty() && led.equals(acceptor.promised())) {
+      election.end();
+      suspicion.heard(now);
+    }
+  }
+
   /// Some time has passed.
   public void tick(Now now, Effects out) {
     if (newcomer.isPresent()) {

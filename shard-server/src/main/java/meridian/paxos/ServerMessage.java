@@ -1,9 +1,17 @@
 package meridian.paxos;
 
+import java.util.List;
+import meridian.log.Ballot;
 import meridian.model.Message;
+import meridian.model.ShardId;
 
 /// Messages between servers that concern all their groups.
 public sealed interface ServerMessage extends Message {
+  @Override
+  default boolean waitsForDisk() {
+    return false;
+  }
+
   /// The sender's load, for nearby servers (rule B9). Only a server that accepts leaders sends it.
   ///
   /// @param leaders the number of shards that it leads
@@ -13,10 +21,14 @@ public sealed interface ServerMessage extends Message {
   /// @param keepsSpread whether it has shed leaders, and the load has not fallen since
   record ServerLoad(
       int leaders, long requests, int loopPercent, int idlePercent, boolean keepsSpread)
-      implements ServerMessage {
-    @Override
-    public boolean waitsForDisk() {
-      return false;
+      implements ServerMessage {}
+
+  /// The sender still leads these idle shards. It is not answered (rule B10).
+  record Heartbeat(List<Led> shards) implements ServerMessage {
+    public record Led(ShardId shard, Ballot ballot) {}
+
+    public Heartbeat {
+      shards = List.copyOf(shards);
     }
   }
 }

@@ -1,9 +1,11 @@
 package meridian.shard;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import meridian.node.Now;
 
 /// Which replicas of a node get a tick, and which are told that a turn has ended. Telling all of
@@ -38,11 +40,14 @@ final class Attention<R> {
   }
 
   /// Who gets this tick.
-  List<R> takeDueForTick(Collection<R> all, long roundMicrosMax, Now now) {
+  ///
+  /// @param tickIfIdle returns true for a replica that needs no more than it has done
+  List<R> takeDueForTick(Collection<R> all, long roundMicrosMax, Now now, Predicate<R> tickIfIdle) {
 
     long roundMicros = Math.min(roundMicrosMax, ROUND_MICROS_A_REPLICA * all.size());
     long interval = now.monotonicMicros() / Math.max(1, roundMicros);
-    List<R> due = List.copyOf(interval == round && all.size() > FEW ? unticked : all);
+    List<R> due = new ArrayList<>(interval == round && all.size() > FEW ? unticked : all);
+    due.removeIf(tickIfIdle);
     round = interval;
     unticked.clear();
     unfinished.addAll(due);

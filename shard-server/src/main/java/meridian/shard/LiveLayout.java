@@ -24,6 +24,7 @@ import meridian.storage.Feature;
 /// changes while they do, and may be old: only a rebuilt shard relies on it (rule N11).
 final class LiveLayout {
   private final Layout first;
+  private final IdleShards idleShards = new IdleShards();
   private Layout present;
   private ShardMap recorded;
   private Map<ShardId, Integer> configurations = new TreeMap<>();
@@ -62,6 +63,10 @@ final class LiveLayout {
 
   ProtectedTimestamps protectedTimestamps() {
     return feeds.get();
+  }
+
+  IdleShards idleShards() {
+    return idleShards;
   }
 
   Layout first() {

@@ -170,4 +170,14 @@ final class ReplicaGroup implements Group {
   public Participants division(List<ShardId> participants) {
     return layout.first().division(participants);
   }
+
+  @Override
+  public long idleMicros() {
+    return here.idleMicros();
+  }
+
+  @Override
+  public boolean sharesMessages() {
+    return layout.idleShards().isEnabled();
+  }
 }

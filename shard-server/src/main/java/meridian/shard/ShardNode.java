@@ -319,6 +319,11 @@ public final class ShardNode implements Node {
     layout.follow(isInUse);
   }
 
+  /// Lets replicas become idle (rule B10). By default none does.
+  public void allowIdleShards(IdleShards.Policy policy) {
+    layout.idleShards().follow(policy);
+  }
+
   /// Lets leaders gather among nearby servers (rule B9).
   public void gatherLeaders(GatheringHost host) {
     gathering = Optional.of(new Gathering(self, host, tuning.placement().distances()));
@@ -449,7 +454,10 @@ public final class ShardNode implements Node {
     // With a clock bound, limits lie ahead of the time. A time that followed them would drive them
     // on in turn, ever further from the clocks (rule K3).
     long leadMillis = Math.max(0, -layout.closing().closedLagMillis());
-    for (ShardReplica replica : attention.takeDueForTick(replicas.values(), roundMicrosMax, now)) {
+    layout.idleShards().tick(replicas.values(), layout, tuning.timing(), now, out);
+    for (ShardReplica replica :
+        attention.takeDueForTick(
+            replicas.values(), roundMicrosMax, now, one -> one.tickIfIdle(now, out))) {
       replica.tick(now, out);
       clusterClock.logged(replica.shardState().closedTimestamp().minusMillis(leadMillis));
     }
@@ -470,6 +478,7 @@ public final class ShardNode implements Node {
       gathering.ifPresent(Gathering::pause);
     }
     switch (deliver.message()) {
+      case ServerMessage.Heartbeat m -> on(m, deliver.from(), now);
       case ServerMessage.ServerLoad m ->
           gathering.ifPresent(active -> active.heard(deliver.from(), m));
       case PaxosMessage.Members m -> on(m, deliver.from(), now, out);
@@ -510,6 +519,15 @@ public final class ShardNode implements Node {
         }
       }
       default -> {}
+    }
+  }
+
+  private void on(ServerMessage.Heartbeat m, NodeId from, Now now) {
+    for (ServerMessage.Heartbeat.Led led : m.shards()) {
+      ShardReplica replica = replicas.get(led.shard());
+      if (replica != null && replica.canFollow() && led.ballot().leader().equals(from)) {
+        replica.replica().heartbeat(led.ballot(), now);
+      }
     }
   }
 

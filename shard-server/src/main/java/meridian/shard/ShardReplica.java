@@ -99,6 +99,7 @@ public final class ShardReplica implements StateMachine {
   private final Tentatives tentatives;
 
   private final LeaderMover mover;
+  private final Idleness idleness = new Idleness();
   private VersionStore versions;
   private Participant participant;
   private ChangeReads changes;
@@ -223,6 +224,19 @@ public final class ShardReplica implements StateMachine {
     return group;
   }
 
+  ShardId id() {
+    return owned.id();
+  }
+
+  /// Whether it has had no work for a while (rule B10).
+  public boolean isIdle() {
+    return idleMicros() > 0;
+  }
+
+  long idleMicros() {
+    return idleness.idleMicros();
+  }
+
   LeaderMover mover() {
     return mover;
   }
@@ -238,6 +252,7 @@ public final class ShardReplica implements StateMachine {
   // ---- inputs
 
   void on(PaxosMessage message, NodeId from, Now now, Effects out) {
+    idleness.received(message);
     if (message instanceof PaxosMessage.Accept accept) {
       // A deposed leader may name slots that a rebuild has lost (rule N13).
       if (!accept.ballot().isBelow(replica.ballot())) {
@@ -277,6 +292,7 @@ public final class ShardReplica implements StateMachine {
   }
 
   void on(StateMessage message, NodeId from, Now now, Effects out) {
+    idleness.received(message);
     if (LostHistory.mayBeIn(message, from, group.configuration())) {
       return;
     }
@@ -352,6 +368,7 @@ public final class ShardReplica implements StateMachine {
   }
 
   void on(ParticipantMessage message, Input.Deliver deliver, Now now, Effects out) {
+    idleness.received(message);
     NodeId from = deliver.from();
     switch (message) {
       case ParticipantMessage.LoadReport m -> mover.reported(from, m, now);
@@ -381,7 +398,19 @@ public final class ShardReplica implements StateMachine {
     return replica.room().isAny() || replica.leader().isPresent();
   }
 
+  /// Runs only the consensus timers, if no more is needed.
+  ///
+  /// @return whether that has replaced `tick` and `finish`
+  boolean tickIfIdle(Now now, Effects out) {
+    if (idleness.needsFullTick(layout, now)) {
+      return false;
+    }
+    replica.tick(now, out);
+    return isIdle();
+  }
+
   void tick(Now now, Effects out) {
+    idleness.tick(this, layout, now);
     sender.tick(now);
     replica.tick(now, out);
     orRepair(() -> participant.tick(Timestamp.ofMicros(now.wallMicros()), now, out), now, out);
@@ -696,11 +725,13 @@ public final class ShardReplica implements StateMachine {
 
   @Override
   public void accepted(Ballot ballot, LogEntry entry, Effects out) {
+    idleness.accepted(entry.command());
     participant.accepted(ballot, entry, out);
   }
 
   @Override
   public void moved(Ballot ballot, List<LogEntry> undecided, Effects out) {
+    idleness.wake();
     participant.moved(ballot, undecided, out);
   }
 
@@ -741,6 +772,7 @@ public final class ShardReplica implements StateMachine {
 
   @Override
   public void follow(Effects out) {
+    idleness.wake();
     participant.follow(out);
   }
 

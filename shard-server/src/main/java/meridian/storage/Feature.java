@@ -65,6 +65,9 @@ public enum Feature {
   /// Leaders that gather on one server. An earlier release rejects the load reports.
   LEADER_GATHERING("leader-gathering", true),
 
+  /// Idle shards that share one heartbeat. An earlier release rejects it.
+  IDLE_SHARDS("idle-shards", true),
+
   /// Programs that compute tuples. An earlier release cannot read them from a log.
   COMPUTED_TUPLES("computed-tuples", true),
 

@@ -13,7 +13,7 @@ class AttentionTest {
   private final Attention<Integer> attention = new Attention<>();
 
   private List<Integer> tick(List<Integer> all, long millis) {
-    return attention.takeDueForTick(all, 50_000, new Now(1_000 * millis, 0));
+    return attention.takeDueForTick(all, 50_000, new Now(1_000 * millis, 0), replica -> false);
   }
 
   private int ticksInASecond(List<Integer> all) {

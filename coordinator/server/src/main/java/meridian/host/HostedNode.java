@@ -58,6 +58,7 @@ import meridian.runtime.Prefetcher;
 import meridian.runtime.Wan;
 import meridian.runtime.grpc.Colocation;
 import meridian.runtime.grpc.NodeServer;
+import meridian.shard.IdleShards;
 import meridian.shard.Layout;
 import meridian.shard.PlacementPolicy;
 import meridian.shard.ShardNode;
@@ -224,6 +225,7 @@ public final class HostedNode {
     Features features = Identities.ofServer(config, self, data, hasTakenPart);
     shards.useOnly(features::isInUse);
     shards.signWith(LedgerKey.in(where));
+    shards.allowIdleShards(IdleShards.Policy.DEFAULT);
     shards.followRoster(features::hasReplacedDisk);
     DirectoryServices directory = new DirectoryServices(vertx, features, config.rights());
     MapKeeper map = new MapKeeper(config, features);

@@ -49,14 +49,10 @@ final class Overseer implements ForwardingNode {
 
   /// @param asleep the server, as it is to be driven
   static Overseer of(NodeId self, RegionId region, ServerNode server, FirstSleep asleep) {
+    var views = new ReplicaViews();
     return new Overseer(
         asleep,
-        () ->
-            NodeView.of(
-                self,
-                region,
-                server.shards().replicas().stream().map(NodeView.Replica::of).toList(),
-                server.coordinator()),
+        () -> NodeView.of(self, region, views.of(server.shards().replicas()), server.coordinator()),
         new Inspections(Optional.of(server.shards())));
   }
 

@@ -1,6 +1,8 @@
 package meridian.host;
 
 import java.lang.System.Logger.Level;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -34,7 +36,7 @@ final class ShardNews {
   }
 
   private final BiConsumer<Level, String> log;
-  private final SortedMap<ShardId, Shard> shards = new TreeMap<>();
+  private final Map<ShardId, Shard> shards = new HashMap<>();
 
   ShardNews() {
     this(LOG::log);

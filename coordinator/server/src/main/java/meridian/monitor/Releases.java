@@ -28,6 +28,7 @@ public final class Releases {
       case BOUNDED_BATCHES -> "a program that is too large for its batch runs in another";
       case HANDING_ON -> "coordinators forward programs to each other";
       case LEADER_GATHERING -> "leaders gather on one of several nearby servers";
+      case IDLE_SHARDS -> "idle shards share their heartbeats";
       case WITHDRAWALS -> "splits can be cancelled";
       case MERGE_WITHDRAWALS -> "merges can be cancelled";
       case PROCEDURES -> "the directory stores procedures";

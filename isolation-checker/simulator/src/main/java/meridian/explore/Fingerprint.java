@@ -63,6 +63,8 @@ record Fingerprint(long high, long low) {
           "meridian.shard.Damage.scrubAtMicros",
           // Leaves out ticks only where a node has many replicas.
           "meridian.shard.Attention",
+          "meridian.shard.IdleShards",
+          "meridian.shard.Idleness",
           // Matters only with megabytes of writes.
           "meridian.shard.WriteBuffer",
           // No exploration keeps a ledger.

@@ -53,6 +53,7 @@ import meridian.node.Now;
 import meridian.paxos.PaxosMessage;
 import meridian.rights.Gate;
 import meridian.runtime.NodeAdmission.Replaces;
+import meridian.shard.IdleShards;
 import meridian.sim.Chance;
 import meridian.sim.Machine;
 import meridian.storage.Feature;
@@ -181,6 +182,11 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     server.shards().followRoster(peer.features()::hasReplacedDisk);
     if (cluster.gathersLeaders()) {
       server.gatherLeaders(site.id(), new SimGathering(boot.chance().split("gathering")));
+      server
+          .shards()
+          .allowIdleShards(
+              new IdleShards.Policy(
+                  1, boot.chance().split("idle").pick(List.of(50_000L, 500_000L))));
     }
     server.shards().clusterClock().groupBy(site.id(), id -> local().serverOf(id));
     server.shards().followListing(() -> local().listsSelf());

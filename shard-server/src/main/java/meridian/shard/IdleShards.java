@@ -1,0 +1,73 @@
+package meridian.shard;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.model.NodeId;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.paxos.Leader;
+import meridian.paxos.ServerMessage.Heartbeat;
+import meridian.paxos.Timing;
+import meridian.storage.Feature;
+
+/// Lowers the cost of a node's idle replicas (rule B10). They share one heartbeat per peer, and get
+/// a full tick only when a timestamp is due to be closed. Their consensus timers run as always.
+public final class IdleShards {
+  /// @param replicasMin a node with fewer replicas has too little to gain
+  /// @param afterMicros how long a replica must have had no work
+  public record Policy(int replicasMin, long afterMicros) {
+    public static final Policy DEFAULT = new Policy(20, 2_000_000);
+    static final Policy NEVER = new Policy(Integer.MAX_VALUE, 0);
+  }
+
+  private Policy policy = Policy.NEVER;
+  private boolean isEnabled;
+  private long heartbeatInterval;
+
+  IdleShards() {}
+
+  void follow(Policy wanted) {
+    policy = wanted;
+  }
+
+  /// Whether the cluster supports it, and this node has enough replicas.
+  boolean isEnabled() {
+    return isEnabled;
+  }
+
+  long afterMicros() {
+    return policy.afterMicros();
+  }
+
+  /// Must precede the ticks of the replicas, which would send heartbeats of their own.
+  void tick(
+      Collection<ShardReplica> replicas, LiveLayout layout, Timing timing, Now now, Effects out) {
+    long interval = now.monotonicMicros() / timing.heartbeatMicros();
+    if (interval != heartbeatInterval) {
+      heartbeatInterval = interval;
+      isEnabled = replicas.size() >= policy.replicasMin() && layout.isInUse(Feature.IDLE_SHARDS);
+      if (isEnabled) {
+        sendHeartbeats(replicas, now, out);
+      }
+    }
+  }
+
+  private static void sendHeartbeats(Collection<ShardReplica> replicas, Now now, Effects out) {
+    Map<NodeId, List<Heartbeat.Led>> byPeer = new LinkedHashMap<>();
+    for (ShardReplica replica : replicas) {
+      Optional<Leader> leader = replica.replica().leader();
+      if (leader.isPresent() && replica.isIdle()) {
+        var led = new Heartbeat.Led(replica.id(), leader.get().ballot());
+        leader
+            .get()
+            .shareHeartbeat(
+                now, peer -> byPeer.computeIfAbsent(peer, _ -> new ArrayList<>()).add(led));
+      }
+    }
+    byPeer.forEach((peer, shards) -> out.send(peer, new Heartbeat(shards)));
+  }
+}

@@ -1,0 +1,78 @@
+package meridian.shard;
+
+import meridian.commit.ParticipantMessage;
+import meridian.log.Command;
+import meridian.model.Message;
+import meridian.model.ShardMap;
+import meridian.node.Now;
+import meridian.node.Room;
+import meridian.paxos.PaxosMessage;
+import meridian.state.StateMessage;
+
+/// How long a replica has done nothing but record the passing of time. Work that goes unnoticed
+/// here is delayed until the next full tick, and never lost.
+final class Idleness {
+  private boolean hasWorked = true;
+  private long workedMicros;
+  private long idleMicros;
+  private long tickedInterval;
+
+  void wake() {
+    hasWorked = true;
+    idleMicros = 0;
+  }
+
+  void received(Message message) {
+    boolean isRoutine =
+        message instanceof PaxosMessage.Accept
+            || message instanceof PaxosMessage.Accepted
+            || message instanceof ParticipantMessage.Resolved
+            || message instanceof ParticipantMessage.LoadReport
+            || message instanceof ParticipantMessage.KeepPast;
+    if (!isRoutine) {
+      wake();
+    }
+  }
+
+  void accepted(Command command) {
+    if (!(command instanceof Command.ClosedTimestamp || command instanceof Command.Collect)) {
+      wake();
+    }
+  }
+
+  /// Zero unless the replica is idle.
+  long idleMicros() {
+    return idleMicros;
+  }
+
+  /// The intervals are those in which leaders close timestamps, so snapshots stay as fresh.
+  boolean needsFullTick(LiveLayout layout, Now now) {
+    return idleMicros == 0 || interval(layout, now) != tickedInterval;
+  }
+
+  /// The replica gets a full tick.
+  void tick(ShardReplica replica, LiveLayout layout, Now now) {
+    tickedInterval = interval(layout, now);
+    if (hasWorked
+        || !layout.idleShards().isEnabled()
+        || hasPendingWork(replica, layout.present().map())) {
+      hasWorked = false;
+      workedMicros = now.monotonicMicros();
+    }
+    idleMicros =
+        Math.max(0, now.monotonicMicros() - workedMicros - layout.idleShards().afterMicros());
+  }
+
+  private static boolean hasPendingWork(ShardReplica replica, ShardMap map) {
+    return !replica.shardState().prepared().isEmpty()
+        || replica.replica().applied() < replica.replica().acceptor().chosenThrough()
+        || replica.replica().room() != Room.ENOUGH
+        || replica.condition() != StateMessage.Condition.WHOLE
+        || map.migrations().plan().isPresent()
+        || !map.keyless().isEmpty();
+  }
+
+  private static long interval(LiveLayout layout, Now now) {
+    return now.monotonicMicros() / layout.closing().closeMicros();
+  }
+}
