@@ -134,6 +134,7 @@ class FederationTest {
       federation.start(THIRD);
       try (Database third = federation.connect(THIRD, patient)) {
         assertEquals(Optional.of(Value.number(10)), third.get(Key.utf8("balance/org3")));
+        assertEquals(Optional.of(Value.number(5)), third.get(Key.utf8("org2/balance/org3")));
       }
     }
     assertEquals(List.of(), crashes);
@@ -179,6 +180,15 @@ class FederationTest {
         "not supported in a federation",
         at(federation, FIRST, ExitCode.of(ErrorReason.INVALID_ARGUMENT), "admin nodes --at"));
     at(federation, FIRST, 0, "backup --connect", "--to", folder.resolve("backup"));
+    at(
+        federation,
+        SECOND,
+        0,
+        "restore --connect",
+        "--from",
+        folder.resolve("backup"),
+        "--under",
+        "org2/");
     // This client trusts the server, but its own certificate is from another member's authority.
     var foreign =
         TlsFiles.of(

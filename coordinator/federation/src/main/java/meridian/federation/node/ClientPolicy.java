@@ -14,6 +14,7 @@ import meridian.model.LeaseSpace;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.model.UserSpace;
 import meridian.model.Write;
 import meridian.program.Procedure;
 import meridian.rights.Gate;
@@ -78,6 +79,9 @@ final class ClientPolicy implements Gate {
 
   private Optional<Complaint> forbidden(List<Write> writes) {
     for (Write write : writes) {
+      if (write.key().startsWith(UserSpace.RECEIPTS.root())) {
+        return unsupported("request ids", "omit the id, and make retries safe with a condition");
+      }
       if (write.setsLifetime() || LeaseSpace.contains(write.key())) {
         return withoutExpiry();
       }

@@ -1,6 +1,7 @@
 package meridian.federation.node;
 
 import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -94,7 +95,7 @@ public final class FederatedNode implements Node {
             clock.hlc(),
             new Router(
                 RequestProxy.layout(identity.first(), identity.member()),
-                Map.of(identity.self(), 0L)),
+                Collections.singletonMap(identity.self(), 0L)),
             limits,
             ClockRule.UNCHANGED,
             FEATURES::contains,

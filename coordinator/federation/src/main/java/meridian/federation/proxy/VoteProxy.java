@@ -253,7 +253,7 @@ final class VoteProxy {
   }
 
   private Map<NodeId, Waiter> take(TxnId txn) {
-    return Objects.requireNonNullElse(waiters.remove(txn), Map.of());
+    return Objects.requireNonNullElse(waiters.remove(txn), Collections.emptySortedMap());
   }
 
   void expire(Now now) {
