@@ -166,7 +166,11 @@ class FederationTest {
     assertTrue(text.contains(expected), text);
   }
 
-  private void commands(DevFederation federation) {
+  private void commands(DevFederation federation) throws Exception {
+    Path contract = Files.writeString(folder.resolve("contract"), "abc");
+    contains(
+        "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad",
+        at(federation, FIRST, 0, "ledger note --at", contract));
     contains("org4", at(federation, FIRST, 0, "federation status --at"));
     contains("takes 2 members", at(federation, FIRST, 0, "federation depose s0 --at"));
     contains(

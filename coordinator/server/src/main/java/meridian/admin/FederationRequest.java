@@ -4,4 +4,7 @@ package meridian.admin;
 public sealed interface FederationRequest extends Request {
   /// Asks for another leader of a shard.
   record Depose(int shard) implements FederationRequest {}
+
+  /// Records the hash of a file, in hexadecimal.
+  record Note(String sha256) implements FederationRequest {}
 }

@@ -481,6 +481,15 @@ public final class Routes {
           FederationRequest.Depose.class,
           Format.TEXT,
           "Request a view change");
+  public static final Route<FederationRequest.Note, String> FEDERATION_NOTE =
+      add(
+          "POST",
+          "/federation/note",
+          Access.ADMIN,
+          AUDITED,
+          FederationRequest.Note.class,
+          Format.TEXT,
+          "Record the hash of a file");
 
   private Routes() {}
 

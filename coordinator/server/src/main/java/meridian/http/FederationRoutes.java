@@ -88,6 +88,8 @@ public final class FederationRoutes {
     handlers.immediate(Routes.FEDERATION_EVIDENCE, (_, _) -> evidence());
     handlers.async(
         Routes.FEDERATION_DEPOSE, (_, request) -> node.depose(new ShardId(request.shard())));
+    handlers.async(
+        Routes.FEDERATION_NOTE, (_, request) -> new NoteRoute(node).submit(request.sha256()));
     handlers.refuseUnhandled(
         "/", "this operation is not supported in a federation: see `meridian federation --help`");
     return handlers;

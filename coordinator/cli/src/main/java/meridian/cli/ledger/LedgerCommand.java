@@ -1,5 +1,6 @@
 package meridian.cli.ledger;
 
+import meridian.cli.federation.NoteCommand;
 import meridian.exit.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Spec;
       LedgerHistory.class,
       LedgerProve.class,
       LedgerCheck.class,
+      NoteCommand.class,
       LedgerPrune.class
     },
     exitCodeListHeading = "%nExit codes:%n",
