@@ -18,6 +18,9 @@ import meridian.admin.Routes;
 import meridian.admin.client.AdminClient;
 import meridian.cert.Authority;
 import meridian.cert.Authority.Validity;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.client.Options;
 import meridian.config.NodeConfig;
 import meridian.config.Overlay;
 import meridian.directory.ClusterMap;
@@ -29,6 +32,7 @@ import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.Value;
 import meridian.net.HostPort;
+import meridian.tls.TlsFiles;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -80,12 +84,14 @@ class ServerNodesTest {
     }
   }
 
-  private static void checkData(HostedNode node) {
-    KEYS.forEach(
-        key ->
-            assertEquals(
-                Optional.of(Value.utf8("kept")),
-                node.server().reaper().transact(tx -> tx.get(key))));
+  private void checkData(int port) {
+    try (Database db =
+        Meridian.connect(
+            "meridian://127.0.0.1:" + port,
+            Options.defaults().withTls(TlsFiles.parse("first", folder)))) {
+      KEYS.forEach(
+          key -> assertEquals(Optional.of(Value.utf8("kept")), db.transact(tx -> tx.get(key))));
+    }
   }
 
   @Test
@@ -117,14 +123,16 @@ class ServerNodesTest {
             .distinct()
             .count());
     await(() -> group.all().stream().mapToInt(node -> node.led().size()).sum() == 3);
-    group.all().forEach(ServerNodesTest::checkData);
+    // Connections go to the nodes in turn.
+    checkData(port);
+    checkData(port);
 
     MapKeeper keeper = group.first().map();
     keeper.admin().set(SIBLING, ClusterMap.State.DRAINING);
     await(() -> keeper.map().replicasOf(SIBLING) == 0);
     keeper.admin().set(SIBLING, ClusterMap.State.RETIRED);
     await(() -> group.siblings().isEmpty());
-    checkData(group.first());
+    checkData(port);
   }
 
   private void checkMonitoring(HostedNode first) throws Exception {
