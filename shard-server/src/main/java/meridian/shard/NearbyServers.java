@@ -11,6 +11,10 @@ final class NearbyServers {
   /// disprove it.
   static final int SLOW_ANSWERS_MAX = 120;
 
+  /// A busy server may never answer quickly. One that is expected to be near may be this much
+  /// slower.
+  private static final int QUEUEING_FACTOR = 5;
+
   private final long nearMicros;
   private final Map<NodeId, Long> configuredMicros;
   private final Map<NodeId, Integer> slowAnswers = new TreeMap<>();
@@ -24,9 +28,13 @@ final class NearbyServers {
     if (!node.isServer() || configuredMicros.getOrDefault(node, 0L) > nearMicros) {
       return;
     }
-    if (roundTripMicros <= nearMicros) {
+    boolean isConfigured = configuredMicros.containsKey(node);
+    long limitMicros = isConfigured || contains(node) ? QUEUEING_FACTOR * nearMicros : nearMicros;
+    if (roundTripMicros <= limitMicros) {
       slowAnswers.put(node, 0);
-    } else if (contains(node) && slowAnswers.merge(node, 1, Integer::sum) >= SLOW_ANSWERS_MAX) {
+    } else if (!isConfigured
+        && contains(node)
+        && slowAnswers.merge(node, 1, Integer::sum) >= SLOW_ANSWERS_MAX) {
       slowAnswers.remove(node);
     }
   }
