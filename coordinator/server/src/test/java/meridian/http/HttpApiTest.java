@@ -115,8 +115,9 @@ class HttpApiTest {
       expected.remove(MetricCatalog.RESIDENT_MEMORY.name());
     }
     expected.removeIf(name -> name.startsWith("meridian_peer_")); // see TelemetryTest
-    // This server has no change feeds and no gateways.
-    expected.removeIf(name -> name.matches("meridian_(feed_(keep|lag)_seconds|gateway_.*)"));
+    // This server has no change feeds and no gateways, and is not in a federation.
+    expected.removeIf(
+        name -> name.matches("meridian_(feed_(keep|lag)_seconds|gateway_.*|federation_.*)"));
     long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
     String served;
     do {
