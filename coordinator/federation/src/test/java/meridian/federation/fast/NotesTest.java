@@ -35,6 +35,7 @@ class NotesTest {
     assertTrue(shard.hasSent(NoteStored.class));
     shard.pass(700_000);
     shard.commit();
+    assertEquals(List.of(NOTE), shard.submitted());
     shard.restart();
     shard.pass(1_000);
     shard.pass(0);
