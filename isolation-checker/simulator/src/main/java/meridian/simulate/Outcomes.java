@@ -41,7 +41,7 @@ import meridian.txn.ClientMessage;
 /// A YES is chosen in a log, or by a fast quorum of tentative votes (rule E8): then it must come to
 /// stand in the log, at the same timestamp, whatever becomes of the leader. Who voted is taken from
 /// what replicas say, which they may only once it is on their disks.
-public final class Outcomes implements Observer {
+public final class Outcomes implements Observer, ClientClaims {
   /// One transaction, as the chosen logs tell it.
   private static final class Txn {
     final TxnId id;
@@ -399,18 +399,13 @@ public final class Outcomes implements Observer {
         .toList();
   }
 
-  /// A client makes one request under some ids, one for each attempt; it adds them as it goes.
-  void takesEffectOnce(Set<TxnId> attempts) {
+  @Override
+  public void takesEffectOnce(Set<TxnId> attempts) {
     requests.add(attempts);
   }
 
-  /// A client has told its application that a request did not happen.
-  void takesNoEffect(Set<TxnId> attempts) {
-    attempts.forEach(id -> checkClient(id, false));
-  }
-
-  /// A client was told that an attempt strayed. Its workload checks that it wrote nothing.
-  void strayed(TxnId id) {
+  @Override
+  public void strayed(TxnId id) {
     txn(id).hasStrayed = true;
   }
 
@@ -429,8 +424,8 @@ public final class Outcomes implements Observer {
         .findFirst();
   }
 
-  /// Checks that what a client takes for its result is what happened.
-  void checkClient(TxnId id, boolean committed) {
+  @Override
+  public void checkClient(TxnId id, boolean committed) {
     Txn txn = txn(id);
     Invariant.check(
         txn.hasEffect() == committed || !isChecked(id),

@@ -84,7 +84,7 @@ final class SeedRunner {
           aborts,
           unknowns,
           faults,
-          coverage.report(),
+          FederatedMark.report(counts).orElseGet(coverage::report),
           last.map(Summary::trace).orElse("none"));
     }
   }

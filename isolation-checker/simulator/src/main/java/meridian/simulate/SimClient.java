@@ -3,7 +3,6 @@ package meridian.simulate;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -55,7 +54,7 @@ final class SimClient implements Node {
   record Setting(
       Stage stage,
       History history,
-      Outcomes outcomes,
+      ClientClaims outcomes,
       Promises promises,
       Tokens tokens,
       LongSupplier trueMicros,
@@ -346,7 +345,7 @@ final class SimClient implements Node {
         session.execute(
             session.memory(),
             options,
-            ProgramCall.of(sent.program(), Map.of()),
+            ProgramCall.of(sent.program(), sent.arguments()),
             result -> {
               openProgram = Optional.empty();
               record(sent, invokedMicros, result);

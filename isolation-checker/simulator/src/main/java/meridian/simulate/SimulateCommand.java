@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import meridian.exit.ExitCode;
+import meridian.federation.membership.Configuration;
 import meridian.latency.LatencyPlan;
 import meridian.latency.LatencyRow;
 import picocli.CommandLine.Command;
@@ -82,6 +83,15 @@ public final class SimulateCommand implements Callable<Integer> {
         "Example: meridian simulate --control --seeds 1..100"
       })
   private boolean isControl;
+
+  @Option(
+      names = "--federation",
+      paramLabel = "N",
+      description = {
+        "Simulate a federation of N members, 4 to 16, of which up to (N - 1) / 3 are Byzantine.",
+        "Example: meridian simulate --federation 4 --swarm --seeds 1..100"
+      })
+  private Optional<Integer> federation = Optional.empty();
 
   @Option(
       names = "--electorate",
@@ -165,6 +175,10 @@ public final class SimulateCommand implements Callable<Integer> {
 
   private Summary run(
       long number, Optional<Simulation.Electors> sizes, Optional<Consumer<String>> printer) {
+    if (federation.isPresent()) {
+      return FederatedSimulation.run(
+          FederatedPlan.draw(number, federation.get(), isSwarm), printer);
+    }
     if (isControl) {
       return ControlSimulation.run(number, workload.equals(LedgerChecks.WORKLOAD), printer);
     }
@@ -182,7 +196,11 @@ public final class SimulateCommand implements Callable<Integer> {
     List<LatencyRow> rows;
     try {
       LatencyPlan.Regions where = LatencyPlan.Regions.of(regions);
-      rows = Latency.table(where, Optional.empty(), loadFrom.map(where::require), seed.orElse(1L));
+      rows =
+          federation.isPresent()
+              ? FederatedLatency.table(federation.get(), regions, seed.orElse(1L))
+              : Latency.table(
+                  where, Optional.empty(), loadFrom.map(where::require), seed.orElse(1L));
     } catch (IllegalArgumentException badOption) {
       throw wrong(String.valueOf(badOption.getMessage()));
     }
@@ -220,9 +238,23 @@ public final class SimulateCommand implements Callable<Integer> {
         throw wrong("--control draws its own cluster and workload: omit " + other);
       }
     }
+    federation.ifPresent(this::checkFederation);
     requireWithin("--nodes", nodes.orElse(NODES_MIN), NODES_MIN, NODES_MAX);
     requireWithin("--threads", threads, 1, THREADS_MAX);
     requireWithin("--minutes", minutes.orElse(1L), 1, Integer.MAX_VALUE);
+  }
+
+  private void checkFederation(int members) {
+    requireWithin("--federation", members, Configuration.MEMBERS_MIN, Configuration.MEMBERS_MAX);
+    for (String other :
+        List.of("--control", "--workload", "--nodes", "--reshard", "--electorate", "--load-from")) {
+      if (spec.commandLine().getParseResult().hasMatchedOption(other)) {
+        throw wrong("--federation draws its own cluster and workload: omit " + other);
+      }
+    }
+    if (format.equals("svg")) {
+      throw wrong("--federation has no heat map: use --format table or json");
+    }
   }
 
   private void requireWithin(String option, long value, long least, long most) {

@@ -134,6 +134,10 @@ final class Tx {
     attempt.rows(attempt.scan(range, 0, false), answer -> whenOk(answer, then));
   }
 
+  void readAllPrivately(List<Key> keys, Consumer<List<Optional<Entry>>> then) {
+    attempt.getAll(keys, answer -> whenOk(answer, then));
+  }
+
   void putPrivately(Key key, Value value) {
     attempt.put(key, value);
   }

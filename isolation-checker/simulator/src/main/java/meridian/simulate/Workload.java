@@ -2,10 +2,12 @@ package meridian.simulate;
 
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.Timestamp;
+import meridian.model.Value;
 import meridian.program.Program;
 import meridian.program.ProgramEnd.Returning;
 import meridian.sim.Chance;
@@ -42,6 +44,10 @@ interface Workload {
   /// A transaction that is sent as a program.
   interface Sent extends Script {
     Program program();
+
+    default Map<String, Value> arguments() {
+      return Map.of();
+    }
 
     /// What it did, in its order.
     ///

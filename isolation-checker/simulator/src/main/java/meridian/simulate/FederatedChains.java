@@ -1,0 +1,173 @@
+package meridian.simulate;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import meridian.chain.Hash;
+import meridian.federation.agreement.BlockStore;
+import meridian.federation.block.Block;
+import meridian.federation.block.ChainHead;
+import meridian.federation.block.CommittedBlock;
+import meridian.federation.block.Header;
+import meridian.federation.entry.Entry;
+import meridian.federation.entry.Receipt;
+import meridian.federation.entry.Request;
+import meridian.federation.entry.SignedRequest;
+import meridian.federation.entry.Submission;
+import meridian.federation.membership.Configuration;
+import meridian.federation.node.FederatedDisk;
+import meridian.federation.replica.FederatedReplica;
+import meridian.federation.validate.ChainIndex;
+import meridian.federation.validate.Validator;
+import meridian.federation.validate.ValidatorState;
+import meridian.log.Decision;
+import meridian.log.LogEntry;
+import meridian.model.Invariant;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Value;
+import meridian.node.Node;
+import meridian.sim.Observer;
+import meridian.state.ShardState;
+import meridian.state.VersionStore;
+// agree.
+import meridian.storage.records.Records;
+
+/// Verifies and replays the chains on the honest servers' disks, and checks that their replicas
+final class FederatedChains implements Observer {
+  private record Position(ShardId shard, long height) {}
+
+  private final FederatedCluster cluster;
+  private final BiConsumer<ShardId, LogEntry> listener;
+  private final Map<ShardId, Validator> validators = new TreeMap<>();
+  private final Map<Position, Header> headers = new LinkedHashMap<>();
+  private final Map<Integer, Configuration> configurations = new TreeMap<>();
+
+  /// By the hash of the signed request.
+  private final Map<Hash, Decision> verdicts = new LinkedHashMap<>();
+
+  private final Set<Hash> notes = new LinkedHashSet<>();
+  private final Map<FederatedReplica, Long> checkedHeights = new LinkedHashMap<>();
+
+  FederatedChains(FederatedCluster cluster, BiConsumer<ShardId, LogEntry> listener) {
+    this.cluster = cluster;
+    this.listener = listener;
+    Configuration first = cluster.plan().first();
+    configurations.put(0, first);
+    for (ShardId shard : first.shards()) {
+      var disk = new FederatedDisk();
+      validators.put(
+          shard,
+          new Validator(
+              cluster.plan().domain(),
+              new ShardState(
+                  shard,
+                  new VersionStore(shard, disk.openState()),
+                  meridian.storage.Tables.empty()),
+              new ChainIndex(new Records(disk.openLog()), shard),
+              ValidatorState.genesis(first, shard)));
+    }
+  }
+
+  /// Clients may see a block as soon as it is applied, even if a crash then keeps it off the disk.
+  @Override
+  public void stepped(NodeId machine, Node node) {
+    if (!cluster.isHonest(machine)) {
+      return;
+    }
+    for (FederatedReplica replica : cluster.site(machine).replicas()) {
+      ChainHead head = replica.agreement().applied();
+      if (!Objects.equals(checkedHeights.put(replica, head.height()), head.height())) {
+        agree(head.header());
+        Configuration applied = head.configuration();
+        Invariant.check(
+            configurations.computeIfAbsent(applied.number(), _ -> applied).equals(applied),
+            "agreement: two configurations have the number %s",
+            applied.number());
+      }
+      Invariant.check(
+          !replica.agreement().hasLostLog(),
+          "the honest server %s believes that it has lost its log",
+          machine);
+    }
+  }
+
+  private void agree(Header header) {
+    var position = new Position(header.shard(), header.height());
+    Invariant.check(
+        headers.computeIfAbsent(position, _ -> header).equals(header),
+        "agreement: two blocks are committed at %s",
+        position);
+  }
+
+  /// Replays the blocks that have become durable since the last call.
+  void replay() {
+    for (FederatedSite site : cluster.honest()) {
+      var records = new Records(site.disk().openLog());
+      validators.forEach(
+          (shard, validator) -> {
+            var store = new BlockStore(records, shard);
+            for (var next = store.committed(validator.tipHeight() + 1);
+                next.isPresent();
+                next = store.committed(validator.tipHeight() + 1)) {
+              replay(validator, next.get());
+            }
+          });
+    }
+  }
+
+  private void replay(Validator validator, CommittedBlock committed) {
+    Block block = committed.block();
+    ChainHead parent = validator.applied().head();
+    agree(block.header());
+    Invariant.check(
+        parent.isParentOf(block) && committed.proof().isValid(validator.admission().committee()),
+        "agreement: %s does not continue its chain",
+        block.header());
+    validator.validate(block);
+    validator.apply(parent.append(block), entry -> listener.accept(block.header().shard(), entry));
+    cluster.count(FederatedMark.BLOCKS);
+    if (block.header().opensView()) {
+      cluster.count(FederatedMark.VIEW_CHANGES);
+    }
+    for (Value leaf : block.entries()) {
+      if (!Receipt.isReceipt(leaf)) {
+        inspect(Entry.decode(leaf), block.header(), parent.configuration());
+      }
+    }
+  }
+
+  private void inspect(Entry entry, Header header, Configuration configuration) {
+    if (header.opensView()) {
+      cluster.count(FederatedMark.ADOPTED_REQUESTS);
+    }
+    if (entry.submission() instanceof SignedRequest signed) {
+      new FederatedRights(cluster).check(configuration, signed);
+      entry
+          .verdict()
+          .ifPresent(verdict -> verdicts.put(Hash.of(signed.bytes().unsafeBytes()), verdict));
+      if (signed.request() instanceof Request.Note(Hash note)) {
+        notes.add(note);
+      }
+    } else if (entry.submission() instanceof Submission.Fence) {
+      cluster.count(FederatedMark.FENCED_ORPHANS);
+    }
+  }
+
+  Configuration configuration(int number) {
+    return Objects.requireNonNull(configurations.get(number));
+  }
+
+  Optional<Decision> verdict(Hash request) {
+    return Optional.ofNullable(verdicts.get(request));
+  }
+
+  boolean hasNote(Hash note) {
+    return notes.contains(note);
+  }
+}

@@ -1,0 +1,107 @@
+package meridian.simulate;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import meridian.federation.membership.Member;
+import meridian.federation.membership.Server;
+import meridian.federation.membership.SignatureScheme;
+import meridian.federation.node.FederatedNode;
+import meridian.federation.node.FederatedWire;
+import meridian.federation.node.ServerIdentity;
+import meridian.model.NodeId;
+import meridian.node.Node;
+import meridian.sim.Machine;
+import meridian.sim.Trace;
+import meridian.sim.World;
+import meridian.simulate.byzantine.Adversary;
+import meridian.simulate.byzantine.AttackKind;
+import meridian.simulate.byzantine.TwinRouting;
+
+/// The servers of a simulated federation.
+final class FederatedCluster {
+  private static final long TWIN_EPOCH_MICROS = 1_500_000;
+
+  private final FederatedPlan plan;
+  private final World world;
+  private final Map<NodeId, FederatedSite> sites = new TreeMap<>();
+  private final Set<AttackKind> attacks = EnumSet.noneOf(AttackKind.class);
+  private final Set<NodeId> twinned = new TreeSet<>();
+
+  FederatedCluster(FederatedPlan plan, Trace trace) {
+    this.plan = plan;
+    this.world = new World(plan.seed(), new FederatedWire(), plan::oneWayMicros, trace);
+    for (Member member : plan.first().members()) {
+      for (Server server : member.servers()) {
+        add(
+            server.id(),
+            new ServerIdentity(
+                plan.first(),
+                SignatureScheme.SIMULATED,
+                member,
+                server.id(),
+                FederatedPlan.signer(server.id(), 0)));
+      }
+    }
+  }
+
+  FederatedSite add(NodeId machine, ServerIdentity identity) {
+    sites.put(machine, new FederatedSite(world, machine, identity, this::wrap));
+    return site(machine);
+  }
+
+  private Node wrap(FederatedNode honest, Machine.Boot boot) {
+    Node node =
+        isHonest(boot.id())
+            ? honest
+            : new Adversary(honest, attacks, boot.chance().split("attacks"), world.tally());
+    return plan.attacks().contains(AttackKind.TWINS)
+        ? new TwinRouting(
+            node, boot.id(), twinned, () -> plan.seed() + world.nowMicros() / TWIN_EPOCH_MICROS)
+        : node;
+  }
+
+  /// The second machine of a Byzantine server, which the first call creates.
+  FederatedSite twinOf(NodeId server) {
+    NodeId twin = TwinRouting.twinOf(server);
+    return twinned.add(server) ? add(twin, site(server).identity()) : site(twin);
+  }
+
+  FederatedPlan plan() {
+    return plan;
+  }
+
+  World world() {
+    return world;
+  }
+
+  /// The attacks in progress. Callers may change the set.
+  Set<AttackKind> attacks() {
+    return attacks;
+  }
+
+  FederatedSite site(NodeId machine) {
+    return Objects.requireNonNull(sites.get(machine));
+  }
+
+  List<NodeId> servers() {
+    return List.copyOf(sites.keySet());
+  }
+
+  /// Whether a machine is a server of an honest member.
+  boolean isHonest(NodeId machine) {
+    return machine.isServer() && plan.isHonest(FederatedPlan.memberOf(machine));
+  }
+
+  List<FederatedSite> honest() {
+    return sites.values().stream().filter(site -> isHonest(site.id())).toList();
+  }
+
+  void count(FederatedMark mark) {
+    world.tally().count(mark.label());
+  }
+}

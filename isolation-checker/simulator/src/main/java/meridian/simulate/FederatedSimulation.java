@@ -1,0 +1,208 @@
+package meridian.simulate;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import meridian.federation.replica.FederatedReplica;
+import meridian.log.LogEntry;
+import meridian.model.Invariant;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.sim.Chance;
+import meridian.sim.Machine;
+import meridian.sim.Tally;
+import meridian.sim.Trace;
+import meridian.sim.World;
+// faults.
+import meridian.simulate.byzantine.AttackKind;
+
+/// One run of a federation: production servers and clients, with Byzantine members and ordinary
+final class FederatedSimulation {
+  private static final long SECONDS = 1_000_000;
+  private static final long POLL_MICROS = 100_000;
+
+  /// Failed views double the view timeout up to 32 s, and consecutive leaders may be Byzantine.
+  private static final long RECOVERY_MICROS = 150 * SECONDS;
+
+  private final FederatedPlan plan;
+  private final FederatedCluster cluster;
+  private final World world;
+  private final Chance chance;
+  private final Workload workload;
+  private final Stage stage;
+  private final Losses noLosses = new Losses();
+  private final History history = new History(noLosses);
+  private final Versions versions = new Versions(noLosses);
+  private final Promises promises = new Promises(versions, noLosses);
+  private final FederatedOutcomes outcomes;
+  private final FederatedChains chains;
+  private final FederatedVotes votes;
+  private final FederatedNotes notes;
+  private final FederatedClients clients;
+
+  private FederatedSimulation(FederatedPlan plan, Trace trace) {
+    this.plan = plan;
+    this.cluster = new FederatedCluster(plan, trace);
+    this.world = cluster.world();
+    this.chance = world.chance("run");
+    this.workload = chance.pick(Simulation.all());
+    this.stage = new Stage(List.of(workload));
+    this.outcomes = new FederatedOutcomes(cluster);
+    this.chains = new FederatedChains(cluster, this::applied);
+    this.votes = new FederatedVotes(cluster, chains);
+    this.notes = new FederatedNotes(cluster);
+    this.clients =
+        new FederatedClients(
+            cluster,
+            workload,
+            new SimClient.Setting(
+                stage,
+                history,
+                outcomes,
+                promises,
+                new SimClient.Tokens(),
+                world::nowMicros,
+                chance.pick(List.of(200_000L, 500_000L, 800_000L)),
+                chance.percent(40),
+                false,
+                chance.percent(30)));
+    world.observe(chains);
+    world.observe(votes);
+  }
+
+  /// @throws SimulationFailed if a check fails
+  static Summary run(FederatedPlan plan, Optional<Consumer<String>> printer) {
+    try {
+      return new FederatedSimulation(plan, printer.map(Trace::to).orElseGet(Trace::silent)).run();
+    } catch (RuntimeException failure) {
+      throw new SimulationFailed(
+          plan.seed(),
+          failure.getMessage() + "\n  Byzantine: " + plan.faulty() + " " + plan.attacks(),
+          plan.command(),
+          failure);
+    }
+  }
+
+  private Summary run() {
+    world.machines().forEach(Machine::boot);
+    await(() -> unless(stage.act() == Stage.Act.WORK, "the workload is not set up"));
+    stage.workingSince(world.nowMicros());
+    workAmidFaults();
+    awaitRecovery();
+    // A rogue coordinator may starve transactions of several keys, such as the last reads.
+    cluster.attacks().remove(AttackKind.ROGUE_COORDINATOR);
+    await(this::unfinished);
+    stage.finish(List.of(workload, new Payments("auditor")));
+    await(() -> unless(stage.act() == Stage.Act.OVER, "the last reads do not commit"));
+    await(() -> unfinished().or(this::laggingReplica));
+    check();
+    Tally tally = world.tally();
+    tally.count(FederatedMark.SNAPSHOT_READS.label(), promises.snapshots());
+    return new Summary(
+        plan.seed(),
+        workload.name(),
+        world.nowMicros(),
+        history.count(History.End.COMMITTED),
+        history.count(History.End.ABORTED),
+        history.count(History.End.UNKNOWN),
+        tally.of(FederatedMark.VIEW_CHANGES.label()),
+        tally.of(FederatedMark.FAST_QUORUMS.label()),
+        tally.all(),
+        world.trace().hex());
+  }
+
+  private void workAmidFaults() {
+    long endMicros = world.nowMicros() + (plan.isSwarm() ? chance.between(3, 7) : 42) * SECONDS;
+    var faults = new FederatedFaults(cluster, clients.ids());
+    faults.injectUntil(endMicros);
+    notes.submitUntil(endMicros);
+    await(() -> unless(world.nowMicros() >= endMicros, "the faults go on"));
+    faults.heal();
+  }
+
+  /// Commits resume and locks are released while all attacks continue.
+  private void awaitRecovery() {
+    Supplier<Optional<String>> locks = outcomes.heldLocks();
+    clients.probe();
+    await(clients::unansweredProbe);
+    stage.stop();
+    await(locks);
+  }
+
+  private void applied(ShardId shard, LogEntry entry) {
+    outcomes.applied(shard, entry.command());
+    versions.chosen(shard, entry);
+  }
+
+  private Optional<String> unfinished() {
+    return clients
+        .waiting()
+        .or(votes::unloggedFastVote)
+        .or(outcomes.heldLocks())
+        .or(() -> notes.unlogged(chains));
+  }
+
+  private Optional<String> laggingReplica() {
+    return cluster.honest().stream()
+        .flatMap(
+            site ->
+                site.replicas().stream()
+                    .filter(
+                        replica ->
+                            !replica.isAvailable()
+                                || !replica.agreement().isVoting()
+                                || replica.state().closedThrough().isBefore(versions.newest()))
+                    .map(replica -> site.id() + " lags in " + replica.state().shard()))
+        .findFirst();
+  }
+
+  private void check() {
+    outcomes.check();
+    votes.checkStoredEvidence();
+    for (FederatedSite site : cluster.honest()) {
+      site.replicas()
+          .forEach(
+              replica ->
+                  versions.checkShownBy(
+                      site.id(), replica.state(), plan.first().range(replica.state().shard())));
+    }
+    Optional<String> complaint =
+        history.complaint().or(promises::complaint).or(workload::complaint);
+    Invariant.check(complaint.isEmpty(), "isolation: %s", complaint.orElse(""));
+  }
+
+  private void await(Supplier<Optional<String>> obstacle) {
+    long deadline = world.nowMicros() + RECOVERY_MICROS;
+    for (var found = obstacle.get(); found.isPresent(); found = obstacle.get()) {
+      if (world.nowMicros() >= deadline) {
+        throw new IllegalStateException(
+            "liveness: after %d s, %s%s"
+                .formatted(RECOVERY_MICROS / SECONDS, found.get(), describeReplicas()));
+      }
+      world.runUntil(world.nowMicros() + POLL_MICROS);
+      chains.replay();
+    }
+  }
+
+  private String describeReplicas() {
+    var text = new StringBuilder();
+    for (NodeId server : cluster.servers()) {
+      text.append("\n  ").append(server).append(':');
+      for (FederatedReplica replica : cluster.site(server).replicas()) {
+        text.append(
+            " %s view %s height %d%s;"
+                .formatted(
+                    replica.state().shard(),
+                    replica.agreement().view(),
+                    replica.appliedHeight(),
+                    replica.isAvailable() ? "" : " (recovering)"));
+      }
+    }
+    return text.toString();
+  }
+
+  private static Optional<String> unless(boolean holds, String obstacle) {
+    return holds ? Optional.empty() : Optional.of(obstacle);
+  }
+}
