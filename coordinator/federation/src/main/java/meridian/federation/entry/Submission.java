@@ -10,7 +10,11 @@ import meridian.model.TxnId;
 
 /// What a leader may put into a block. Each carries its own proof, so any replica can pass it on.
 public sealed interface Submission
-    permits SignedRequest, Submission.Decide, Submission.Fence, Submission.Settled {
+    permits SignedRequest,
+        ConfigurationChange,
+        Submission.Decide,
+        Submission.Fence,
+        Submission.Settled {
   /// Leaves room for the largest part with its signature.
   int BYTES_MAX = (12 * 1024 + 64) * 1024;
 
@@ -30,6 +34,8 @@ public sealed interface Submission
       case Decide decide -> Hash.of(new Encoder().u8('D').txn(decide.txn).toBytes());
       case Fence fence -> Hash.of(new Encoder().u8('F').txn(fence.cause.receipt().txn()).toBytes());
       case Settled settled -> settled.proof.header().hash();
+      case ProvenConfiguration proven -> proven.proof().header().hash();
+      case Approval _, Rekey _ -> Hash.of(Encoder.encode(this::write));
     };
   }
 
@@ -39,6 +45,9 @@ public sealed interface Submission
       case 2 -> new Decide(in.txn(), in.list(TxnFormats.PARTICIPANTS_MAX, ProvenReceipt::read));
       case 3 -> new Fence(ProvenReceipt.read(in));
       case 4 -> new Settled(CommitProof.read(in));
+      case 5 -> Approval.readFields(in);
+      case 6 -> Rekey.readFields(in);
+      case 7 -> ProvenConfiguration.readFields(in);
       default -> throw new InvalidChain("unknown type of entry");
     };
   }
@@ -49,6 +58,9 @@ public sealed interface Submission
       case Decide decide -> out.u8(2).txn(decide.txn).list(decide.votes, ProvenReceipt::write);
       case Fence fence -> fence.cause.write(out.u8(3));
       case Settled settled -> settled.proof.write(out.u8(4));
+      case Approval approval -> approval.writeFields(out.u8(5));
+      case Rekey rekey -> rekey.writeFields(out.u8(6));
+      case ProvenConfiguration proven -> proven.writeFields(out.u8(7));
     }
   }
 }

@@ -118,10 +118,25 @@ public record Configuration(
 
   /// A key for which the configuration must be rejected. This check is too slow for a constructor.
   public Optional<PublicKey> weakKey(SignatureScheme scheme) {
-    return Stream.concat(members.stream(), learners.stream())
-        .flatMap(Configuration::keysOf)
-        .filter(scheme::isWeak)
-        .findFirst();
+    return keys().filter(scheme::isWeak).findFirst();
+  }
+
+  /// The members, and then the learners.
+  public Stream<Member> organizations() {
+    return Stream.concat(members.stream(), learners.stream());
+  }
+
+  /// The keys of all organizations and servers.
+  public Stream<PublicKey> keys() {
+    return organizations().flatMap(Configuration::keysOf);
+  }
+
+  /// Whether a server of a voting member has this key.
+  public boolean hasVoter(NodeId server, PublicKey key) {
+    return memberOf(server)
+        .flatMap(member -> member.server(server))
+        .filter(one -> one.key().equals(key))
+        .isPresent();
   }
 
   /// The hash of the canonical encoding.

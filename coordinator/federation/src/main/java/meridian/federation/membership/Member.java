@@ -2,6 +2,7 @@ package meridian.federation.membership;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import meridian.chain.Decoder;
 import meridian.chain.Encoder;
 import meridian.chain.PublicKey;
@@ -55,6 +56,26 @@ public record Member(
 
   public Member withServers(List<Server> replacements) {
     return new Member(number, name, key, authority, writable, replacements);
+  }
+
+  /// Replaces the keys of its servers.
+  public Member withKeys(Function<Server, PublicKey> keyOf) {
+    return withServers(
+        servers.stream()
+            .map(
+                one ->
+                    new Server(
+                        one.id(),
+                        keyOf.apply(one),
+                        one.region(),
+                        one.host(),
+                        one.port(),
+                        one.peerPort()))
+            .toList());
+  }
+
+  public Member withNumber(int replacement) {
+    return new Member(replacement, name, key, authority, writable, servers);
   }
 
   public static Member read(Decoder in) {

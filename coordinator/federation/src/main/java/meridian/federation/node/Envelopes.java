@@ -18,6 +18,7 @@ import meridian.node.Envelope;
 public final class Envelopes {
   private static final int REPLICA = 1;
   private static final int HEIGHT = 2;
+  private static final int CONFIGURATION = 9;
 
   private Envelopes() {}
 
@@ -27,6 +28,7 @@ public final class Envelopes {
       case ReplicaMessage inner ->
           envelope(REPLICA, out -> out.bytes(ReplicaCodec.encode(inner)), inner);
       case HeightMessage inner -> envelope(HEIGHT, inner::write, inner);
+      case ConfigurationMessage inner -> envelope(CONFIGURATION, inner::write, inner);
       default -> message;
     };
   }
@@ -44,6 +46,7 @@ public final class Envelopes {
             switch (in.u8()) {
               case REPLICA -> ReplicaCodec.decode(in.bytes(envelope.body().length));
               case HEIGHT -> HeightMessage.read(in);
+              case CONFIGURATION -> ConfigurationMessage.read(in);
               default -> throw new InvalidChain("unknown family of messages");
             });
   }

@@ -17,9 +17,12 @@ import meridian.coordinate.Coordinator;
 import meridian.coordinate.CoordinatorLimits;
 import meridian.coordinate.Router;
 import meridian.federation.block.Evidence;
+import meridian.federation.entry.ConfigurationChange;
 import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Member;
 import meridian.federation.proxy.HeightMessage;
 import meridian.federation.proxy.RequestProxy;
+import meridian.federation.replica.ConfigurationLog;
 import meridian.federation.replica.FederatedReplica;
 import meridian.federation.replica.ReplicaMessage;
 import meridian.model.Message;
@@ -55,11 +58,14 @@ public final class FederatedNode implements Node {
   private final ServerIdentity identity;
   private final Records records;
   private final DurableClock clock;
+  private final RandomGenerator random;
+  private final ConfigurationSync sync;
   private final Coordinator coordinator;
   private final SortedMap<ShardId, FederatedReplica> replicas = new TreeMap<>();
   private final SortedMap<ShardId, RequestProxy> proxies = new TreeMap<>();
   private final Map<NodeId, Long> mutedUntilMicros = new TreeMap<>();
   private ClientPolicy policy;
+  private int memberNumber;
   private long rejected;
 
   /// @param random must differ between the starts of a server
@@ -69,9 +75,22 @@ public final class FederatedNode implements Node {
       StateReader state,
       CoordinatorLimits limits,
       RandomGenerator random) {
+    this(identity, identity.first(), store, state, limits, random);
+  }
+
+  /// @param seed names the peers until the server has verified a configuration with its own key
+  public FederatedNode(
+      ServerIdentity identity,
+      Configuration seed,
+      RecordStore store,
+      StateReader state,
+      CoordinatorLimits limits,
+      RandomGenerator random) {
     this.identity = identity;
     this.records = new Records(store);
     this.clock = new DurableClock(records);
+    this.random = random;
+    this.sync = new ConfigurationSync(identity, seed, configurations());
     this.policy = new ClientPolicy(identity.first(), identity.member().number());
     for (ShardId shard : identity.shards()) {
       var replica =
@@ -85,9 +104,8 @@ public final class FederatedNode implements Node {
               state,
               (entry, out) -> proxy(shard).ifPresent(proxy -> proxy.applied(entry, out)));
       replicas.put(shard, replica);
-      proxies.put(
-          shard, new RequestProxy(replica, identity.member().number(), identity.self(), random));
     }
+    actAs(identity.member().number());
     this.coordinator =
         new Coordinator(
             identity.self(),
@@ -147,6 +165,8 @@ public final class FederatedNode implements Node {
       proxy(height.shard()).ifPresent(proxy -> proxy.on(height, from, out));
     } else if (message instanceof ReplicaMessage other) {
       replica(other.shard()).ifPresent(replica -> replica.on(from, other, now, out));
+    } else if (message instanceof ConfigurationMessage configuration) {
+      sync.receive(from, configuration);
     }
   }
 
@@ -165,6 +185,7 @@ public final class FederatedNode implements Node {
   @Override
   public void finish(Now now, Effects out) {
     coordinator.finish(now, out);
+    sync.endTurn(replicas.values(), now, out);
     replicas.values().forEach(replica -> replica.endTurn(now, out));
     proxies.values().forEach(proxy -> proxy.endTurn(now, out));
     followConfiguration();
@@ -175,12 +196,49 @@ public final class FederatedNode implements Node {
   }
 
   private void followConfiguration() {
-    for (FederatedReplica replica : replicas.values()) {
-      Configuration applied = replica.agreement().committee().configuration();
-      if (applied.number() > configuration().number()) {
-        policy = new ClientPolicy(applied, identity.member().number());
-      }
+    Configuration latest = sync.latest();
+    if (latest.number() > configuration().number()) {
+      latest
+          .memberOf(identity.self())
+          .map(Member::number)
+          .filter(number -> number != memberNumber)
+          .ifPresent(this::actAs);
+      policy = new ClientPolicy(latest, memberNumber);
     }
+  }
+
+  private void actAs(int member) {
+    memberNumber = member;
+    replicas.forEach(
+        (shard, replica) ->
+            proxies.put(shard, new RequestProxy(replica, member, identity.self(), random)));
+  }
+
+  /// Queues an untrusted approval or key change, if this server holds shard 0. The caller repeats
+  /// it until it has taken effect.
+  public void submit(ConfigurationChange change, Now now, Effects out) {
+    replica(ShardId.DIRECTORY).ifPresent(replica -> replica.submit(change, now, out));
+  }
+
+  public ConfigurationLog configurations() {
+    return new ConfigurationLog(records);
+  }
+
+  /// Whether the newest configuration has this server's key.
+  public boolean isAdmitted() {
+    return sync.isAdmitted();
+  }
+
+  /// The configurations whose servers this one must reach; later ones take precedence. A shard may
+  /// need a departing member's vote to leave the old configuration.
+  public List<Configuration> peerConfigurations() {
+    SortedMap<Integer, Configuration> inUse = new TreeMap<>();
+    replicas.values().stream()
+        .filter(replica -> !replica.needsState())
+        .map(replica -> replica.agreement().committee().configuration())
+        .forEach(applied -> inUse.put(applied.number(), applied));
+    inUse.putIfAbsent(sync.contacts().number(), sync.contacts());
+    return List.copyOf(inUse.values());
   }
 
   @Override
@@ -192,7 +250,7 @@ public final class FederatedNode implements Node {
     return identity;
   }
 
-  /// The newest configuration that a replica here has applied.
+  /// The newest configuration that this server has verified.
   public Configuration configuration() {
     return policy.configuration();
   }

@@ -13,7 +13,8 @@ import meridian.model.ShardId;
 /// Who a federated server is.
 ///
 /// @param first the federation's first configuration
-/// @param member its organization, whose servers trust each other and divide the shards among them
+/// @param member its organization, whose servers trust each other and divide the shards among them.
+///   Its number may be provisional: the chain assigns those of later members
 public record ServerIdentity(
     Configuration first, SignatureScheme scheme, Member member, NodeId self, Signer signer) {
   public SigningDomain domain() {

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import meridian.federation.block.CommitProof;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.block.Contents;
+import meridian.federation.block.QuorumCertificate;
 import meridian.federation.entry.MemberIds;
 import meridian.federation.entry.ProvenReceipt;
 import meridian.federation.entry.Submission;
@@ -40,6 +41,10 @@ final class ClusterSender {
   private final SubmissionPool pool;
   private final ReplicaHost host;
   private final ReceiptInbox inbox;
+  private final HeaderTree headers;
+
+  /// Of the last applied block that has its own.
+  private Optional<QuorumCertificate> certificate = Optional.empty();
 
   /// The numbers of the members that lead this shard and the others.
   private final Map<ShardId, Integer> leaders = new TreeMap<>();
@@ -50,7 +55,8 @@ final class ClusterSender {
   /// For each member, the last of its transactions that was asked about.
   private final Map<Integer, TxnId> askedThrough = new TreeMap<>();
 
-  ClusterSender(Validator validator, SubmissionPool pool, ReplicaHost host) {
+  ClusterSender(Validator validator, SubmissionPool pool, HeaderTree headers, ReplicaHost host) {
+    this.headers = headers;
     this.validator = validator;
     this.pool = pool;
     this.host = host;
@@ -58,6 +64,9 @@ final class ClusterSender {
   }
 
   void applied(CommittedBlock committed, BlockEffects effects) {
+    if (committed.proof().path().isEmpty()) {
+      certificate = Optional.of(committed.proof().certificate());
+    }
     effects.ended().forEach(inbox::drop);
     SortedMap<ShardId, List<ProvenReceipt>> outgoing = new TreeMap<>();
     for (ProvenReceipt proven : ProvenReceipt.allIn(committed)) {
@@ -165,12 +174,21 @@ final class ClusterSender {
           bytes < Contents.BYTES_MAX ? host.committed(wanted.getKey()) : Optional.empty();
       if (block.isPresent()) {
         bytes += block.get().block().sizeBytes();
-        ProvenReceipt.allIn(block.get()).stream()
+        ProvenReceipt.allIn(withCurrentProof(block.get())).stream()
             .filter(proven -> wanted.getValue().contains(proven.receipt().txn()))
             .forEach(found::add);
       }
     }
     return found;
+  }
+
+  /// Other shards reject the certificates of old configurations (rule D4).
+  private CommittedBlock withCurrentProof(CommittedBlock old) {
+    return certificate
+        .filter(newest -> newest.view().configuration() > old.proof().configuration())
+        .flatMap(newest -> headers.prove(old.block().header(), newest))
+        .map(proof -> new CommittedBlock(old.block(), proof))
+        .orElse(old);
   }
 
   private void announce(Optional<CommitProof> head) {

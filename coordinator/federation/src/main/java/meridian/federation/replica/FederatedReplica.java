@@ -4,17 +4,21 @@ import java.util.List;
 import java.util.Optional;
 import meridian.chain.Signer;
 import meridian.federation.agreement.Agreement;
+import meridian.federation.agreement.AgreementMessage;
 import meridian.federation.block.Evidence;
+import meridian.federation.entry.ConfigurationChange;
 import meridian.federation.entry.Request;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.SigningDomain;
+import meridian.federation.membership.View;
 import meridian.federation.transfer.Manifest;
 import meridian.federation.transfer.ManifestStore;
 import meridian.federation.transfer.Recovery;
 import meridian.federation.transfer.Repair;
 import meridian.federation.transfer.StateTransfer;
 import meridian.federation.validate.ChainIndex;
+import meridian.federation.validate.Governance;
 import meridian.federation.validate.Validator;
 import meridian.federation.validate.ValidatorState;
 import meridian.log.LogEntry;
@@ -49,6 +53,10 @@ public final class FederatedReplica {
   private final ManifestStore manifests;
   private RunningReplica running;
   private boolean isStarted;
+
+  /// Whether the replica has a new key and no state, and so waits for [#transferState].
+  private boolean isNew;
+
   private Optional<Recovery> recovery = Optional.empty();
 
   /// The configuration whose replicas are to supply the state, until they have done so.
@@ -72,6 +80,7 @@ public final class FederatedReplica {
     this.host = new ReplicaHost(shard, self, signer, records);
     this.manifests = new ManifestStore(records, reader, shard);
     this.running = load();
+    this.isNew = appliedHeight() == 0 && !first.hasVoter(self, signer.publicKey());
   }
 
   private RunningReplica load() {
@@ -102,6 +111,11 @@ public final class FederatedReplica {
   public void on(NodeId from, ReplicaMessage message, Now now, Effects out) {
     if (message instanceof ReplicaMessage.StateReply state) {
       recovery.ifPresent(current -> current.receive(from, state.reply()));
+    } else if (message
+            instanceof ReplicaMessage.Consensus(_, AgreementMessage.Status(View view, long height))
+        && recovery.isPresent()
+        && recovery.get() instanceof StateTransfer transfer) {
+      transfer.onStatus(from, view, height, now);
     }
     step(now, out, () -> running.receive(from, message, now));
   }
@@ -169,7 +183,24 @@ public final class FederatedReplica {
   ///
   /// @param current must be authentic, and have this server's key
   public void transferState(Configuration current) {
+    isNew = false;
     transferFrom = Optional.of(current);
+  }
+
+  /// Whether the replica waits for a state transfer, or is in one.
+  public boolean needsState() {
+    return isNew || transferFrom.isPresent();
+  }
+
+  /// Queues an untrusted change if the next block could take it. The caller repeats it until it has
+  /// taken effect.
+  public void submit(ConfigurationChange change, Now now, Effects out) {
+    step(now, out, () -> running.submit(change, now));
+  }
+
+  /// As of the applied block.
+  public Governance governance() {
+    return running.validator().applied().governance();
   }
 
   /// Reports damage that a reader of the state has met.
@@ -209,7 +240,7 @@ public final class FederatedReplica {
   }
 
   private boolean isRecovering() {
-    return recovery.isPresent() || transferFrom.isPresent();
+    return recovery.isPresent() || needsState();
   }
 
   public ShardState state() {

@@ -1,12 +1,18 @@
 package meridian.federation.replica;
 
+import java.util.List;
 import meridian.federation.agreement.Agreement;
 import meridian.federation.agreement.PbftReplica;
 import meridian.federation.block.ChainHead;
 import meridian.federation.block.CommittedBlock;
+import meridian.federation.entry.Approval;
+import meridian.federation.entry.ConfigurationChange;
+import meridian.federation.entry.ProvenConfiguration;
+import meridian.federation.entry.Rekey;
 import meridian.federation.transfer.ManifestStore;
 import meridian.federation.transfer.StateServer;
 import meridian.federation.validate.BlockEffects;
+import meridian.federation.validate.Eligibility;
 import meridian.federation.validate.Validator;
 import meridian.model.NodeId;
 import meridian.node.Now;
@@ -20,6 +26,8 @@ final class RunningReplica {
   private final FederatedReplica.Listener listener;
   private final SubmissionPool pool;
   private final OwnRequests own;
+  private final HeaderTree headers;
+  private final ConfigurationLog configurations;
   private final ClusterSender relays;
   private final StateKeeper keeper;
   private final StateServer server;
@@ -37,7 +45,9 @@ final class RunningReplica {
     this.listener = listener;
     this.pool = new SubmissionPool(validator);
     this.own = new OwnRequests(validator, pool, host);
-    this.relays = new ClusterSender(validator, pool, host);
+    this.headers = new HeaderTree(records, host.shard());
+    this.configurations = new ConfigurationLog(records);
+    this.relays = new ClusterSender(validator, pool, headers, host);
     this.keeper = new StateKeeper(validator, manifests, host);
     this.server = new StateServer(validator, records);
     this.fastPath = new FastPath(validator, records, host);
@@ -52,6 +62,7 @@ final class RunningReplica {
   }
 
   void start(Now now) {
+    headers.startAt(validator.applied().head());
     agreement.start(host.blocks().recover(), now);
   }
 
@@ -80,9 +91,30 @@ final class RunningReplica {
     keeper.tick(now);
   }
 
+  void submit(ConfigurationChange change, Now now) {
+    if (validator.eligibility(change) == Eligibility.READY
+        && pool.find(change.id()).isEmpty()
+        && validator.admission().admits(change)) {
+      pool.addProof(authorOf(change), change, now);
+      host.send(List.of(agreement.leader()), true, pool.find(change.id()).stream().toList());
+    }
+  }
+
+  /// The member whose queue a change takes, so that it displaces nobody else's.
+  private int authorOf(ConfigurationChange change) {
+    return switch (change) {
+      case Approval approval -> approval.member();
+      case Rekey rekey ->
+          agreement.committee().configuration().memberOf(rekey.server()).orElseThrow().number();
+      case ProvenConfiguration _ -> 0;
+    };
+  }
+
   private void apply(CommittedBlock committed, ChainHead head) {
     BlockEffects effects = validator.apply(head, entry -> listener.applied(entry, host.out()));
+    headers.append(head);
     if (head.header().endsConfiguration()) {
+      ProvenConfiguration.in(committed).ifPresent(configurations::append);
       own.configurationChanged();
     }
     pool.applied(head.header());

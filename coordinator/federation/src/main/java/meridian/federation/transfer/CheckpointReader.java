@@ -52,6 +52,12 @@ final class CheckpointReader {
     this.endedAt = endedAt;
   }
 
+  /// Names the state after a block by its height, which is far below the id of any logged
+  /// checkpoint.
+  static Timestamp unloggedId(long height) {
+    return new Timestamp(height);
+  }
+
   Timestamp id() {
     return id;
   }

@@ -10,10 +10,12 @@ import java.util.stream.Stream;
 import meridian.chain.Decoder;
 import meridian.chain.Encoder;
 import meridian.chain.Hash;
+import meridian.federation.block.Header;
 import meridian.federation.validate.BlockEffects;
 import meridian.federation.validate.Validator;
 import meridian.model.Key;
 import meridian.model.NodeId;
+import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.node.Now;
@@ -27,6 +29,7 @@ import meridian.storage.records.Table;
 /// at most.
 public final class StateServer {
   private static final long SERVE_MICROS = 20_000;
+  private static final long HALTED_MILLIS = 1_000;
   private static final int DELETIONS_PER_STEP = 200;
   private static final int VERSIONS_SKIPPED_MAX = 1_000;
 
@@ -85,6 +88,7 @@ public final class StateServer {
     serveAtMicros = now.monotonicMicros() + SERVE_MICROS;
     for (NodeId peer : List.copyOf(waiting.keySet())) {
       Asked asked = Objects.requireNonNull(waiting.get(peer));
+      openIfHalted(peer, asked.query, now);
       Optional<Piece> piece = read(peer, asked.query);
       piece.ifPresent(whole -> replies.accept(peer, reply(asked, whole)));
       // A checkpoint may take more steps, or its block may be about to be applied.
@@ -93,6 +97,21 @@ public final class StateServer {
       }
     }
     deleteLateOutcomes();
+  }
+
+  /// Offers the applied state while the shard commits nothing, and so cannot log a checkpoint.
+  private void openIfHalted(NodeId peer, Query query, Now now) {
+    Header head = validator.applied().head().header();
+    Timestamp id = CheckpointReader.unloggedId(head.height());
+    if (query.equals(new Query.ManifestBytes(id, 0))
+        && head.time().plusMillis(HALTED_MILLIS).isBefore(Timestamp.ofMicros(now.wallMicros()))) {
+      checkpoints.compute(
+          peer,
+          (_, open) ->
+              open != null && open.id().equals(id)
+                  ? open
+                  : new CheckpointReader(id, validator, this::endedAt));
+    }
   }
 
   private void deleteLateOutcomes() {

@@ -1,12 +1,16 @@
 package meridian.federation.transfer;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import meridian.chain.Decoder;
 import meridian.chain.Encoder;
 import meridian.federation.entry.Request;
 import meridian.federation.membership.Committee;
+import meridian.federation.membership.View;
 import meridian.federation.validate.ChainIndex;
+import meridian.harness.torture.Progress;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.node.Now;
@@ -16,11 +20,16 @@ import meridian.storage.StateReader;
 import meridian.storage.Tables;
 import meridian.storage.TxnRecord;
 import meridian.storage.records.Records;
+import org.springframework.core.env.Environment;
 
 /// Has the shard log a checkpoint, and replaces the stored state with it. The old state is erased
 /// only when peers have confirmed the manifest.
 public final class StateTransfer implements Recovery {
   private static final long RENEW_MICROS = 10_000_000;
+  private static final long REPEAT_MICROS = 500_000;
+  private static final long HALTED_MICROS = 3_000_000;
+
+  private record Report(long height, long sinceMicros) {}
 
   private final Committee committee;
   private final StateReader reader;
@@ -28,11 +37,14 @@ public final class StateTransfer implements Recovery {
   private final Environment environment;
   private final PieceFetcher fetcher;
   private final Encoder manifestBytes = new Encoder();
+  private final Timestamp issued;
+  private final Map<NodeId, Report> reports = new TreeMap<>();
   private Optional<Query> next;
-  private Stage stage = Stage.MANIFEST;
+  private Stage stage = Stage.CHECKPOINT;
   private long renewAtMicros;
 
   private enum Stage {
+    CHECKPOINT,
     MANIFEST,
     ERASURE,
     ROWS,
@@ -51,8 +63,32 @@ public final class StateTransfer implements Recovery {
     this.records = records;
     this.environment = environment;
     this.fetcher = new PieceFetcher(committee, self, environment);
-    this.next = Optional.of(new Query.ManifestBytes(Timestamp.ofMicros(now.wallMicros()), 0));
-    retain(true, now);
+    this.issued = Timestamp.ofMicros(now.wallMicros());
+    this.next = Optional.of(new Query.ManifestBytes(issued, 0));
+    retain(now);
+  }
+
+  /// Notes a peer's applied height. A shard that needs this replica for a quorum cannot log a
+  /// checkpoint, so the transfer then asks for the state at which f + 1 peers have halted (rule
+  /// D7).
+  public void onStatus(NodeId from, View view, long height, Now now) {
+    if (stage != Stage.CHECKPOINT || !committee.contains(from) || !committee.governs(view)) {
+      return;
+    }
+    reports.merge(
+        from,
+        new Report(height, now.monotonicMicros()),
+        (old, fresh) -> old.height == height ? old : fresh);
+    long halted =
+        reports.values().stream()
+            .filter(
+                report ->
+                    report.height == height
+                        && now.monotonicMicros() - report.sinceMicros >= HALTED_MICROS)
+            .count();
+    if (halted >= committee.weakQuorum()) {
+      next = Optional.of(new Query.ManifestBytes(CheckpointReader.unloggedId(height), 0));
+    }
   }
 
   @Override
@@ -63,7 +99,7 @@ public final class StateTransfer implements Recovery {
   @Override
   public Progress advance(Now now) {
     if (now.monotonicMicros() >= renewAtMicros) {
-      retain(false, now);
+      retain(now);
     }
     if (stage == Stage.STORED) {
       return Progress.FINISHED;
@@ -82,17 +118,23 @@ public final class StateTransfer implements Recovery {
     return Progress.RUNNING;
   }
 
-  private void retain(boolean checkpoint, Now now) {
-    renewAtMicros = now.monotonicMicros() + RENEW_MICROS;
+  /// Repeats the first request until peers answer, since they may not know this server's key yet.
+  private void retain(Now now) {
+    boolean checkpoint = stage == Stage.CHECKPOINT;
+    renewAtMicros = now.monotonicMicros() + (checkpoint ? REPEAT_MICROS : RENEW_MICROS);
     environment.submit(
         committee,
-        new Request.Retain(Timestamp.ofMicros(now.wallMicros()), Timestamp.ZERO, checkpoint));
+        new Request.Retain(
+            checkpoint ? issued : Timestamp.ofMicros(now.wallMicros()),
+            Timestamp.ZERO,
+            checkpoint));
   }
 
   private void store(Query query, Piece piece) {
     next = piece.next();
     switch ((Query.OfCheckpoint) query) {
       case Query.ManifestBytes _ -> {
+        stage = Stage.MANIFEST;
         manifestBytes.raw(piece.items().getFirst().bytes().unsafeBytes());
         if (next.orElseThrow() instanceof Query.VersionRows) {
           stage = Stage.ERASURE;

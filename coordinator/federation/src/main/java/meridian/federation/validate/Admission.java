@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.function.BooleanSupplier;
 import meridian.federation.block.CommitProof;
+import meridian.federation.entry.ConfigurationChange;
 import meridian.federation.entry.ProvenReceipt;
 import meridian.federation.entry.Request;
 import meridian.federation.entry.SignedRequest;
@@ -65,6 +66,7 @@ public final class Admission {
               .allMatch(vote -> vote.receipt().txn().equals(decide.txn()) && isProven(vote));
       case Submission.Fence fence -> isProven(fence.cause());
       case Submission.Settled settled -> isCommittedElsewhere(settled.proof());
+      case ConfigurationChange change -> change.isAdmissible(committee);
     };
   }
 

@@ -8,6 +8,7 @@ import meridian.federation.entry.Entry;
 import meridian.federation.entry.Receipt;
 import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.Submission;
+import meridian.federation.membership.Configuration;
 import meridian.model.Timestamp;
 import meridian.model.TxnPart;
 import meridian.model.Value;
@@ -32,7 +33,10 @@ public final class BlockBuilder {
   }
 
   public boolean isFull() {
-    return entries >= ENTRIES_MAX || bytes >= Contents.BYTES_TARGET || tip.work().isSpent();
+    return entries >= ENTRIES_MAX
+        || bytes >= Contents.BYTES_TARGET
+        || tip.work().isSpent()
+        || tip.nextConfiguration().isPresent();
   }
 
   /// Adds a submission that is admitted and ready.
@@ -65,6 +69,7 @@ public final class BlockBuilder {
   }
 
   public Contents finish() {
-    return new Contents(tip.end(Optional.empty()), leaves, Optional.empty());
+    Optional<Configuration> next = tip.nextConfiguration();
+    return new Contents(tip.end(), leaves, next);
   }
 }

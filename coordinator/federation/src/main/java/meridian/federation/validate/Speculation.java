@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import meridian.chain.Hash;
+import meridian.federation.entry.ConfigurationChange;
 import meridian.federation.entry.Entry;
 import meridian.federation.entry.Receipt;
 import meridian.federation.entry.Request;
@@ -44,6 +45,7 @@ final class Speculation {
       Admission admission,
       Retention retention,
       LockHistory locks,
+      Governance governance,
       Settlement settlement) {}
 
   private final ShardState state;
@@ -52,11 +54,13 @@ final class Speculation {
   private final Floors floors = new Floors();
   private final Retention retention;
   private final LockHistory locks;
+  private final Governance governance;
   private final WorkMeter work = new WorkMeter();
   private final Deque<Executed> unapplied = new ArrayDeque<>();
   private final Set<TxnId> ended = new LinkedHashSet<>();
   private final Map<Key, ChainIndex.Row> indexed = new LinkedHashMap<>();
   private BlockEffects open = BlockEffects.empty();
+  private Optional<Configuration> next = Optional.empty();
   private Admission admission;
   private Settlement settlement;
   private Timestamp time;
@@ -72,6 +76,7 @@ final class Speculation {
     this.tail = new Tail(state);
     this.retention = applied.retention().copy();
     this.locks = applied.locks().copy();
+    this.governance = applied.governance().copy();
     this.admission = admission;
     this.settlement = Settlement.of(state.shard(), tables);
     this.time = applied.head().header().time();
@@ -107,6 +112,8 @@ final class Speculation {
             : receipt(request, Hash.ZERO, Verdicts.ORPHANED);
       }
       case Submission.Settled settled -> retention.report(settled.proof().header());
+      case ConfigurationChange change ->
+          next = governance.execute(change, admission.committee().configuration(), time);
     }
     return Optional.empty();
   }
@@ -192,7 +199,7 @@ final class Speculation {
   /// Ends the block with what follows from its time (rule J5).
   ///
   /// @return how far the shard has settled its transactions
-  Timestamp end(Optional<Configuration> next) {
+  Timestamp end() {
     Timestamp closed = time.minusMillis(CLOSED_LAG_MILLIS);
     if (!closed.isBefore(tail.closedTimestamp().plusMillis(CLOSE_MILLIS))) {
       log(new Command.ClosedTimestamp(closed));
@@ -201,7 +208,10 @@ final class Speculation {
     retention.collect(time, slot, tail.tsMax()).ifPresent(this::collect);
     locks.expire(time);
     admission = next.map(admission::succeededBy).orElse(admission);
-    unapplied.add(new Executed(open, admission, retention.copy(), locks.copy(), settlement));
+    next = Optional.empty();
+    unapplied.add(
+        new Executed(
+            open, admission, retention.copy(), locks.copy(), governance.copy(), settlement));
     open = BlockEffects.empty();
     height++;
     opensView = false;
@@ -293,5 +303,14 @@ final class Speculation {
 
   WorkMeter work() {
     return work;
+  }
+
+  boolean accepts(ConfigurationChange change) {
+    return governance.accepts(change, admission.committee().configuration(), time);
+  }
+
+  /// What the last entry has put in force. The open block then takes no more entries.
+  Optional<Configuration> nextConfiguration() {
+    return next;
   }
 }

@@ -94,7 +94,7 @@ public final class Validator {
         tip.execute(Entry.decode(leaf));
       }
     }
-    tip.end(block.nextConfiguration());
+    tip.end();
   }
 
   /// Discards all blocks that are not applied.
@@ -110,7 +110,9 @@ public final class Validator {
     Speculation.Executed block = tip.apply(observer);
     admission = block.admission();
     settlement = block.settlement();
-    applied = new ValidatorState(head, admission.previous(), block.retention(), block.locks());
+    applied =
+        new ValidatorState(
+            head, admission.previous(), block.retention(), block.locks(), block.governance());
     return block.effects();
   }
 

@@ -11,15 +11,27 @@ import meridian.model.ShardId;
 ///
 /// @param previous the configuration before that of `head`, or the first one
 public record ValidatorState(
-    ChainHead head, Configuration previous, Retention retention, LockHistory locks) {
+    ChainHead head,
+    Configuration previous,
+    Retention retention,
+    LockHistory locks,
+    Governance governance) {
   public static ValidatorState genesis(Configuration first, ShardId shard) {
     return new ValidatorState(
-        ChainHead.genesis(first, shard), first, new Retention(), new LockHistory());
+        ChainHead.genesis(first, shard),
+        first,
+        new Retention(),
+        new LockHistory(),
+        new Governance());
   }
 
   public static ValidatorState read(Decoder in) {
     return new ValidatorState(
-        ChainHead.read(in), Configuration.read(in), Retention.read(in), LockHistory.read(in));
+        ChainHead.read(in),
+        Configuration.read(in),
+        Retention.read(in),
+        LockHistory.read(in),
+        Governance.read(in));
   }
 
   public void write(Encoder out) {
@@ -27,5 +39,6 @@ public record ValidatorState(
     previous.write(out);
     retention.write(out);
     locks.write(out);
+    governance.write(out);
   }
 }

@@ -1,6 +1,7 @@
 package meridian.federation.validate;
 
 import java.util.Optional;
+import meridian.federation.entry.ConfigurationChange;
 import meridian.federation.entry.ProvenReceipt;
 import meridian.federation.entry.Receipt;
 import meridian.federation.entry.Request;
@@ -35,6 +36,8 @@ final class Verdicts {
                   .isPresent());
       case Submission.Fence fence -> ofFence(fence.cause(), tip);
       case Submission.Settled settled -> readyIf(tip.retention().isNews(settled.proof().header()));
+      case ConfigurationChange change ->
+          tip.opensView() ? Eligibility.NOT_YET : readyIf(tip.accepts(change));
     };
   }
 
@@ -95,7 +98,7 @@ final class Verdicts {
             ? Optional.of(ORPHANED)
             : Optional.empty();
       }
-      case Submission.Settled _ -> Optional.empty();
+      case Submission.Settled _, ConfigurationChange _ -> Optional.empty();
     };
   }
 

@@ -1,0 +1,132 @@
+package meridian.federation.node;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import meridian.chain.Hash;
+import meridian.federation.entry.ProvenConfiguration;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Member;
+import meridian.federation.replica.ConfigurationLog;
+import meridian.federation.replica.FederatedReplica;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.node.Effects;
+import meridian.node.Now;
+
+/// Keeps a server's [ConfigurationLog] complete, and brings its replicas up to date with it (rule
+/// D7).
+final class ConfigurationSync {
+  /// Also limits how often a peer is served.
+  private static final long STEP_MICROS = 50_000;
+
+  private static final long FETCH_MICROS = 1_000_000;
+
+  private final ServerIdentity identity;
+  private final ConfigurationLog log;
+
+  /// The configuration that each peer waits for.
+  private final Map<NodeId, Integer> wanted = new TreeMap<>();
+
+  /// The successor of `latest` that each member has offered.
+  private final Map<String, Hash> offers = new TreeMap<>();
+
+  private final Configuration seed;
+  private Configuration latest;
+  private long stepAtMicros;
+  private long fetchAtMicros;
+
+  ConfigurationSync(ServerIdentity identity, Configuration seed, ConfigurationLog log) {
+    this.identity = identity;
+    this.seed = seed;
+    this.log = log;
+    this.latest = identity.first();
+    readLog();
+  }
+
+  Configuration latest() {
+    return latest;
+  }
+
+  boolean isAdmitted() {
+    return latest.hasVoter(identity.self(), identity.signer().publicKey());
+  }
+
+  /// Whose servers to ask. Those of the configurations before this server's key may be gone.
+  Configuration contacts() {
+    return isAdmitted() ? latest : seed;
+  }
+
+  void receive(NodeId from, ConfigurationMessage message) {
+    switch (message) {
+      case ConfigurationMessage.Fetch(int number) -> wanted.put(from, number);
+      case ConfigurationMessage.Offer(ProvenConfiguration proven) ->
+          contacts().memberOf(from).ifPresent(member -> consider(proven, member));
+    }
+  }
+
+  /// A proof alone is not enough, since the keys of an old configuration may have leaked.
+  private void consider(ProvenConfiguration proven, Member sender) {
+    if (proven.configuration().number() != latest.number() + 1) {
+      return;
+    }
+    Hash hash = proven.configuration().hash();
+    offers.put(sender.name(), hash);
+    boolean isConfirmed = Collections.frequency(offers.values(), hash) > contacts().faultsMax();
+    if (isConfirmed && proven.follows(identity.domain(), latest)) {
+      log.append(proven);
+      readLog();
+    }
+  }
+
+  void endTurn(Collection<FederatedReplica> replicas, Now now, Effects out) {
+    if (now.monotonicMicros() >= stepAtMicros) {
+      stepAtMicros = now.monotonicMicros() + STEP_MICROS;
+      readLog();
+      fetch(now, out);
+      serve(out);
+      replicas.forEach(replica -> update(replica, now, out));
+    }
+  }
+
+  private void readLog() {
+    int last = log.lastNumber();
+    if (last > latest.number()) {
+      latest = log.get(last).orElseThrow().configuration();
+      offers.clear();
+      fetchAtMicros = 0;
+    }
+  }
+
+  private void fetch(Now now, Effects out) {
+    if (now.monotonicMicros() >= fetchAtMicros) {
+      fetchAtMicros = now.monotonicMicros() + FETCH_MICROS;
+      var fetch = new ConfigurationMessage.Fetch(latest.number() + 1);
+      contacts().members().stream()
+          .map(member -> member.serverOf(ShardId.DIRECTORY).id())
+          .filter(peer -> !peer.equals(identity.self()))
+          .forEach(peer -> out.send(peer, fetch));
+    }
+  }
+
+  private void serve(Effects out) {
+    wanted.forEach(
+        (peer, number) -> {
+          if (number <= latest.number()) {
+            log.get(number)
+                .ifPresent(proven -> out.send(peer, new ConfigurationMessage.Offer(proven)));
+          }
+        });
+    wanted.values().removeIf(number -> number <= latest.number());
+  }
+
+  private void update(FederatedReplica replica, Now now, Effects out) {
+    int applied = replica.agreement().committee().configuration().number();
+    if (replica.needsState() && isAdmitted()) {
+      replica.transferState(latest);
+    } else if (applied < latest.number()) {
+      log.get(applied + 1).ifPresent(next -> replica.submit(next, now, out));
+    }
+  }
+}

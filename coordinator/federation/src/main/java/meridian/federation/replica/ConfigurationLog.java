@@ -1,0 +1,37 @@
+package meridian.federation.replica;
+
+import java.util.Optional;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.federation.entry.ProvenConfiguration;
+import meridian.model.ShardId;
+import meridian.storage.records.Records;
+import meridian.storage.records.Table;
+
+/// The configurations after the first, each with its proof. All replicas of a server share it.
+public final class ConfigurationLog {
+  private final Table byNumber;
+
+  public ConfigurationLog(Records records) {
+    this.byNumber = records.table(ShardId.DIRECTORY, 'G');
+  }
+
+  public Optional<ProvenConfiguration> get(int number) {
+    return byNumber
+        .get(number)
+        .map(bytes -> Decoder.decode(bytes, ProvenConfiguration::readFields));
+  }
+
+  /// 0 if the log is empty.
+  public int lastNumber() {
+    return byNumber.last().map(Table::number).orElse(0L).intValue();
+  }
+
+  /// Adds a verified configuration, unless it is known or would leave a gap.
+  public void append(ProvenConfiguration proven) {
+    int number = proven.configuration().number();
+    if (number == lastNumber() + 1) {
+      byNumber.put(number, Encoder.encode(proven::writeFields));
+    }
+  }
+}

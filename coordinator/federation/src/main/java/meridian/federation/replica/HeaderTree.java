@@ -1,0 +1,75 @@
+package meridian.federation.replica;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.chain.MerkleTree;
+import meridian.federation.block.ChainHead;
+import meridian.federation.block.CommitProof;
+import meridian.federation.block.Header;
+import meridian.federation.block.QuorumCertificate;
+import meridian.model.Key;
+import meridian.model.ShardId;
+import meridian.storage.records.Records;
+import meridian.storage.records.Table;
+
+/// Stores enough of the Merkle tree of a shard's headers to prove an old block from a new
+/// certificate, without reading the blocks between them (rule D4).
+public final class HeaderTree {
+  /// The leaves, and each node that was once a peak of the frontier.
+  private final Table nodes;
+
+  public HeaderTree(Records records, ShardId shard) {
+    this.nodes = records.table(shard, 'H');
+  }
+
+  /// Stores the peaks, which stand for the headers that a state transfer has skipped.
+  void startAt(ChainHead head) {
+    long end = head.history().size();
+    for (Hash peak : head.history().peaks().reversed()) {
+      putPeak(end, peak);
+      end -= Long.lowestOneBit(end);
+    }
+  }
+
+  void append(ChainHead head) {
+    nodes.put(name(head.height(), head.height() + 1), head.header().hash().bytes());
+    putPeak(head.history().size(), head.history().peaks().getLast());
+  }
+
+  private void putPeak(long end, Hash peak) {
+    nodes.put(name(end - Long.lowestOneBit(end), end), peak.bytes());
+  }
+
+  /// Proves a header by the commit certificate of the same or a later applied block.
+  ///
+  /// @return nothing if a state transfer has skipped a header that the proof needs
+  public Optional<CommitProof> prove(Header header, QuorumCertificate certificate) {
+    if (header.equals(certificate.header())) {
+      return Optional.of(CommitProof.of(certificate));
+    }
+    MerkleTree tree = (from, to) -> root(from, to).orElse(Hash.ZERO);
+    List<Hash> path = tree.inclusionProof(header.height(), certificate.header().height());
+    return path.contains(Hash.ZERO)
+        ? Optional.empty()
+        : Optional.of(new CommitProof(header, path, certificate));
+  }
+
+  private Optional<Hash> root(long from, long to) {
+    Optional<Hash> stored =
+        nodes.get(name(from, to)).map(bytes -> Decoder.decode(bytes, Hash::read));
+    if (stored.isPresent() || to - from == 1) {
+      return stored;
+    }
+    long middle = from + Long.highestOneBit(to - from - 1);
+    return root(from, middle)
+        .flatMap(left -> root(middle, to).map(right -> MerkleTree.node(left, right)));
+  }
+
+  /// Ordered by their ends, so that writes are appends.
+  private static Key name(long from, long to) {
+    return Key.wrap(new Encoder().i64(to).i64(to - from).toBytes());
+  }
+}
