@@ -32,6 +32,9 @@ class DamagedDiskIT {
   private static final int DAMAGED = 2;
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
+  /// A damaged entry whose effect has been flushed is cut instead of being fetched again.
+  private static final String NEVER = "99999h";
+
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder;
 
@@ -42,6 +45,9 @@ class DamagedDiskIT {
   void start() throws Exception {
     health = Processes.freePorts(1).getFirst();
     cluster = ServerCluster.start(folder, NODES);
+  }
+
+  private void putValues() {
     try (Database db = connect(1)) {
       for (int i = 0; i < KEYS; i++) {
         db.put(key(i), Value.utf8(text(i)));
@@ -77,9 +83,12 @@ class DamagedDiskIT {
   }
 
   /// Starts the server again, with somewhere to look at its counts.
-  private void restart() throws IOException, InterruptedException {
+  ///
+  /// @param flushAfter its `tuning.flush-after`
+  private void restart(String flushAfter) throws IOException, InterruptedException {
+    Files.writeString(folder.resolve("node.yaml"), "tuning: {flush-after: " + flushAfter + "}\n");
     Files.deleteIfExists(cluster.processes().log(ServerCluster.name(DAMAGED)));
-    cluster.startNode(DAMAGED, "--health", "127.0.0.1:" + health);
+    cluster.startNode(DAMAGED, "--config", "node.yaml", "--health", "127.0.0.1:" + health);
     cluster.processes().awaitSaid(ServerCluster.name(DAMAGED), "health at");
   }
 
@@ -112,12 +121,13 @@ class DamagedDiskIT {
 
   @Test
   void aBitThatFlipsInAStoredValueIsFoundCountedAndRepairedAndNeverShown() throws Exception {
+    putValues();
     Look.await(
         "the values are in the state's file",
         () -> !Damage.find(store("state"), text(KEYS - 1)).isEmpty());
     kill(DAMAGED);
     Damage.flipABit(store("state"), text(7));
-    restart();
+    restart("10s");
 
     everyValueIsRight();
     Look.await(
@@ -130,12 +140,17 @@ class DamagedDiskIT {
 
   @Test
   void aLogRecordDamagedInTheMiddleOrAtTheEndIsFetchedFromTheOthersAndNeverCut() throws Exception {
+    Look.await("the log is in segments", () -> Files.exists(store("log").resolve("HEAD")));
+    kill(DAMAGED);
+    restart(NEVER);
+    putValues();
+    everyValueIsRightOnceItHasCaughtUp();
     for (int record : new int[] {KEYS / 2, KEYS - 1}) {
       Look.await(
           "the record is in the log", () -> !Damage.find(store("log"), text(record)).isEmpty());
       kill(DAMAGED);
       Damage.flipABit(store("log"), text(record));
-      restart();
+      restart(NEVER);
 
       String said = cluster.processes().said(ServerCluster.name(DAMAGED));
       assertTrue(said.contains("is damaged; it is fetched from the other replicas"), said);
@@ -145,7 +160,7 @@ class DamagedDiskIT {
           "the others' copy is in its log",
           () -> !Damage.find(store("log"), text(record)).isEmpty());
       kill(DAMAGED);
-      restart();
+      restart(NEVER);
       assertEquals(0, Look.count(health, "meridian_log_damages_found_total"), "it is not repaired");
     }
   }

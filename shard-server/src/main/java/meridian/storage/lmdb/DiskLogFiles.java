@@ -207,6 +207,9 @@ final class DiskLogFiles implements LogFiles {
   /// @throws StoreUnusable if the disk keeps refusing a part of one
   void checkReadable() throws IOException {
     for (String name : list()) {
+      if (Files.isDirectory(folder.resolve(name))) {
+        continue; // Such as lost+found, if the log has its own disk.
+      }
       try (FileChannel file = openBuffered(name, StandardOpenOption.READ)) {
         FailingDisk disk = new FailingDisk(file::read, FailingDisk.Pause.USUAL);
         for (long at = 0; at < file.size(); at += TRANSFER_BYTES_MAX) {

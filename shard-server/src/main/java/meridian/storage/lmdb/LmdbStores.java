@@ -3,6 +3,7 @@ package meridian.storage.lmdb;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Objects;
@@ -16,6 +17,7 @@ import meridian.storage.cells.CellStateStore;
 import meridian.storage.segments.LogFiles;
 import meridian.storage.segments.LogOptions;
 import meridian.storage.segments.MigratingLog;
+import meridian.storage.segments.SegmentLog;
 
 /// Opens the stores of a data directory.
 public final class LmdbStores {
@@ -77,6 +79,7 @@ public final class LmdbStores {
   ///
   /// @throws StoreUnusable if it is gone, or damaged where peers have no copy
   public static LogStore openLog(DataDirectory directory, MapLimits limits) {
+    refuseUnrecordedSegments(directory);
     var files = new DiskLogFiles(directory.log(), DiskLogFiles.Channels.REAL);
     var options =
         new LogOptions(
@@ -104,6 +107,21 @@ public final class LmdbStores {
               + "). Check that the disk is mounted for writing, has free space, and that this user"
               + " owns the directory.",
           failure);
+    }
+  }
+
+  /// The feature is recorded before HEAD is created. If it is missing, an earlier release may have
+  /// written to the LMDB log, which opening the segments would delete.
+  private static void refuseUnrecordedSegments(DataDirectory directory) {
+    if (!directory.uses(Feature.SEGMENT_LOG)
+        && Files.exists(directory.log().resolve(SegmentLog.HEAD_FILE))) {
+      throw new StoreUnusable(
+          directory.log()
+              + " holds log segments, but FORMAT does not list '"
+              + Feature.SEGMENT_LOG.label()
+              + "': the data directory mixes files from different times. Restore a complete copy"
+              + " from the node's last stop into an empty directory, or "
+              + StoreUnusable.START_EMPTY);
     }
   }
 

@@ -14,9 +14,6 @@ final class Appender implements AutoCloseable {
   /// An idle log may waste this many of the smallest segments.
   private static final int IDLE_SEGMENTS_MAX = 8;
 
-  /// Several times what a record adds to a checkpoint, which must fit into the reserve.
-  private static final int SEGMENT_BYTES_PER_RECORD = 32;
-
   private final LogFiles files;
   private final LogOptions options;
   private final SegmentIndex index;
@@ -52,7 +49,7 @@ final class Appender implements AutoCloseable {
   void append(Batch batch) {
     if (isOnReserve && !batch.mayUseReserve()) {
       recycleDeadSegments();
-      pool.requireReserve();
+      pool.requireReserve(smallestBytes());
       isOnReserve = false;
     }
     if (writer.isPresent() && withSeal(batch) <= writer.get().bytesLeft()) {
@@ -69,6 +66,14 @@ final class Appender implements AutoCloseable {
     if (!isSealed && writer.isPresent()) {
       write(new Batch());
       isSealed = true;
+    }
+  }
+
+  /// Stores the end of the log in HEAD, since one fault can erase the last batches with their seal.
+  void recordEnd() {
+    long end = writer.map(SegmentWriter::bytesWritten).orElse(0L);
+    if (end > head.orElseThrow().durableBytes()) {
+      head = Optional.of(head.orElseThrow().advance(files, end));
     }
   }
 
@@ -92,7 +97,7 @@ final class Appender implements AutoCloseable {
   }
 
   private long smallestBytes() {
-    return Math.max(options.segmentBytesMin(), SEGMENT_BYTES_PER_RECORD * index.records());
+    return Math.max(options.segmentBytesMin(), Checkpoint.reserveBytes(index));
   }
 
   private static long withSeal(Batch batch) {
@@ -127,13 +132,15 @@ final class Appender implements AutoCloseable {
     } catch (LogStore.NoSpace full) {
       index.dropArchive();
       archive.publish(index);
-      if (!batch.mayUseReserve()) {
+      if (!batch.mayUseReserve() && !checkpoint.freesSegmentOf(smallestBytes())) {
         throw full;
       }
       segment = begin(pool.takeAny(bytes).orElseThrow(() -> full), number, checkpoint, batch);
       isOnReserve = true;
     }
-    Head next = new Head(head.map(Head::sequence).orElse(0L) + 1, segment);
+    Head next =
+        new Head(
+            head.map(Head::sequence).orElse(0L) + 1, segment, writer.orElseThrow().bytesWritten());
     if (isActive) {
       next.overwrite(files);
     }
@@ -147,7 +154,8 @@ final class Appender implements AutoCloseable {
   /// Writes the first two batches. They extend a file that is too small, without zeros first.
   private Segment begin(SparePool.Spare spare, int number, Checkpoint checkpoint, Batch batch) {
     long end = checkpoint.batch().bytes() + batch.bytes();
-    boolean fits = end < spare.bytes();
+    // Somebody may have deleted or truncated the spare since it was prepared.
+    boolean fits = end < spare.bytes() && spare.bytes() <= files.size(Segment.name(spare.file()));
     long bytes = fits ? spare.bytes() : end + options.segmentBytesMin();
     Segment segment = new Segment(number, spare.file(), newSalt(), bytes);
     try {

@@ -1,11 +1,18 @@
 package meridian.storage.segments;
 
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 
 /// The first batch of a segment. It repeats the whole index except the archive, so recovery replays
 /// no earlier segment. It also carries the records that compaction copies forward.
 final class Checkpoint {
+  // Three times the usual sizes in both copies, since a spare may have a third of its target size.
+  private static final long RESERVE_BYTES_PER_ENTRY = 32;
+  private static final long RESERVE_BYTES_PER_VOTE = 256;
+  private static final long RESERVE_BYTES_PER_SHARD = 512;
+
   private final SegmentIndex index;
   private final Batch batch = new Batch();
 
@@ -34,6 +41,24 @@ final class Checkpoint {
           log.entries.forEach(address -> batch.address(relocated(address) - base));
           log.votes.forEach((txn, address) -> batch.voteAt(shard, txn, relocated(address) - base));
         });
+  }
+
+  /// The target size of spares that must hold a checkpoint on a full disk (rule M19).
+  static long reserveBytes(SegmentIndex index) {
+    long bytes = RESERVE_BYTES_PER_SHARD * index.shards.size();
+    for (SegmentIndex.ShardLog log : index.shards.values()) {
+      bytes += RESERVE_BYTES_PER_ENTRY * log.entries.size();
+      bytes += RESERVE_BYTES_PER_VOTE * log.votes.size();
+    }
+    return bytes;
+  }
+
+  /// Whether it leaves a segment of at least this size without live records.
+  boolean freesSegmentOf(long bytes) {
+    Set<Integer> pinned = new LinkedHashSet<>();
+    index.forEachAddress(address -> pinned.add(Address.segment(relocated(address))));
+    return index.segments.values().stream()
+        .anyMatch(segment -> segment.bytes() >= bytes && !pinned.contains(segment.number()));
   }
 
   Batch batch() {

@@ -11,7 +11,8 @@ import meridian.storage.LogStore;
 /// go unnoticed. It holds two copies in separate blocks, which are overwritten one after the other.
 ///
 /// @param sequence increases with each segment
-record Head(long sequence, Segment segment) {
+/// @param durableBytes the segment's batches up to here were complete, so none of them is torn
+record Head(long sequence, Segment segment, long durableBytes) {
   static final String FILE = "HEAD";
 
   private static final String UNFINISHED = FILE + ".new";
@@ -23,14 +24,14 @@ record Head(long sequence, Segment segment) {
     return LongStream.range(0, COPIES)
         .mapToObj(copy -> files.read(FILE, copy * LogFiles.BLOCK_BYTES, LogFiles.BLOCK_BYTES))
         .flatMap(block -> decode(block).stream())
-        .max(Comparator.comparingLong(Head::sequence));
+        .max(Comparator.comparingLong(Head::sequence).thenComparingLong(Head::durableBytes));
   }
 
   private static Optional<Head> decode(byte[] block) {
     byte[] body = Arrays.copyOf(block, BODY_BYTES);
     var in = new Varints.Reader(body);
     return Segment.crc(body) == ByteBuffer.wrap(block).getInt(BODY_BYTES)
-        ? Optional.of(new Head(in.next(), Segment.readFrom(in)))
+        ? Optional.of(new Head(in.next(), Segment.readFrom(in), in.next()))
         : Optional.empty();
   }
 
@@ -48,6 +49,13 @@ record Head(long sequence, Segment segment) {
     irrevocably(() -> write(files, FILE));
   }
 
+  /// Records that more of the same segment is durable. After a failure, either version is valid.
+  Head advance(LogFiles files, long bytes) {
+    Head next = new Head(sequence, segment, bytes);
+    next.write(files, FILE);
+    return next;
+  }
+
   /// `NoSpace` promises that nothing has changed, which is unknown after such a step.
   private static void irrevocably(Runnable step) {
     try {
@@ -60,7 +68,7 @@ record Head(long sequence, Segment segment) {
   private void write(LogFiles files, String name) {
     var out = new Varints.Writer().put(sequence);
     segment.writeTo(out);
-    byte[] body = Arrays.copyOf(out.toArray(), BODY_BYTES);
+    byte[] body = Arrays.copyOf(out.put(durableBytes).toArray(), BODY_BYTES);
     byte[] block =
         ByteBuffer.allocate(LogFiles.BLOCK_BYTES).put(body).putInt(Segment.crc(body)).array();
     try (LogFiles.Output file = files.open(name)) {

@@ -7,8 +7,8 @@ import meridian.storage.cells.ArchiveIndex;
 
 /// Rebuilds the index from the newest segment, and tells a torn write from damage (rule M16).
 ///
-/// A batch is torn only if one of its sectors was never written and nothing was written after it.
-/// Every other batch may have been acknowledged.
+/// A batch is torn only if one of its sectors was never written, nothing was written after it, and
+/// HEAD does not record it as durable. Every other batch may have been acknowledged.
 final class HeadReplay {
   private record Header(int operationsOffset, int operationsBytes, long end) {}
 
@@ -30,25 +30,27 @@ final class HeadReplay {
   static Head recover(LogFiles files, SegmentIndex index) {
     Head head =
         Head.read(files).orElseThrow(() -> unusable(files, Head.FILE + " is missing or damaged"));
-    new HeadReplay(files, head.segment(), index).run();
-    head.overwrite(files);
+    long end = new HeadReplay(files, head.segment(), index).run(head.durableBytes());
+    Head advanced = head.advance(files, end);
     files.syncDirectory();
-    return head;
+    return advanced;
   }
 
-  private void run() {
+  /// Returns the position at which the log ends.
+  private long run(long durableBytes) {
     if (files.size(segment.name()) < segment.bytes()) {
       throw unusable(files, segment.name() + " is missing or truncated");
     }
     long last = 0;
     long end = replay(0); // The checkpoint was durable before HEAD named it.
-    while (end < segment.bytes() && !isTornOrAbsent(end)) {
+    while (end < durableBytes || (end < segment.bytes() && !isTornOrAbsent(end))) {
       last = end;
       end = replay(last);
     }
     index.add(segment);
     index.archive = ArchiveIndex.EMPTY;
     rewrite(Math.max(last, end - LogFiles.TRANSFER_BYTES_MAX), end);
+    return end;
   }
 
   /// Applies a batch, and returns the position of the next.

@@ -70,11 +70,6 @@ final class SegmentIndex {
     return number;
   }
 
-  /// The number of addresses in a checkpoint.
-  long records() {
-    return shards.values().stream().mapToLong(log -> log.entries.size() + log.votes.size()).sum();
-  }
-
   long segmentBytes() {
     return segments.values().stream().mapToLong(Segment::bytes).sum();
   }

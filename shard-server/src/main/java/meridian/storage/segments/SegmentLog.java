@@ -18,7 +18,7 @@ public final class SegmentLog implements LogStore {
   public static final String HEAD_FILE = Head.FILE;
 
   /// The log shrinks after this many calls of `idle`, unless it was busy in between.
-  private static final int IDLE_CALLS = 16;
+  static final int IDLE_CALLS = 16;
 
   private static final long BUSY_BYTES = 4L * IDLE_CALLS * LogFiles.BLOCK_BYTES;
 
@@ -96,6 +96,7 @@ public final class SegmentLog implements LogStore {
         boolean wasBusy = recentBytes > BUSY_BYTES;
         idleCalls = 0;
         recentBytes = 0;
+        writing(appender::recordEnd);
         if (!wasBusy) {
           writing(appender::shrink);
         }
@@ -127,6 +128,7 @@ public final class SegmentLog implements LogStore {
     try (files;
         appender) {
       writing(appender::seal);
+      writing(appender::recordEnd);
     } catch (NoSpace | LogFiles.Failure unsealed) {
       // All commits are durable, and the next start proceeds as after a crash.
     } finally {

@@ -20,6 +20,10 @@ final class SegmentWriter implements AutoCloseable {
     this.file = files.open(segment.name());
   }
 
+  long bytesWritten() {
+    return position;
+  }
+
   long bytesLeft() {
     return segment.bytes() - position;
   }

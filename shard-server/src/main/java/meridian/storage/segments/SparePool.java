@@ -73,10 +73,10 @@ final class SparePool {
   }
 
   /// @throws LogStore.NoSpace if the reserve is incomplete and cannot be restored
-  void requireReserve() {
+  void requireReserve(long bytes) {
     awaitPending();
     while (spares.size() < RESERVE_FILES) {
-      spares.add(allocate(++lastFile, targetBytes));
+      spares.add(allocate(++lastFile, wholeBlocks(bytes)));
     }
   }
 

@@ -93,6 +93,23 @@ class DiskLogFilesTest {
     assertThrows(StoreUnusable.class, () -> DataDirectory.open(folder, IDENTITY));
   }
 
+  @Test
+  void segmentsThatARestoreLeftBehindDoNotReplaceTheRestoredLog() throws IOException {
+    Path legacy = folder.resolve("log/data.mdb");
+    try (DataDirectory directory = DataDirectory.open(folder, IDENTITY);
+        LogStore log = LmdbStores.openLog(directory, MapLimits.DEFAULT)) {
+      byte[] copy = Files.readAllBytes(legacy);
+      directory.use(Feature.SEGMENT_LOG, "0.3.0");
+      commit(log, List.of(new LogWrite.Cut(Samples.shard(1), 1)));
+      Files.write(legacy, copy);
+      Files.writeString(folder.resolve("FORMAT"), DataDirectory.FORMAT);
+    }
+    try (DataDirectory directory = DataDirectory.open(folder, IDENTITY)) {
+      assertThrows(StoreUnusable.class, () -> LmdbStores.open(directory, MapLimits.DEFAULT, true));
+      assertTrue(Files.exists(legacy));
+    }
+  }
+
   private void commit(LogStore log, List<LogWrite> batch) {
     log.commit(batch);
     model.take(batch);

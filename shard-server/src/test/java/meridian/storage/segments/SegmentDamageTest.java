@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import meridian.log.Ballot;
 import meridian.model.NodeId;
 import meridian.storage.LogStore;
@@ -24,10 +25,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SegmentDamageTest {
   private final LogBench bench = new LogBench(1);
 
-  /// Leaves a checkpoint in the first block, and an unsealed batch in the second.
-  private byte[] segmentWithOneBatch() {
+  /// Leaves a checkpoint and a batch in the first two blocks, and an unsealed batch in the third.
+  private byte[] segmentWithUnsealedBatch() {
     bench.append(OTHER, 10);
     bench.reopen();
+    bench.commit(new LogWrite.Repaired(OTHER));
     Ballot ballot = new Ballot(7, new NodeId(1));
     bench.commit(
         new LogWrite.Ballots(SHARD, ballot, ballot),
@@ -37,15 +39,17 @@ class SegmentDamageTest {
 
   @Test
   void aFlippedBitInTheLastBatchIsNeverTakenForATornWrite() {
-    byte[] file = segmentWithOneBatch();
+    byte[] file = segmentWithUnsealedBatch();
     RecoveredLog whole = Samples.recovered(bench.model.logs(), SHARD);
     RecoveredLog damaged =
         new RecoveredLog(whole.promised(), whole.logBallot(), 0, List.of(), true);
+    byte[] head = bench.files.content(Head.FILE).clone();
     int reported = 0;
     for (int at = 0;
-        at < 2 * LogFiles.BLOCK_BYTES;
+        at < 3 * LogFiles.BLOCK_BYTES;
         at += at % LogFiles.BLOCK_BYTES < 700 ? 1 : 61) {
       file[at] ^= (byte) (1 << (at % 8));
+      System.arraycopy(head, 0, bench.files.content(Head.FILE), 0, head.length);
       LogStore log = bench.reopen();
       assertEquals(
           log.damage().isEmpty() ? whole : damaged, Samples.recovered(log, SHARD), "byte " + at);
@@ -58,7 +62,7 @@ class SegmentDamageTest {
 
   @Test
   void anySubsetOfTheLastBatchIsATornWrite() {
-    byte[] file = segmentWithOneBatch();
+    byte[] file = segmentWithUnsealedBatch();
     byte[] intact = file.clone();
     for (int lost = 1; lost < 1 << 8; lost++) {
       System.arraycopy(intact, 0, file, 0, file.length);
@@ -74,7 +78,7 @@ class SegmentDamageTest {
 
   @Test
   void aLostSectorOfASealedBatchIsDamage() {
-    byte[] file = segmentWithOneBatch();
+    byte[] file = segmentWithUnsealedBatch();
     bench.log.idle();
     loseSector(file, 1);
     assertUnusable();
@@ -82,10 +86,44 @@ class SegmentDamageTest {
     assertUnusable();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"shutdown", "recovery", "idling"})
+  void aTailThatIsLostWithItsSealIsDamageAfter(String event) {
+    byte[] file = segmentWithUnsealedBatch();
+    switch (event) {
+      case "shutdown" -> bench.log.close();
+      case "recovery" -> bench.reopen();
+      default -> IntStream.range(0, SegmentLog.IDLE_CALLS).forEach(_ -> bench.log.idle());
+    }
+    Arrays.fill(file, 2 * LogFiles.BLOCK_BYTES, file.length, (byte) 0);
+    assertUnusable();
+  }
+
+  @Test
+  void theBatchThatStartedASegmentIsNeverTorn() {
+    byte[] file = segmentWithUnsealedBatch();
+    Arrays.fill(file, LogFiles.BLOCK_BYTES, file.length, (byte) 0);
+    assertUnusable();
+  }
+
+  @Test
+  void sparesMayBeDeletedWhileTheLogIsOpen() {
+    bench.append(SHARD, 10);
+    String first = bench.newestSegment();
+    Segment.filesIn(bench.files).stream()
+        .map(Segment::name)
+        .filter(name -> !name.equals(first))
+        .forEach(bench.files::delete);
+    while (bench.newestSegment().equals(first)) {
+      bench.append(SHARD, 10);
+    }
+    bench.assertSurvivesPowerLoss();
+  }
+
   @Test
   void aMissingOrTruncatedNewestSegmentIsDamage() {
-    segmentWithOneBatch();
-    bench.files.truncate(bench.newestSegment(), LogFiles.BLOCK_BYTES);
+    segmentWithUnsealedBatch();
+    bench.files.truncate(bench.newestSegment(), 2 * LogFiles.BLOCK_BYTES);
     assertUnusable();
     bench.files.delete(bench.newestSegment());
     assertUnusable();
@@ -95,7 +133,7 @@ class SegmentDamageTest {
   void aMissingOlderSegmentDamagesOnlyItsShardsUntilTheyAreRepaired() {
     bench.commit(new LogWrite.Vote(Samples.shard(3), Samples.vote(bench.random)));
     String older = bench.newestSegment();
-    segmentWithOneBatch();
+    segmentWithUnsealedBatch();
     bench.files.delete(older);
     assertEquals(2, bench.reopen().damage().size());
     bench.append(SHARD, 10);
@@ -109,7 +147,7 @@ class SegmentDamageTest {
 
   @Test
   void oneCopyOfTheHeadSufficesButNoneIsDamage() {
-    segmentWithOneBatch();
+    segmentWithUnsealedBatch();
     for (int copy = 0; copy < 2; copy++) {
       bench.files.content(Head.FILE)[copy * LogFiles.BLOCK_BYTES] ^= 1;
       bench.assertSurvivesPowerLoss();
@@ -132,8 +170,8 @@ class SegmentDamageTest {
     assertTrue(Samples.recovered(bench.reopen(), SHARD).damaged());
   }
 
-  private static void loseSector(byte[] file, int ofSecondBlock) {
-    int at = LogFiles.BLOCK_BYTES + ofSecondBlock * LogFiles.SECTOR_BYTES;
+  private static void loseSector(byte[] file, int ofThirdBlock) {
+    int at = 2 * LogFiles.BLOCK_BYTES + ofThirdBlock * LogFiles.SECTOR_BYTES;
     Arrays.fill(file, at, at + LogFiles.SECTOR_BYTES, (byte) 0);
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import meridian.log.LogEntry;
 import meridian.model.Timestamp;
@@ -93,6 +94,26 @@ class SegmentLogTest extends LogStoreContract {
     bench.files.setCapacity(0);
     reopen().commit(List.of(new LogWrite.Cut(SHARD, 19_999)));
     assertEquals(List.of(20_000L), slotsOf(SHARD));
+  }
+
+  @Test
+  void theReserveHoldsTheCheckpointOfManyEmptyShards() {
+    bench.commit(
+        IntStream.rangeClosed(1, 1_000)
+            .<LogWrite>mapToObj(shard -> new LogWrite.Cut(Samples.shard(shard), 1))
+            .toList());
+    bench.files.setCapacity(0);
+    reopen();
+    bench.commit(new LogWrite.ClockBound(new Timestamp(1)));
+    bench.assertSurvivesPowerLoss();
+  }
+
+  @Test
+  void aSparseLogCompactsItselfOnAFullDisk() {
+    bench.append(SHARD, 1);
+    bench.files.setCapacity(bench.files.usedBytes());
+    IntStream.range(0, 50).forEach(_ -> bench.append(SHARD, 1));
+    bench.assertSurvivesPowerLoss();
   }
 
   @Test
