@@ -97,7 +97,7 @@ final class SoakCluster implements AutoCloseable {
   }
 
   /// Whatever is kept for a while is kept for a short one, so that it is level before growth is
-  /// measured.
+  /// measured. The segments and spares of the log follow its retained entries, in steps.
   private String config(int node, long headroomMib) {
     return """
         node: %d
@@ -109,7 +109,7 @@ final class SoakCluster implements AutoCloseable {
           snapshots: 1s
           flush-after: 2s
           flush-bytes: 1MiB
-          retained-entries: 500
+          retained-entries: 100
         """
         .formatted(node, node, ports.get(NODES + node - 1), headroomMib);
   }
