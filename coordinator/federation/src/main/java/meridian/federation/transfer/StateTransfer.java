@@ -20,7 +20,6 @@ import meridian.storage.StateReader;
 import meridian.storage.Tables;
 import meridian.storage.TxnRecord;
 import meridian.storage.records.Records;
-import org.springframework.core.env.Environment;
 
 /// Has the shard log a checkpoint, and replaces the stored state with it. The old state is erased
 /// only when peers have confirmed the manifest.

@@ -145,6 +145,7 @@ final class PartVote {
         : Optional.empty();
   }
 
+  /// Reports a conflict. Coordinators take an overload to concern all keys of the shard.
   private Optional<AbortReason> coolingOff(int member) {
     List<KeyRange> barred = tip.locks().barredKeys(member, tip.time());
     if (barred.isEmpty()) {
@@ -159,7 +160,7 @@ final class PartVote {
         .map(
             keys ->
                 AbortReason.at(
-                    AbortReason.Kind.OVERLOADED,
+                    AbortReason.Kind.LOCK_CONFLICT,
                     keys.start(),
                     "the member has recently locked this key for over a second: retry later"));
   }

@@ -149,6 +149,16 @@ class FederatedNodeTest {
     assertInstanceOf(Outcome.Unknown.class, resolve(1, txn));
   }
 
+  @Test
+  void coolingOffLeavesAMembersOtherKeysWritable() {
+    federation.lie(2, ByzantineFault.SILENT);
+    federation.put(1, "locked during a view change", "a", "z");
+    federation.run(100);
+    var refused = (ClientMessage.Ended) federation.commit(1, List.of(new Write.Delete(Key.utf8("a")), new Write.Delete(Key.utf8("z"))));
+    assertInstanceOf(Outcome.Aborted.class, refused.outcome());
+    federation.put(1, "unrelated", "y");
+  }
+
   private Outcome resolve(int server, TxnId txn) {
     return ((ClientMessage.Ended)
             federation.ask(

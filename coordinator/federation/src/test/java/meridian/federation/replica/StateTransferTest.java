@@ -169,6 +169,16 @@ class StateTransferTest {
   }
 
   @Test
+  void aLostCheckpointRequestIsRepeated() {
+    net.drops = packet -> packet.message() instanceof ReplicaMessage.Submit;
+    site.replica.transferState(CONFIGURATION);
+    net.run(100);
+    net.drops = _ -> false;
+    countFor(3_000);
+    assertRestored();
+  }
+
+  @Test
   void damagedTablesCauseATransfer() {
     assertTrue(site.disk.corruptTables(S1, new Random(1)));
     site.restart();

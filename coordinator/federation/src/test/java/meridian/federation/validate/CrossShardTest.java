@@ -148,10 +148,11 @@ class CrossShardTest {
     one.vote(across(txn, S1));
     one.after(3_000);
     one.commit(decide(two.receipt(signed(across(txn, S2)))));
-    assertEquals(AbortReason.Kind.OVERLOADED, one.refusal(across(one.id(1), S1)));
-    assertInstanceOf(Decision.Commit.class, one.vote(across(one.id(2), S1)));
-    one.after(3_000);
     assertEquals(AbortReason.Kind.LOCK_CONFLICT, one.refusal(across(one.id(1), S1)));
+    TxnId other = one.id(2);
+    assertInstanceOf(Decision.Commit.class, one.vote(across(other, S1)));
+    one.after(3_000);
+    assertEquals(new Decision.Abort(AbortReason.heldBy(Key.utf8("a"), other)), one.vote(across(one.id(1), S1)));
   }
 
   @Test
