@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import meridian.federation.membership.Member;
 import meridian.federation.membership.Server;
-import meridian.federation.membership.SignatureScheme;
 import meridian.federation.node.FederatedNode;
 import meridian.federation.node.FederatedWire;
 import meridian.federation.node.ServerIdentity;
@@ -37,14 +36,7 @@ final class FederatedCluster {
     this.world = new World(plan.seed(), new FederatedWire(), plan::oneWayMicros, trace);
     for (Member member : plan.first().members()) {
       for (Server server : member.servers()) {
-        add(
-            server.id(),
-            new ServerIdentity(
-                plan.first(),
-                SignatureScheme.SIMULATED,
-                member,
-                server.id(),
-                FederatedPlan.signer(server.id(), 0)));
+        add(server.id(), plan.identity(member, server.id(), FederatedPlan.signer(server.id(), 0)));
       }
     }
   }

@@ -26,7 +26,10 @@ enum FederatedMark {
   BLOCK_FETCHES,
   REPAIR_FETCHES,
   TRANSFER_FETCHES,
-  GARBAGE_COLLECTIONS;
+  GARBAGE_COLLECTIONS,
+  RIGHTS_CHANGES,
+  KEY_CHANGES,
+  MEMBER_CHANGES;
 
   private final String label = name().toLowerCase(Locale.ROOT).replace('_', ' ');
 

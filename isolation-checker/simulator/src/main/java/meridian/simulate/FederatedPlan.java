@@ -16,6 +16,7 @@ import meridian.federation.membership.Procedure;
 import meridian.federation.membership.Server;
 import meridian.federation.membership.SignatureScheme;
 import meridian.federation.membership.SigningDomain;
+import meridian.federation.node.ServerIdentity;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.Value;
@@ -158,6 +159,10 @@ record FederatedPlan(
   /// Whether the federation also tolerates an honest server that has lost its data.
   boolean toleratesLoss() {
     return faulty.size() < first.faultsMax();
+  }
+
+  ServerIdentity identity(Member member, NodeId server, Signer signer) {
+    return new ServerIdentity(first, SignatureScheme.SIMULATED, member, server, signer);
   }
 
   SigningDomain domain() {

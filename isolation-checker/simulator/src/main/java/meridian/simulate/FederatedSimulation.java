@@ -39,6 +39,7 @@ final class FederatedSimulation {
   private final FederatedChains chains;
   private final FederatedVotes votes;
   private final FederatedNotes notes;
+  private final FederatedOperator operator;
   private final FederatedClients clients;
 
   private FederatedSimulation(FederatedPlan plan, Trace trace) {
@@ -51,6 +52,7 @@ final class FederatedSimulation {
     this.outcomes = new FederatedOutcomes(cluster);
     this.chains = new FederatedChains(cluster, this::applied);
     this.votes = new FederatedVotes(cluster, chains);
+    this.operator = new FederatedOperator(cluster);
     this.notes = new FederatedNotes(cluster);
     this.clients =
         new FederatedClients(
@@ -117,6 +119,7 @@ final class FederatedSimulation {
     var faults = new FederatedFaults(cluster, clients.ids());
     faults.injectUntil(endMicros);
     notes.submitUntil(endMicros);
+    operator.schedule(endMicros, faults.victim());
     await(() -> unless(world.nowMicros() >= endMicros, "the faults go on"));
     faults.heal();
   }
@@ -124,6 +127,7 @@ final class FederatedSimulation {
   /// Commits resume and locks are released while all attacks continue.
   private void awaitRecovery() {
     Supplier<Optional<String>> locks = outcomes.heldLocks();
+    await(operator::unfinished);
     clients.probe();
     await(clients::unansweredProbe);
     stage.stop();

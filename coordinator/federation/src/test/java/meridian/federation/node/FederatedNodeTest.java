@@ -154,7 +154,10 @@ class FederatedNodeTest {
     federation.lie(2, ByzantineFault.SILENT);
     federation.put(1, "locked during a view change", "a", "z");
     federation.run(100);
-    var refused = (ClientMessage.Ended) federation.commit(1, List.of(new Write.Delete(Key.utf8("a")), new Write.Delete(Key.utf8("z"))));
+    var refused =
+        (ClientMessage.Ended)
+            federation.commit(
+                1, List.of(new Write.Delete(Key.utf8("a")), new Write.Delete(Key.utf8("z"))));
     assertInstanceOf(Outcome.Aborted.class, refused.outcome());
     federation.put(1, "unrelated", "y");
   }

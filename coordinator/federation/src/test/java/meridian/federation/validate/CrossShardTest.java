@@ -152,7 +152,9 @@ class CrossShardTest {
     TxnId other = one.id(2);
     assertInstanceOf(Decision.Commit.class, one.vote(across(other, S1)));
     one.after(3_000);
-    assertEquals(new Decision.Abort(AbortReason.heldBy(Key.utf8("a"), other)), one.vote(across(one.id(1), S1)));
+    assertEquals(
+        new Decision.Abort(AbortReason.heldBy(Key.utf8("a"), other)),
+        one.vote(across(one.id(1), S1)));
   }
 
   @Test
