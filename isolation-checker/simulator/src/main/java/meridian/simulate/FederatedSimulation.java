@@ -18,7 +18,7 @@ import meridian.sim.World;
 import meridian.simulate.byzantine.AttackKind;
 
 /// One run of a federation: production servers and clients, with Byzantine members and ordinary
-final class FederatedSimulation {
+public final class FederatedSimulation {
   private static final long SECONDS = 1_000_000;
   private static final long POLL_MICROS = 100_000;
 
@@ -73,8 +73,12 @@ final class FederatedSimulation {
     world.observe(votes);
   }
 
+  /// Runs and checks one seed.
+  ///
   /// @throws SimulationFailed if a check fails
-  static Summary run(FederatedPlan plan, Optional<Consumer<String>> printer) {
+  public static Summary run(
+      long seed, int members, boolean isSwarm, Optional<Consumer<String>> printer) {
+    FederatedPlan plan = FederatedPlan.draw(seed, members, isSwarm);
     try {
       return new FederatedSimulation(plan, printer.map(Trace::to).orElseGet(Trace::silent)).run();
     } catch (RuntimeException failure) {

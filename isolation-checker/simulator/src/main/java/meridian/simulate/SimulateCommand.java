@@ -176,8 +176,7 @@ public final class SimulateCommand implements Callable<Integer> {
   private Summary run(
       long number, Optional<Simulation.Electors> sizes, Optional<Consumer<String>> printer) {
     if (federation.isPresent()) {
-      return FederatedSimulation.run(
-          FederatedPlan.draw(number, federation.get(), isSwarm), printer);
+      return FederatedSimulation.run(number, federation.get(), isSwarm, printer);
     }
     if (isControl) {
       return ControlSimulation.run(number, workload.equals(LedgerChecks.WORKLOAD), printer);

@@ -2,6 +2,7 @@ package meridian.mutants;
 
 import java.util.Optional;
 import meridian.simulate.ControlSimulation;
+import meridian.simulate.FederatedSimulation;
 import meridian.simulate.Simulation;
 import meridian.simulate.SimulationFailed;
 import meridian.simulate.Swarm;
@@ -24,6 +25,11 @@ public final class Judge {
   /// The same of its run of the control plane.
   public static Optional<String> control(Long seed) {
     return run(() -> ControlSimulation.run(seed, Optional.empty()));
+  }
+
+  /// The same of its swarm run of a federation.
+  public static Optional<String> federation(Long seed) {
+    return run(() -> FederatedSimulation.run(seed, 4, true, Optional.empty()));
   }
 
   private static Optional<String> run(Runnable simulation) {

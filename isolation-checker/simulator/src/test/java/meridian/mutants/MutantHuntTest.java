@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 /// those; each with `-Dmeridian.mutants.seeds=N` runs at most, else 500. The runs are swarm runs,
 /// full ones with `-Dmeridian.mutants.full`, or those of the control plane with
 /// `-Dmeridian.mutants.control`. `-Dmeridian.mutants=released` hunts the faults of release 0.1.0.
+/// `-Dmeridian.mutants.federation` uses the swarm runs of a federation.
 @Tag("slow")
 class MutantHuntTest {
   private static final long SEEDS_MAX = 500;
@@ -126,7 +127,9 @@ class MutantHuntTest {
     String kind =
         Boolean.getBoolean("meridian.mutants.control")
             ? "control"
-            : Boolean.getBoolean("meridian.mutants.full") ? "seed" : "swarm";
+            : Boolean.getBoolean("meridian.mutants.federation")
+                ? "federation"
+                : Boolean.getBoolean("meridian.mutants.full") ? "seed" : "swarm";
     long seedsMax = Long.getLong("meridian.mutants.seeds", SEEDS_MAX);
     List<MutantHunt.Result> results =
         sideBySide(

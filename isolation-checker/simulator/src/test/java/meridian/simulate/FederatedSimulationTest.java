@@ -19,9 +19,9 @@ import picocli.CommandLine;
 class FederatedSimulationTest {
   @Test
   void aSeedPassesAndReproducesItsRun() {
-    Summary first = FederatedSimulation.run(FederatedPlan.draw(1, 4, true), Optional.empty());
+    Summary first = FederatedSimulation.run(1, 4, true, Optional.empty());
     assertTrue(first.commits() > 10, first::line);
-    assertEquals(first, FederatedSimulation.run(FederatedPlan.draw(1, 4, true), Optional.empty()));
+    assertEquals(first, FederatedSimulation.run(1, 4, true, Optional.empty()));
   }
 
   @Test
