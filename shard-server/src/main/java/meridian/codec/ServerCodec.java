@@ -48,10 +48,16 @@ final class ServerCodec {
     out.number(3, load.loopPercent());
     out.number(4, load.idlePercent());
     out.flag(5, load.keepsSpread());
+    ModelCodec.shards(out, 6, load.pinned());
   }
 
   private static ServerLoad load(WireReader in) throws BadMessage {
     return new ServerLoad(
-        in.smallNatural(1), in.natural(2), in.smallNatural(3), in.smallNatural(4), in.flag(5));
+        in.smallNatural(1),
+        in.natural(2),
+        in.smallNatural(3),
+        in.smallNatural(4),
+        in.flag(5),
+        ModelCodec.shards(in, 6));
   }
 }

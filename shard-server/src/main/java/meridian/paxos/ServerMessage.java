@@ -19,9 +19,19 @@ public sealed interface ServerMessage extends Message {
   /// @param loopPercent the CPU time of its event loop, in percent of one core
   /// @param idlePercent the idle CPU time of its machine, in percent of one core
   /// @param keepsSpread whether it has shed leaders, and the load has not fallen since
+  /// @param pinned the shards for which it knows a pin, and which it would hand back
   record ServerLoad(
-      int leaders, long requests, int loopPercent, int idlePercent, boolean keepsSpread)
-      implements ServerMessage {}
+      int leaders,
+      long requests,
+      int loopPercent,
+      int idlePercent,
+      boolean keepsSpread,
+      List<ShardId> pinned)
+      implements ServerMessage {
+    public ServerLoad {
+      pinned = List.copyOf(pinned);
+    }
+  }
 
   /// The sender still leads these idle shards. It is not answered (rule B10).
   record Heartbeat(List<Led> shards) implements ServerMessage {

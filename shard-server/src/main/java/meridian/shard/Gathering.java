@@ -52,13 +52,14 @@ final class Gathering {
     roundMicros = now.monotonicMicros();
     pausedRounds = Math.max(0, pausedRounds - 1);
     switch (pausedRounds > 0 ? GatheringHost.Mode.ABSTAIN : host.mode()) {
-      case GATHER -> gather(leaders(replicas), now, out);
+      case GATHER -> gather(replicas, now, out);
       case SPREAD -> spread(replicas, now, out);
       case ABSTAIN -> {}
     }
   }
 
-  private void gather(List<LeaderMover> leaders, Now now, Effects out) {
+  private void gather(Collection<ShardReplica> replicas, Now now, Effects out) {
+    List<LeaderMover> leaders = leaders(replicas);
     spreadingRounds = PAUSE_ROUNDS;
     leaders.forEach(leader -> leader.yieldToGathering(nearby, host.nearMicros(), now));
     if (nearby.all().isEmpty()) {
@@ -66,7 +67,9 @@ final class Gathering {
     }
     Map<ShardId, NodeId> moves =
         planner.plan(
-            leaders.stream().map(leader -> leader.describe(nearby, now)).toList(), host.usage());
+            leaders.stream().map(leader -> leader.describe(nearby, now)).toList(),
+            pinned(replicas),
+            host.usage());
     nearby.all().forEach(server -> out.send(server, planner.report()));
     for (LeaderMover leader : leaders) {
       Optional.ofNullable(moves.get(leader.shard())).ifPresent(to -> leader.handOver(to, now, out));
@@ -78,6 +81,14 @@ final class Gathering {
       spreadingRounds--;
       leaders(replicas).forEach(leader -> leader.returnToFirst(nearby, now, out));
     }
+  }
+
+  /// Replicas can disagree about pins, because a restart forgets those of `admin pin-leader`.
+  private static List<ShardId> pinned(Collection<ShardReplica> replicas) {
+    return replicas.stream()
+        .filter(one -> one.mover().pinned().isPresent())
+        .map(ShardReplica::id)
+        .toList();
   }
 
   private static List<LeaderMover> leaders(Collection<ShardReplica> replicas) {

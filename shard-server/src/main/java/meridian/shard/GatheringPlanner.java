@@ -42,18 +42,23 @@ final class GatheringPlanner {
 
   static final int BUSY_ROUNDS = 10;
   static final int CALM_ROUNDS = 120;
+  private static final int CALM_ROUNDS_MAX = 64 * CALM_ROUNDS;
 
   /// A new leader needs about this long to count its requests.
   private static final int SHED_REST_ROUNDS = 60;
 
   private final NodeId self;
   private final Map<NodeId, Report> reports = new TreeMap<>();
-  private ServerLoad own = new ServerLoad(0, 0, 0, 0, false);
+  private ServerLoad own = new ServerLoad(0, 0, 0, 0, false, List.of());
   private long round;
   private long changedRound;
   private long shedRound = -SHED_REST_ROUNDS;
   private int busyRounds;
   private int calmRounds;
+  private int calmRoundsNeeded = CALM_ROUNDS;
+
+  /// When it last allowed leaders to gather again.
+  private long calmedRound = -CALM_ROUNDS;
 
   /// The loop's usage when it last shed leaders; zero once the load has fallen.
   private int shedAtPercent;
@@ -75,7 +80,9 @@ final class GatheringPlanner {
   }
 
   /// Returns the handovers of the next round.
-  Map<ShardId, NodeId> plan(List<Led> led, GatheringHost.Usage usage) {
+  ///
+  /// @param pinned the shards for which this server knows a pin
+  Map<ShardId, NodeId> plan(List<Led> led, List<ShardId> pinned, GatheringHost.Usage usage) {
     round++;
     reports.values().removeIf(report -> round - report.round() > REPORT_ROUNDS);
     if (led.size() != own.leaders()) {
@@ -88,7 +95,8 @@ final class GatheringPlanner {
             led.stream().mapToLong(Led::requests).sum(),
             usage.loopPercent(),
             usage.idlePercent(),
-            shedAtPercent > 0);
+            shedAtPercent > 0,
+            pinned);
     busyRounds =
         isBusy() && loads().anyMatch(GatheringPlanner::hasSpareCapacity) ? busyRounds + 1 : 0;
     if (busyRounds >= BUSY_ROUNDS && round - shedRound >= SHED_REST_ROUNDS) {
@@ -113,7 +121,8 @@ final class GatheringPlanner {
         usage.loopPercent()
             + loads().filter(load -> load.requests() > 0).mapToInt(ServerLoad::loopPercent).sum();
     calmRounds = 3 * total < 2 * shedAtPercent ? calmRounds + 1 : 0;
-    if (calmRounds >= CALM_ROUNDS) {
+    if (calmRounds >= calmRoundsNeeded) {
+      calmedRound = round;
       shedAtPercent = 0;
     }
   }
@@ -160,15 +169,26 @@ final class GatheringPlanner {
         moves.put(one.shard(), target.get());
         given.merge(target.get(), one.requests(), Long::sum);
         kept -= one.requests();
-        shedRound = round;
-        shedAtPercent = Math.min(own.loopPercent(), BUSY_PERCENT);
+        keepSpread();
       }
     }
     return moves;
   }
 
+  /// Faster servers make a load look smaller than it is for this one. If gathering has just
+  /// overloaded it again, the next attempt waits longer.
+  private void keepSpread() {
+    if (shedAtPercent == 0) {
+      boolean isRelapse = round - calmedRound < CALM_ROUNDS;
+      calmRoundsNeeded = isRelapse ? Math.min(4 * calmRoundsNeeded, CALM_ROUNDS_MAX) : CALM_ROUNDS;
+    }
+    shedRound = round;
+    shedAtPercent = Math.min(own.loopPercent(), BUSY_PERCENT);
+  }
+
   private Stream<NodeId> successors(Led one) {
-    return one.successors().stream().filter(reports::containsKey);
+    return one.successors().stream()
+        .filter(node -> reports.containsKey(node) && !loadOf(node).pinned().contains(one.shard()));
   }
 
   private Stream<ServerLoad> loads() {

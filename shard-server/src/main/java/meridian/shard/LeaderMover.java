@@ -33,6 +33,9 @@ final class LeaderMover {
   /// When it was last asked where the leader should be.
   private long askedMicros;
 
+  /// The target of the last handover for gathering, and when another may follow unless it succeeds.
+  private NodeId lastSuccessor = NodeId.NONE;
+
   private long retryMicros;
 
   LeaderMover(ShardId shard, Tuning tuning, Replica replica, LiveLayout layout) {
@@ -93,7 +96,9 @@ final class LeaderMover {
             .filter(leader -> leader.ballot().configuration() == newest.number());
     if (leading.isEmpty()) {
       placement.follow();
-      retryMicros = 0;
+      if (replica.acceptor().logBallot().leader().equals(lastSuccessor)) {
+        retryMicros = 0;
+      }
       return;
     }
     NodeId self = replica.membership().self();
@@ -123,14 +128,19 @@ final class LeaderMover {
     NodeId self = replica.membership().self();
     placement.yieldToGathering(
         node -> node.equals(self) || nearby.contains(node),
-        node -> node.equals(self) || leader.hears(node, now),
+        node ->
+            node.equals(self)
+                || !leader.barrierChosen()
+                || (leader.isReady(node, now) && leader.hasRoom(node)),
         nearMicros);
   }
 
-  /// This replica must lead.
+  /// Must follow `yieldToGathering`.
   GatheringPlanner.Led describe(NearbyServers nearby, Now now) {
     return new GatheringPlanner.Led(
-        shard, placement.requests(now.monotonicMicros()), successors(nearby, now));
+        shard,
+        placement.requests(now.monotonicMicros()),
+        placement.awaitsDistantFirst() ? List.of() : successors(nearby, now));
   }
 
   void returnToFirst(NearbyServers nearby, Now now, Effects out) {
@@ -141,6 +151,7 @@ final class LeaderMover {
   }
 
   void handOver(NodeId successor, Now now, Effects out) {
+    lastSuccessor = successor;
     retryMicros = now.monotonicMicros() + RETRY_MICROS;
     replica.on(
         new PaxosMessage.TransferLeader(shard, successor), replica.membership().self(), now, out);

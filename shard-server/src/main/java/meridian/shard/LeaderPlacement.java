@@ -132,13 +132,18 @@ final class LeaderPlacement {
     return !policy.on() && pinned().isEmpty();
   }
 
+  /// Whether the shard is to go back to a distant first replica. A successor would not know that.
+  boolean awaitsDistantFirst() {
+    return firstWasAway && !isNearFirst;
+  }
+
   long requests(long nowMicros) {
     return Math.round(load.weight(nowMicros));
   }
 
   /// While leaders gather, any server near the first replica may lead in its place (rule B9). So a
   /// nearby leader does not return the shard, and a distant one also does if such a server has
-  /// failed.
+  /// failed or run out of disk space.
   void yieldToGathering(Predicate<NodeId> isNear, Predicate<NodeId> isUp, long nearMicros) {
     NodeId first = replicas.getFirst();
     isNearFirst = isNear.test(first);
@@ -176,7 +181,7 @@ final class LeaderPlacement {
     Predicate<NodeId> isReady = isUp.and(hasRoom);
     NodeId first = replicas.getFirst();
     firstWasAway |= !first.equals(self) && !isReady.test(first);
-    boolean returns = firstWasAway && !isNearFirst;
+    boolean returns = awaitsDistantFirst();
     isNearFirst = false;
     if (!hasRoom.test(self)) {
       return relief(isReady, nowMicros);

@@ -1,6 +1,7 @@
 package meridian.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ class GatheringPlannerTest {
       SERVERS.stream().map(GatheringPlanner::new).toList();
   private final Map<ShardId, NodeId> leaders = new TreeMap<>();
   private int hotShards = 6;
+  private int speedOfOthers = 1;
 
   @BeforeEach
   void leadersGatherWithinFourRoundsEvenOnSaturatedCores() {
@@ -59,6 +61,13 @@ class GatheringPlannerTest {
     assertEquals(0, run(200, 95, 200));
   }
 
+  @Test
+  void aSlowServerThatAttractsLeadersDoesSoEverMoreRarely() {
+    speedOfOthers = 4;
+    run(2_000, 12, 200);
+    assertTrue(run(1_500, 12, 200) <= 8);
+  }
+
   /// Returns the number of handovers.
   private int run(int rounds, int percentPerShard, int idlePercent) {
     int handovers = 0;
@@ -67,10 +76,14 @@ class GatheringPlannerTest {
       for (int i = 0; i < 3; i++) {
         List<GatheringPlanner.Led> led = led(SERVERS.get(i), percentPerShard);
         long percent = 5 + led.stream().mapToLong(GatheringPlanner.Led::requests).sum();
+        percent /= i == 0 ? 1 : speedOfOthers;
         moves.putAll(
             planners
                 .get(i)
-                .plan(led, new GatheringHost.Usage(Math.clamp(percent, 0, 100), idlePercent)));
+                .plan(
+                    led,
+                    List.of(),
+                    new GatheringHost.Usage(Math.clamp(percent, 0, 100), idlePercent)));
       }
       for (int i = 0; i < 3; i++) {
         planners.get((i + 1) % 3).heard(SERVERS.get(i), planners.get(i).report());

@@ -20,6 +20,7 @@ import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.node.Input;
+import meridian.node.Room;
 import meridian.paxos.Distances;
 import meridian.paxos.PaxosMessage;
 import meridian.paxos.ServerMessage;
@@ -123,6 +124,50 @@ class GatheringTest {
     assertEquals(C, ballot(1).leader());
     bench.run(5_000_000, A, C);
     assertEquals(A, ballot(1).leader());
+  }
+
+  /// As after a restart of A, which forgets the pins that it was sent.
+  @Test
+  void aPinThatThePinnedServerDoesNotKnowMovesNoLeader() {
+    bench.step(B, new Input.Deliver(B, Timestamp.ZERO, new ParticipantMessage.PinLeader(SHARD, A)));
+    assertEquals(List.of(A, B, B, C), leadersAfter(1));
+    leadersAfter(12);
+    assertEquals(0, handovers());
+  }
+
+  @Test
+  void aSuccessorThatCannotWinIsNotTriedAgainAtOnce() {
+    leadersAfter(1);
+    bench.lost =
+        letter ->
+            (letter.to().equals(B) && letter.message() instanceof PaxosMessage.Promise)
+                || (!letter.from().equals(A) && letter.message() instanceof PaxosMessage.PreVote);
+    leadersAfter(15);
+    assertEquals(1, handovers());
+  }
+
+  @Test
+  void aShardThatAFullDiskSentFarAwayReturns() {
+    leadersAfter(3);
+    bench.run(700_000, B, C);
+    bench.step(B, new Input.RoomLeft(Room.LAST));
+    assertEquals(C, leadersAfter(1).getFirst());
+    assertEquals(A, leadersAfter(6).getFirst());
+  }
+
+  @Test
+  void aShardReturnsToItsDistantFirstReplicaInsteadOfGathering() {
+    leadersAfter(3);
+    bench.lost =
+        letter -> !letter.from().equals(A) && letter.message() instanceof PaxosMessage.PreVote;
+    bench.run(1_400_000, A, B);
+    assertEquals(List.of(B, B, B, C), leadersAfter(8));
+  }
+
+  private long handovers() {
+    return bench.delivered.stream()
+        .filter(letter -> letter.message() instanceof PaxosMessage.TakeOver)
+        .count();
   }
 
   private List<NodeId> leadersAfter(int seconds) {

@@ -12,6 +12,7 @@ import meridian.log.Ballot;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.node.Input;
+import meridian.node.Room;
 import meridian.participant.Settings;
 import meridian.paxos.PaxosMessage;
 import meridian.paxos.ServerMessage.Heartbeat;
@@ -56,6 +57,31 @@ class IdleShardsTest {
         start(Tuning.DEFAULT.with(Settings.DEFAULT.closing(300, 5_000_000, 90_000)), EAGER);
     bench.run(10_000_000, A, B, C);
     assertEquals(0, count(bench, PaxosMessage.PreVote.class));
+  }
+
+  @Test
+  void aLeaderThatSendsButCannotReceiveIsReplaced() {
+    TransferBench bench = start(Tuning.DEFAULT, EAGER);
+    bench.lost = letter -> letter.to().equals(A) && !letter.from().equals(A);
+    bench.run(2_500_000, A, B, C);
+    assertTrue(bench.leads(B) || bench.leads(C));
+  }
+
+  @Test
+  void aLeaderWithAFullDiskIsReplaced() {
+    TransferBench bench = start(Tuning.DEFAULT, EAGER);
+    bench.step(A, new Input.RoomLeft(Room.LAST));
+    bench.run(200_000, A, B, C);
+    assertTrue(bench.leads(B) || bench.leads(C));
+  }
+
+  @Test
+  void aFollowerThatLostItsDiskCatchesUp() {
+    TransferBench bench = start(Tuning.DEFAULT, EAGER);
+    long slot = bench.slot(A);
+    bench.loseDisk(C);
+    bench.run(3_000_000, A, B, C);
+    assertTrue(bench.slot(C) > slot);
   }
 
   @Test

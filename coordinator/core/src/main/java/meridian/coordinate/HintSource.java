@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -12,7 +13,13 @@ import meridian.txn.LeaderHints;
 /// Builds a server's leader hints for clients (rule C18).
 ///
 /// @param leaders who probably leads a shard
-record HintSource(NodeId self, Function<ShardId, NodeId> leaders, Predicate<NodeId> isNear) {
+/// @param serverOf the server that runs a node; a client cannot choose among the nodes at one
+///   address
+record HintSource(
+    NodeId self,
+    Function<ShardId, NodeId> leaders,
+    Predicate<NodeId> isNear,
+    UnaryOperator<NodeId> serverOf) {
   /// Active clients fetch hints twice a second.
   private static final int BYTES_MAX = 16 * 1024;
 
@@ -24,13 +31,13 @@ record HintSource(NodeId self, Function<ShardId, NodeId> leaders, Predicate<Node
     long bytes = 0;
     for (ShardMap.Shard shard : map.shards()) {
       NodeId leader = leaders.apply(shard.id());
-      NodeId target = isNear.test(leader) ? leader : self;
+      NodeId target = serverOf.apply(isNear.test(leader) ? leader : self);
       if (ranges.isEmpty() || !ranges.getLast().leader().equals(target)) {
         ranges.add(new LeaderHints.Range(shard.range().start(), target));
         bytes += RANGE_OVERHEAD_BYTES + shard.range().start().size();
       }
     }
     boolean isShown = ranges.size() == 1 || (mayReadAll && bytes <= BYTES_MAX);
-    return new LeaderHints(self, isShown ? ranges : List.of());
+    return new LeaderHints(serverOf.apply(self), isShown ? ranges : List.of());
   }
 }

@@ -28,7 +28,7 @@ public final class ServerNode implements Node {
   /// Lets leaders gather among nearby servers, and directs clients to them.
   public void gatherLeaders(NodeId self, GatheringHost host) {
     shards.gatherLeaders(host);
-    coordinator.giveHints(new HintSource(self, this::leader, shards::isNear));
+    coordinator.giveHints(new HintSource(self, this::leader, shards::isNear, host::serverOf));
   }
 
   /// A replica hears of a new leader even while no request passes through this server.

@@ -36,8 +36,23 @@ class HintSourceTest {
     assertEquals(List.of(new LeaderHints.Range(Key.EMPTY, NEAR)), hints(NEAR, false).ranges());
   }
 
+  @Test
+  void siblingsAreNamedByTheirServers() {
+    var sibling = new NodeId(10_001);
+    var source =
+        new HintSource(
+            sibling,
+            shard -> new NodeId(10_001L + shard.number()),
+            _ -> true,
+            node -> node.equals(sibling) ? SELF : NEAR);
+    assertEquals(
+        new LeaderHints(SELF, List.of(new LeaderHints.Range(Key.EMPTY, NEAR))),
+        source.hints(MAP, false));
+  }
+
   private static LeaderHints hints(NodeId secondLeader, boolean mayReadAll) {
-    return new HintSource(SELF, shard -> shard.number() == 1 ? NEAR : secondLeader, NEAR::equals)
+    return new HintSource(
+            SELF, shard -> shard.number() == 1 ? NEAR : secondLeader, NEAR::equals, node -> node)
         .hints(MAP, mayReadAll);
   }
 }

@@ -58,6 +58,9 @@ final class Endpoints {
     private boolean isLearner;
     private Optional<LeaderHints> hints = Optional.empty();
 
+    /// Whether it has answered a request for hints since its last failure.
+    private boolean hasRefreshed;
+
     /// Whether it is worth turning to: it has given no cause for doubt since it was last heard, if
     /// it was tried at all.
     boolean isTrusted() {
@@ -158,6 +161,15 @@ final class Endpoints {
     return isNews;
   }
 
+  /// New hints have come. That does not count as being heard, because a server that is cut off from
+  /// its cluster still sends them (rule C18).
+  void onRefresh(int index, ClientMessage.Welcome welcome) {
+    Endpoint endpoint = endpoints.get(index);
+    endpoint.hints = welcome.hints();
+    endpoint.runsPrograms = welcome.runsPrograms();
+    endpoint.hasRefreshed = true;
+  }
+
   void onHeard(int index, long nowMicros) {
     Endpoint endpoint = endpoints.get(index);
     endpoint.heardAtMicros = nowMicros;
@@ -255,14 +267,15 @@ final class Endpoints {
   }
 
   boolean isHealthy(int index) {
-    return endpoints.get(index).isTrusted();
+    return endpoints.get(index).isTrusted() || endpoints.get(index).hasRefreshed;
   }
 
   /// Opens the streams that are due for an attempt. Repeating a rejected login could lock the user
-  /// out.
+  /// out, and a second stream to one server would displace the first.
   void openAll(long nowMicros) {
     for (int i = 0; i < endpoints.size(); i++) {
-      if (endpoints.get(i).loginRejection.isEmpty()) {
+      boolean isConnected = hints(i).filter(last -> find(last.server()).isPresent()).isPresent();
+      if (endpoints.get(i).loginRejection.isEmpty() && !isConnected) {
         openIfDue(i, nowMicros);
       }
     }
@@ -390,6 +403,7 @@ final class Endpoints {
     long restMicros =
         SessionConfig.doubled(config.reopenMicros(), endpoint.failures, config.reopenMicrosMax());
     endpoint.failures++;
+    endpoint.hasRefreshed = false;
     endpoint.avoidUntilMicros = nowMicros + restMicros;
   }
 

@@ -2,7 +2,9 @@ package meridian.txn;
 
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.IntConsumer;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.txn.ClientMessage.Request;
@@ -11,7 +13,6 @@ import meridian.txn.ClientMessage.Request;
 ///
 /// Only the hints of the *home* endpoint count, which is the one that [Endpoints] chooses. They
 /// name only servers near it. Hints arrive in `Welcome`, so an active client repeats its `Hello`.
-
 final class LeaderRouting {
   /// Fewer requests do not pay for another connection.
   static final int REQUESTS_MIN = 64;
@@ -20,14 +21,23 @@ final class LeaderRouting {
   static final long EXPIRY_MICROS = 5_000_000;
 
   private final Endpoints endpoints;
-  private final IntConsumer greet;
+  private final LongSupplier numbers;
+  private final Consumer<Output> outputs;
   private long requests;
   private long refreshMicros = Long.MIN_VALUE;
 
-  /// @param greet sends `Hello` to an endpoint
-  LeaderRouting(Endpoints endpoints, IntConsumer greet) {
+  /// The request number of every `Hello` that refreshes hints.
+  private OptionalLong refreshNumber = OptionalLong.empty();
+
+  /// @param numbers gives unused request numbers
+  LeaderRouting(Endpoints endpoints, LongSupplier numbers, Consumer<Output> outputs) {
     this.endpoints = endpoints;
-    this.greet = greet;
+    this.numbers = numbers;
+    this.outputs = outputs;
+  }
+
+  boolean isRefresh(ClientMessage.Welcome welcome) {
+    return refreshNumber.equals(OptionalLong.of(welcome.id()));
   }
 
   /// Returns the endpoint for the first copy of a request.
@@ -52,7 +62,7 @@ final class LeaderRouting {
   }
 
   private void refresh(int home, LeaderHints hints, long nowMicros) {
-    greet.accept(home);
+    greet(home);
     for (NodeId leader :
         hints.ranges().stream().map(LeaderHints.Range::leader).distinct().toList()) {
       OptionalInt known = endpoints.find(leader);
@@ -60,9 +70,14 @@ final class LeaderRouting {
         // An address does not tell which server it leads to.
         endpoints.openAll(nowMicros);
       } else if (!endpoints.isHealthy(known.getAsInt())) {
-        greet.accept(known.getAsInt());
+        greet(known.getAsInt());
       }
     }
+  }
+
+  private void greet(int endpoint) {
+    refreshNumber = OptionalLong.of(refreshNumber.orElseGet(numbers));
+    outputs.accept(new Output.Send(endpoint, new ClientMessage.Hello(refreshNumber.getAsLong())));
   }
 
   private static NodeId leaderFor(Request request, LeaderHints hints) {

@@ -37,8 +37,7 @@ final class Requests {
     this.timers = timers;
     this.outputs = outputs;
     this.endpoints = new Endpoints(config, outputs);
-    this.routing =
-        new LeaderRouting(endpoints, to -> send(to, new ClientMessage.Hello(nextNumber())));
+    this.routing = new LeaderRouting(endpoints, this::nextNumber, outputs);
   }
 
   /// Asks until there is an answer or the time is up.

@@ -126,11 +126,18 @@ public final class Session {
 
   /// Something came on a stream; late, or twice, does no harm.
   public void onReply(int endpoint, ClientMessage.Reply reply) {
+    if (reply instanceof ClientMessage.Welcome welcome && requests.routing().isRefresh(welcome)) {
+      requests.endpoints().onRefresh(endpoint, welcome);
+      return;
+    }
     requests.endpoints().onHeard(endpoint, timers.nowMicros());
     switch (reply) {
       case ClientMessage.Welcome welcome -> {
         learn(welcome, welcome.clock());
-        user = welcome.user();
+        // Learners, and releases without leases, name no user.
+        if (welcome.knowsExpiry() && !welcome.isLearner()) {
+          user = welcome.user();
+        }
         onWelcome(endpoint, welcome);
       }
       case ClientMessage.ReadDone done -> {

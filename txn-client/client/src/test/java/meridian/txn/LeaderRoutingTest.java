@@ -21,10 +21,10 @@ class LeaderRoutingTest {
   private static final NodeId HOME = new NodeId(1);
   private static final NodeId LEADER = new NodeId(2);
 
-  private final Timers timers = new Timers();
   private final List<Output> outputs = new ArrayList<>();
-  private final Requests requests =
-      new Requests(SessionConfig.of(2), new Random(1), timers, outputs::add);
+  private final Session session = new Session(SessionConfig.of(2), 1L << 40, new Random(1));
+  private final Requests requests = session.requests();
+  private final Timers timers = requests.timers();
 
   @BeforeEach
   void connectsToTheLeaderOnlyAfterEnoughRequests() {
@@ -53,7 +53,7 @@ class LeaderRoutingTest {
     outputs.clear();
     assertEquals(List.of(0, 0), List.of(endpointFor("x"), endpointFor("x")));
     assertEquals(1, ((Output.Send) outputs.get(1)).endpoint());
-    welcome(1, LEADER);
+    answerGreetings(1, LEADER);
     assertEquals(1, endpointFor("x"));
   }
 
@@ -74,26 +74,70 @@ class LeaderRoutingTest {
     assertEquals(0, lastSent().endpoint());
   }
 
+  @Test
+  void aHomeThatIsCutOffFromItsClusterIsLeftThoughItAnswersGreetings() {
+    var own = new LeaderHints.Range(Key.EMPTY, HOME);
+    welcome(0, HOME, own);
+    for (int i = 0; i < 3; i++) {
+      timers.advance(timers.nowMicros() + 10_000_000);
+      Exchange waiting = read("x");
+      answerGreetings(0, HOME, own);
+      timers.advance(timers.nowMicros() + 2_500_000);
+      assertEquals(1, lastSent().endpoint());
+      waiting.close();
+    }
+  }
+
+  /// A server closes a client's stream when that client opens another.
+  @Test
+  void aSecondAddressOfHomeIsNotOpenedAgain() {
+    welcome(1, HOME);
+    session.onDown(1);
+    outputs.clear();
+    timers.advance(1 + LeaderRouting.REFRESH_MICROS);
+    assertEquals(0, endpointFor("x"));
+    assertFalse(outputs.contains(new Output.Open(1)));
+  }
+
+  @Test
+  void aLearnerAmongTheAddressesDoesNotChangeTheUser() {
+    session.onReply(1, ClientMessage.Welcome.ofLearner(0, Timestamp.ZERO));
+    assertEquals("ann", session.user());
+  }
+
+  private void answerGreetings(int endpoint, NodeId server, LeaderHints.Range... ranges) {
+    outputs.addAll(session.takeOutputs());
+    for (Output output : outputs) {
+      if (output instanceof Output.Send(int to, ClientMessage.Hello hello) && to == endpoint) {
+        session.onReply(endpoint, welcomeOf(hello.id(), server, ranges));
+      }
+    }
+    outputs.clear();
+  }
+
   private void welcome(int endpoint, NodeId server, LeaderHints.Range... ranges) {
-    var hints = Optional.of(new LeaderHints(server, List.of(ranges)));
-    var welcome =
-        new ClientMessage.Welcome(
-            0,
-            Timestamp.ZERO,
-            new RegionId("here"),
-            1,
-            true,
-            true,
-            true,
-            true,
-            true,
-            true,
-            true,
-            "",
-            false,
-            hints);
     requests.endpoints().onUp(endpoint, timers.nowMicros());
-    requests.endpoints().onWelcome(endpoint, welcome, timers.nowMicros());
+    session.onReply(endpoint, welcomeOf(0, server, ranges));
+  }
+
+  private static ClientMessage.Welcome welcomeOf(
+      long id, NodeId server, LeaderHints.Range... ranges) {
+    var hints = Optional.of(new LeaderHints(server, List.of(ranges)));
+    return new ClientMessage.Welcome(
+        id,
+        Timestamp.ZERO,
+        new RegionId("here"),
+        1,
+        true,
+        true,
+        true,
+        true,
+        true,
+        true,
+        true,
+        "ann",
+        false,
+        hints);
   }
 
   private int endpointFor(String key) {
@@ -102,6 +146,7 @@ class LeaderRoutingTest {
   }
 
   private Output.Send lastSent() {
+    outputs.addAll(session.takeOutputs());
     return (Output.Send) outputs.getLast();
   }
 
