@@ -20,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.From;
+import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.client.PermanentException;
 import meridian.dev.DevFederation;
@@ -50,6 +51,8 @@ class FederationTest {
 
   @TempDir private Path folder;
   private final List<Throwable> crashes = new CopyOnWriteArrayList<>();
+  private final List<String> members = new ArrayList<>();
+  private final List<String> nodes = new ArrayList<>();
 
   private static String run(int exitCode, String words, Object... more) {
     String[] args =
@@ -82,23 +85,25 @@ class FederationTest {
             .toArray());
   }
 
+  private void initMember(int i, int port) {
+    var lines =
+        new JsonObject(
+            run(
+                0,
+                "federation init --cluster-name trade --member org%s --node %1$s --write org%1$s/ --write sql --address 127.0.0.1:%s --format json"
+                    .formatted(i, port),
+                "--data",
+                folder.resolve("n" + i),
+                "--dir",
+                folder.resolve("org" + i)));
+    members.add(lines.getString("member"));
+    nodes.add(lines.getString("node"));
+  }
+
   private void init() throws IOException {
-    List<String> members = new ArrayList<>();
-    List<String> nodes = new ArrayList<>();
     int port = FederationPlan.freePorts(4);
     for (int i = 1; i <= 4; i++) {
-      var lines =
-          new JsonObject(
-              run(
-                  0,
-                  "federation init --cluster-name trade --member org%s --node %1$s --write org%1$s/ --write sql --address 127.0.0.1:%s --format json"
-                      .formatted(i, port++),
-                  "--data",
-                  folder.resolve("n" + i),
-                  "--dir",
-                  folder.resolve("org" + i)));
-      members.add(lines.getString("member"));
-      nodes.add(lines.getString("node"));
+      initMember(i, port++);
     }
     Files.writeString(
         folder.resolve("pay.txt"),
@@ -108,8 +113,12 @@ class FederationTest {
           add ("balance/" ++ to) amount
         }
         """);
-    Files.writeString(
-        folder.resolve("cluster.yaml"),
+    writeClusterFile("cluster.yaml");
+  }
+
+  private Path writeClusterFile(String name) throws IOException {
+    return Files.writeString(
+        folder.resolve(name),
         """
         cluster: trade
         shards: {split: [balance/org2]}
@@ -136,8 +145,74 @@ class FederationTest {
         assertEquals(Optional.of(Value.number(10)), third.get(Key.utf8("balance/org3")));
         assertEquals(Optional.of(Value.number(5)), third.get(Key.utf8("org2/balance/org3")));
       }
+      replaceDisk(federation);
+      replaceFaultyMember(federation, patient);
     }
     assertEquals(List.of(), crashes);
+  }
+
+  private void replaceDisk(DevFederation federation) throws Exception {
+    federation.kill(THIRD);
+    Path data = folder.resolve("n3-new");
+    Object[] options = {
+      "--cluster",
+      folder.resolve("cluster.yaml"),
+      "--data",
+      data,
+      "--key",
+      folder.resolve("org3/member.key")
+    };
+    contains("a server of org3", run(ExitCode.USAGE, "federation rekey --node 1", options));
+    run(0, "federation rekey --node 3", options);
+    federation.lie(SECOND, ByzantineFault.OFF); // The lost disk is the one tolerated fault.
+    federation.start(THIRD, Map.of("data", data.toString()));
+    assertEquals(Optional.empty(), federation.awaitReady());
+  }
+
+  private void replaceFaultyMember(DevFederation federation, Options options) throws Exception {
+    int port = FederationPlan.freePorts(1);
+    initMember(5, port);
+    members.remove(1);
+    nodes.remove(1);
+    Path next = writeClusterFile("next.yaml");
+    contains("pending,,3", approve(federation, 1, next, "--dry-run "));
+    contains("pending,org1,2", approve(federation, 1, next, ""));
+    contains("pending,org1 org3,1", approve(federation, 3, next, ""));
+    contains("in force", approve(federation, 4, next, ""));
+    federation.kill(SECOND);
+    federation.start(
+        new NodeId(5),
+        Map.of(
+            "cluster",
+            next.toString(),
+            "first-cluster",
+            folder.resolve("cluster.yaml").toString(),
+            "tls",
+            folder.resolve("org5/node5").toString()));
+    assertEquals(Optional.empty(), federation.awaitReady());
+
+    // The remaining quorum is a restarted server, the new disk and the new member.
+    federation.kill(FIRST);
+    federation.start(FIRST);
+    federation.kill(new NodeId(4));
+    try (Database fifth =
+        Meridian.connect(
+            "127.0.0.1:" + port, options.withTls(TlsFiles.parse("org5/admin", folder)))) {
+      pay(fifth, "org5");
+      assertEquals(Optional.of(Value.number(15)), fifth.get(Key.utf8("balance/org3")));
+    }
+  }
+
+  private String approve(DevFederation federation, int member, Path file, String flags) {
+    return at(
+            federation,
+            new NodeId(member),
+            0,
+            "federation approve --format csv " + flags + "--at",
+            file,
+            "--key",
+            folder.resolve("org" + member + "/member.key"))
+        .replace("\"", "");
   }
 
   private static void pay(Database database, String caller) {

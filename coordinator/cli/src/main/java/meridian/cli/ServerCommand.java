@@ -94,6 +94,12 @@ public final class ServerCommand implements Callable<Integer> {
   private Optional<String> clockFault = Optional.empty();
 
   @Option(
+      names = "--first-cluster",
+      paramLabel = "FILE",
+      description = "In a federation, its first cluster file, if --cluster names a later one.")
+  private Optional<String> firstCluster = Optional.empty();
+
+  @Option(
       names = "--peer-listen",
       paramLabel = "HOST:PORT",
       description =
@@ -121,6 +127,8 @@ public final class ServerCommand implements Callable<Integer> {
                   nodeCount,
                   "clock-fault",
                   clockFault,
+                  FederatedConfig.FIRST_CLUSTER,
+                  firstCluster,
                   FederatedConfig.PEER_LISTEN,
                   peerListen,
                   FederatedConfig.FAULT,

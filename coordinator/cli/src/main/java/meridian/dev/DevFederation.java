@@ -60,6 +60,11 @@ public final class DevFederation implements AutoCloseable {
 
   /// Starts a server from its files, without a fault.
   public void start(NodeId id) throws IOException, BadConfig {
+    start(id, Map.of());
+  }
+
+  /// @param overrides options of `meridian server`, such as another data directory
+  public void start(NodeId id, Map<String, String> overrides) throws IOException, BadConfig {
     Files.deleteIfExists(faultFile(id));
     Map<String, String> flags = new TreeMap<>();
     flags.put("cluster", folder.resolve(DevOptions.CLUSTER_FILE).toString());
@@ -67,6 +72,7 @@ public final class DevFederation implements AutoCloseable {
     flags.put("data", folder.resolve(id.toString()).toString());
     flags.put(FederatedConfig.FAULT, faultFile(id).toString());
     certificates(id).ifPresent(files -> flags.put("tls", files.serverTls(id).toString()));
+    flags.putAll(overrides);
     var server =
         FederatedServer.start(
             vertx, NodeConfig.server(new Overlay(Optional.empty(), flags, Map.of())), wan, fatal);

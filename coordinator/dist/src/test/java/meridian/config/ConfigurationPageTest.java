@@ -71,6 +71,7 @@ class ConfigurationPageTest {
       insecure | allow remote connections without TLS
       delays | emulate latency between regions; loopback only
       rtt | override emulated round trips: `[oregon-taiwan=80ms]`
+      first-cluster | in a [federation](federation.md#changing-the-configuration): its first cluster file | `cluster`
       peer-listen | in a [federation](federation.md): `HOST:PORT` for other organizations | host of `listen`
       byzantine-fault | for tests of a federation on loopback: file with `twins`, `silent`, `garbage` or `off`
       clock-fault | for tests on loopback: file with a clock error in milliseconds

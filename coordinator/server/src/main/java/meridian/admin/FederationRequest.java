@@ -7,4 +7,7 @@ public sealed interface FederationRequest extends Request {
 
   /// Records the hash of a file, in hexadecimal.
   record Note(String sha256) implements FederationRequest {}
+
+  /// Submits a member's signed approval of a configuration, in Base64.
+  record Approve(String approval) implements FederationRequest {}
 }

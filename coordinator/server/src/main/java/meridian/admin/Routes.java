@@ -490,6 +490,24 @@ public final class Routes {
           FederationRequest.Note.class,
           Format.TEXT,
           "Record the hash of a file");
+  public static final Route<Request.None, FederationApprovals> FEDERATION_APPROVALS =
+      add(
+          "GET",
+          "/federation/approvals",
+          Access.ADMIN,
+          READ_ONLY,
+          Request.None.class,
+          Format.json(FederationApprovals.class),
+          "The approved configuration and pending approvals");
+  public static final Route<FederationRequest.Approve, FederationApprovals> FEDERATION_APPROVE =
+      add(
+          "POST",
+          "/federation/approve",
+          Access.ADMIN,
+          AUDITED,
+          FederationRequest.Approve.class,
+          Format.json(FederationApprovals.class),
+          "Submit a signed approval of a configuration");
 
   private Routes() {}
 

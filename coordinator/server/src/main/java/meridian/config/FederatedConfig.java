@@ -16,15 +16,18 @@ import meridian.tls.Pem;
 
 /// What a server of a federation needs besides its [NodeConfig].
 ///
-/// @param first the configuration in the cluster file
+/// @param first the federation's first configuration
+/// @param seed the configuration in the cluster file
 /// @param member the server's own organization
 /// @param faultFile for tests: names the Byzantine fault that the server shows
 public record FederatedConfig(
     Configuration first,
+    Configuration seed,
     Member member,
     Server self,
     HostPort peerListen,
     Optional<Path> faultFile) {
+  public static final String FIRST_CLUSTER = "first-cluster";
   public static final String PEER_LISTEN = "peer-listen";
   public static final String FAULT = "byzantine-fault";
 
@@ -38,14 +41,15 @@ public record FederatedConfig(
     Optional<HostPort> chosen = top.address(PEER_LISTEN);
     Optional<Path> faultFile =
         top.has(FAULT) ? top.path(FAULT, "expected a file") : Optional.empty();
-    Optional<Configuration> first = cluster.flatMap(ClusterFile::federation);
-    if (first.isEmpty()) {
-      Stream.of(PEER_LISTEN, FAULT)
+    Optional<Configuration> first = top.has(FIRST_CLUSTER) ? readFirst(top) : Optional.empty();
+    Optional<Configuration> seed = cluster.flatMap(ClusterFile::federation);
+    if (seed.isEmpty()) {
+      Stream.of(FIRST_CLUSTER, PEER_LISTEN, FAULT)
           .filter(key -> cluster.isPresent() && top.has(key))
           .forEach(key -> top.complain(key, "this key requires a federation: remove it"));
       return Optional.empty();
     }
-    Optional<Member> member = node.flatMap(first.get()::memberOf);
+    Optional<Member> member = node.flatMap(seed.get()::memberOf);
     if (member.isEmpty()) {
       top.complain(
           "node",
@@ -55,7 +59,8 @@ public record FederatedConfig(
     Server self = node.flatMap(member.get()::server).orElseThrow();
     var config =
         new FederatedConfig(
-            first.get(),
+            first.orElse(seed.get()),
+            seed.get(),
             member.get(),
             self,
             chosen.orElse(new HostPort(listen.host(), self.peerPort())),
@@ -64,7 +69,32 @@ public record FederatedConfig(
     return Optional.of(config);
   }
 
+  private static Optional<Configuration> readFirst(Section top) {
+    try {
+      return top.path(FIRST_CLUSTER, "expected a cluster file")
+          .map(FederatedConfig::configurationIn);
+    } catch (IllegalArgumentException invalid) {
+      top.complain(FIRST_CLUSTER, String.valueOf(invalid.getMessage()));
+      return Optional.empty();
+    }
+  }
+
+  /// @throws IllegalArgumentException unless the file is a valid cluster file of a federation
+  public static Configuration configurationIn(Path file) {
+    try {
+      return ClusterFile.read(file)
+          .federation()
+          .orElseThrow(() -> new IllegalArgumentException(file + " has no federation section"));
+    } catch (BadConfig invalid) {
+      throw new IllegalArgumentException(String.join("\n", invalid.complaints()), invalid);
+    }
+  }
+
   private void check(Section top, boolean isOnLoopback, TlsConfig tls) {
+    if (!first.cluster().equals(seed.cluster()) || !first.splits().equals(seed.splits())) {
+      top.complain(
+          FIRST_CLUSTER, "expected the same cluster name and shards as in the cluster file");
+    }
     Stream.of(JoinKeys.JOIN, JoinKeys.REPLACES)
         .filter(top::has)
         .forEach(
@@ -90,7 +120,7 @@ public record FederatedConfig(
       return Optional.of("TLS requires an authority for each member in the cluster file");
     }
     List<X509Certificate> trusted = Pem.certificates(ours.files().ca().orElseThrow());
-    return Stream.concat(first.members().stream(), first.learners().stream())
+    return seed.organizations()
         .filter(
             other ->
                 !other.equals(member)

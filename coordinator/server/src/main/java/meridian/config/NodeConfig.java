@@ -120,7 +120,8 @@ public record NodeConfig(
       throws BadConfig {
     List<String> keys = new ArrayList<>(SHARED);
     keys.addAll(TelemetryConfig.KEYS);
-    keys.addAll(List.of(FederatedConfig.PEER_LISTEN, FederatedConfig.FAULT));
+    keys.addAll(
+        List.of(FederatedConfig.FIRST_CLUSTER, FederatedConfig.PEER_LISTEN, FederatedConfig.FAULT));
     keys.addAll(GatewayConfig.NODE_KEYS);
     keys.addAll(
         isServer

@@ -8,9 +8,16 @@ import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
 import meridian.chain.Hash;
+import meridian.chain.InvalidChain;
 import meridian.chain.Signer;
+import meridian.federation.entry.Rekey;
+import meridian.federation.membership.SigningDomain;
+import meridian.federation.node.ServerIdentity;
 import meridian.model.NodeId;
+import meridian.model.Timestamp;
 import meridian.runtime.CachedStateStore;
 import meridian.storage.StoreUnusable;
 import meridian.storage.lmdb.DataDirectory;
@@ -27,6 +34,7 @@ import meridian.storage.records.RecordStore;
 public record FederatedDirectory(
     DataDirectory directory, RecordStore records, CachedStateStore state) implements AutoCloseable {
   private static final String KEY = "SERVER_KEY";
+  private static final String REKEY = "REKEY";
   private static final String FEDERATIONS = "FEDERATIONS";
   private static final String RECORDS = "records";
   private static final String STORES = "stores";
@@ -51,6 +59,44 @@ public record FederatedDirectory(
     Signer signer = KeyFile.create(data.resolve(KEY));
     KeyFile.syncFolder(data.resolve(".."));
     return signer;
+  }
+
+  /// Creates a directory that replaces a server's lost one, with its member's signature of the new
+  /// key.
+  public static Rekey replace(Path data, SigningDomain domain, NodeId server, Signer memberKey)
+      throws IOException {
+    Rekey rekey =
+        Rekey.sign(
+            domain,
+            server,
+            create(data),
+            Timestamp.ofMillis(System.currentTimeMillis()),
+            memberKey);
+    Files.write(
+        data.resolve(REKEY),
+        Encoder.encode(rekey::writeFields),
+        StandardOpenOption.CREATE_NEW,
+        StandardOpenOption.SYNC);
+    KeyFile.syncFolder(data);
+    return rekey;
+  }
+
+  /// The key change of a directory that replaces another.
+  static Optional<Rekey> rekey(Path data, ServerIdentity identity) throws IOException {
+    if (Files.notExists(data.resolve(REKEY))) {
+      return Optional.empty();
+    }
+    try {
+      Rekey rekey = Decoder.decode(Files.readAllBytes(data.resolve(REKEY)), Rekey::readFields);
+      if (!rekey.server().equals(identity.self()) || !rekey.isSignedByNewKey(identity.domain())) {
+        throw new StoreUnusable(
+            data
+                + " was created for another server or federation. Give `meridian federation rekey` and the server the same --node, --cluster and --first-cluster.");
+      }
+      return Optional.of(rekey);
+    } catch (InvalidChain malformed) {
+      throw lost(data.resolve(REKEY) + " is damaged");
+    }
   }
 
   /// Reads the server's key.
@@ -96,7 +142,7 @@ public record FederatedDirectory(
         }
       } else if (!DataDirectory.isUnused(data.resolve(used, STORES))) {
         throw new StoreUnusable(
-            "%s belongs to federation %s, but the cluster file describes %s. Start with the original file, and make changes with `meridian federation approve`."
+            "%s belongs to federation %s, but the cluster file describes %s. Start with the original file as --cluster or --first-cluster, and make changes with `meridian federation approve`."
                 .formatted(data, used, name));
       }
     }

@@ -9,8 +9,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -19,7 +21,9 @@ import meridian.config.FederatedConfig;
 import meridian.config.FederationSection;
 import meridian.config.NodeConfig;
 import meridian.federation.agreement.Agreement;
+import meridian.federation.entry.Rekey;
 import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Formats;
 import meridian.federation.membership.Member;
 import meridian.federation.membership.Server;
 import meridian.federation.membership.SignatureScheme;
@@ -73,8 +77,8 @@ public final class FederatedServer implements AutoCloseable {
   /// Releases what was opened, the last first.
   private final Deque<Runnable> closers;
 
-  /// The configuration whose servers the peer port has. Only for the event loop.
-  private int connectedConfiguration;
+  /// The configurations whose servers the peer port has. Only for the event loop.
+  private List<Configuration> connected = List.of();
 
   private volatile Optional<GatewayStatus> gateway = Optional.empty();
 
@@ -107,14 +111,20 @@ public final class FederatedServer implements AutoCloseable {
             own.member(),
             own.self().id(),
             FederatedDirectory.signer(data));
-    refuseKeyOfAnotherServer(data);
+    refuseKeyOfAnotherServer(own.seed(), data);
+    Optional<Rekey> rekey = FederatedDirectory.rekey(data, identity);
     FederatedDirectory stores = FederatedDirectory.open(data, own.first().hash(), identity.self());
     closers.push(stores::close);
     config.tls().saveRevocationsIn(data);
 
     var node =
         new FederatedNode(
-            identity, stores.records(), stores.state(), config.patience(), new SecureRandom());
+            identity,
+            own.seed(),
+            stores.records(),
+            stores.state(),
+            config.patience(),
+            new SecureRandom());
     access =
         new NodeAccess(
             node,
@@ -143,7 +153,11 @@ public final class FederatedServer implements AutoCloseable {
     closers.push(telemetry::close);
     var authenticator =
         new PeerAuthenticator(
-            own.first().hash(), identity.self(), identity.signer(), config.tls().certificates());
+            own.first().hash(),
+            identity.self(),
+            identity.signer(),
+            config.tls().certificates(),
+            rekey);
     peerPort =
         new PeerPort(
             vertx,
@@ -159,8 +173,8 @@ public final class FederatedServer implements AutoCloseable {
   }
 
   /// An unknown key is no error: a configuration that this server has yet to fetch may have it.
-  private void refuseKeyOfAnotherServer(Path data) {
-    for (Peer peer : peersOf(identity.first())) {
+  private void refuseKeyOfAnotherServer(Configuration seed, Path data) {
+    for (Peer peer : peersOf(seed)) {
       if (peer.key().equals(identity.signer().publicKey())) {
         throw new StoreUnusable(
             "%s has the key of %s. Name the data directory of %s."
@@ -183,7 +197,10 @@ public final class FederatedServer implements AutoCloseable {
             Set.of(),
             Gatekeeper.Store.NONE);
     long organization =
-        new Digest().add(identity.first().hash().bytes()).add(identity.member().number()).value();
+        new Digest()
+            .add(identity.first().hash().bytes())
+            .add(Formats.utf8(identity.member().name()))
+            .value();
     return new NodeServer.Setup(
         self,
         config.region(),
@@ -201,7 +218,8 @@ public final class FederatedServer implements AutoCloseable {
   private void connect(Vertx vertx) throws IOException {
     HostPort address = config.federation().orElseThrow().peerListen();
     listening(
-        address, onLoop(() -> peerPort.start(address, peersOf(access.view().configuration()))));
+        address,
+        onLoop(() -> peerPort.start(address, peersOfAll(access.view().peerConfigurations()))));
     server.sendEnvelopesThrough(peerPort);
     dialOwnServers(identity.member());
     long timer = server.loop().setPeriodic(FOLLOW_MILLIS, _ -> followConfiguration());
@@ -209,12 +227,28 @@ public final class FederatedServer implements AutoCloseable {
   }
 
   private void followConfiguration() {
-    Configuration newest = access.view().configuration();
-    if (newest.number() > connectedConfiguration) {
-      connectedConfiguration = newest.number();
-      peerPort.setPeers(peersOf(newest));
-      newest.member(identity.member().number()).ifPresent(this::dialOwnServers);
+    List<Configuration> inUse = access.view().peerConfigurations();
+    if (!inUse.equals(connected)) {
+      connected = inUse;
+      peerPort.setPeers(peersOfAll(inUse));
+      inUse.getLast().memberOf(identity.self()).ifPresent(this::dialOwnServers);
     }
+    // Its server presents it again with each attempt to connect.
+    peerPort
+        .takeRekey()
+        .ifPresent(
+            rekey ->
+                access.call(
+                    (node, now, out) -> {
+                      node.submit(rekey, now, out);
+                      return rekey;
+                    }));
+  }
+
+  private List<Peer> peersOfAll(List<Configuration> oldestFirst) {
+    Map<NodeId, Peer> peers = new TreeMap<>();
+    oldestFirst.forEach(one -> peersOf(one).forEach(peer -> peers.put(peer.id(), peer)));
+    return List.copyOf(peers.values());
   }
 
   private void dialOwnServers(Member member) {

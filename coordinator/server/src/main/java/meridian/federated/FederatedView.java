@@ -18,6 +18,7 @@ import meridian.node.Now;
 public record FederatedView(
     long takenMicros,
     Configuration configuration,
+    List<Configuration> peerConfigurations,
     List<FederationStatus.Shard> shards,
     List<Evidence> evidence,
     Optional<String> trouble,
@@ -31,11 +32,10 @@ public record FederatedView(
     return new FederatedView(
         now.monotonicMicros(),
         node.configuration(),
+        node.peerConfigurations(),
         agreements.stream().map(FederatedView::shard).toList(),
         node.evidence(),
-        node.replicas().stream()
-            .flatMap(one -> trouble(one, now).map(why -> one.state().shard() + " " + why).stream())
-            .findFirst(),
+        trouble(node, now),
         NodeView.of(
             node.identity().self(), node.identity().region(), List.of(), node.coordinator()),
         node.rejectedMessages());
@@ -50,6 +50,18 @@ public record FederatedView(
         height,
         Math.max(0, agreement.peerHeight() - height),
         agreement.isVoting());
+  }
+
+  private static Optional<String> trouble(FederatedNode node, Now now) {
+    if (!node.isAdmitted()) {
+      return Optional.of(
+          "configuration "
+              + node.configuration().number()
+              + " lacks this server's key: it was removed, or waits for approvals, for a key change (one per member in 10 minutes), or for peers whose current keys are in its cluster file");
+    }
+    return node.replicas().stream()
+        .flatMap(one -> trouble(one, now).map(why -> one.state().shard() + " " + why).stream())
+        .findFirst();
   }
 
   private static Optional<String> trouble(FederatedReplica replica, Now now) {

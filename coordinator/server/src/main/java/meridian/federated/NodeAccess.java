@@ -77,6 +77,13 @@ public final class NodeAccess implements ForwardingNode {
   }
 
   private void logChanges(FederatedView next) {
+    if (next.configuration().number() > view.configuration().number()) {
+      LOG.log(
+          Level.INFO,
+          "{0} has verified configuration {1}",
+          federated.identity().self(),
+          next.configuration().number());
+    }
     for (Evidence evidence : next.evidence()) {
       if (!view.evidence().contains(evidence)) {
         LOG.log(

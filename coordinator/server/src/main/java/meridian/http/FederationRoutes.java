@@ -90,6 +90,9 @@ public final class FederationRoutes {
         Routes.FEDERATION_DEPOSE, (_, request) -> node.depose(new ShardId(request.shard())));
     handlers.async(
         Routes.FEDERATION_NOTE, (_, request) -> new NoteRoute(node).submit(request.sha256()));
+    var approvals = new ApprovalRoutes(node.access());
+    handlers.async(Routes.FEDERATION_APPROVALS, (_, _) -> approvals.list());
+    handlers.async(Routes.FEDERATION_APPROVE, (_, request) -> approvals.submit(request.approval()));
     handlers.refuseUnhandled(
         "/", "this operation is not supported in a federation: see `meridian federation --help`");
     return handlers;

@@ -5,16 +5,19 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.chain.Decoder;
+import meridian.federation.entry.Rekey;
 import meridian.federation.membership.Formats;
 import meridian.model.NodeId;
 import meridian.peerport.Connection.Kind;
@@ -37,6 +40,9 @@ final class Inbound {
   private final SequencedSet<Session> handshakes = new LinkedHashSet<>();
 
   private final Map<NodeId, Session> sessions = new HashMap<>();
+
+  /// The newest key change of each peer, in order of arrival.
+  private final SequencedMap<NodeId, Rekey> rekeys = new LinkedHashMap<>();
 
   Inbound(
       PeerAuthenticator authenticator,
@@ -64,6 +70,10 @@ final class Inbound {
   /// Closes connections that are silent, or whose certificates have expired.
   void review() {
     all().forEach(Session::review);
+  }
+
+  Optional<Rekey> takeRekey() {
+    return Optional.ofNullable(rekeys.pollFirstEntry()).map(Map.Entry::getValue);
   }
 
   void disconnect(NodeId peer) {
@@ -110,8 +120,14 @@ final class Inbound {
     }
 
     private void authenticate(Peer claimed, PeerAuthenticator.Hello hello) {
-      authenticator
-          .refusal(claimed, connection.socket())
+      Optional<String> untrusted = authenticator.refusal(claimed, connection.socket());
+      if (untrusted.isEmpty()) {
+        hello
+            .rekey()
+            .filter(rekey -> !rekey.key().equals(claimed.key()))
+            .ifPresent(rekey -> rekeys.put(claimed.id(), rekey));
+      }
+      untrusted
           .or(() -> authenticator.refusal(claimed, hello, challenge))
           .ifPresentOrElse(this::refuse, () -> admit(claimed));
     }

@@ -22,6 +22,7 @@ import meridian.chain.Encoder;
 import meridian.chain.Hash;
 import meridian.chain.Signer;
 import meridian.client.grpc.Dial;
+import meridian.federation.entry.Rekey;
 import meridian.model.NodeId;
 import meridian.model.Value;
 import meridian.tls.Certificates;
@@ -32,25 +33,38 @@ import meridian.tls.Certificates;
 ///
 /// @param federation the hash of the first configuration
 /// @param certificates empty on loopback without TLS
+/// @param rekey introduces the key of a new disk, which peers do not accept until they have logged
+///   it
 public record PeerAuthenticator(
-    Hash federation, NodeId self, Signer signer, Optional<Certificates> certificates) {
+    Hash federation,
+    NodeId self,
+    Signer signer,
+    Optional<Certificates> certificates,
+    Optional<Rekey> rekey) {
   private static final byte[] DOMAIN =
       "meridian peer hello 1\n".getBytes(StandardCharsets.US_ASCII);
   private static final int SIGNATURE_BYTES = 64;
 
   /// The answer to a challenge.
-  record Hello(Hash federation, NodeId from, Value signature) {
+  record Hello(Hash federation, NodeId from, Value signature, Optional<Rekey> rekey) {
     static Hello read(Decoder in) {
-      return new Hello(Hash.read(in), new NodeId(in.i64()), Value.wrap(in.raw(SIGNATURE_BYTES)));
+      return new Hello(
+          Hash.read(in),
+          new NodeId(in.i64()),
+          Value.wrap(in.raw(SIGNATURE_BYTES)),
+          in.optional(Rekey::readFields));
     }
 
     void write(Encoder out) {
-      out.hash(federation).i64(from.number()).raw(signature.unsafeBytes());
+      out.hash(federation)
+          .i64(from.number())
+          .raw(signature.unsafeBytes())
+          .optional(rekey, Rekey::writeFields);
     }
   }
 
   Hello hello(NodeId to, byte[] challenge) {
-    return new Hello(federation, self, signer.sign(statement(self, to, challenge)));
+    return new Hello(federation, self, signer.sign(statement(self, to, challenge)), rekey);
   }
 
   private byte[] statement(NodeId from, NodeId to, byte[] challenge) {
@@ -67,7 +81,7 @@ public record PeerAuthenticator(
   Optional<String> refusal(Peer peer, Hello hello, byte[] challenge) {
     if (!hello.federation().equals(federation)) {
       return Optional.of(
-          "%s and %s were started with different cluster files: give both the same"
+          "%s and %s were started with different cluster files: give both the same, or name the first one with --first-cluster"
               .formatted(self, peer.id()));
     }
     return peer.key().hasSigned(statement(peer.id(), self, challenge), hello.signature())

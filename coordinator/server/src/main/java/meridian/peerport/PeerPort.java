@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
+import meridian.federation.entry.Rekey;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -111,6 +112,11 @@ public final class PeerPort implements Outbox {
                   peer, authenticator, client, () -> wan.oneWayNanos(region, peer.region())));
     }
     updateTls();
+  }
+
+  /// An unverified key change that a peer with a valid certificate has presented. Peers take turns.
+  public Optional<Rekey> takeRekey() {
+    return inbound.takeRekey();
   }
 
   private void review() {

@@ -103,14 +103,16 @@ class PeerPortTest {
       address = new HostPort(address.host(), probe.getLocalPort());
     }
     return start(
-        new PeerAuthenticator(Hash.ZERO, LISTENER, signer(1), tls),
+        new PeerAuthenticator(Hash.ZERO, LISTENER, signer(1), tls, Optional.empty()),
         address.port(),
         List.of(peer(2, tls.isPresent()), peer(3, tls.isPresent())));
   }
 
   private PeerPort call(Hash federation, Signer key, Optional<Certificates> tls) {
     return start(
-        new PeerAuthenticator(federation, CALLER, key, tls), 0, List.of(peer(1, tls.isPresent())));
+        new PeerAuthenticator(federation, CALLER, key, tls, Optional.empty()),
+        0,
+        List.of(peer(1, tls.isPresent())));
   }
 
   private static void await(PeerPort port, Predicate<PeerStatus> condition) {

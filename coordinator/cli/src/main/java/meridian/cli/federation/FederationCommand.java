@@ -15,6 +15,8 @@ import picocli.CommandLine.Spec;
     subcommands = {
       InitCommand.class,
       StatusCommand.class,
+      ApproveCommand.class,
+      RekeyCommand.class,
       DeposeCommand.class,
       EvidenceCommand.class
     },

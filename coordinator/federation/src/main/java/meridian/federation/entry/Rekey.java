@@ -47,8 +47,12 @@ public record Rekey(
         && owner.isPresent()
         && committee.configuration().keys().noneMatch(key::equals)
         && domain.verifies(owner.get().key(), PURPOSE, statement, signature)
-        && domain.verifies(key, PURPOSE, statement, possession)
+        && isSignedByNewKey(domain)
         && !domain.scheme().isWeak(key);
+  }
+
+  public boolean isSignedByNewKey(SigningDomain domain) {
+    return domain.verifies(key, PURPOSE, statement(server, key, issued), possession);
   }
 
   public Configuration applyTo(Configuration current) {

@@ -65,14 +65,16 @@ public final class Proposals {
   /// Why a proposal cannot follow a configuration, if it cannot.
   public static Optional<String> refusal(Configuration current, Configuration proposal) {
     try {
-      check(current, enact(current, proposal));
+      check(current, proposal);
       return Optional.empty();
     } catch (InvalidChain invalid) {
       return Optional.of(String.valueOf(invalid.getMessage()));
     }
   }
 
-  private static void check(Configuration current, Configuration next) {
+  /// @throws InvalidChain if a proposal cannot follow a configuration
+  public static void check(Configuration current, Configuration proposal) {
+    Configuration next = enact(current, proposal);
     Formats.require(
         next.cluster().equals(current.cluster()),
         "the cluster's name cannot change: keep " + current.cluster());

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
+import meridian.chain.Signer;
 import meridian.coordinate.CoordinatorLimits;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
@@ -47,6 +48,7 @@ public final class SimulatedFederation {
   private final World world = new World(1, new FederatedWire(), (_, _) -> 1_000, Trace.silent());
   private final Map<NodeId, ByzantineFault> faults = new TreeMap<>();
   private final Map<Long, ClientMessage.Reply> replies = new TreeMap<>();
+  private final Map<NodeId, ServerIdentity> identities = new TreeMap<>();
   private long lastId;
 
   public SimulatedFederation(Configuration first) {
@@ -74,7 +76,17 @@ public final class SimulatedFederation {
     run(500);
   }
 
+  /// Restarts a server with an empty disk and another key.
+  public void replaceDisk(int server, Signer key) {
+    identities.computeIfPresent(
+        new NodeId(server),
+        (id, old) -> new ServerIdentity(old.first(), old.scheme(), old.member(), id, key));
+    machine(server).loseDisk();
+    machine(server).boot();
+  }
+
   public void add(ServerIdentity identity) {
+    identities.put(identity.self(), identity);
     world
         .add(
             identity.self(),
@@ -83,7 +95,7 @@ public final class SimulatedFederation {
             boot ->
                 new ByzantineNode(
                     new FederatedNode(
-                        identity,
+                        identities.getOrDefault(boot.id(), identity),
                         (RecordStore) boot.log(),
                         boot.state(),
                         CoordinatorLimits.DEFAULT,

@@ -1,0 +1,154 @@
+package meridian.cli.federation;
+
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import meridian.admin.AdminException;
+import meridian.admin.FederationApprovals;
+import meridian.admin.FederationRequest;
+import meridian.admin.Routes;
+import meridian.admin.client.AdminClient;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.chain.InvalidChain;
+import meridian.config.FederatedConfig;
+import meridian.exit.ExitCode;
+import meridian.federation.entry.Approval;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Formats;
+import meridian.federation.membership.Member;
+import meridian.federation.membership.Proposals;
+import meridian.federation.membership.SignatureScheme;
+import meridian.federation.membership.SigningDomain;
+import meridian.model.ErrorReason;
+import meridian.model.Timestamp;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `meridian federation approve`.
+@Command(
+    name = "approve",
+    description = {
+      "Approves a cluster file with other members, rights or procedures.",
+      "It takes effect once a quorum has approved the same file: three of four. Your approval replaces your previous one; approve the file in force to withdraw it."
+    },
+    footer = {
+      "  meridian federation approve next.yaml --key acme/member.key \\",
+      "    --at 127.0.0.1:7101 --tls acme/admin"
+    })
+final class ApproveCommand extends FederationSubcommand {
+  /// In Base64, it must fit in a request to the HTTP API.
+  private static final int PROPOSAL_BYTES_MAX = 190 * 1024;
+
+  @Mixin private ServerOptions server = new ServerOptions();
+  @Mixin private MemberKeyOption key = new MemberKeyOption();
+
+  @Option(
+      names = "--dry-run",
+      description = "Show the changes and the approvals so far, and sign nothing.")
+  private boolean isDryRun;
+
+  @Parameters(paramLabel = "FILE", description = "The proposed cluster file.")
+  private Path file = Path.of("");
+
+  @Override
+  int run() throws AdminException, IOException, InterruptedException {
+    Configuration wanted = FederatedConfig.configurationIn(file);
+    try (AdminClient client = server.client()) {
+      FederationApprovals before = client.send(Routes.FEDERATION_APPROVALS);
+      Configuration approved = approvedIn(before);
+      Member member = key.ownerIn(approved);
+      Configuration proposal = propose(approved, before.highestMember(), wanted);
+      ConfigurationDiff.between(approved, proposal).forEach(this::note);
+      noteIgnoredKeys(wanted, proposal);
+      return report(
+          proposal,
+          isDryRun
+              ? before
+              : client.send(Routes.FEDERATION_APPROVE, sign(proposal, member, before)));
+    }
+  }
+
+  private Configuration propose(Configuration approved, int highestMember, Configuration wanted) {
+    try {
+      Configuration proposal = Proposals.propose(approved, highestMember, wanted);
+      Proposals.check(approved, proposal);
+      Formats.require(
+          Encoder.encode(proposal::write).length <= PROPOSAL_BYTES_MAX,
+          "a proposal must fit in 190 KiB: shorten or remove procedures");
+      return proposal;
+    } catch (InvalidChain invalid) {
+      throw new IllegalArgumentException(file + ": " + invalid.getMessage(), invalid);
+    }
+  }
+
+  private void noteIgnoredKeys(Configuration wanted, Configuration proposal) {
+    wanted.members().stream()
+        .flatMap(member -> member.servers().stream())
+        .filter(one -> !proposal.hasVoter(one.id(), one.key()))
+        .forEach(
+            one ->
+                note(
+                    "note: "
+                        + one.id()
+                        + " keeps its current key, which only `meridian federation rekey` changes"));
+  }
+
+  private FederationRequest.Approve sign(
+      Configuration proposal, Member member, FederationApprovals state) throws IOException {
+    Hash federation = Decoder.decode(HexFormat.of().parseHex(state.federation()), Hash::read);
+    Approval approval =
+        Approval.sign(
+            new SigningDomain(federation, SignatureScheme.ED25519),
+            proposal,
+            member.number(),
+            Timestamp.ofMillis(System.currentTimeMillis()),
+            key.signer());
+    return new FederationRequest.Approve(
+        Base64.getEncoder().encodeToString(Encoder.encode(approval::write)));
+  }
+
+  private int report(Configuration proposal, FederationApprovals state) {
+    Configuration approved = approvedIn(state);
+    if (Proposals.refusal(approved, proposal).isEmpty()
+        && Proposals.changesNothing(approved, proposal)) {
+      return print("in force", List.of(), 0);
+    }
+    if (approved.number() >= proposal.number()) {
+      return fail(
+          ExitCode.of(ErrorReason.UNAVAILABLE),
+          "another configuration has taken effect meanwhile: review the changes with --dry-run, and approve again");
+    }
+    String hash = proposal.hash().toString();
+    List<String> members = new ArrayList<>();
+    for (FederationApprovals.Pending pending : state.pending()) {
+      if (pending.proposal().equals(hash)) {
+        members.add(pending.member());
+      } else {
+        note("note: " + pending.member() + " has last approved a different file");
+      }
+    }
+    return print("pending", members, approved.quorum() - members.size());
+  }
+
+  private int print(String state, List<String> members, int missing) {
+    format.print(
+        JsonObject.of("state", state, "approvals", members, "missing", missing).encode(),
+        List.of(
+            List.of("state", "approvals", "missing"),
+            List.of(state, String.join(" ", members), Integer.toString(missing))),
+        spec);
+    return ExitCode.OK;
+  }
+
+  private static Configuration approvedIn(FederationApprovals state) {
+    return Decoder.decode(Base64.getDecoder().decode(state.approved()), Configuration::read);
+  }
+}

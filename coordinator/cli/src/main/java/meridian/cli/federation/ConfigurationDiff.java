@@ -1,0 +1,75 @@
+package meridian.cli.federation;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import meridian.chain.Hash;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Member;
+import meridian.federation.membership.Server;
+import meridian.model.Key;
+import meridian.model.Value;
+import meridian.net.HostPort;
+
+/// Describes what a proposal changes, for whoever approves it.
+final class ConfigurationDiff {
+  private ConfigurationDiff() {}
+
+  /// Lines that begin with `-` or `+`.
+  static List<String> between(Configuration before, Configuration after) {
+    return Stream.concat(only("- ", before, after), only("+ ", after, before)).toList();
+  }
+
+  private static Stream<String> only(String sign, Configuration one, Configuration other) {
+    Set<String> facts = facts(one);
+    facts.removeAll(facts(other));
+    return facts.stream().map(fact -> sign + fact);
+  }
+
+  private static Set<String> facts(Configuration configuration) {
+    Set<String> facts = new LinkedHashSet<>();
+    facts.add("members " + configuration.members().stream().map(Member::name).toList());
+    configuration.members().forEach(member -> describe("member " + member.name(), member, facts));
+    configuration
+        .learners()
+        .forEach(learner -> describe("learner " + learner.name(), learner, facts));
+    for (var procedure : configuration.procedures()) {
+      String title = "procedure " + procedure.name();
+      facts.add(title + " has text " + digest(procedure.source()));
+      describeRights(title, procedure.writable(), facts);
+    }
+    facts.add("archive " + (configuration.dispersed() ? "dispersed" : "whole"));
+    return facts;
+  }
+
+  private static void describe(String title, Member member, Set<String> facts) {
+    facts.add(title + " has key " + member.key());
+    if (member.authority().size() > 0) {
+      facts.add(title + " has authority " + digest(member.authority()));
+    }
+    describeRights(title, member.writable(), facts);
+    for (Server server : member.servers()) {
+      facts.add(
+          "%s runs %s at %s, peer port %s, in %s, with key %s"
+              .formatted(
+                  title,
+                  server.id(),
+                  new HostPort(server.host(), server.port()),
+                  server.peerPort(),
+                  server.region(),
+                  server.key()));
+    }
+  }
+
+  private static void describeRights(String title, List<Key> writable, Set<String> facts) {
+    writable.forEach(
+        prefix ->
+            facts.add(
+                title + " writes " + (prefix.equals(Key.EMPTY) ? "all keys" : "prefix " + prefix)));
+  }
+
+  private static String digest(Value bytes) {
+    return "sha256:" + Hash.of(bytes.unsafeBytes());
+  }
+}

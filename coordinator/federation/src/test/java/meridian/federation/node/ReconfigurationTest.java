@@ -1,0 +1,213 @@
+package meridian.federation.node;
+
+import static meridian.federation.membership.TestFederation.member;
+import static meridian.federation.membership.TestFederation.memberSigner;
+import static meridian.federation.membership.TestFederation.signer;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.chain.Encoder;
+import meridian.federation.block.Block;
+import meridian.federation.block.ChainHead;
+import meridian.federation.block.CommitProof;
+import meridian.federation.block.Contents;
+import meridian.federation.block.Phase;
+import meridian.federation.entry.Approval;
+import meridian.federation.entry.ConfigurationChange;
+import meridian.federation.entry.ProvenConfiguration;
+import meridian.federation.entry.Rekey;
+import meridian.federation.membership.Committee;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Member;
+import meridian.federation.membership.SignatureScheme;
+import meridian.federation.membership.SigningDomain;
+import meridian.federation.membership.TestFederation;
+import meridian.federation.membership.View;
+import meridian.federation.replica.FederatedReplica;
+import meridian.federation.replica.ReplicaMessage;
+import meridian.model.Key;
+import meridian.model.Message;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.node.Input;
+import meridian.node.Stamp;
+import org.junit.jupiter.api.Test;
+
+class ReconfigurationTest {
+  private static final Configuration FIRST = TestFederation.configuration(4, Key.utf8("m"));
+
+  private SimulatedFederation federation = new SimulatedFederation(FIRST);
+
+  private SigningDomain domain() {
+    return federation.node(1).identity().domain();
+  }
+
+  private void deliver(int from, int to, Message message) {
+    federation
+        .machine(to)
+        .arrive(new Input.Deliver(new NodeId(from), Stamp.NONE, Envelopes.wrap(message)));
+  }
+
+  private void submit(ConfigurationChange change) {
+    deliver(
+        2,
+        1,
+        new ReplicaMessage.Submit(
+            ShardId.DIRECTORY, true, List.of(Value.wrap(Encoder.encode(change::write)))));
+    federation.run(100);
+  }
+
+  private Configuration proposal(int... members) {
+    return federation
+        .node(1)
+        .configuration()
+        .successor(IntStream.of(members).mapToObj(TestFederation::member).toList());
+  }
+
+  private void approve(Configuration proposal, int... members) {
+    for (int member : members) {
+      submit(Approval.sign(domain(), proposal, member, federation.now(), memberSigner(member)));
+    }
+  }
+
+  private void enact(int... members) {
+    Configuration proposal = proposal(members);
+    approve(proposal, 1, 2, 3, 4);
+    assertEquals(proposal, federation.node(1).configuration());
+  }
+
+  /// Its cluster file gives it the number of another member.
+  private void startFifth() {
+    federation.add(
+        new ServerIdentity(
+            FIRST, SignatureScheme.SIMULATED, member(5).withNumber(4), new NodeId(5), signer(5)));
+  }
+
+  private void assertServes(int server) {
+    assertReads("old", server);
+    federation.put(server, "new", "a", "z");
+    assertReads("new", 1);
+  }
+
+  private void assertReads(String value, int server) {
+    assertEquals(List.of(value), federation.get(server, "a"));
+    assertEquals(List.of(value), federation.get(server, "z"));
+  }
+
+  @Test
+  void aSilentMemberIsReplacedInOneStep() {
+    federation.put(1, "old", "a", "z");
+    federation.lie(4, ByzantineFault.SILENT);
+    startFifth();
+    approve(proposal(1, 2, 3, 5), 1, 2, 3);
+    federation.run(2_000);
+    federation.machine(2).crash();
+    federation.machine(5).crash();
+    federation.machine(5).boot();
+    assertServes(5);
+  }
+
+  @Test
+  void aNewMemberJoinsShardsThatHaltWithoutIt() {
+    federation.put(1, "old", "a", "z");
+    federation.lie(4, ByzantineFault.SILENT);
+    enact(1, 2, 3, 4, 5);
+    startFifth();
+    federation.run(6_000);
+    assertServes(5);
+  }
+
+  @Test
+  void aNewDiskServesOnlyAfterItsKeyChangeAndKeepsPendingApprovals() {
+    federation.put(1, "old", "a", "z");
+    Configuration reordered = proposal(1, 2, 4, 3);
+    approve(reordered, 1, 2);
+    federation.replaceDisk(4, signer(14));
+    federation.run(500);
+    assertTrue(federation.node(4).replicas().stream().noneMatch(FederatedReplica::isAvailable));
+    submit(Rekey.sign(domain(), new NodeId(4), signer(14), federation.now(), memberSigner(4)));
+    federation.run(2_000);
+    federation.machine(3).crash();
+    approve(reordered, 4);
+    assertServes(4);
+    assertEquals(2, federation.node(4).configuration().number());
+  }
+
+  @Test
+  void aRemovedMemberNoLongerCounts() {
+    federation.put(1, "old", "a", "z");
+    enact(1, 2, 3, 4, 5);
+    enact(1, 2, 3, 4);
+    federation.machine(4).crash();
+    assertServes(2);
+  }
+
+  @Test
+  void aTransactionThatIsUndecidedAcrossTwoChangesEnds() {
+    // With two servers per member, receipts and configurations cross the network.
+    List<Member> members =
+        FIRST.members().stream()
+            .map(
+                one ->
+                    one.withServers(
+                        List.of(
+                            one.servers().getFirst(),
+                            member(10 + one.number()).servers().getFirst())))
+            .toList();
+    federation =
+        new SimulatedFederation(
+            new Configuration("test", 0, 1, members, List.of(), List.of(), FIRST.splits(), false));
+    federation.drop((_, message) -> message instanceof ReplicaMessage.Relay);
+    federation.put(1, "old", "a", "z");
+    for (List<Member> order : List.of(members.reversed(), members)) {
+      approve(federation.node(1).configuration().successor(order), 1, 2, 3);
+    }
+    federation.run(500);
+    assertEquals(
+        2, federation.node(11).replicas().iterator().next().agreement().view().configuration());
+    assertEquals(2, undecidedParts());
+    federation.drop((_, _) -> false);
+    federation.run(1_500);
+    assertEquals(0, undecidedParts());
+    assertServes(2);
+  }
+
+  private int undecidedParts() {
+    return Stream.of(1, 11)
+        .flatMap(server -> federation.node(server).replicas().stream())
+        .mapToInt(replica -> replica.state().prepared().size())
+        .sum();
+  }
+
+  @Test
+  void aConfigurationNeedsItsProofAndTwoWitnesses() {
+    Configuration forged = proposal(1, 2, 3, 6);
+    deliver(4, 1, offer(forged, Phase.COMMIT));
+    deliver(4, 1, offer(forged, Phase.COMMIT));
+    deliver(3, 1, offer(forged, Phase.PREPARE));
+    federation.run(100);
+    assertEquals(FIRST, federation.node(1).configuration());
+  }
+
+  private Message offer(Configuration next, Phase phase) {
+    Block block =
+        ChainHead.genesis(FIRST, ShardId.DIRECTORY)
+            .child(
+                View.first(FIRST),
+                false,
+                federation.now(),
+                new Contents(Timestamp.ZERO, List.of(), Optional.of(next)));
+    return new ConfigurationMessage.Offer(
+        new ProvenConfiguration(
+            next,
+            CommitProof.of(
+                TestFederation.certify(
+                    new Committee(domain(), FIRST, ShardId.DIRECTORY), phase, block.header()))));
+  }
+}

@@ -1,0 +1,166 @@
+package meridian.http;
+
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import meridian.admin.AdminException;
+import meridian.admin.FederationApprovals;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.InvalidChain;
+import meridian.federated.NodeAccess;
+import meridian.federation.entry.Approval;
+import meridian.federation.entry.ProvenConfiguration;
+import meridian.federation.entry.Submission;
+import meridian.federation.membership.Committee;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Proposals;
+import meridian.federation.node.FederatedNode;
+import meridian.federation.replica.FederatedReplica;
+import meridian.federation.validate.Governance;
+import meridian.model.ErrorReason;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.node.Now;
+
+/// Lists and submits the approvals of a federation's members (rule D5).
+final class ApprovalRoutes {
+  private static final long WAIT_SECONDS = 8;
+
+  private final NodeAccess access;
+
+  ApprovalRoutes(NodeAccess access) {
+    this.access = access;
+  }
+
+  Future<FederationApprovals> list() {
+    return access
+        .call((node, _, _) -> directory(node).flatMap(replica -> describe(node, replica)))
+        .compose(
+            found ->
+                found
+                    .map(Future::succeededFuture)
+                    .orElseGet(
+                        () ->
+                            failure(
+                                ErrorReason.UNAVAILABLE,
+                                "this server is still fetching the state of s0: retry later")));
+  }
+
+  /// Answers once the approval is logged, or a configuration has been approved since it was signed.
+  Future<FederationApprovals> submit(String base64) {
+    try {
+      if (Decoder.decode(Base64.getDecoder().decode(base64), Submission::read)
+          instanceof Approval approval) {
+        return access
+            .call((node, now, _) -> checked(approval, node, now))
+            .compose(
+                _ -> await(approval, System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS)));
+      }
+      return failure(
+          ErrorReason.INVALID_ARGUMENT, "expected an approval, but got another kind of entry");
+    } catch (InvalidChain | IllegalArgumentException malformed) {
+      return failure(
+          ErrorReason.INVALID_ARGUMENT, "the approval is malformed: " + malformed.getMessage());
+    }
+  }
+
+  private static Approval checked(Approval approval, FederatedNode node, Now now) {
+    directory(node)
+        .filter(replica -> !isSettled(approval, replica.governance()))
+        .ifPresent(
+            replica -> {
+              Committee committee = replica.agreement().committee();
+              if (!approval.isAdmissible(committee)) {
+                throw new IllegalArgumentException(
+                    Proposals.refusal(committee.configuration(), approval.proposal())
+                        .orElse("the approval lacks the signature of a voting member"));
+              }
+              if (!replica
+                  .governance()
+                  .accepts(
+                      approval, committee.configuration(), Timestamp.ofMicros(now.wallMicros()))) {
+                throw new IllegalArgumentException(
+                    "the approval is older than the member's last one, or ahead of this server: set the clocks, and retry");
+              }
+            });
+    return approval;
+  }
+
+  /// Each attempt runs at a later tick of the node.
+  private Future<FederationApprovals> await(Approval approval, long deadlineNanos) {
+    if (System.nanoTime() - deadlineNanos > 0) {
+      return failure(
+          ErrorReason.OUTCOME_UNKNOWN,
+          "s0 has not logged the approval within "
+              + WAIT_SECONDS
+              + " s. It may still count, and it is safe to retry");
+    }
+    return access
+        .call(
+            (node, now, out) -> {
+              node.submit(approval, now, out);
+              return directory(node)
+                  .filter(replica -> isSettled(approval, replica.governance()))
+                  .flatMap(replica -> describe(node, replica));
+            })
+        .otherwise(Optional.empty())
+        .compose(
+            result ->
+                result
+                    .map(Future::succeededFuture)
+                    .orElseGet(() -> await(approval, deadlineNanos)));
+  }
+
+  private static boolean isSettled(Approval approval, Governance governance) {
+    return governance.approved() >= approval.proposal().number()
+        || new Governance.Pending(approval.proposal().hash(), approval.issued())
+            .equals(governance.pending().get(approval.member()));
+  }
+
+  /// The replica of shard 0, if it is available.
+  private static Optional<FederatedReplica> directory(FederatedNode node) {
+    Optional<FederatedReplica> replica = node.replica(ShardId.DIRECTORY);
+    if (replica.isEmpty()) {
+      throw new IllegalArgumentException(
+          "approvals belong to s0, which is not on this server: ask "
+              + node.identity().member().serverOf(ShardId.DIRECTORY).id());
+    }
+    return replica.filter(FederatedReplica::isAvailable);
+  }
+
+  private static Optional<FederationApprovals> describe(
+      FederatedNode node, FederatedReplica replica) {
+    Governance governance = replica.governance();
+    Configuration first = node.identity().first();
+    Configuration current = replica.agreement().committee().configuration();
+    List<FederationApprovals.Pending> pending = new ArrayList<>();
+    governance
+        .pending()
+        .forEach(
+            (member, vote) ->
+                pending.add(
+                    new FederationApprovals.Pending(
+                        current.member(member).orElseThrow().name(), vote.proposal().toString())));
+    Optional<Configuration> approved =
+        governance.approved() == 0
+            ? Optional.of(first)
+            : node.configurations()
+                .get(governance.approved())
+                .map(ProvenConfiguration::configuration);
+    return approved.map(
+        base ->
+            new FederationApprovals(
+                first.hash().toString(),
+                Base64.getEncoder().encodeToString(Encoder.encode(base::write)),
+                governance.highestNumber(current),
+                pending));
+  }
+
+  private static <T> Future<T> failure(ErrorReason reason, String message) {
+    return Future.failedFuture(new AdminException(reason, message));
+  }
+}
