@@ -55,9 +55,11 @@ class ReconfigurationTest {
   }
 
   private void submit(ConfigurationChange change) {
+    NodeId leader =
+        federation.node(1).replica(ShardId.DIRECTORY).orElseThrow().agreement().leader();
     deliver(
         2,
-        1,
+        (int) leader.number(),
         new ReplicaMessage.Submit(
             ShardId.DIRECTORY, true, List.of(Value.wrap(Encoder.encode(change::write)))));
     federation.run(100);
