@@ -12,6 +12,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.state.VersionCursor;
 import meridian.state.VersionStore;
 import meridian.storage.Version;
 
@@ -214,9 +215,10 @@ final class ChangeIndex {
       }
       dropped.ifPresent(zones -> zones.visited(key));
       Timestamp next = key.equals(scan.keys().start()) ? scan.resumeAt() : scan.from();
+      var history = new VersionCursor(versions, key, next);
       do {
         boolean hasMore = !next.isAfter(Timestamp.min(newest.ts(), limit.timestamp()));
-        Optional<Version> version = hasMore ? versions.oldestSince(key, next) : Optional.empty();
+        Optional<Version> version = hasMore ? history.next() : Optional.empty();
         visits += 1 + version.orElse(newest).value().map(Value::size).orElse(0) / BYTES_PER_VISIT;
         if (version.isEmpty()) {
           if (!hasMore && !next.isAfter(newest.ts())) {

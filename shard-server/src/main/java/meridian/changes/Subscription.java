@@ -2,21 +2,16 @@ package meridian.changes;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import meridian.commit.ParticipantMessage.ChangesRequest;
 import meridian.model.Change;
 import meridian.model.ChangeCursor;
 import meridian.model.ChangePage;
-import meridian.model.Invariant;
-import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
-import meridian.model.Value;
 import meridian.state.ShardState;
 import meridian.storage.Tables;
-import meridian.storage.Version;
 
 /// One coordinator's interest in a range of a replica. It outlasts each request, so that the next
 /// one needs no scan.
@@ -62,13 +57,14 @@ final class Subscription {
     ChangeCursor through =
         ChangeCursor.min(index.completeThrough(), ChangeCursor.after(resolved(state)));
     List<Change> changes = new ArrayList<>();
+    var reader = new PageReader(state, request.spec().hasOldValues());
     long bytes = 0;
     for (ChangeCursor position : index.positions().headSet(through, true)) {
       if (changes.size() >= changesMax
           || bytes >= Math.clamp(request.bytesMax(), 1, Limits.PAGE_BYTES_MAX)) {
         return new ChangePage(index.after(), changes, changes.getLast().cursor());
       }
-      changes.add(read(position.key().orElseThrow(), position.timestamp(), state));
+      changes.add(reader.read(position.key().orElseThrow(), position.timestamp()));
       bytes += changes.getLast().sizeBytes();
     }
     return new ChangePage(index.after(), changes, ChangeCursor.max(index.after(), through));
@@ -86,22 +82,7 @@ final class Subscription {
     return resolved;
   }
 
-  private Change read(Key key, Timestamp ts, ShardState state) {
-    Version version =
-        Invariant.present(
-            state.versions().asOf(key, ts).filter(found -> found.ts().equals(ts)).orElse(null),
-            "%s: version %s of %s is missing above the horizon",
-            state.shard(),
-            ts,
-            key);
-    Optional<Value> old =
-        request.spec().hasOldValues()
-            ? state.versions().asOf(key, before(ts)).flatMap(Version::value)
-            : Optional.empty();
-    return new Change(key, ts, version.value(), old, version.lifetime());
-  }
-
-  private static Timestamp before(Timestamp ts) {
+  static Timestamp before(Timestamp ts) {
     return new Timestamp(ts.packed() - 1);
   }
 }

@@ -16,6 +16,7 @@ import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.state.ShardState;
+import meridian.state.VersionCursor;
 import meridian.state.VersionStore;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Version;
@@ -148,10 +149,11 @@ final class KeyCopy {
     Key key = next.getKey();
     List<Import.Row> taken = new ArrayList<>();
     long bytes = 0;
-    Optional<Version> version = shardState.versions().oldestSince(key, next.getValue());
+    var history = new VersionCursor(shardState.versions(), key, next.getValue());
+    Optional<Version> version = history.next();
     while (version.isPresent() && bytes < PIECE_BYTES) {
       Version here = version.get();
-      version = shardState.versions().oldestSince(key, here.ts().next());
+      version = history.next();
       Import.Row row = new Import.Row(key, here.ts(), here.value(), here.lifetime());
       boolean isCollectable =
           version.filter(this::isBehindHorizon).isPresent()

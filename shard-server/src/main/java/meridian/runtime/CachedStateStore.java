@@ -151,6 +151,11 @@ public final class CachedStateStore implements StateStore {
   }
 
   @Override
+  public List<Version> versionsSince(ShardId shard, Key key, Timestamp atLeast, int versionsMax) {
+    return store.versionsSince(shard, key, atLeast, versionsMax);
+  }
+
+  @Override
   public StatePiece piece(ShardId shard, KeyRange range, Timestamp atMost, long bytesMax) {
     return store.piece(shard, range, atMost, bytesMax);
   }

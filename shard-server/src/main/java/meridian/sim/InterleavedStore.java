@@ -54,6 +54,11 @@ final class InterleavedStore implements StateStore {
   }
 
   @Override
+  public List<Version> versionsSince(ShardId shard, Key key, Timestamp atLeast, int versionsMax) {
+    return reading().versionsSince(shard, key, atLeast, versionsMax);
+  }
+
+  @Override
   public StatePiece piece(ShardId shard, KeyRange range, Timestamp atMost, long bytesMax) {
     return reading().piece(shard, range, atMost, bytesMax);
   }

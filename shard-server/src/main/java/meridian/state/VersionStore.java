@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
@@ -317,20 +316,25 @@ public final class VersionStore {
   ///
   /// @throws meridian.storage.CorruptRecord if it is stored damaged
   public Optional<Version> oldestSince(Key key, Timestamp ts) {
-    Optional<Version> stored =
-        flushedTsMax.isBefore(ts) ? Optional.empty() : flushed.oldestSince(shard, key, ts);
-    // A transfer or a repair may have stored later versions than some that are still in memory.
-    return Stream.of(
-            stored,
-            flushing.flatMap(f -> oldest(f.versions.getOrDefault(key, List.of()), ts)),
-            oldest(fresh.versions.getOrDefault(key, List.of()), ts),
-            rangeDeletionSince(key, ts))
-        .flatMap(Optional::stream)
-        .min(Comparator.comparing(Version::ts));
+    return new VersionCursor(this, key, ts).next();
+  }
+
+  /// See [StateReader#versionsSince].
+  List<Version> flushedSince(Key key, Timestamp ts, int versionsMax) {
+    return flushedTsMax.isBefore(ts)
+        ? List.of()
+        : flushed.versionsSince(shard, key, ts, versionsMax);
+  }
+
+  /// The oldest version in memory at or after a timestamp.
+  Optional<Version> inMemorySince(Key key, Timestamp ts) {
+    return VersionCursor.older(
+        flushing.flatMap(f -> oldest(f.versions.getOrDefault(key, List.of()), ts)),
+        oldest(fresh.versions.getOrDefault(key, List.of()), ts));
   }
 
   /// The deletion by a tombstone of the value that a key had just before a timestamp.
-  private Optional<Version> rangeDeletionSince(Key key, Timestamp ts) {
+  Optional<Version> rangeDeletionSince(Key key, Timestamp ts) {
     if (ts.equals(Timestamp.ZERO) || !tombstones.coversSince(key, ts)) {
       return Optional.empty();
     }

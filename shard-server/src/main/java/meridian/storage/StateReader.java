@@ -49,6 +49,14 @@ public interface StateReader {
         .findFirst();
   }
 
+  /// The result of [#oldestSince], followed by the next newer versions if they are small and the
+  /// store would otherwise repeat a long search for each.
+  ///
+  /// @throws CorruptRecord if one of them is stored damaged
+  default List<Version> versionsSince(ShardId shard, Key key, Timestamp atLeast, int versionsMax) {
+    return oldestSince(shard, key, atLeast).stream().toList();
+  }
+
   /// The versions of a range, until they come to so many bytes: at least one, if there are any.
   ///
   /// @param atMost of the range's first key only versions at or before this timestamp

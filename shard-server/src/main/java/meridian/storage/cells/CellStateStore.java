@@ -71,7 +71,12 @@ public final class CellStateStore implements StateStore {
 
   @Override
   public Optional<Version> oldestSince(ShardId shard, Key key, Timestamp atLeast) {
-    return cells.read(reader -> VersionCells.oldest(reader, shard, key, atLeast));
+    return versionsSince(shard, key, atLeast, 1).stream().findFirst();
+  }
+
+  @Override
+  public List<Version> versionsSince(ShardId shard, Key key, Timestamp atLeast, int versionsMax) {
+    return cells.read(reader -> VersionCells.oldest(reader, shard, key, atLeast, versionsMax));
   }
 
   @Override
@@ -204,13 +209,13 @@ public final class CellStateStore implements StateStore {
     var versions = VersionWriter.of(writer, shard, flush.tables());
     List<SnapshotRow> rows = new ArrayList<>(flush.rows());
     rows.sort(Comparator.comparing(SnapshotRow::key)); // Neighbours share pages.
-    if (flush.usesBlocks()) {
+    if (flush.usesBlocks() && flush.repaired().isEmpty()) { // A repair needs its versions in cells.
       new VersionPacker(versions).write(rows);
     } else {
       rows.forEach(versions::write);
     }
     for (Key key : flush.repaired()) {
-      versions.dropDamaged(key);
+      versions.dropDamaged(key, flush.tables().horizon());
       versions.collectRepaired(key);
     }
     for (SnapshotRow row : flush.substitutes()) {

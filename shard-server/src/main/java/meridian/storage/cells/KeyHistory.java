@@ -1,5 +1,8 @@
 package meridian.storage.cells;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
 import meridian.model.Key;
@@ -16,16 +19,17 @@ final class KeyHistory {
   private final Key key;
   private final long liveFrom;
 
-  private List<Pointer> pointers;
-  private byte[] name = {};
-  private byte[] content = {};
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  private record Position(byte[] name, byte[] content, List<Pointer> pointers) {}
+
+  private Position position;
 
   /// Starts at the version that has these pointers.
   KeyHistory(Cells.Reader cells, ShardId shard, Key key, List<Pointer> pointers) {
     this.cells = cells;
     this.shard = shard;
     this.key = key;
-    this.pointers = pointers;
+    this.position = new Position(new byte[0], new byte[0], pointers);
     this.liveFrom = pointers.isEmpty() ? 0 : HistoryBlocks.liveFrom(cells, shard);
   }
 
@@ -37,50 +41,75 @@ final class KeyHistory {
 
   /// Goes to the next older version; false if there is none.
   boolean next() {
-    return !pointers.isEmpty() && follow(pointers.getFirst());
+    return !pointers().isEmpty() && follow(pointers().getFirst());
   }
 
   /// Goes to the newest version at or before a timestamp; false if there is none.
   boolean seek(Timestamp atMost) {
-    var _ = skipWhile(ts -> ts.isAfter(atMost));
+    boolean hasMoved = true;
+    while (hasMoved) {
+      hasMoved = skip(ts -> ts.isAfter(atMost));
+    }
     return next();
   }
 
-  /// Goes to the oldest version that is new enough; false if the cursor has not moved.
-  boolean skipWhile(Predicate<Timestamp> isNewEnough) {
-    boolean hasMoved = false;
-    int untried = pointers.size();
-    while (untried > 0) {
-      Pointer farthest = pointers.get(--untried);
-      if (isNewEnough.test(farthest.ts()) && follow(farthest)) {
-        hasMoved = true;
-        untried = pointers.size();
+  /// The oldest versions at or after a timestamp, oldest first. Pointers lead only to the past, so
+  /// it returns along the path of its search, and reads each version once.
+  ///
+  /// @throws meridian.storage.CorruptRecord if one of them is damaged
+  List<Version> oldest(Timestamp atLeast, int versionsMax) {
+    List<Version> found = new ArrayList<>();
+    Deque<Position> path = new ArrayDeque<>();
+    while (found.size() < versionsMax) {
+      Position newer = position;
+      if (skip(ts -> found.isEmpty() ? !ts.isBefore(atLeast) : ts.isAfter(found.getLast().ts()))) {
+        path.push(newer);
+      } else if (path.isEmpty()) {
+        break;
+      } else {
+        found.add(version());
+        position = path.pop();
       }
     }
-    return hasMoved;
+    return found;
+  }
+
+  /// Follows the farthest pointer to a version that is new enough; false if there is none.
+  private boolean skip(Predicate<Timestamp> isNewEnough) {
+    for (int i = pointers().size() - 1; i >= 0; i--) {
+      Pointer pointer = pointers().get(i);
+      if (isNewEnough.test(pointer.ts()) && follow(pointer)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean follow(Pointer pointer) {
     if (pointer.position() < liveFrom) {
       return false;
     }
-    name = Layer.of(shard, key).version(key, pointer.ts());
-    content = HistoryBlocks.read(cells, shard, pointer);
-    pointers = Pointer.in(name, content);
+    byte[] name = Layer.of(shard, key).version(key, pointer.ts());
+    byte[] content = HistoryBlocks.read(cells, shard, pointer);
+    position = new Position(name, content, Pointer.in(name, content));
     return true;
   }
 
   /// The name that the version would have as a cell.
   byte[] name() {
-    return name;
+    return position.name;
   }
 
   byte[] content() {
-    return content;
+    return position.content;
+  }
+
+  List<Pointer> pointers() {
+    return position.pointers;
   }
 
   /// @throws meridian.storage.CorruptRecord if it is damaged
   Version version() {
-    return VersionContent.decode(name, content, shard, key);
+    return VersionContent.decode(name(), content(), shard, key);
   }
 }

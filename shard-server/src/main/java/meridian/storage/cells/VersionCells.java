@@ -40,24 +40,23 @@ final class VersionCells {
     return cells.seekBelow(layer.link(key)) && Layer.startsWith(cells.name(), layer.versions(key));
   }
 
-  /// The oldest version at or after a timestamp.
-  static Optional<Version> oldest(Cells.Reader cells, ShardId shard, Key key, Timestamp atLeast) {
+  /// See [meridian.storage.StateReader#versionsSince].
+  static List<Version> oldest(
+      Cells.Reader cells, ShardId shard, Key key, Timestamp atLeast, int versionsMax) {
     Layer layer = Layer.of(shard, key);
     byte[] name = layer.version(key, atLeast);
     // Newer versions come first, and nothing lies between a name and itself with a zero appended.
     if (!cells.seekBelow(Arrays.copyOf(name, name.length + 1))
         || !Layer.startsWith(cells.name(), layer.versions(key))) {
-      return Optional.empty();
+      return List.of();
     }
     List<Pointer> pointers = Pointer.here(cells);
     if (pointers.isEmpty() || pointers.getFirst().ts().isBefore(atLeast)) {
-      return Optional.of(VersionContent.read(cells, shard, key));
+      return List.of(VersionContent.read(cells, shard, key));
     }
     Timestamp ofCell = Layer.timestampOf(cells.name());
-    KeyHistory history = new KeyHistory(cells, shard, key, pointers);
-    return history.skipWhile(ts -> !ts.isBefore(atLeast))
-        ? Optional.of(history.version())
-        : newest(cells, shard, key, ofCell);
+    List<Version> packed = new KeyHistory(cells, shard, key, pointers).oldest(atLeast, versionsMax);
+    return packed.isEmpty() ? newest(cells, shard, key, ofCell).stream().toList() : packed;
   }
 
   /// See [meridian.storage.StateReader#page].

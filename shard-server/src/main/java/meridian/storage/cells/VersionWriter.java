@@ -48,8 +48,9 @@ record VersionWriter(
     collectChanged(row);
   }
 
-  /// Gives each version of a key its own cell again, if a change at a timestamp would otherwise
-  /// fall among those in blocks. Blocks are immutable.
+  /// Gives a cell without pointers to each version of a key from a timestamp on, because blocks are
+  /// immutable. The next older version becomes the oldest cell and points to the rest, so the work
+  /// does not depend on the length of the history.
   private void unpack(Key key, Timestamp changed) {
     if (!VersionCells.seekOldest(cells, shard, key)
         || Layer.timestampOf(cells.name()).isBefore(changed)) {
@@ -59,16 +60,18 @@ record VersionWriter(
     if (pointers.isEmpty()) {
       return;
     }
-    putWithoutPointers(cells.name(), cells.content());
+    put(cells.name(), cells.content(), List.of());
     KeyHistory history = new KeyHistory(cells, shard, key, pointers);
-    while (history.next()) {
-      putWithoutPointers(history.name(), history.content());
+    boolean isOlder = false;
+    while (!isOlder && history.next()) {
+      isOlder = Layer.timestampOf(history.name()).isBefore(changed);
+      put(history.name(), history.content(), isOlder ? history.pointers() : List.of());
     }
     garbage.add(key);
   }
 
-  private void putWithoutPointers(byte[] name, byte[] content) {
-    cells.put(name, Pointer.replace(name, content, List.of()));
+  private void put(byte[] name, byte[] content, List<Pointer> pointers) {
+    cells.put(name, Pointer.replace(name, content, pointers));
   }
 
   /// Adds the versions of a key. One that is there and whole stays as it is; a damaged one gives
@@ -104,7 +107,7 @@ record VersionWriter(
   /// peer that is far ahead may have a deletion or a sum of its own making at that timestamp,
   /// before its horizon (rule M5), while this replica still builds on the true version.
   void substitute(SnapshotRow row) {
-    unpack(row.key(), Timestamp.ZERO);
+    unpackDamaged(row);
     Layer layer = Layer.of(shard, row.key());
     for (Version version : row.versions()) {
       byte[] name = layer.version(row.key(), version.ts());
@@ -117,10 +120,34 @@ record VersionWriter(
     }
   }
 
+  /// Unpacks a key down to the oldest damaged version that a row may replace. The row of a lagging
+  /// peer may lie far back, and usually replaces nothing.
+  private void unpackDamaged(SnapshotRow row) {
+    if (row.versions().isEmpty() || !VersionCells.seekOldest(cells, shard, row.key())) {
+      return;
+    }
+    boolean isWhole = VersionContent.isWhole(cells.name(), cells.content());
+    Timestamp damaged = isWhole ? Timestamp.MAX : Layer.timestampOf(cells.name());
+    KeyHistory history = KeyHistory.of(cells, shard, row.key());
+    boolean more = history.seek(row.versions().getFirst().ts());
+    while (more && !Layer.timestampOf(history.name()).isBefore(row.versions().getLast().ts())) {
+      if (!VersionContent.isWhole(history.name(), history.content())) {
+        damaged = Layer.timestampOf(history.name());
+      }
+      more = history.next();
+    }
+    unpack(row.key(), damaged);
+  }
+
   /// Drops the first damaged version of a key, of which it is known that it was collected
   /// elsewhere, and with it all below: it may be what deleted them.
-  void dropDamaged(Key key) {
-    unpack(key, Timestamp.ZERO);
+  ///
+  /// @param horizon versions in blocks that were overwritten before it are dropped unread
+  void dropDamaged(Key key, Timestamp horizon) {
+    unpack(key, horizon);
+    if (VersionCells.seekOldest(cells, shard, key) && !Pointer.here(cells).isEmpty()) {
+      put(cells.name(), cells.content(), List.of());
+    }
     byte[] prefix = Layer.of(shard, key).versions(key);
     List<byte[]> dropped = new ArrayList<>();
     boolean isSomeKept = false;

@@ -164,6 +164,11 @@ class BlockLayoutDifferentialTest {
           plain.version(SHARD, key, at).filter(this::isLive),
           blocks.version(SHARD, key, at).filter(this::isLive));
       assertEquals(plain.oldestSince(SHARD, key, at), blocks.oldestSince(SHARD, key, at));
+      Timestamp next = at;
+      for (Version version : blocks.versionsSince(SHARD, key, at, 20)) {
+        assertEquals(plain.oldestSince(SHARD, key, next), Optional.of(version));
+        next = version.ts().next();
+      }
       assertEquals(
           live(plain.page(SHARD, range, i % 2 == 0, at, 5, Long.MAX_VALUE).rows()),
           live(blocks.page(SHARD, range, i % 2 == 0, at, 5, Long.MAX_VALUE).rows()));

@@ -82,6 +82,34 @@ class BlockLayoutTest {
   }
 
   @Test
+  void aTransferUnpacksOnlyWhatItOverlaps() {
+    write(row(KEY, 1, 1_000), 0);
+    Tables pieced = tables(1_000, 0, 0, 0).withWholeFrom(1_010);
+    store.flush(flush(List.of(row(KEY, 991, 1_010)), List.of(), pieced));
+    assertEquals(21, cellsOfKey());
+    store.flush(flush(List.of(row(KEY, 971, 990)), List.of(), pieced));
+    assertEquals(41, cellsOfKey());
+    assertEquals(List.of(row(KEY, 1, 1_010)), rows(store));
+  }
+
+  @Test
+  void aRepairUnpacksOnlyWhatThePeerSends() {
+    write(row(KEY, 1, 1_000), 0);
+    Tables tables = tables(1_000, 0, 0, 0);
+    List<SnapshotRow> lagging = List.of(row(KEY, 1, 10));
+    store.flush(
+        new StateFlush(SHARD, List.of(), List.of(), List.of(), tables, List.of(), lagging)
+            .inBlocks(Optional.empty()));
+    assertEquals(1, cellsOfKey());
+    List<SnapshotRow> newest = List.of(row(KEY, 991, 1_000));
+    Tables raised = tables.withHorizon(version(991).ts());
+    store.flush(
+        new StateFlush(SHARD, newest, List.of(), List.of(), raised, List.of(KEY), List.of())
+            .inBlocks(Optional.empty()));
+    assertEquals(List.of(row(KEY, 990, 1_000)), rows(store));
+  }
+
+  @Test
   void thePastOfAHotKeyTakesFewSearches() {
     write(row(KEY, 1, 20_000), 0);
     StateStore counted =
