@@ -10,7 +10,6 @@ import meridian.federation.entry.Request;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.View;
 import meridian.federation.validate.ChainIndex;
-import meridian.harness.torture.Progress;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.node.Now;
