@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import meridian.codec.RecordCodec;
+import meridian.storage.EarlyCuts;
 import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
 
@@ -180,6 +181,7 @@ final class LogThread {
   /// includes later writes, since a cut among them may be what frees space (rule M19).
   private Optional<Batch> commit(Batch first) throws InterruptedException {
     Batch batch = first;
+    List<LogWrite> earlyCuts = List.of();
     boolean full = false;
     while (true) {
       try {
@@ -205,7 +207,22 @@ final class LogThread {
           return Optional.empty();
         }
         batch = batch.followedBy(take());
+        earlyCuts = reclaimSpace(EarlyCuts.of(batch.writes), earlyCuts);
       }
+    }
+  }
+
+  /// Lets the store compact itself, and commits the cuts if they are new. Returns the durable ones.
+  private List<LogWrite> reclaimSpace(List<LogWrite> cuts, List<LogWrite> committed) {
+    writingSinceNanos = System.nanoTime() | 1;
+    try {
+      store.idle();
+      if (!cuts.equals(committed)) {
+        store.commit(cuts);
+      }
+      return cuts;
+    } catch (LogStore.NoSpace stillFull) {
+      return committed;
     }
   }
 

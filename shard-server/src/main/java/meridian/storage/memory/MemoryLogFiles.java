@@ -34,6 +34,7 @@ public final class MemoryLogFiles implements LogFiles {
   private long capacityBytes = Long.MAX_VALUE;
   private long changesLeft = Long.MAX_VALUE;
   private long changes;
+  private boolean isCopyOnWrite;
 
   /// A directory as a server's first start leaves it, with the file of the legacy log.
   public MemoryLogFiles(RandomGenerator random) {
@@ -67,6 +68,11 @@ public final class MemoryLogFiles implements LogFiles {
   /// Files cannot grow beyond this total.
   public void setCapacity(long bytes) {
     capacityBytes = bytes;
+  }
+
+  /// From now on, overwriting needs free space too.
+  public void useCopyOnWrite() {
+    isCopyOnWrite = true;
   }
 
   public long usedBytes() {
@@ -140,6 +146,9 @@ public final class MemoryLogFiles implements LogFiles {
 
   private void writeTo(Inode file, int position, byte[] bytes, int length) {
     if (changesLeft >= 0) {
+      if (isCopyOnWrite && usedBytes() + length > capacityBytes) {
+        throw new LogStore.NoSpace("the simulated disk is full");
+      }
       extend(file, position + length);
       if (changesLeft == 0) {
         tear(file, position, length / SECTOR_BYTES);

@@ -80,6 +80,8 @@ final class Appender implements AutoCloseable {
   /// Makes the batches so far the log of the directory, atomically.
   void activate() {
     seal();
+    long end = writer.orElseThrow().bytesWritten();
+    head = head.map(last -> new Head(last.sequence(), last.segment(), end));
     head.orElseThrow().create(files);
     isActive = true;
   }
@@ -143,6 +145,7 @@ final class Appender implements AutoCloseable {
             head.map(Head::sequence).orElse(0L) + 1, segment, writer.orElseThrow().bytesWritten());
     if (isActive) {
       next.overwrite(files);
+      Retirement.mark(files, head.orElseThrow().segment());
     }
     head = Optional.of(next);
     index.add(segment);

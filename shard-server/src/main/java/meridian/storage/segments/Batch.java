@@ -47,7 +47,6 @@ final class Batch implements LegacyLog.Sink {
   private final Varints.Writer operations = new Varints.Writer();
   private int recordsEnd = COPIES * HEADER_BYTES;
   private long previousAddress;
-  private boolean freesRecords;
 
   static Batch of(List<LogWrite> writes, RecordFormat format) {
     Batch batch = new Batch();
@@ -73,7 +72,6 @@ final class Batch implements LegacyLog.Sink {
       case LogWrite.ClockBound(var bound) -> clockBound(bound);
       case LogWrite.Put _ -> throw new IllegalArgumentException("a log has no named records");
     }
-    freesRecords |= write instanceof LogWrite.Cut || write instanceof LogWrite.Left;
   }
 
   @Override
@@ -128,9 +126,9 @@ final class Batch implements LegacyLog.Sink {
     return address;
   }
 
-  /// Whether it frees records or adds none (rule M19).
+  /// A record would pin the reserve, and a cut beside it may free no segment (rule M19).
   boolean mayUseReserve() {
-    return freesRecords || records.isEmpty();
+    return records.isEmpty();
   }
 
   byte[] operations() {

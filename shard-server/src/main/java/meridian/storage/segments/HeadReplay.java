@@ -1,7 +1,9 @@
 package meridian.storage.segments;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
+import meridian.storage.LogStore;
 import meridian.storage.StoreUnusable;
 import meridian.storage.cells.ArchiveIndex;
 
@@ -30,27 +32,29 @@ final class HeadReplay {
   static Head recover(LogFiles files, SegmentIndex index) {
     Head head =
         Head.read(files).orElseThrow(() -> unusable(files, Head.FILE + " is missing or damaged"));
-    long end = new HeadReplay(files, head.segment(), index).run(head.durableBytes());
-    Head advanced = head.advance(files, end);
-    files.syncDirectory();
-    return advanced;
+    return new HeadReplay(files, head.segment(), index).run(head);
   }
 
-  /// Returns the position at which the log ends.
-  private long run(long durableBytes) {
+  private Head run(Head head) {
     if (files.size(segment.name()) < segment.bytes()) {
       throw unusable(files, segment.name() + " is missing or truncated");
     }
+    if (Retirement.isMarked(files, segment)) {
+      throw unusable(files, Head.FILE + " is older than the segments");
+    }
+    long durableBytes = head.durableBytes();
     long last = 0;
     long end = replay(0); // The checkpoint was durable before HEAD named it.
     while (end < durableBytes || (end < segment.bytes() && !isTornOrAbsent(end))) {
       last = end;
       end = replay(last);
     }
+    Optional<Segment> previous = index.segments.values().stream().reduce((_, later) -> later);
     index.add(segment);
     index.archive = ArchiveIndex.EMPTY;
-    rewrite(Math.max(last, end - LogFiles.TRANSFER_BYTES_MAX), end);
-    return end;
+    Head advanced = rewrite(head, Math.max(last, end - LogFiles.TRANSFER_BYTES_MAX), end);
+    previous.ifPresent(old -> Retirement.mark(files, old)); // A crash may have prevented it.
+    return advanced;
   }
 
   /// Applies a batch, and returns the position of the next.
@@ -111,11 +115,34 @@ final class HeadReplay {
 
   /// After a killed process or a failed sync, the last write may be only in a cache. Another sync
   /// is not enough, since Linux marks pages clean when their write-back fails (rule M18).
-  private void rewrite(long from, long to) {
+  private Head rewrite(Head head, long from, long to) {
     byte[] bytes = files.read(segment.name(), from, (int) (to - from));
+    try {
+      return writeEnd(head, from, bytes);
+    } catch (LogStore.NoSpace full) {
+      deleteSpares(); // A copy-on-write file system needs free space even to overwrite.
+      return writeEnd(head, from, bytes);
+    }
+  }
+
+  private Head writeEnd(Head head, long from, byte[] bytes) {
     try (LogFiles.Output file = files.open(segment.name())) {
       file.write(from, bytes, bytes.length);
     }
+    Head advanced = head.advance(files, from + bytes.length);
+    files.syncDirectory();
+    return advanced;
+  }
+
+  /// Keeps all segments that the checkpoint lists: the batch that emptied one may not be durable.
+  private void deleteSpares() {
+    List<Long> used = index.segments.values().stream().map(Segment::file).toList();
+    for (long file : Segment.filesIn(files)) {
+      if (!used.contains(file)) {
+        files.delete(Segment.name(file));
+      }
+    }
+    files.syncDirectory();
   }
 
   private StoreUnusable damagedAt(long position) {

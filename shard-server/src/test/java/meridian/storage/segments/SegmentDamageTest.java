@@ -107,6 +107,29 @@ class SegmentDamageTest {
   }
 
   @Test
+  void anOutdatedHeadIsDamage() {
+    bench.append(SHARD, 10);
+    byte[] outdated = bench.files.content(Head.FILE).clone();
+    bench.reopen();
+    bench.append(SHARD, 10);
+    System.arraycopy(outdated, 0, bench.files.content(Head.FILE), 0, outdated.length);
+    assertUnusable();
+  }
+
+  @Test
+  void anOutdatedHeadIsDamageAfterAnInterruptedSwitch() {
+    bench.append(SHARD, 10);
+    byte[] outdated = bench.files.content(Head.FILE).clone();
+    bench.reopen();
+    bench.files.failAfter(4); // The checkpoint, the batch, and both copies of HEAD.
+    assertThrows(LogFiles.Failure.class, () -> bench.append(SHARD, 10));
+    bench.files.losePower();
+    assertEquals(2, Samples.recovered(bench.reopen(), SHARD).slotLast());
+    System.arraycopy(outdated, 0, bench.files.content(Head.FILE), 0, outdated.length);
+    assertUnusable();
+  }
+
+  @Test
   void sparesMayBeDeletedWhileTheLogIsOpen() {
     bench.append(SHARD, 10);
     String first = bench.newestSegment();

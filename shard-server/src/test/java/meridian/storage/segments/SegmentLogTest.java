@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import meridian.log.LogEntry;
 import meridian.model.Timestamp;
+import meridian.storage.EarlyCuts;
 import meridian.storage.LogStore;
 import meridian.storage.LogStoreContract;
 import meridian.storage.LogWrite;
@@ -81,6 +82,48 @@ class SegmentLogTest extends LogStoreContract {
       }
       bench.cutAll(SHARD);
     }
+    bench.assertSurvivesPowerLoss();
+  }
+
+  @Test
+  void cutsThatFreeNothingDoNotLetRecordsUseUpTheReserve() {
+    bench.files.setCapacity(12 * LogBench.SEGMENT_BYTES);
+    assertThrows(
+        LogStore.NoSpace.class,
+        () -> {
+          for (int slot = 1; slot < 200; slot++) {
+            bench.commit(
+                new LogWrite.Append(SHARD, Samples.entryOf(slot, 1, 3_000)),
+                new LogWrite.Cut(OTHER, slot));
+          }
+        });
+    bench.cutAll(SHARD);
+    bench.append(SHARD, 3_000);
+    bench.assertSurvivesPowerLoss();
+  }
+
+  @Test
+  void earlyCutsDoNotChangeTheResultOfTheirBacklog() {
+    for (int i = 0; i < 200; i++) {
+      List<LogWrite> backlog = new ArrayList<>();
+      for (int batches = 0; batches < 3; batches++) {
+        List<LogWrite> batch = bench.model.nextBatch(bench.random);
+        bench.model.take(batch);
+        backlog.addAll(batch);
+      }
+      bench.log.commit(EarlyCuts.of(backlog));
+      bench.log.commit(backlog);
+      bench.assertSurvivesPowerLoss();
+    }
+  }
+
+  @Test
+  void aFullCopyOnWriteFileSystemAllowsARestartAndACut() {
+    bench.append(SHARD, 3_000);
+    bench.files.useCopyOnWrite();
+    bench.files.setCapacity(bench.files.usedBytes());
+    bench.assertSurvivesPowerLoss();
+    bench.cutAll(SHARD);
     bench.assertSurvivesPowerLoss();
   }
 
