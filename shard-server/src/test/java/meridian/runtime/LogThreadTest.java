@@ -1,11 +1,15 @@
 package meridian.runtime;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.LogEntry;
@@ -13,25 +17,63 @@ import meridian.model.Key;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
+import meridian.storage.Samples;
+import meridian.storage.lmdb.StoredRecords;
+import meridian.storage.memory.MemoryDisk;
+import meridian.storage.memory.MemoryLogFiles;
+import meridian.storage.segments.LogOptions;
+import meridian.storage.segments.MigratingLog;
 import org.junit.jupiter.api.Test;
 
 /// The writes that wait for a slow log take bounded memory (rule M7).
 class LogThreadTest {
-  private static final class Silent implements LogThread.Listener {
+  private static final class Outcome implements LogThread.Listener {
+    private final CompletableFuture<Long> durable = new CompletableFuture<>();
+
     @Override
-    public void durable(long through) {}
+    public void durable(long through) {
+      durable.complete(through);
+    }
 
     @Override
     public void outOfSpace(boolean full) {}
 
     @Override
-    public void failed(Throwable why) {}
+    public void failed(Throwable why) {
+      durable.completeExceptionally(why);
+    }
+  }
+
+  @Test
+  void aCutBehindABacklogLargerThanTheReserveFreesSpaceForIt() throws Exception {
+    var random = new SplittableRandom(1);
+    var files = new MemoryLogFiles(random);
+    var format = new StoredRecords();
+    var options = new LogOptions(format, 32 << 10, 32 << 10, () -> 0, random);
+    LogStore log = MigratingLog.open(files, options, new MemoryDisk(format)::openLog, () -> true);
+    ShardId shard = new ShardId(1);
+    for (int slot = 1; slot <= 20; slot++) {
+      log.commit(List.of(new LogWrite.Append(shard, Samples.entryOf(slot, 1, 20_000))));
+    }
+    files.setCapacity(files.usedBytes());
+    Outcome outcome = new Outcome();
+    LogThread thread = new LogThread("log", log, new Meters(), 1, outcome);
+    thread.add(List.of(new LogWrite.Append(shard, Samples.entryOf(21, 1, 300_000))), 1);
+    thread.add(List.of(new LogWrite.Cut(shard, 20)), 2);
+    thread.start();
+    try {
+      assertEquals(2, outcome.durable.get(20, TimeUnit.SECONDS));
+    } finally {
+      thread.stop();
+      thread.join();
+    }
   }
 
   @Test
   void importedRowsCountAsWaitingBytes() {
-    LogThread thread = new LogThread("log", new GatedLog(), new Meters(), 1, new Silent());
+    LogThread thread = new LogThread("log", new GatedLog(), new Meters(), 1, new Outcome());
     Value value = Value.wrap(new byte[1024 * 1024]);
     var row = new Command.Import.Row(Key.utf8("k"), Timestamp.ZERO, Optional.of(value));
     var entry = new LogEntry(1, Ballot.ZERO, new Command.Import(List.of(row), Timestamp.ZERO));

@@ -47,6 +47,7 @@ final class Batch implements LegacyLog.Sink {
   private final Varints.Writer operations = new Varints.Writer();
   private int recordsEnd = COPIES * HEADER_BYTES;
   private long previousAddress;
+  private boolean removesReplica;
 
   static Batch of(List<LogWrite> writes, RecordFormat format) {
     Batch batch = new Batch();
@@ -72,6 +73,7 @@ final class Batch implements LegacyLog.Sink {
       case LogWrite.ClockBound(var bound) -> clockBound(bound);
       case LogWrite.Put _ -> throw new IllegalArgumentException("a log has no named records");
     }
+    removesReplica |= write instanceof LogWrite.Left;
   }
 
   @Override
@@ -126,9 +128,10 @@ final class Batch implements LegacyLog.Sink {
     return address;
   }
 
-  /// A record would pin the reserve, and a cut beside it may free no segment (rule M19).
+  /// A record would pin the reserve, and a cut beside it may free no segment (rule M19). The
+  /// removal of a replica frees its state too, and cannot go ahead of other writes as a cut can.
   boolean mayUseReserve() {
-    return records.isEmpty();
+    return removesReplica || records.isEmpty();
   }
 
   byte[] operations() {
