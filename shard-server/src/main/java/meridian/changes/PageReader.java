@@ -1,6 +1,6 @@
 package meridian.changes;
 
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import meridian.model.Change;
@@ -21,7 +21,7 @@ final class PageReader {
 
   private final ShardState state;
   private final boolean hasOldValues;
-  private final Map<Key, Last> lastByKey = new HashMap<>();
+  private final Map<Key, Last> lastByKey = new LinkedHashMap<>();
   private int changes;
 
   PageReader(ShardState state, boolean hasOldValues) {
