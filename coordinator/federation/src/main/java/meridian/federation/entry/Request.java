@@ -86,7 +86,7 @@ public sealed interface Request {
   static Request read(Decoder in) {
     return switch (in.u8()) {
       case 1 -> new Vote(TxnFormats.readPart(in));
-      case 2 -> new Cancel(in.txn(), TxnFormats.readShards(in));
+      case 2 -> new Cancel(TxnFormats.readTxn(in), TxnFormats.readShards(in));
       case 3 -> new Note(Hash.read(in));
       case 4 -> new Retain(in.timestamp(), in.timestamp(), in.flag());
       default -> throw new InvalidChain("unknown type of request");

@@ -19,6 +19,7 @@ import meridian.model.NodeId;
 import meridian.model.Observed;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
+import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
@@ -34,6 +35,21 @@ public final class TxnFormats {
 
   private TxnFormats() {}
 
+  /// Accepts only ids that the state store can read back. Any other would stop every replica after
+  /// its next flush.
+  static TxnId readTxn(Decoder in) {
+    TxnId txn = in.txn();
+    Formats.require(
+        txn.sequence() >= 0 && txn.attempt() >= 0,
+        "a transaction's sequence or attempt is negative");
+    return txn;
+  }
+
+  /// A key or the bound of a range, within the state store's limit.
+  private static Key readBound(Decoder in) {
+    return Key.wrap(in.bytes(Limits.KEY_BYTES_MAX + 1));
+  }
+
   public static List<ShardId> readShards(Decoder in) {
     return in.list(PARTICIPANTS_MAX, Formats::readShard);
   }
@@ -45,7 +61,7 @@ public final class TxnFormats {
   public static TxnPart readPart(Decoder in) {
     TxnPart part =
         TxnPart.of(
-            in.txn(),
+            readTxn(in),
             Formats.readShard(in),
             in.timestamp(),
             in.timestamp(),
@@ -57,7 +73,8 @@ public final class TxnFormats {
             in.list(Limits.TXN_KEYS_MAX, TxnFormats::readWrite));
     List<BatchedProgram> programs =
         in.list(
-            PROGRAMS_MAX, from -> new BatchedProgram(from.txn(), readShards(from), from.value()));
+            PROGRAMS_MAX,
+            from -> new BatchedProgram(readTxn(from), readShards(from), from.value()));
     return programs.isEmpty() ? part : part.running(programs);
   }
 
@@ -113,8 +130,8 @@ public final class TxnFormats {
       return new Decision.Abort(
           new AbortReason(
               readChoice(in, AbortReason.Kind.values()),
-              in.optional(Decoder::key),
-              in.optional(Decoder::txn),
+              in.optional(TxnFormats::readBound),
+              in.optional(TxnFormats::readTxn),
               Formats.readText(in)));
     }
     Timestamp ts = in.timestamp();

@@ -11,6 +11,7 @@ import static meridian.federation.validate.TestParts.running;
 import static meridian.federation.validate.TestParts.signed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -23,17 +24,25 @@ import meridian.chain.Encoder;
 import meridian.chain.InvalidChain;
 import meridian.federation.block.Block;
 import meridian.federation.block.Contents;
+import meridian.federation.entry.Entry;
 import meridian.federation.entry.Request;
 import meridian.federation.entry.Submission;
+import meridian.log.Decision;
+import meridian.model.AbortReason;
 import meridian.model.BatchedProgram;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Limits;
 import meridian.model.Observed;
+import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
+import meridian.state.ShardState;
 import meridian.storage.Tables;
+import meridian.storage.TxnRecord;
+import meridian.storage.lmdb.StoredRecords;
 import meridian.validation.LockTable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,6 +80,45 @@ class ValidatorFuzzTest {
     unapplied.forEach(block -> auditor.apply(auditor.applied().head().append(block), _ -> {}));
     assertEquals(one.leader.state().digest(), auditor.state().digest());
     assertNotEquals(0, number(auditor.state(), "b"));
+    assertStorable(auditor.state());
+  }
+
+  private static void assertStorable(ShardState state) {
+    var format = new StoredRecords();
+    assertEquals(state.tables(), format.tables(format.encode(state.tables())));
+    for (TxnRecord outcome : state.versions().outcomes(Optional.empty(), Timestamp.MAX, 1_000)) {
+      assertEquals(outcome, format.outcome(format.encode(outcome)));
+    }
+  }
+
+  @Test
+  void noRequestHasAnIdThatTheStoreCannotRead() {
+    var negative = new TxnId(one.time, 0, -1, one.id(1).attempt());
+    TxnPart batch =
+        increment(one.id(1), "a")
+            .running(List.of(new BatchedProgram(negative, List.of(S1), Value.EMPTY)));
+    for (Request request :
+        List.of(
+            new Request.Vote(increment(negative, "a")),
+            new Request.Vote(batch),
+            new Request.Cancel(negative, List.of(S1)))) {
+      assertThrows(
+          InvalidChain.class, () -> Decoder.decode(Encoder.encode(request::write), Request::read));
+    }
+  }
+
+  /// Followers do not compare all of a reason, so a leader chooses the rest.
+  @Test
+  void noVerdictHasAReasonThatTheStoreCannotRead() {
+    for (AbortReason reason :
+        List.of(
+            AbortReason.heldBy(Key.wrap(new byte[Limits.KEY_BYTES_MAX + 2]), one.id(1)),
+            AbortReason.heldBy(Key.utf8("a"), new TxnId(one.time, 0, 0, -1)))) {
+      Value leaf =
+          new Entry(signed(increment(one.id(1), "a")), Optional.of(new Decision.Abort(reason)))
+              .encode();
+      assertThrows(InvalidChain.class, () -> Entry.decode(leaf));
+    }
   }
 
   @Test
