@@ -37,18 +37,25 @@ public record FederationPlan(
 
   /// Creates the keys, the data directories and the cluster file in a folder.
   public void create(Path folder) throws IOException {
+ create(folder, HOST, "{spread: " + shards + "}");
+}
+
+/// The same, with another name for this machine and other shards.
+///
+/// @param shardsYaml the value of the cluster file's key `shards`
+public void create(Path folder, String host, String shardsYaml) throws IOException {
     Files.createDirectories(folder);
     String agreed = copyProcedures(folder);
     int port = firstPort.orElseGet(() -> freePorts(members));
     var text =
         new StringBuilder(
-            "cluster: %s\nshards: {spread: %s}\nfederation:\n  procedures: %s\n  members:\n"
-                .formatted(CLUSTER, shards, agreed));
+            "cluster: %s\nshards: %s\nfederation:\n  procedures: %s\n  members:\n"
+                .formatted(CLUSTER, shardsYaml, agreed));
     var nodes = new StringBuilder("nodes:\n");
     for (int i = 0; i < members; i++) {
       var server =
           new Cluster.Member(
-              new NodeId(i + 1), new RegionId(regions.get(i % regions.size())), HOST, port + i);
+              new NodeId(i + 1), new RegionId(regions.get(i % regions.size())), host, port + i);
       MemberFiles files = filesOf(folder, "org" + (i + 1));
       if (hasTls) {
         files.certify(server);
@@ -92,7 +99,7 @@ public record FederationPlan(
         && DevOptions.areFree(first + FederationSection.PEER_PORT_OFFSET, count);
   }
 
-  static MemberFiles filesOf(Path folder, String member) {
+  public static MemberFiles filesOf(Path folder, String member) {
     return new MemberFiles(folder.resolve(member), CLUSTER, member);
   }
 }

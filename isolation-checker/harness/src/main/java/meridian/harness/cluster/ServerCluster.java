@@ -1,5 +1,8 @@
 package meridian.harness.cluster;
 
+import meridian.federation.node.ByzantineFault;
+import meridian.config.FederationSection;
+import meridian.dev.FederationPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.model.Key;
 
-/// Servers, and optionally a standalone coordinator, as processes on loopback. Each server is in a
+/// Servers, and optionally a standalone coordinator, as processes on loopback. By default each server is in a
 /// region of its own; the shards divide the lowercase letters. Their wall clocks can be skewed.
 ///
 /// A slot is an address. The initial servers have the slots of their numbers. A server that joins
@@ -39,7 +42,26 @@ public final class ServerCluster implements AutoCloseable {
   private final Processes processes;
   private final List<Integer> ports;
   private final int nodes;
+private final Topology topology;
   private final Optional<Links> links;
+
+/// How the servers relate to each other.
+public enum Topology {
+DISTANT_REGIONS,
+
+/// Leaders gather on one server, and clients route their requests to it.
+ONE_REGION,
+
+/// Each server belongs to an organization of its own.
+FEDERATION,
+
+/// A federation that does not use the fast path.
+FEDERATION_IN_ONE_REGION;
+
+public boolean isFederated() { return this == FEDERATION || this == FEDERATION_IN_ONE_REGION; }
+
+private List<String> regions() { return this == DISTANT_REGIONS || this == FEDERATION ? REGIONS : REGIONS.subList(0, 1); }
+}
 
   /// What has a port in addition to the founders.
   private enum Extra {
@@ -48,7 +70,8 @@ public final class ServerCluster implements AutoCloseable {
     SPARE_SLOT
   }
 
-  private ServerCluster(Path folder, List<Integer> ports, int nodes, Optional<Links> links) {
+  private ServerCluster(Path folder, List<Integer> ports, int nodes, Optional<Links> links, Topology topology) {
+this.topology = topology;
     this.folder = folder;
     this.processes = new Processes(folder);
     this.ports = ports;
@@ -93,6 +116,11 @@ public final class ServerCluster implements AutoCloseable {
     return start(folder, nodes, Extra.SPARE_SLOT, withLinks, splits);
   }
 
+/// Starts servers in a topology.
+public static ServerCluster start(Path folder, int nodes, Topology topology, boolean withLinks, boolean withSpareSlot, List<Key> splits) throws IOException, InterruptedException {
+return start(folder, nodes, withSpareSlot ? Extra.SPARE_SLOT : Extra.NOTHING, withLinks, splits, topology);
+}
+
   private static String asYaml(List<Key> keys) {
     return keys.stream()
         .map(key -> "'0x" + HexFormat.of().formatHex(key.toByteArray()) + "'")
@@ -102,14 +130,19 @@ public final class ServerCluster implements AutoCloseable {
   private static ServerCluster start(
       Path folder, int nodes, Extra extra, boolean withLinks, List<Key> splits)
       throws IOException, InterruptedException {
-    if (nodes < 1 || nodes > NODES_MAX) {
+return start(folder, nodes, extra, withLinks, splits, Topology.DISTANT_REGIONS);
+}
+
+private static ServerCluster start(Path folder, int nodes, Extra extra, boolean withLinks, List<Key> splits, Topology topology) throws IOException, InterruptedException {
+if (nodes < 1 || (nodes > NODES_MAX && !topology.isFederated())) {
       throw new IllegalArgumentException("expected 1 to " + NODES_MAX + " servers, not " + nodes);
     }
-    List<Integer> ports = Processes.freePorts(nodes + (extra == Extra.NOTHING ? 0 : 1));
-    Optional<Links> links = withLinks ? Optional.of(Links.open(ports)) : Optional.empty();
-    ServerCluster cluster = new ServerCluster(folder, ports, nodes, links);
+    List<Integer> ports = topology.isFederated() ? IntStream.iterate(FederationPlan.freePorts(nodes), port -> port + 1).limit(nodes).boxed().toList() : Processes.freePorts(nodes + (extra == Extra.NOTHING ? 0 : 1));
+int peerOffset = topology.isFederated() ? FederationSection.PEER_PORT_OFFSET : 0;
+    Optional<Links> links = withLinks ? Optional.of(Links.open(ports.stream().map(port -> port + peerOffset).toList())) : Optional.empty();
+    ServerCluster cluster = new ServerCluster(folder, ports, nodes, links, topology);
     try {
-      cluster.startAll(asYaml(splits), extra);
+      cluster.startAll(splits, extra);
       return cluster;
     } catch (IOException | InterruptedException | RuntimeException failure) {
       cluster.close();
@@ -117,8 +150,10 @@ public final class ServerCluster implements AutoCloseable {
     }
   }
 
-  private void startAll(String splits, Extra extra) throws IOException, InterruptedException {
-    Files.writeString(folder.resolve("cluster.yaml"), clusterFile(splits));
+  private void startAll(List<Key> splits, Extra extra) throws IOException, InterruptedException {
+if (topology.isFederated()) {
+new FederationPlan(nodes, splits.size() + 1, topology.regions(), Optional.of(ports.getFirst()), false, List.of()).create(folder, host(), "{split: [" + asYaml(splits) + "]}");
+} else { Files.writeString(folder.resolve("cluster.yaml"), clusterFile(asYaml(splits))); }
     for (int slot = 1; links.isPresent() && slot <= ports.size(); slot++) {
       Files.writeString(folder.resolve(hosts(slot)), Links.hosts(slot));
     }
@@ -140,7 +175,7 @@ public final class ServerCluster implements AutoCloseable {
             .mapToObj(
                 i ->
                     "  - {id: %d, region: %s, host: %s, port: %d}\n"
-                        .formatted(i + 1, region(i + 1), host(), ports.get(i)))
+                        .formatted(i + 1, regionOf(i + 1), host(), ports.get(i)))
             .collect(Collectors.joining());
     int replicas = Math.min(REPLICAS_USUAL, nodes - (nodes + 1) % 2);
     return "cluster: e2e\nnodes:\n%sshards: {split: [%s], replicas: %d}\n"
@@ -162,6 +197,9 @@ public final class ServerCluster implements AutoCloseable {
   }
 
   /// The region of an initial server.
+public String regionOf(int node) { return topology.regions().get((node - 1) % topology.regions().size()); }
+
+/// The region of an initial server in the default topology.
   public static String region(int node) {
     return REGIONS.get(node - 1);
   }
@@ -181,6 +219,7 @@ public final class ServerCluster implements AutoCloseable {
     List<String> arguments =
         new ArrayList<>(List.of("--cluster", "cluster.yaml", "--listen", address(node)));
     arguments.addAll(List.of(more));
+if (topology.isFederated()) { arguments.addAll(List.of("--byzantine-fault", faultFile(node))); }
     startServer(node, node, arguments);
   }
 
@@ -226,8 +265,8 @@ public final class ServerCluster implements AutoCloseable {
     processes.start(name(node), environment, arguments.toArray(String[]::new));
   }
 
-  private static String data(int node) {
-    return "data-" + node;
+  private String data(int node) {
+ return topology.isFederated() ? name(node) : "data-" + node;
   }
 
   /// Deletes the data directory of a server that is not running.
@@ -245,9 +284,18 @@ public final class ServerCluster implements AutoCloseable {
 
   /// Sets a server's wall clock offset, asynchronously. The offset survives restarts.
   public void setClockOffset(int node, long millis) throws IOException {
-    Path written = Files.writeString(folder.resolve(clock(node) + ".new"), String.valueOf(millis));
-    // In one step, so that the server never sees half a number.
-    Files.move(written, folder.resolve(clock(node)), StandardCopyOption.ATOMIC_MOVE);
+replace(clock(node), String.valueOf(millis));
+}
+
+/// Makes a server of a federation misbehave, asynchronously. The fault survives restarts.
+public void setFault(int node, ByzantineFault fault) throws IOException { replace(faultFile(node), fault.label()); }
+
+private static String faultFile(int node) { return "fault-" + node; }
+
+private void replace(String file, String text) throws IOException {
+Path written = Files.writeString(folder.resolve(file + ".new"), text);
+    // In one step, so that the server never sees half the text.
+    Files.move(written, folder.resolve(file), StandardCopyOption.ATOMIC_MOVE);
   }
 
   /// Cuts the server in a slot off from all others; clients still reach it.

@@ -19,13 +19,13 @@ final class ProcessTarget implements Target {
       List.of(Nemesis.KILL, Nemesis.KILL_ALL, Nemesis.PAUSE, Nemesis.PARTITION, Nemesis.CLOCK);
 
   private final ServerCluster cluster;
-  private final boolean isChanged;
+  private final boolean awaitsRestarts;
   private final Servers servers;
   private final ShardChanges shardChanges;
   private final ServerChanges serverChanges;
 
-  private ProcessTarget(ServerCluster cluster, List<Key> splits, boolean isChanged) {
-    this.isChanged = isChanged;
+  private ProcessTarget(ServerCluster cluster, List<Key> splits, boolean awaitsRestarts) {
+    this.awaitsRestarts = awaitsRestarts;
     this.cluster = cluster;
     this.servers = new Servers(cluster);
     this.shardChanges = new ShardChanges(servers, cluster.addresses(1), splits);
@@ -35,16 +35,14 @@ final class ProcessTarget implements Target {
   /// @param withLinks whether servers are to be cut off from one another
   /// @param changes those that will be made
   static ProcessTarget start(
-      Path folder, int nodes, boolean withLinks, List<Key> splits, List<Change> changes)
+      Path folder, int nodes, ServerCluster.Topology topology, boolean withLinks, List<Key> splits, List<Change> changes)
       throws IOException, InterruptedException {
     Files.createDirectories(folder);
-    return new ProcessTarget(
-        changes.contains(Change.JOIN)
-            ? ServerCluster.startWithSpareSlot(folder, nodes, withLinks, splits)
-            : ServerCluster.start(folder, nodes, withLinks, Optional.of(splits)),
-        splits,
-        !changes.isEmpty());
-  }
+var cluster = ServerCluster.start(folder, nodes, topology, withLinks, changes.contains(Change.JOIN), splits);
+return new ProcessTarget(cluster, splits, !changes.isEmpty() || topology.isFederated());
+}
+
+ServerCluster cluster() { return cluster; }
 
   @Override
   public String about() {
@@ -80,7 +78,7 @@ final class ProcessTarget implements Target {
             servers.restart(victim);
           }
           // On a slow machine the next fault would come first, and no change would ever finish.
-          if (isChanged) {
+          if (awaitsRestarts) {
             servers.awaitListening(victims);
           }
         });

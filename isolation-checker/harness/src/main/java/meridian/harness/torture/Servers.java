@@ -44,7 +44,7 @@ final class Servers {
     this.processes = cluster.processes();
     this.numberLast = cluster.nodes();
     for (int node = 1; node <= numberLast; node++) {
-      present.add(new Server(node, node, ServerCluster.region(node), Optional.empty()));
+      present.add(new Server(node, node, cluster.regionOf(node), Optional.empty()));
     }
   }
 

@@ -1,5 +1,7 @@
 package meridian.harness.torture;
 
+import meridian.federation.membership.Configuration;
+import meridian.harness.cluster.ServerCluster.Topology;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +26,7 @@ final class TortureOptions {
   private static final List<Nemesis> USUAL = List.of(Nemesis.KILL, Nemesis.PAUSE);
   private static final List<Nemesis> USUAL_IN_PROCESS =
       List.of(Nemesis.KILL, Nemesis.PARTITION, Nemesis.CLOCK);
+private static final List<Nemesis> USUAL_FEDERATED = List.of(Nemesis.KILL, Nemesis.PAUSE, Nemesis.PARTITION);
   private static final Duration ROUND_DEFAULT = Duration.ofMinutes(3);
   private static final int NODES_TO_LOSE_A_DISK = 3;
   private static final List<String> WORKLOADS =
@@ -53,6 +56,12 @@ final class TortureOptions {
       paramLabel = "N",
       description = "Start this many nodes in this process.")
   private Optional<Integer> inProcess = Optional.empty();
+
+@Option(names = "--federation", paramLabel = "N", description = "Start a federation of N server processes, 4 to 16. n2 lies throughout; clients use the others. Evidence must name n2 only (default nemeses: kill,pause,partition).")
+private Optional<Integer> federation = Optional.empty();
+
+@Option(names = "--one-region", description = "Put all server processes in one region, so that leaders gather and clients route to them.")
+private boolean isOneRegion;
 
   @Option(
       names = "--upgrade-from",
@@ -240,7 +249,7 @@ final class TortureOptions {
       case RequestIdClient.NAME -> hasGateways;
       // A cluster that is already running may be of an earlier release.
       case WatchClient.NAME, LockClient.NAME ->
-          !isSql && connect.isEmpty() && upgradeFrom.isEmpty();
+          !isSql && connect.isEmpty() && upgradeFrom.isEmpty() && federation.isEmpty();
       default -> true;
     };
   }
@@ -255,6 +264,7 @@ final class TortureOptions {
       return List.of();
     }
     List<Nemesis> able = able();
+if (nemeses.isEmpty() && federation.isPresent()) { return USUAL_FEDERATED; }
     if (nemeses.isEmpty()) {
       return inProcess.isPresent() ? USUAL_IN_PROCESS : connect.isEmpty() ? USUAL : List.of();
     }
@@ -323,14 +333,18 @@ final class TortureOptions {
       return ConnectedTarget.of(addresses, !nemeses().isEmpty());
     }
     Optional<List<Key>> splits = isSql ? Optional.of(SqlTables.splits()) : Optional.empty();
-    return inProcess.isPresent()
-        ? InProcessTarget.start(folder, inProcess.get(), splits)
-        : ProcessTarget.start(
+if (inProcess.isPresent()) { return InProcessTarget.start(folder, inProcess.get(), splits); }
+ProcessTarget servers = ProcessTarget.start(
             folder,
-            processes.orElse(NODES_USUAL),
-            nemeses.contains(Nemesis.PARTITION.label()),
+            federation.or(() -> processes).orElse(NODES_USUAL), topology(), nemeses().contains(Nemesis.PARTITION),
             splits.orElse(ServerCluster.DEFAULT_SPLITS),
             changes());
+return federation.isPresent() ? FederationTarget.start(servers) : servers;
+}
+
+private Topology topology() {
+if (federation.isPresent()) { return isOneRegion ? Topology.FEDERATION_IN_ONE_REGION : Topology.FEDERATION; }
+return isOneRegion ? Topology.ONE_REGION : Topology.DISTANT_REGIONS;
   }
 
   /// Refuses what makes no sense as a cluster, before anything is written.
@@ -340,6 +354,8 @@ final class TortureOptions {
             .filter(given -> given)
             .count();
     upgradeFrom.ifPresent(libraries -> checkUpgrade(libraries, ways > 0));
+federation.ifPresent(members -> checkFederation(members, ways > 0));
+if (isOneRegion && (!connect.isEmpty() || inProcess.isPresent() || upgradeFrom.isPresent())) { throw wrong("--one-region excludes --connect, --in-process and --upgrade-from"); }
     if (ways > 1) {
       throw wrong("use only one of --connect, --processes and --in-process");
     }
@@ -358,6 +374,13 @@ final class TortureOptions {
       }
     }
   }
+
+private void checkFederation(int members, boolean hasCluster) {
+if (members < Configuration.MEMBERS_MIN || members > Configuration.MEMBERS_MAX) { throw wrong("--federation: expected 4 to 16 members, not " + members); }
+if (hasCluster || hasGateways || upgradeFrom.isPresent()) { throw wrong("--federation excludes --connect, --processes, --in-process, --gateways and --upgrade-from"); }
+if (!changes().isEmpty() || workloads.stream().anyMatch(FeatureClient.NAMES::contains)) {
+throw wrong("--federation excludes the nemeses %s and the workloads %s".formatted(String.join(", ", Change.labels()), String.join(", ", FeatureClient.NAMES))); }
+}
 
   private void checkUpgrade(Path libraries, boolean hasCluster) {
     if (hasCluster || isSql || !nemeses.isEmpty() || roundSeconds.isPresent()) {
