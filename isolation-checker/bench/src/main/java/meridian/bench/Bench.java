@@ -30,6 +30,7 @@ final class Bench {
   private final Progress progress;
   private final List<Run> ours = new ArrayList<>();
   private final List<Run> theirs = new ArrayList<>();
+  private final List<Run> federated = new ArrayList<>();
   private final Map<Kind, OptionalDouble> wideRoundTrips = new LinkedHashMap<>();
 
   Bench(Settings settings, Progress progress) {
@@ -70,8 +71,10 @@ final class Bench {
     }
     return new Report(
         title(),
-        Stream.concat(ours.stream(), theirs.stream()).toList(),
-        Stream.concat(Ratio.of(ours, theirs).stream(), Ratio.among(ours).stream()).toList());
+        Stream.of(ours, federated, theirs).flatMap(List::stream).toList(),
+        Stream.of(Ratio.of(federated, ours), Ratio.of(ours, theirs), Ratio.among(ours))
+            .flatMap(List::stream)
+            .toList());
   }
 
   private void countRoundTrips(Kind kind) throws CannotMeasure, IOException, InterruptedException {
@@ -104,6 +107,12 @@ final class Bench {
                 .forEach(
                     variant ->
                         starters.add(() -> MeridianContender.start(settings, variant, release)));
+        case Peer.Federation federation ->
+            settings
+                .variants()
+                .forEach(
+                    variant ->
+                        starters.add(() -> MeridianContender.start(settings, variant, federation)));
         case Peer.Etcd etcd -> {
           Path program = etcd.file();
           PeerBuild build = PeerBuild.of("etcd");
@@ -150,7 +159,8 @@ final class Bench {
                 .orElse(OptionalDouble.empty());
         ours.add(measurer.measure(job, round, roundTrips));
       } else {
-        theirs.add(measurer.measure(job, round, OptionalDouble.empty()));
+        List<Run> runs = contender.name().equals(Peer.Federation.NAME) ? federated : theirs;
+        runs.add(measurer.measure(job, round, OptionalDouble.empty()));
       }
     }
   }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import meridian.bench.load.Plan;
 import meridian.bench.load.Records;
 import meridian.bench.load.Warehouses;
@@ -277,6 +278,13 @@ public final class BenchCommand implements Callable<Integer> {
   private List<String> peers = List.of();
 
   @Option(
+      names = "--federation",
+      paramLabel = "N",
+      description =
+          "Also measure a federation of N members, 4 to 16, in turn with the ordinary cluster")
+  private Optional<Integer> federation = Optional.empty();
+
+  @Option(
       names = "--rounds",
       paramLabel = "N",
       description =
@@ -331,6 +339,7 @@ public final class BenchCommand implements Callable<Integer> {
       return runSuite();
     }
     if (comparesSql) {
+      require(federation.isEmpty(), "--sql cannot be combined with --federation");
       return compareSql();
     }
     Settings settings = settings();
@@ -451,15 +460,23 @@ public final class BenchCommand implements Callable<Integer> {
           new ClusterSize(where.processes.orElse(PROCESSES), shards),
           new Records(Collections.min(keys), valueBytes()).loaded(),
           valueBytes(),
-          peers.stream().map(Peer::named).toList(),
+          otherStores(),
           rounds.orElse(
-              !peers.isEmpty() || modes.size() > 1 || variants().size() > 1 ? ABBA_ROUNDS : 1),
+              !otherStores().isEmpty() || modes.size() > 1 || variants().size() > 1
+                  ? ABBA_ROUNDS
+                  : 1),
           record,
           data,
           !noWideArea && where.connect.isEmpty());
     } catch (IllegalArgumentException wrong) {
       throw new ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
     }
+  }
+
+  private List<Peer> otherStores() {
+    return Stream.concat(
+            federation.map(Peer.Federation::new).stream(), peers.stream().map(Peer::named))
+        .toList();
   }
 
   private int valueBytes() {

@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.config.BadConfig;
 import meridian.config.ClusterFile;
+import meridian.dev.FederationPlan;
 
 /// The clusters that we start ourselves: nodes on loopback, and shards that split the alphabet,
 /// over which records spread evenly.
@@ -62,11 +64,31 @@ record ClusterSize(int nodes, int shards) {
           "  - {id: %d, region: %s, host: 127.0.0.1, port: %d}\n"
               .formatted(node + 1, REGIONS.get(isWideArea ? node : 0), ports.get(node)));
     }
-    String splits =
-        IntStream.range(1, shards).mapToObj(this::firstKey).collect(Collectors.joining(", "));
-    text.append("shards: {split: [%s], replicas: %d}\n".formatted(splits, replicas()));
+    text.append("shards: {split: [%s], replicas: %d}\n".formatted(splits(), replicas()));
+    return read(Files.writeString(folder.resolve("cluster.yaml"), text));
+  }
+
+  /// Creates the files of a federation with the same shards.
+  ClusterFile writeFederation(Path folder, int members, boolean isWideArea)
+      throws CannotMeasure, IOException {
+    new FederationPlan(
+            members,
+            shards,
+            isWideArea ? REGIONS : REGIONS.subList(0, 1),
+            Optional.empty(),
+            false,
+            List.of())
+        .create(folder, "127.0.0.1", "{split: [" + splits() + "]}");
+    return read(folder.resolve("cluster.yaml"));
+  }
+
+  private String splits() {
+    return IntStream.range(1, shards).mapToObj(this::firstKey).collect(Collectors.joining(", "));
+  }
+
+  private static ClusterFile read(Path file) throws CannotMeasure {
     try {
-      return ClusterFile.read(Files.writeString(folder.resolve("cluster.yaml"), text));
+      return ClusterFile.read(file);
     } catch (BadConfig wrong) {
       throw new CannotMeasure(
           "the generated cluster file is invalid: " + wrong.complaints(), wrong);

@@ -60,6 +60,14 @@ final class MeridianContender implements Contender {
     return new MeridianContender(release.name(), settings, variant, servers);
   }
 
+  static Contender start(Settings settings, Variant variant, Peer.Federation federation)
+      throws CannotMeasure, IOException, InterruptedException {
+    Target servers =
+        ServerProcesses.startFederation(
+            federation.members(), settings.layout(), variant, settings.data());
+    return new MeridianContender(federation.name(), settings, variant, servers);
+  }
+
   private static Target target(Settings settings, Variant variant)
       throws CannotMeasure, IOException, InterruptedException {
     return switch (settings.whose()) {
@@ -97,11 +105,17 @@ final class MeridianContender implements Contender {
     disconnect();
     Options plain = Options.defaults().withTls(target.tls());
     Options options = recorder.map(plain::withRecorder).orElse(plain);
-    store =
-        Optional.of(
-            variant.delays()
-                ? MeridianStore.connect(target.endpoints(), options)
-                : MeridianStore.shared(target.endpoints(), options));
+    store = Optional.of(open(options));
+  }
+
+  private MeridianStore open(Options options) {
+    if (name.equals(Peer.Federation.NAME)) {
+      return MeridianStore.connectEach(
+          target.endpoints(), options.withConnectTimeout(MeridianStore.LOAD_TIMEOUT));
+    }
+    return variant.delays()
+        ? MeridianStore.connect(target.endpoints(), options)
+        : MeridianStore.shared(target.endpoints(), options);
   }
 
   @Override

@@ -37,7 +37,7 @@ import meridian.txn.Moment;
 
 /// Meridian through its client library, as an application uses it.
 final class MeridianStore implements Store {
-  private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(60);
+  static final Duration LOAD_TIMEOUT = Duration.ofSeconds(60);
   private static final int LOAD_ROWS_MAX = 1_000;
 
   private final List<Database> connections;
@@ -54,13 +54,20 @@ final class MeridianStore implements Store {
   /// @param endpoints `host:port` each
   /// @throws RetriableException if one does not answer
   static MeridianStore connect(List<String> endpoints, Options options) {
+    List<String> addresses = new ArrayList<>();
+    for (int first = 0; first < endpoints.size(); first++) {
+      List<String> order = new ArrayList<>(endpoints.subList(first, endpoints.size()));
+      order.addAll(endpoints.subList(0, first));
+      addresses.add(String.join(",", order));
+    }
+    return connectEach(addresses, options);
+  }
+
+  /// Opens one connection per address, without failover between them.
+  static MeridianStore connectEach(List<String> addresses, Options options) {
     List<Database> connections = new ArrayList<>();
     try {
-      for (int first = 0; first < endpoints.size(); first++) {
-        List<String> order = new ArrayList<>(endpoints.subList(first, endpoints.size()));
-        order.addAll(endpoints.subList(0, first));
-        connections.add(Meridian.connect("meridian://" + String.join(",", order), options));
-      }
+      addresses.forEach(address -> connections.add(Meridian.connect(address, options)));
     } catch (RuntimeException failure) {
       connections.forEach(Database::close);
       throw failure;

@@ -8,6 +8,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import meridian.bench.load.Workload;
+import meridian.federation.membership.Configuration;
 
 /// A store that takes turns with ours.
 sealed interface Peer {
@@ -60,6 +61,28 @@ sealed interface Peer {
                 + " or specify its directory with --peer DIR");
       }
       return program.get().file();
+    }
+  }
+
+  /// A federation of this release, with one server per member.
+  record Federation(int members) implements Peer {
+    static final String NAME = "federation";
+
+    public Federation {
+      if (members < Configuration.MEMBERS_MIN || members > Configuration.MEMBERS_MAX) {
+        throw new IllegalArgumentException(
+            "--federation: expected 4 to 16 members, not " + members);
+      }
+    }
+
+    @Override
+    public String name() {
+      return NAME;
+    }
+
+    @Override
+    public boolean supports(Workload workload) {
+      return true;
     }
   }
 

@@ -88,7 +88,24 @@ final class ServerProcesses implements Target {
     Path folder = Folders.create(parent, "meridian-");
     List<Integer> ports = Folders.freePorts(2 * layout.nodes());
     ClusterFile file = layout.write(folder, ports, variant.delays());
-    ServerProcesses servers = new ServerProcesses(meridian, folder, file, ports, variant);
+    return new ServerProcesses(meridian, folder, file, ports, variant).startAll();
+  }
+
+  /// Starts a federation that has the shards of a layout.
+  static ServerProcesses startFederation(
+      int members, ClusterSize layout, Variant variant, Path parent)
+      throws CannotMeasure, IOException, InterruptedException {
+    Path folder = Folders.create(parent, "federation-");
+    ClusterFile file = layout.writeFederation(folder, members, variant.delays());
+    List<Integer> ports =
+        Stream.concat(
+                file.nodes().stream().map(Cluster.Member::port),
+                Folders.freePorts(members).stream())
+            .toList();
+    return new ServerProcesses(thisRelease(), folder, file, ports, variant).startAll();
+  }
+
+  private ServerProcesses startAll() throws CannotMeasure, IOException, InterruptedException {
     try {
       if (variant.ledger()) {
         Files.writeString(
@@ -101,18 +118,18 @@ final class ServerProcesses implements Target {
             StandardOpenOption.APPEND);
       }
       if (variant.secure()) {
-        servers.makeCertificates();
+        makeCertificates();
       }
-      for (int node = 0; node < layout.nodes(); node++) {
-        servers.start(node, servers.ports.get(layout.nodes() + node));
+      for (int node = 0; node < file.nodes().size(); node++) {
+        start(node, ports.get(file.nodes().size() + node));
       }
-      servers.awaitReady();
+      awaitReady();
       if (variant.users()) {
-        servers.addUsers();
+        addUsers();
       }
-      return servers;
+      return this;
     } catch (CannotMeasure | IOException | InterruptedException | RuntimeException failure) {
-      servers.close();
+      close();
       throw failure;
     }
   }
@@ -184,7 +201,7 @@ final class ServerProcesses implements Target {
         """
         node: %d
         cluster: cluster.yaml
-        data: node%d
+        data: n%d
         health: 127.0.0.1:%d
         delays: %s
         tuning: {electorate: %s%s}
@@ -349,6 +366,9 @@ final class ServerProcesses implements Target {
 
   @Override
   public Optional<Geography> places() {
+    if (file.federation().isPresent()) {
+      return Optional.empty();
+    }
     SortedMap<ShardId, NodeId> leaders = new TreeMap<>();
     for (int node = 0; node < children.size(); node++) {
       JsonObject health = new JsonObject(asked(node, "/healthz"));

@@ -52,6 +52,12 @@ record Settings(
       throw new IllegalArgumentException(
           "--secure cannot be combined with --connect or --embedded");
     }
+    if (peers.stream().anyMatch(Peer.Federation.class::isInstance)
+        && !(whose instanceof InProcesses
+            && variants.stream().allMatch(Variant::suitsFederation))) {
+      throw new IllegalArgumentException(
+          "--federation cannot be combined with --connect, --embedded, --secure, --ledger, --electorate, --spread, --retention or several --keys");
+    }
     if ((!(whose instanceof InProcesses) || !peers.isEmpty())
         && variants.stream().anyMatch(Variant::ledger)) {
       throw new IllegalArgumentException(

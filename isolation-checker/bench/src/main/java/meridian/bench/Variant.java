@@ -38,6 +38,10 @@ record Variant(
     return new Variant(electorate, delays, secure, users, ledger, roundTrips, other);
   }
 
+  boolean suitsFederation() {
+    return equals(new Variant(Electorates.USUAL, delays, false));
+  }
+
   FastPath fastPath() {
     return Electorates.parse(electorate).orElseThrow();
   }
