@@ -24,7 +24,7 @@ final class PageRunner {
   static final long TIMEOUT_SECONDS = 90;
 
   private static final Pattern PORT =
-      Pattern.compile("(?<=127\\.0\\.0\\.1:|localhost:|port: )\\d+");
+      Pattern.compile("(?<=127\\.0\\.0\\.1:|localhost:|port: |--peer-port )\\d+");
   private static final Pattern EXPORT = Pattern.compile("export (\\w+)=(?:\\$\\((.*)\\)|(.*))");
   private static final Pattern NODE =
       Pattern.compile("\\./meridian (?:server.* --data \\./(\\w+)|(coordinator|gateway)).*");

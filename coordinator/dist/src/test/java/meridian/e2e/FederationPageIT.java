@@ -1,0 +1,59 @@
+package meridian.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import meridian.harness.cluster.Processes;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Runs the federation tutorial.
+@Timeout(600)
+class FederationPageIT {
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path folder;
+
+  @Test
+  void paymentsSurviveALiarItsRemovalAndALostDisk() throws Exception {
+    var page = new Page("federation.md");
+    try (var processes = new Processes(folder)) {
+      var runner = new PageRunner(folder, processes);
+      runner.save("pay.txt", page.blocks("text").getFirst());
+      runner.save("head.yaml", page.blocks("yaml").getFirst());
+      assertLastPrints("(?m)^30$", runner, page.takeThrough("amount 30"));
+      assertLastPrints("(?m)^42$", runner, page.takeThrough("amount 12"));
+      repeatLastUntil("n2", runner, page.takeThrough("federation evidence"));
+      assertLastPrints("n2", runner, page.takeThrough("ledger check"));
+      assertLastPrints("in force", runner, page.takeThrough("org4/member.key"));
+      processes.kill("n2");
+      repeatLastUntil("configuration 1", runner, page.takeThrough("federation status"));
+      processes.kill("n3");
+      repeatLastUntil("configuration 2", runner, page.takeThrough("federation status"));
+      assertLastPrints("(?m)^50$", runner, page.takeRest());
+    }
+    page.assertCovered();
+  }
+
+  private static void assertLastPrints(String pattern, PageRunner runner, List<String> commands)
+      throws Exception {
+    runner.run(commands.subList(0, commands.size() - 1));
+    String output = runner.output(commands.getLast());
+    assertTrue(Pattern.compile(pattern).matcher(output).find(), output);
+  }
+
+  private static void repeatLastUntil(String text, PageRunner runner, List<String> commands)
+      throws Exception {
+    runner.run(commands.subList(0, commands.size() - 1));
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PageRunner.TIMEOUT_SECONDS);
+    PageRunner.Result result = runner.attempt(commands.getLast());
+    while (result.exitCode() != 0 || !result.out().contains(text)) {
+      assertTrue(System.nanoTime() < deadline, result.toString());
+      result = runner.attempt(commands.getLast());
+    }
+  }
+}
