@@ -37,13 +37,13 @@ public record FederationPlan(
 
   /// Creates the keys, the data directories and the cluster file in a folder.
   public void create(Path folder) throws IOException {
- create(folder, HOST, "{spread: " + shards + "}");
-}
+    create(folder, HOST, "{spread: " + shards + "}");
+  }
 
-/// The same, with another name for this machine and other shards.
-///
-/// @param shardsYaml the value of the cluster file's key `shards`
-public void create(Path folder, String host, String shardsYaml) throws IOException {
+  /// The same, with another name for this machine and other shards.
+  ///
+  /// @param shardsYaml the value of the cluster file's key `shards`
+  public void create(Path folder, String host, String shardsYaml) throws IOException {
     Files.createDirectories(folder);
     String agreed = copyProcedures(folder);
     int port = firstPort.orElseGet(() -> freePorts(members));
@@ -99,7 +99,7 @@ public void create(Path folder, String host, String shardsYaml) throws IOExcepti
         && DevOptions.areFree(first + FederationSection.PEER_PORT_OFFSET, count);
   }
 
-  public static MemberFiles filesOf(Path folder, String member) {
+  static MemberFiles filesOf(Path folder, String member) {
     return new MemberFiles(folder.resolve(member), CLUSTER, member);
   }
 }

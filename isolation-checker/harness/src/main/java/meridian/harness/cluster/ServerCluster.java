@@ -1,8 +1,5 @@
 package meridian.harness.cluster;
 
-import meridian.federation.node.ByzantineFault;
-import meridian.config.FederationSection;
-import meridian.dev.FederationPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,10 +12,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import meridian.config.FederationSection;
+import meridian.dev.FederationPlan;
+import meridian.federation.node.ByzantineFault;
 import meridian.model.Key;
 
-/// Servers, and optionally a standalone coordinator, as processes on loopback. By default each server is in a
-/// region of its own; the shards divide the lowercase letters. Their wall clocks can be skewed.
+/// Servers, and optionally a standalone coordinator, as processes on loopback. By default each
+/// server is in a region of its own; the shards divide the lowercase letters. Their wall clocks can
+/// be skewed.
 ///
 /// A slot is an address. The initial servers have the slots of their numbers. A server that joins
 /// takes a spare slot, or that of a server that is gone.
@@ -38,30 +39,37 @@ public final class ServerCluster implements AutoCloseable {
 
   private static final String LISTENS = "listens on";
 
+  /// Up to 16 servers start at once.
+  private static final long FEDERATION_START_SECONDS = 120;
+
   private final Path folder;
   private final Processes processes;
   private final List<Integer> ports;
   private final int nodes;
-private final Topology topology;
+  private final Topology topology;
   private final Optional<Links> links;
 
-/// How the servers relate to each other.
-public enum Topology {
-DISTANT_REGIONS,
+  /// How the servers relate to each other.
+  public enum Topology {
+    DISTANT_REGIONS,
 
-/// Leaders gather on one server, and clients route their requests to it.
-ONE_REGION,
+    /// Leaders gather on one server, and clients route their requests to it.
+    ONE_REGION,
 
-/// Each server belongs to an organization of its own.
-FEDERATION,
+    /// Each server belongs to an organization of its own.
+    FEDERATION,
 
-/// A federation that does not use the fast path.
-FEDERATION_IN_ONE_REGION;
+    /// A federation that does not use the fast path.
+    FEDERATION_IN_ONE_REGION;
 
-public boolean isFederated() { return this == FEDERATION || this == FEDERATION_IN_ONE_REGION; }
+    public boolean isFederated() {
+      return this == FEDERATION || this == FEDERATION_IN_ONE_REGION;
+    }
 
-private List<String> regions() { return this == DISTANT_REGIONS || this == FEDERATION ? REGIONS : REGIONS.subList(0, 1); }
-}
+    private List<String> regions() {
+      return this == DISTANT_REGIONS || this == FEDERATION ? REGIONS : REGIONS.subList(0, 1);
+    }
+  }
 
   /// What has a port in addition to the founders.
   private enum Extra {
@@ -70,8 +78,9 @@ private List<String> regions() { return this == DISTANT_REGIONS || this == FEDER
     SPARE_SLOT
   }
 
-  private ServerCluster(Path folder, List<Integer> ports, int nodes, Optional<Links> links, Topology topology) {
-this.topology = topology;
+  private ServerCluster(
+      Path folder, List<Integer> ports, int nodes, Optional<Links> links, Topology topology) {
+    this.topology = topology;
     this.folder = folder;
     this.processes = new Processes(folder);
     this.ports = ports;
@@ -116,10 +125,23 @@ this.topology = topology;
     return start(folder, nodes, Extra.SPARE_SLOT, withLinks, splits);
   }
 
-/// Starts servers in a topology.
-public static ServerCluster start(Path folder, int nodes, Topology topology, boolean withLinks, boolean withSpareSlot, List<Key> splits) throws IOException, InterruptedException {
-return start(folder, nodes, withSpareSlot ? Extra.SPARE_SLOT : Extra.NOTHING, withLinks, splits, topology);
-}
+  /// Starts servers in a topology.
+  public static ServerCluster start(
+      Path folder,
+      int nodes,
+      Topology topology,
+      boolean withLinks,
+      boolean withSpareSlot,
+      List<Key> splits)
+      throws IOException, InterruptedException {
+    return start(
+        folder,
+        nodes,
+        withSpareSlot ? Extra.SPARE_SLOT : Extra.NOTHING,
+        withLinks,
+        splits,
+        topology);
+  }
 
   private static String asYaml(List<Key> keys) {
     return keys.stream()
@@ -130,16 +152,27 @@ return start(folder, nodes, withSpareSlot ? Extra.SPARE_SLOT : Extra.NOTHING, wi
   private static ServerCluster start(
       Path folder, int nodes, Extra extra, boolean withLinks, List<Key> splits)
       throws IOException, InterruptedException {
-return start(folder, nodes, extra, withLinks, splits, Topology.DISTANT_REGIONS);
-}
+    return start(folder, nodes, extra, withLinks, splits, Topology.DISTANT_REGIONS);
+  }
 
-private static ServerCluster start(Path folder, int nodes, Extra extra, boolean withLinks, List<Key> splits, Topology topology) throws IOException, InterruptedException {
-if (nodes < 1 || (nodes > NODES_MAX && !topology.isFederated())) {
+  private static ServerCluster start(
+      Path folder, int nodes, Extra extra, boolean withLinks, List<Key> splits, Topology topology)
+      throws IOException, InterruptedException {
+    if (nodes < 1 || (nodes > NODES_MAX && !topology.isFederated())) {
       throw new IllegalArgumentException("expected 1 to " + NODES_MAX + " servers, not " + nodes);
     }
-    List<Integer> ports = topology.isFederated() ? IntStream.iterate(FederationPlan.freePorts(nodes), port -> port + 1).limit(nodes).boxed().toList() : Processes.freePorts(nodes + (extra == Extra.NOTHING ? 0 : 1));
-int peerOffset = topology.isFederated() ? FederationSection.PEER_PORT_OFFSET : 0;
-    Optional<Links> links = withLinks ? Optional.of(Links.open(ports.stream().map(port -> port + peerOffset).toList())) : Optional.empty();
+    List<Integer> ports =
+        topology.isFederated()
+            ? IntStream.iterate(FederationPlan.freePorts(nodes), port -> port + 1)
+                .limit(nodes)
+                .boxed()
+                .toList()
+            : Processes.freePorts(nodes + (extra == Extra.NOTHING ? 0 : 1));
+    int peerOffset = topology.isFederated() ? FederationSection.PEER_PORT_OFFSET : 0;
+    Optional<Links> links =
+        withLinks
+            ? Optional.of(Links.open(ports.stream().map(port -> port + peerOffset).toList()))
+            : Optional.empty();
     ServerCluster cluster = new ServerCluster(folder, ports, nodes, links, topology);
     try {
       cluster.startAll(splits, extra);
@@ -151,9 +184,18 @@ int peerOffset = topology.isFederated() ? FederationSection.PEER_PORT_OFFSET : 0
   }
 
   private void startAll(List<Key> splits, Extra extra) throws IOException, InterruptedException {
-if (topology.isFederated()) {
-new FederationPlan(nodes, splits.size() + 1, topology.regions(), Optional.of(ports.getFirst()), false, List.of()).create(folder, host(), "{split: [" + asYaml(splits) + "]}");
-} else { Files.writeString(folder.resolve("cluster.yaml"), clusterFile(asYaml(splits))); }
+    if (topology.isFederated()) {
+      new FederationPlan(
+              nodes,
+              splits.size() + 1,
+              topology.regions(),
+              Optional.of(ports.getFirst()),
+              false,
+              List.of())
+          .create(folder, host(), "{split: [" + asYaml(splits) + "]}");
+    } else {
+      Files.writeString(folder.resolve("cluster.yaml"), clusterFile(asYaml(splits)));
+    }
     for (int slot = 1; links.isPresent() && slot <= ports.size(); slot++) {
       Files.writeString(folder.resolve(hosts(slot)), Links.hosts(slot));
     }
@@ -165,7 +207,11 @@ new FederationPlan(nodes, splits.size() + 1, topology.regions(), Optional.of(por
       processes.awaitSaid(COORDINATOR, LISTENS);
     }
     for (int node = 1; node <= nodes; node++) {
-      processes.awaitSaid(name(node), LISTENS);
+      if (topology.isFederated()) {
+        processes.awaitSaid(name(node), LISTENS, FEDERATION_START_SECONDS);
+      } else {
+        processes.awaitSaid(name(node), LISTENS);
+      }
     }
   }
 
@@ -197,9 +243,11 @@ new FederationPlan(nodes, splits.size() + 1, topology.regions(), Optional.of(por
   }
 
   /// The region of an initial server.
-public String regionOf(int node) { return topology.regions().get((node - 1) % topology.regions().size()); }
+  public String regionOf(int node) {
+    return topology.regions().get((node - 1) % topology.regions().size());
+  }
 
-/// The region of an initial server in the default topology.
+  /// The region of an initial server in the default topology.
   public static String region(int node) {
     return REGIONS.get(node - 1);
   }
@@ -219,7 +267,9 @@ public String regionOf(int node) { return topology.regions().get((node - 1) % to
     List<String> arguments =
         new ArrayList<>(List.of("--cluster", "cluster.yaml", "--listen", address(node)));
     arguments.addAll(List.of(more));
-if (topology.isFederated()) { arguments.addAll(List.of("--byzantine-fault", faultFile(node))); }
+    if (topology.isFederated()) {
+      arguments.addAll(List.of("--byzantine-fault", faultFile(node)));
+    }
     startServer(node, node, arguments);
   }
 
@@ -266,7 +316,7 @@ if (topology.isFederated()) { arguments.addAll(List.of("--byzantine-fault", faul
   }
 
   private String data(int node) {
- return topology.isFederated() ? name(node) : "data-" + node;
+    return topology.isFederated() ? name(node) : "data-" + node;
   }
 
   /// Deletes the data directory of a server that is not running.
@@ -284,16 +334,20 @@ if (topology.isFederated()) { arguments.addAll(List.of("--byzantine-fault", faul
 
   /// Sets a server's wall clock offset, asynchronously. The offset survives restarts.
   public void setClockOffset(int node, long millis) throws IOException {
-replace(clock(node), String.valueOf(millis));
-}
+    replace(clock(node), String.valueOf(millis));
+  }
 
-/// Makes a server of a federation misbehave, asynchronously. The fault survives restarts.
-public void setFault(int node, ByzantineFault fault) throws IOException { replace(faultFile(node), fault.label()); }
+  /// Makes a server of a federation misbehave, asynchronously. The fault survives restarts.
+  public void setFault(int node, ByzantineFault fault) throws IOException {
+    replace(faultFile(node), fault.label());
+  }
 
-private static String faultFile(int node) { return "fault-" + node; }
+  private static String faultFile(int node) {
+    return "fault-" + node;
+  }
 
-private void replace(String file, String text) throws IOException {
-Path written = Files.writeString(folder.resolve(file + ".new"), text);
+  private void replace(String file, String text) throws IOException {
+    Path written = Files.writeString(folder.resolve(file + ".new"), text);
     // In one step, so that the server never sees half the text.
     Files.move(written, folder.resolve(file), StandardCopyOption.ATOMIC_MOVE);
   }

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import meridian.admin.client.AdminClient;
 import meridian.admin.AdminException;
 import meridian.admin.Routes;
+import meridian.admin.client.AdminClient;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.MeridianException;
@@ -22,76 +22,115 @@ import meridian.harness.workload.Findings;
 import meridian.model.Key;
 import meridian.model.Value;
 
-/// A federation with one Byzantine server. Each client uses one honest organization. Faults strike any server, so commits may stop until a fault ends.
+/// A federation with one Byzantine server. Each client uses one honest organization. Faults strike
+/// any server, so commits may stop until a fault ends.
 final class FederationTarget implements Target {
-private static final int LIAR = 2;
-private static final String LIAR_NAME = ServerCluster.name(LIAR);
-private static final List<ByzantineFault> LIES = List.of(ByzantineFault.TWINS, ByzantineFault.TWINS, ByzantineFault.SILENT, ByzantineFault.GARBAGE);
-private static final Duration RECOVERY_MAX = Duration.ofMinutes(1);
-private static final Key PROBE = Key.utf8("federation-probe");
+  private static final int LIAR = 2;
+  private static final String LIAR_NAME = ServerCluster.name(LIAR);
+  private static final List<ByzantineFault> LIES =
+      List.of(
+          ByzantineFault.TWINS,
+          ByzantineFault.TWINS,
+          ByzantineFault.SILENT,
+          ByzantineFault.GARBAGE);
+  private static final Duration RECOVERY_MAX = Duration.ofMinutes(1);
+  private static final Key PROBE = Key.utf8("federation-probe");
 
-private final ProcessTarget servers;
-private final List<String> honest;
-private final Set<String> accused = new ConcurrentSkipListSet<>();
+  private final ProcessTarget servers;
+  private final List<String> honest;
+  private final Set<String> accused = new ConcurrentSkipListSet<>();
 
-private FederationTarget(ProcessTarget servers) {
-this.servers = servers;
-this.honest = IntStream.rangeClosed(1, servers.cluster().nodes()).filter(node -> node != LIAR).mapToObj(servers.cluster()::address).toList();
-}
+  private FederationTarget(ProcessTarget servers) {
+    this.servers = servers;
+    this.honest =
+        IntStream.rangeClosed(1, servers.cluster().nodes())
+            .filter(node -> node != LIAR)
+            .mapToObj(servers.cluster()::address)
+            .toList();
+  }
 
-/// Takes ownership of the servers.
-static FederationTarget start(ProcessTarget servers) throws IOException {
-try {
-servers.cluster().setFault(LIAR, ByzantineFault.TWINS);
-return new FederationTarget(servers);
-} catch (IOException failure) { servers.close(); throw failure; }
-}
+  /// Takes ownership of the servers.
+  static FederationTarget start(ProcessTarget servers) throws IOException {
+    try {
+      servers.cluster().setFault(LIAR, ByzantineFault.TWINS);
+      return new FederationTarget(servers);
+    } catch (IOException failure) {
+      servers.close();
+      throw failure;
+    }
+  }
 
-@Override public String about() { return "a federation of " + servers.about(); }
+  @Override
+  public String about() {
+    return "a federation of " + servers.about();
+  }
 
-@Override public String endpoints(int client) { return honest.get(client % honest.size()); }
+  @Override
+  public String endpoints(int client) {
+    return honest.get(client % honest.size());
+  }
 
-/// A client has no other server to use while its own restarts.
-@Override public Options clientOptions(Options usual) { return usual.withConnectTimeout(RECOVERY_MAX); }
+  /// A client has no other server to use while its own restarts.
+  @Override
+  public Options clientOptions(Options usual) {
+    return usual.withConnectTimeout(RECOVERY_MAX);
+  }
 
-@Override public Fault strike(Nemesis nemesis, Random random) throws IOException, InterruptedException {
-for (String server : honest) {
-try { collectEvidence(server); } catch (AdminException restarting) {
-// The audit asks again, and reports a failure.
-}
-}
-// Only equivocation leaves evidence.
-ByzantineFault lie = accused.isEmpty() ? ByzantineFault.TWINS : LIES.get(random.nextInt(LIES.size()));
-servers.cluster().setFault(LIAR, lie);
-Fault fault = servers.strike(nemesis, random);
-return new Fault("%s; %s: %s".formatted(fault.what(), LIAR_NAME, lie.label()), fault.end());
-}
+  @Override
+  public Fault strike(Nemesis nemesis, Random random) throws IOException, InterruptedException {
+    for (String server : honest) {
+      try {
+        collectEvidence(server);
+      } catch (AdminException restarting) {
+        // The audit asks again, and reports a failure.
+      }
+    }
+    // Only equivocation leaves evidence.
+    ByzantineFault lie =
+        accused.isEmpty() ? ByzantineFault.TWINS : LIES.get(random.nextInt(LIES.size()));
+    servers.cluster().setFault(LIAR, lie);
+    Fault fault = servers.strike(nemesis, random);
+    return new Fault("%s; %s: %s".formatted(fault.what(), LIAR_NAME, lie.label()), fault.end());
+  }
 
-private void collectEvidence(String server) throws AdminException, InterruptedException {
-try (AdminClient client = AdminClient.of(server, "")) {
-client.send(Routes.FEDERATION_EVIDENCE).forEach(evidence -> accused.add(evidence.node()));
-}
-}
+  private void collectEvidence(String server) throws AdminException, InterruptedException {
+    try (AdminClient client = AdminClient.of(server, "")) {
+      client.send(Routes.FEDERATION_EVIDENCE).forEach(evidence -> accused.add(evidence.node()));
+    }
+  }
 
-/// Each honest organization must commit while the liar continues, and one must have caught it.
-@Override public Optional<Result.Done> audit() throws InterruptedException {
-var done = new Result.Done("federation", new Tally(), new Findings());
-for (String server : honest) {
-try (Database database = Meridian.connect(server, clientOptions(Options.defaults()).withTimeout(RECOVERY_MAX))) {
-database.put(PROBE, Value.EMPTY);
-done.tally().committed().incrementAndGet();
-collectEvidence(server);
-} catch (MeridianException | AdminException failure) {
-done.findings().unknown(server + " did not recover: " + failure.getMessage());
-}
-}
-if (!accused.contains(LIAR_NAME)) { done.findings().unknown("no honest server has evidence against " + LIAR_NAME); }
-return Optional.of(done);
-}
+  /// Each honest organization must commit while the liar continues, and one must have caught it.
+  @Override
+  public Optional<Result.Done> audit() throws InterruptedException {
+    var done = new Result.Done("federation", new Tally(), new Findings());
+    for (String server : honest) {
+      try (Database database =
+          Meridian.connect(server, clientOptions(Options.defaults()).withTimeout(RECOVERY_MAX))) {
+        database.put(PROBE, Value.EMPTY);
+        done.tally().committed().incrementAndGet();
+        collectEvidence(server);
+      } catch (MeridianException | AdminException failure) {
+        done.findings().unknown(server + " did not recover: " + failure.getMessage());
+      }
+    }
+    if (!accused.contains(LIAR_NAME)) {
+      done.findings().unknown("no honest server has evidence against " + LIAR_NAME);
+    }
+    return Optional.of(done);
+  }
 
-@Override public List<String> casualties() {
-return Stream.concat(servers.casualties().stream(), accused.stream().filter(node -> !node.equals(LIAR_NAME)).map(node -> "evidence names the honest server " + node)).toList();
-}
+  @Override
+  public List<String> casualties() {
+    return Stream.concat(
+            servers.casualties().stream(),
+            accused.stream()
+                .filter(node -> !node.equals(LIAR_NAME))
+                .map(node -> "evidence names the honest server " + node))
+        .toList();
+  }
 
-@Override public void close() { servers.close(); }
+  @Override
+  public void close() {
+    servers.close();
+  }
 }

@@ -35,14 +35,23 @@ final class ProcessTarget implements Target {
   /// @param withLinks whether servers are to be cut off from one another
   /// @param changes those that will be made
   static ProcessTarget start(
-      Path folder, int nodes, ServerCluster.Topology topology, boolean withLinks, List<Key> splits, List<Change> changes)
+      Path folder,
+      int nodes,
+      ServerCluster.Topology topology,
+      boolean withLinks,
+      List<Key> splits,
+      List<Change> changes)
       throws IOException, InterruptedException {
     Files.createDirectories(folder);
-var cluster = ServerCluster.start(folder, nodes, topology, withLinks, changes.contains(Change.JOIN), splits);
-return new ProcessTarget(cluster, splits, !changes.isEmpty() || topology.isFederated());
-}
+    var cluster =
+        ServerCluster.start(
+            folder, nodes, topology, withLinks, changes.contains(Change.JOIN), splits);
+    return new ProcessTarget(cluster, splits, !changes.isEmpty() || topology.isFederated());
+  }
 
-ServerCluster cluster() { return cluster; }
+  ServerCluster cluster() {
+    return cluster;
+  }
 
   @Override
   public String about() {

@@ -54,8 +54,10 @@ interface Target extends AutoCloseable {
     throw new IllegalArgumentException(about() + " does not support " + change.label());
   }
 
-/// Runs its own checks, if it has any, after the last fault of a round.
-default Optional<Result.Done> audit() throws InterruptedException { return Optional.empty(); }
+  /// Runs its own checks, if it has any, after the last fault of a round.
+  default Optional<Result.Done> audit() throws InterruptedException {
+    return Optional.empty();
+  }
 
   /// Nodes that have ended by themselves, with their last words.
   List<String> casualties();

@@ -129,7 +129,7 @@ final class Torture {
     } finally {
       over.countDown(); // Nobody goes on after a failure.
     }
-target.audit().ifPresent(features::add);
+    target.audit().ifPresent(features::add);
     return result(strikes, changes);
   }
 

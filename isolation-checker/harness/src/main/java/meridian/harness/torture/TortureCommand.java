@@ -52,7 +52,7 @@ import picocli.CommandLine.Spec;
       "  meridian torture --minutes 2",
       "  meridian torture --minutes 60 --nemesis kill,pause,split,merge,join,replace-disk",
       "  meridian torture --sql --nemesis kill,partition",
-"  meridian torture --federation 4",
+      "  meridian torture --federation 4",
       "  meridian torture --gateways --nemesis kill,pause",
       "  meridian torture --upgrade-from ../meridian-0.2.0/lib",
       "  meridian torture --in-process 5 --nemesis partition,clock --workload bank,list-append",

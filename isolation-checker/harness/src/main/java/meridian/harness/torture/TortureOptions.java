@@ -1,7 +1,5 @@
 package meridian.harness.torture;
 
-import meridian.federation.membership.Configuration;
-import meridian.harness.cluster.ServerCluster.Topology;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,7 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.checker.Level;
+import meridian.federation.membership.Configuration;
 import meridian.harness.cluster.ServerCluster;
+import meridian.harness.cluster.ServerCluster.Topology;
 import meridian.harness.workload.Workloads;
 import meridian.model.Key;
 import meridian.net.HostPort;
@@ -26,7 +26,8 @@ final class TortureOptions {
   private static final List<Nemesis> USUAL = List.of(Nemesis.KILL, Nemesis.PAUSE);
   private static final List<Nemesis> USUAL_IN_PROCESS =
       List.of(Nemesis.KILL, Nemesis.PARTITION, Nemesis.CLOCK);
-private static final List<Nemesis> USUAL_FEDERATED = List.of(Nemesis.KILL, Nemesis.PAUSE, Nemesis.PARTITION);
+  private static final List<Nemesis> USUAL_FEDERATED =
+      List.of(Nemesis.KILL, Nemesis.PAUSE, Nemesis.PARTITION);
   private static final Duration ROUND_DEFAULT = Duration.ofMinutes(3);
   private static final int NODES_TO_LOSE_A_DISK = 3;
   private static final List<String> WORKLOADS =
@@ -57,11 +58,18 @@ private static final List<Nemesis> USUAL_FEDERATED = List.of(Nemesis.KILL, Nemes
       description = "Start this many nodes in this process.")
   private Optional<Integer> inProcess = Optional.empty();
 
-@Option(names = "--federation", paramLabel = "N", description = "Start a federation of N server processes, 4 to 16. n2 lies throughout; clients use the others. Evidence must name n2 only (default nemeses: kill,pause,partition).")
-private Optional<Integer> federation = Optional.empty();
+  @Option(
+      names = "--federation",
+      paramLabel = "N",
+      description =
+          "Start a federation of N server processes, 4 to 16. n2 lies throughout; clients use the others. Evidence must name n2 only (default nemeses: kill,pause,partition).")
+  private Optional<Integer> federation = Optional.empty();
 
-@Option(names = "--one-region", description = "Put all server processes in one region, so that leaders gather and clients route to them.")
-private boolean isOneRegion;
+  @Option(
+      names = "--one-region",
+      description =
+          "Put all server processes in one region, so that leaders gather and clients route to them.")
+  private boolean isOneRegion;
 
   @Option(
       names = "--upgrade-from",
@@ -264,7 +272,9 @@ private boolean isOneRegion;
       return List.of();
     }
     List<Nemesis> able = able();
-if (nemeses.isEmpty() && federation.isPresent()) { return USUAL_FEDERATED; }
+    if (nemeses.isEmpty() && federation.isPresent()) {
+      return USUAL_FEDERATED;
+    }
     if (nemeses.isEmpty()) {
       return inProcess.isPresent() ? USUAL_IN_PROCESS : connect.isEmpty() ? USUAL : List.of();
     }
@@ -333,18 +343,25 @@ if (nemeses.isEmpty() && federation.isPresent()) { return USUAL_FEDERATED; }
       return ConnectedTarget.of(addresses, !nemeses().isEmpty());
     }
     Optional<List<Key>> splits = isSql ? Optional.of(SqlTables.splits()) : Optional.empty();
-if (inProcess.isPresent()) { return InProcessTarget.start(folder, inProcess.get(), splits); }
-ProcessTarget servers = ProcessTarget.start(
+    if (inProcess.isPresent()) {
+      return InProcessTarget.start(folder, inProcess.get(), splits);
+    }
+    ProcessTarget servers =
+        ProcessTarget.start(
             folder,
-            federation.or(() -> processes).orElse(NODES_USUAL), topology(), nemeses().contains(Nemesis.PARTITION),
+            federation.or(() -> processes).orElse(NODES_USUAL),
+            topology(),
+            nemeses().contains(Nemesis.PARTITION),
             splits.orElse(ServerCluster.DEFAULT_SPLITS),
             changes());
-return federation.isPresent() ? FederationTarget.start(servers) : servers;
-}
+    return federation.isPresent() ? FederationTarget.start(servers) : servers;
+  }
 
-private Topology topology() {
-if (federation.isPresent()) { return isOneRegion ? Topology.FEDERATION_IN_ONE_REGION : Topology.FEDERATION; }
-return isOneRegion ? Topology.ONE_REGION : Topology.DISTANT_REGIONS;
+  private Topology topology() {
+    if (federation.isPresent()) {
+      return isOneRegion ? Topology.FEDERATION_IN_ONE_REGION : Topology.FEDERATION;
+    }
+    return isOneRegion ? Topology.ONE_REGION : Topology.DISTANT_REGIONS;
   }
 
   /// Refuses what makes no sense as a cluster, before anything is written.
@@ -354,8 +371,10 @@ return isOneRegion ? Topology.ONE_REGION : Topology.DISTANT_REGIONS;
             .filter(given -> given)
             .count();
     upgradeFrom.ifPresent(libraries -> checkUpgrade(libraries, ways > 0));
-federation.ifPresent(members -> checkFederation(members, ways > 0));
-if (isOneRegion && (!connect.isEmpty() || inProcess.isPresent() || upgradeFrom.isPresent())) { throw wrong("--one-region excludes --connect, --in-process and --upgrade-from"); }
+    federation.ifPresent(members -> checkFederation(members, ways > 0));
+    if (isOneRegion && (!connect.isEmpty() || inProcess.isPresent() || upgradeFrom.isPresent())) {
+      throw wrong("--one-region excludes --connect, --in-process and --upgrade-from");
+    }
     if (ways > 1) {
       throw wrong("use only one of --connect, --processes and --in-process");
     }
@@ -375,12 +394,21 @@ if (isOneRegion && (!connect.isEmpty() || inProcess.isPresent() || upgradeFrom.i
     }
   }
 
-private void checkFederation(int members, boolean hasCluster) {
-if (members < Configuration.MEMBERS_MIN || members > Configuration.MEMBERS_MAX) { throw wrong("--federation: expected 4 to 16 members, not " + members); }
-if (hasCluster || hasGateways || upgradeFrom.isPresent()) { throw wrong("--federation excludes --connect, --processes, --in-process, --gateways and --upgrade-from"); }
-if (!changes().isEmpty() || workloads.stream().anyMatch(FeatureClient.NAMES::contains)) {
-throw wrong("--federation excludes the nemeses %s and the workloads %s".formatted(String.join(", ", Change.labels()), String.join(", ", FeatureClient.NAMES))); }
-}
+  private void checkFederation(int members, boolean hasCluster) {
+    if (members < Configuration.MEMBERS_MIN || members > Configuration.MEMBERS_MAX) {
+      throw wrong("--federation: expected 4 to 16 members, not " + members);
+    }
+    if (hasCluster || hasGateways || upgradeFrom.isPresent()) {
+      throw wrong(
+          "--federation excludes --connect, --processes, --in-process, --gateways and --upgrade-from");
+    }
+    if (!changes().isEmpty() || workloads.stream().anyMatch(FeatureClient.NAMES::contains)) {
+      throw wrong(
+          "--federation excludes the nemeses %s and the workloads %s"
+              .formatted(
+                  String.join(", ", Change.labels()), String.join(", ", FeatureClient.NAMES)));
+    }
+  }
 
   private void checkUpgrade(Path libraries, boolean hasCluster) {
     if (hasCluster || isSql || !nemeses.isEmpty() || roundSeconds.isPresent()) {
