@@ -202,17 +202,19 @@ public final class FederatedServer implements AutoCloseable {
             .add(Formats.utf8(identity.member().name()))
             .value();
     return new NodeServer.Setup(
-        self,
-        config.region(),
-        organization,
-        config.listen().host(),
-        config.listen().port(),
-        List.of(),
-        new Features(gatekeeper),
-        NodeDriver.Settings.DEFAULT,
-        config.tls().certificates(),
-        logins,
-        NodeClaims.UNCHECKED);
+            self,
+            config.region(),
+            organization,
+            config.listen().host(),
+            config.listen().port(),
+            List.of(),
+            new Features(gatekeeper),
+            NodeDriver.Settings.DEFAULT,
+            config.tls().certificates(),
+            logins,
+            NodeClaims.UNCHECKED)
+        .withMember(
+            "%s of federation %.16s".formatted(identity.member().name(), identity.first().hash()));
   }
 
   private void connect(Vertx vertx) throws IOException {

@@ -434,7 +434,8 @@ public final class HostedNode {
         config.tls().certificates(),
         directory.logins(),
         BoundNumbers.of(config, map),
-        place);
+        place,
+        Optional.empty());
   }
 
   /// How far the others are, as far as anybody knows before the first message.

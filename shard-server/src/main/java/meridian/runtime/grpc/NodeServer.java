@@ -51,6 +51,7 @@ import meridian.runtime.Wan;
 import meridian.storage.Feature;
 import meridian.tls.Certificates;
 import meridian.txn.ClientMessage;
+import meridian.wire.ClientFrame;
 import meridian.wire.TraceNote;
 import meridian.wire.Traced;
 
@@ -66,6 +67,7 @@ public final class NodeServer {
   /// @param certificates for TLS with everybody; nothing for plain text
   /// @param authenticator who decides which clients are let in
   /// @param claims who decides whether a server has the number that it says
+  /// @param member in a federation, the organization that clients are told
   public record Setup(
       NodeId self,
       RegionId region,
@@ -78,7 +80,8 @@ public final class NodeServer {
       Optional<Certificates> certificates,
       Authenticator authenticator,
       NodeClaims claims,
-      Colocation colocation) {
+      Colocation colocation,
+      Optional<String> member) {
     public Setup {
       services = List.copyOf(services);
     }
@@ -108,7 +111,25 @@ public final class NodeServer {
           certificates,
           authenticator,
           claims,
-          Colocation.NONE);
+          Colocation.NONE,
+          Optional.empty());
+    }
+
+    public Setup withMember(String name) {
+      return new Setup(
+          self,
+          region,
+          cluster,
+          host,
+          port,
+          services,
+          features,
+          driver,
+          certificates,
+          authenticator,
+          claims,
+          colocation,
+          Optional.of(name));
     }
 
     /// Without TLS, and of a node that lets every client in.
@@ -268,7 +289,13 @@ public final class NodeServer {
     GrpcServer grpc = GrpcServer.server(loop.owner(), Services.grpcServerOptions());
     peers.acceptor().sharePortWith(setup.colocation.isLocal());
     grpc.callHandler(Services.PEER_SERVED, peers.acceptor()::accept);
-    grpc.callHandler(Services.STORE_SERVED, clients::accept);
+    grpc.callHandler(
+        Services.STORE_SERVED,
+        call -> {
+          setup.member.ifPresent(
+              member -> call.response().headers().set(ClientFrame.MEMBER_HEADER, member));
+          clients.accept(call);
+        });
     setup.services.forEach(grpc::addService);
     String name = setup.self.toString();
     Runnable counter = () -> meters.add(Meter.CONNECTIONS_REFUSED, 1);

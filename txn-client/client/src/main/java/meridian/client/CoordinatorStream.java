@@ -20,6 +20,7 @@ import io.vertx.grpc.common.ServiceName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -74,6 +75,7 @@ final class CoordinatorStream {
   private final NodeId self;
   private final RegionId region;
   private final Map<String, String> headers;
+  private final MemberPin pin;
   private final Transport.Events events;
 
   private final ConcurrentLinkedQueue<Outgoing> waiting = new ConcurrentLinkedQueue<>();
@@ -93,6 +95,7 @@ final class CoordinatorStream {
       NodeId self,
       RegionId region,
       Map<String, String> headers,
+      MemberPin pin,
       Transport.Events events) {
     this.dials = dials;
     this.loop = loop;
@@ -101,6 +104,7 @@ final class CoordinatorStream {
     this.self = self;
     this.region = region;
     this.headers = headers;
+    this.pin = pin;
     this.events = events;
   }
 
@@ -151,7 +155,7 @@ final class CoordinatorStream {
         .onFailure(
             failure -> {
               dial.close();
-              events.onDown(index, endpoint + ": " + reason(dial, failure));
+              events.onDown(index, endpoint + ": " + reason(dial, failure) + pin.advice());
             });
   }
 
@@ -204,6 +208,7 @@ final class CoordinatorStream {
 
     private boolean isHeldUp;
     private boolean isPinging;
+    private boolean isAdmitted;
     private final Arrivals arrivals = new Arrivals();
 
     Open(Dial dial, GrpcClientRequest<Buffer, Buffer> request) {
@@ -302,6 +307,9 @@ final class CoordinatorStream {
       // Not `handler`, which would unpack a compressed message whatever size it grows to.
       response.messageHandler(
           message -> {
+            if (!isAdmitted && !admit(response)) {
+              return;
+            }
             if (message.encoding().equals("identity")) {
               read(message.payload().getBytes());
             } else {
@@ -312,6 +320,18 @@ final class CoordinatorStream {
       response.exceptionHandler(broken -> over(NetworkErrors.describe(broken)));
       response.errorHandler(error -> over("the coordinator aborted the stream: " + error));
       response.endHandler(ended -> ended(response));
+    }
+
+    /// Runs before the Welcome is delivered, so a refused server never gets a request.
+    private boolean admit(GrpcClientResponse<Buffer, Buffer> response) {
+      isAdmitted =
+          pin.admit(
+              Objects.requireNonNullElse(
+                  response.headers().get(ClientFrame.MEMBER_HEADER), MemberPin.NO_MEMBER));
+      if (!isAdmitted) {
+        over("it belongs to another organization");
+      }
+      return isAdmitted;
     }
 
     private void read(byte[] bytes) {
@@ -345,7 +365,7 @@ final class CoordinatorStream {
       if (isCurrent()) {
         current = Optional.empty();
         hangUp();
-        events.onDown(index, endpoint + ": " + why);
+        events.onDown(index, endpoint + ": " + why + pin.advice());
       }
     }
 

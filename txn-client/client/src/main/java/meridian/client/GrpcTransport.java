@@ -97,10 +97,19 @@ final class GrpcTransport implements Transport {
           return new Dial(vertx, grpc, httpOptions(), certificates.map(Certificates::current));
         };
     Context loop = vertx.getOrCreateContext();
+    var pin = new MemberPin();
     for (int i = 0; i < endpoints.size(); i++) {
       streams.add(
           new CoordinatorStream(
-              dials, loop, i, endpoints.get(i), new NodeId(incarnation), region, headers, events));
+              dials,
+              loop,
+              i,
+              endpoints.get(i),
+              new NodeId(incarnation),
+              region,
+              headers,
+              pin,
+              events));
     }
   }
 

@@ -21,6 +21,9 @@ public record ClientFrame(
 
   public static final String METHOD = "Session";
 
+  /// The response header in which a federated server names its organization.
+  public static final String MEMBER_HEADER = "meridian-member";
+
   /// The version of what is said on the stream.
   public static final int PROTOCOL = 1;
 
