@@ -10,6 +10,7 @@ import meridian.federation.membership.Member;
 import meridian.federation.membership.Server;
 import meridian.model.Isolation;
 import meridian.model.Key;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
@@ -39,6 +40,8 @@ final class FederatedClients implements Observer {
 
   /// The writes that must still commit to show liveness.
   private final List<Probe> probes = new ArrayList<>();
+
+  private boolean runsWorkload = true;
 
   FederatedClients(FederatedCluster cluster, Workload workload, SimClient.Setting setting) {
     this.world = cluster.world();
@@ -80,6 +83,11 @@ final class FederatedClients implements Observer {
 
   List<NodeId> ids() {
     return ids;
+  }
+
+  /// From now on clients only run probes, which keeps a slow recovery cheap to simulate.
+  void endWorkload() {
+    runsWorkload = false;
   }
 
   /// Each client must now commit on all shards, and one on the key that rogue coordinators lock.
@@ -156,6 +164,11 @@ final class FederatedClients implements Observer {
     @Override
     public String name() {
       return workload.name();
+    }
+
+    @Override
+    public boolean hasNext() {
+      return runsWorkload || Loops.any(probes, probe -> probe.client.equals(client));
     }
 
     @Override

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import meridian.federation.membership.Member;
 import meridian.federation.membership.Server;
 import meridian.federation.node.FederatedNode;
-import meridian.federation.node.FederatedWire;
 import meridian.federation.node.ServerIdentity;
+import meridian.federation.sim.FederatedWire;
 import meridian.model.NodeId;
 import meridian.node.Node;
 import meridian.sim.Machine;
@@ -30,6 +30,7 @@ final class FederatedCluster {
   private final Map<NodeId, FederatedSite> sites = new TreeMap<>();
   private final Set<AttackKind> attacks = EnumSet.noneOf(AttackKind.class);
   private final Set<NodeId> twinned = new TreeSet<>();
+  private long skippedMicros;
 
   FederatedCluster(FederatedPlan plan, Trace trace) {
     this.plan = plan;
@@ -43,7 +44,16 @@ final class FederatedCluster {
 
   FederatedSite add(NodeId machine, ServerIdentity identity) {
     sites.put(machine, new FederatedSite(world, machine, identity, this::wrap));
+    world.machine(machine).clock().step(skippedMicros);
     return site(machine);
+  }
+
+  /// Advances all wall clocks for good, so that shards forget outcomes and versions within a short
+  /// run.
+  void skipTime(long micros) {
+    world.tally().count("fault: skipped time");
+    skippedMicros += micros;
+    world.machines().forEach(machine -> machine.clock().step(micros));
   }
 
   private Node wrap(FederatedNode honest, Machine.Boot boot) {

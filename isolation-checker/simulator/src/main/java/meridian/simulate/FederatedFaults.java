@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import meridian.federation.agreement.AgreementRecord;
 import meridian.federation.agreement.BlockStore;
-import meridian.federation.node.FederatedDisk;
+import meridian.federation.sim.FederatedDisk;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.node.Room;
@@ -105,6 +105,8 @@ final class FederatedFaults {
     schedule(60, 5, endMicros, this::interruptAgreement);
     schedule(25, 2, endMicros, this::flushAndCorrupt);
     schedule(plan.toleratesLoss() ? 50 : 0, 2, endMicros, this::transferState);
+    schedule(
+        15, 4, endMicros, () -> cluster.skipTime(chance.pick(List.of(100, 599, 700)) * SECONDS));
   }
 
   private void schedule(int percentOfRuns, int timesMax, long endMicros, Runnable fault) {

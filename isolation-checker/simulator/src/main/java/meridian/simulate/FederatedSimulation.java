@@ -119,7 +119,7 @@ public final class FederatedSimulation {
   }
 
   private void workAmidFaults() {
-    long endMicros = world.nowMicros() + (plan.isSwarm() ? chance.between(3, 7) : 42) * SECONDS;
+    long endMicros = world.nowMicros() + (plan.isSwarm() ? chance.between(2, 5) : 42) * SECONDS;
     var faults = new FederatedFaults(cluster, clients.ids());
     faults.injectUntil(endMicros);
     notes.submitUntil(endMicros);
@@ -131,6 +131,9 @@ public final class FederatedSimulation {
   /// Commits resume and locks are released while all attacks continue.
   private void awaitRecovery() {
     Supplier<Optional<String>> locks = outcomes.heldLocks();
+    if (plan.isSwarm()) {
+      clients.endWorkload();
+    }
     await(operator::unfinished);
     clients.probe();
     await(clients::unansweredProbe);

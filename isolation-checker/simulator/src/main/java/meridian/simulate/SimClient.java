@@ -267,7 +267,11 @@ final class SimClient implements Node {
           setting.stage().errand().ifPresent(errand -> begin(errand, true));
         }
       }
-      case WORK -> begin(workload.next(chance), false);
+      case WORK -> {
+        if (workload.hasNext()) {
+          begin(workload.next(chance), false);
+        }
+      }
       case STOP, OVER -> letGo();
     }
   }

@@ -78,6 +78,11 @@ interface Workload {
     return List.of();
   }
 
+  /// Whether a client has something to do now.
+  default boolean hasNext() {
+    return true;
+  }
+
   /// The next transaction of a client.
   ///
   /// @param chance of this client

@@ -20,7 +20,7 @@ class FederatedSimulationTest {
   @Test
   void aSeedPassesAndReproducesItsRun() {
     Summary first = FederatedSimulation.run(1, 4, true, Optional.empty());
-    assertTrue(first.commits() > 10, first::line);
+    assertTrue(first.commits() > 5, first::line);
     assertEquals(first, FederatedSimulation.run(1, 4, true, Optional.empty()));
   }
 

@@ -18,6 +18,8 @@ import meridian.federation.membership.Member;
 import meridian.federation.membership.Server;
 import meridian.federation.membership.SignatureScheme;
 import meridian.federation.membership.TestFederation;
+import meridian.federation.sim.FederatedDisk;
+import meridian.federation.sim.FederatedWire;
 import meridian.model.Key;
 import meridian.model.Message;
 import meridian.model.NodeId;

@@ -1,8 +1,9 @@
-package meridian.federation.node;
+package meridian.federation.sim;
 
 import java.util.Arrays;
 import meridian.chain.Encoder;
 import meridian.codec.MessageCodec;
+import meridian.federation.node.Envelopes;
 import meridian.model.Message;
 import meridian.node.Envelope;
 import meridian.sim.Wire;

@@ -1,4 +1,4 @@
-package meridian.federation.node;
+package meridian.federation.sim;
 
 import meridian.sim.SimDisk;
 import meridian.storage.StateStore;
