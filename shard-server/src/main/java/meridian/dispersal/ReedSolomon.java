@@ -39,7 +39,7 @@ public record ReedSolomon(int required, int total) {
   }
 
   /// Restores the padded data from shares by index.
-  byte[] decode(SortedMap<Integer, byte[]> shares) {
+  public byte[] decode(SortedMap<Integer, byte[]> shares) {
     Invariant.check(shares.size() == required, "%s shares for %s", shares.size(), this);
     int length = shares.firstEntry().getValue().length;
     if (shares.values().stream().anyMatch(share -> share.length != length)) {

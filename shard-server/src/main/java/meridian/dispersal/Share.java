@@ -16,7 +16,7 @@ public record Share(Hash root, List<Hash> path, Value data) {
     path = List.copyOf(path);
   }
 
-  static List<Share> allOf(byte[] data, ReedSolomon code) {
+  public static List<Share> allOf(byte[] data, ReedSolomon code) {
     List<byte[]> shares = code.encode(data);
     List<Hash> leaves = shares.stream().map(MerkleTree::leaf).toList();
     Hash root = MerkleTree.rootOf(leaves);
@@ -30,18 +30,17 @@ public record Share(Hash root, List<Hash> path, Value data) {
         .toList();
   }
 
-  boolean isAt(int index, int total) {
+  public boolean isAt(int index, int total) {
     return MerkleTree.isIncluded(MerkleTree.leaf(data.unsafeBytes()), index, total, path, root);
   }
 
   static Share decode(byte[] bytes) {
-    return Decoder.decode(
-        bytes,
-        in ->
-            new Share(
-                Hash.read(in),
-                in.list(MerkleTree.PATH_MAX, Hash::read),
-                Value.wrap(in.bytes(BYTES_MAX))));
+    return Decoder.decode(bytes, in -> read(in, BYTES_MAX));
+  }
+
+  public static Share read(Decoder in, int bytesMax) {
+    return new Share(
+        Hash.read(in), in.list(MerkleTree.PATH_MAX, Hash::read), Value.wrap(in.bytes(bytesMax)));
   }
 
   public byte[] encode() {

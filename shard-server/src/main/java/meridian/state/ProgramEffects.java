@@ -32,7 +32,7 @@ public record ProgramEffects(List<Write> writes, List<ProgramEnd> ends, List<Boo
 
   /// Whether a program counts as committed (rule Q14). Any program can imitate the result of a
   /// failed `Batch`, so its writes take precedence.
-  boolean isCompleted(int program) {
+  public boolean isCompleted(int program) {
     return hasWritten.get(program) || NoEffect.reason(ends.get(program)).isEmpty();
   }
 

@@ -53,6 +53,15 @@ public final class BlockStore {
     return chain.get(height).map(bytes -> ((Committed) decode(bytes)).committed());
   }
 
+  public boolean has(long height) {
+    return chain.ceiling(Table.name(height)).equals(Optional.of(Table.name(height)));
+  }
+
+  /// Deletes a committed block that the archive has taken over.
+  public void delete(long height) {
+    chain.delete(height);
+  }
+
   /// The records that [Agreement#start] needs.
   public List<AgreementRecord> recover() {
     return Stream.concat(

@@ -5,10 +5,14 @@ import java.util.List;
 import java.util.Optional;
 import meridian.chain.Decoder;
 import meridian.chain.Encoder;
+import meridian.chain.Frontier;
 import meridian.chain.Hash;
 import meridian.chain.MerkleTree;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Formats;
+import meridian.federation.membership.View;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
 import meridian.model.Value;
 
 /// A header with the contents that it commits to. Decoding checks that they match.
@@ -17,6 +21,32 @@ public record Block(Header header, List<Value> entries, Optional<Configuration> 
 
   public Block {
     entries = List.copyOf(entries);
+  }
+
+  /// Builds the block that follows the headers in `history`.
+  public static Block after(
+      ShardId shard,
+      Frontier history,
+      Hash parent,
+      View view,
+      boolean opensView,
+      Timestamp time,
+      Contents contents) {
+    List<Value> entries = contents.entries();
+    var child =
+        new Header(
+            shard,
+            history.size(),
+            view,
+            opensView,
+            time,
+            contents.settled(),
+            entries.size(),
+            MerkleTree.rootOf(leaves(entries)),
+            parent,
+            history.root(),
+            contents.nextConfiguration().map(Configuration::hash));
+    return new Block(child, entries, contents.nextConfiguration());
   }
 
   public long height() {

@@ -1,17 +1,14 @@
 package meridian.federation.block;
 
-import java.util.List;
 import java.util.Optional;
 import meridian.chain.Decoder;
 import meridian.chain.Encoder;
 import meridian.chain.Frontier;
 import meridian.chain.Hash;
-import meridian.chain.MerkleTree;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.View;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
-import meridian.model.Value;
 
 /// The end of a chain, with all that is needed to extend it.
 ///
@@ -41,21 +38,7 @@ public record ChainHead(Header header, Frontier history, Configuration configura
 
   /// Builds the next block.
   public Block child(View view, boolean opensView, Timestamp time, Contents contents) {
-    List<Value> entries = contents.entries();
-    var child =
-        new Header(
-            header.shard(),
-            height() + 1,
-            view,
-            opensView,
-            time,
-            contents.settled(),
-            entries.size(),
-            MerkleTree.rootOf(Block.leaves(entries)),
-            header.hash(),
-            history.root(),
-            contents.nextConfiguration().map(Configuration::hash));
-    return new Block(child, entries, contents.nextConfiguration());
+    return Block.after(header.shard(), history, header.hash(), view, opensView, time, contents);
   }
 
   /// Whether a block is a well-formed continuation of this chain.

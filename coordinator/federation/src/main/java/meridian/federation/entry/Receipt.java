@@ -30,7 +30,7 @@ public record Receipt(TxnId txn, List<ShardId> participants, Hash plan, Decision
     return leaf.size() > 0 && leaf.unsafeBytes()[0] == TAG;
   }
 
-  static Receipt read(Decoder in) {
+  public static Receipt read(Decoder in) {
     Formats.require(in.u8() == TAG, "a leaf is not a receipt");
     return new Receipt(
         in.txn(), TxnFormats.readShards(in), Hash.read(in), TxnFormats.readVerdict(in));

@@ -2,9 +2,12 @@ package meridian.federation.replica;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import meridian.chain.Signer;
 import meridian.federation.agreement.Agreement;
 import meridian.federation.agreement.AgreementMessage;
+import meridian.federation.archive.Archive;
 import meridian.federation.block.Evidence;
 import meridian.federation.entry.ConfigurationChange;
 import meridian.federation.entry.Request;
@@ -100,6 +103,7 @@ public final class FederatedReplica {
             manifest.tables());
     isStarted = false;
     return new RunningReplica(
+        first,
         new Validator(domain, state, new ChainIndex(records, shard), manifest.validator()),
         records,
         manifests,
@@ -126,6 +130,10 @@ public final class FederatedReplica {
     host.beginStep(now, out);
     if (!host.isFlushing()) {
       recover(now);
+    }
+    // In a step of its own, so that every applied block is stored.
+    if (isStarted) {
+      step(now, out, () -> running.archive().tick(now));
     }
     step(now, out, () -> running.advance(now));
   }
@@ -254,6 +262,15 @@ public final class FederatedReplica {
   /// For queries only.
   public Agreement agreement() {
     return running.agreement();
+  }
+
+  public Archive archive() {
+    return running.archive();
+  }
+
+  /// How many wrong shares or segments each peer has sent since this server started.
+  public SortedMap<NodeId, Long> wrongShares() {
+    return new TreeMap<>(host.wrongShares());
   }
 
   public FastPath fastPath() {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.chain.Decoder;
 import meridian.chain.Encoder;
+import meridian.chain.Frontier;
 import meridian.chain.Hash;
 import meridian.chain.MerkleTree;
 import meridian.federation.block.ChainHead;
@@ -27,8 +28,22 @@ public final class HeaderTree {
 
   /// Stores the peaks, which stand for the headers that a state transfer has skipped.
   void startAt(ChainHead head) {
-    long end = head.history().size();
-    for (Hash peak : head.history().peaks().reversed()) {
+    putPeaks(head.history());
+  }
+
+  /// Deletes what only the proofs of the headers in `history` need.
+  void prune(Frontier history) {
+    for (Optional<Key> next = nodes.ceiling(Key.EMPTY);
+        next.isPresent() && Table.number(next.get()) <= history.size();
+        next = nodes.ceiling(next.get().next())) {
+      nodes.delete(next.get());
+    }
+    putPeaks(history);
+  }
+
+  private void putPeaks(Frontier history) {
+    long end = history.size();
+    for (Hash peak : history.peaks().reversed()) {
       putPeak(end, peak);
       end -= Long.lowestOneBit(end);
     }

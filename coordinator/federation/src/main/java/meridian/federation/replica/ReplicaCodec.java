@@ -9,6 +9,7 @@ import meridian.chain.Decoder;
 import meridian.chain.Encoder;
 import meridian.chain.InvalidChain;
 import meridian.federation.agreement.AgreementMessage;
+import meridian.federation.archive.ArchiveMessage;
 import meridian.federation.block.CommitProof;
 import meridian.federation.block.Contents;
 import meridian.federation.entry.ProvenReceipt;
@@ -44,6 +45,7 @@ public final class ReplicaCodec {
         out.flag(fetch.wantsBody());
       }
       case ReplicaMessage.StateReply state -> state.reply().write(out.u8(5));
+      case ReplicaMessage.Archival archival -> archival.message().write(out.u8(7));
       case ReplicaMessage.Fast fast -> fast.message().write(out.u8(6));
     }
     return out.toBytes();
@@ -74,6 +76,7 @@ public final class ReplicaCodec {
       case 4 -> new ReplicaMessage.FetchState(shard, Query.read(in), in.flag());
       case 5 -> new ReplicaMessage.StateReply(shard, PieceReply.read(in));
       case 6 -> new ReplicaMessage.Fast(shard, FastMessage.read(in));
+      case 7 -> new ReplicaMessage.Archival(shard, ArchiveMessage.read(in));
       default -> throw new InvalidChain("unknown type of replica message");
     };
   }

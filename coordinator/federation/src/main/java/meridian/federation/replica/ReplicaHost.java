@@ -3,6 +3,8 @@ package meridian.federation.replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import meridian.chain.Decoder;
 import meridian.chain.Encoder;
 import meridian.chain.Signer;
@@ -41,6 +43,7 @@ final class ReplicaHost implements Host, FastHost, Recovery.Environment {
   private final Table evidence;
   private final List<AgreementRecord> heldRecords = new ArrayList<>();
   private final List<Effects.Send> heldSends = new ArrayList<>();
+  private final SortedMap<NodeId, Long> wrongShares = new TreeMap<>();
   private Now now = new Now(0, 0);
   private Effects out = new Effects();
   private boolean isFlushing;
@@ -159,6 +162,10 @@ final class ReplicaHost implements Host, FastHost, Recovery.Environment {
   @Override
   public Signer signer() {
     return signer;
+  }
+
+  SortedMap<NodeId, Long> wrongShares() {
+    return wrongShares;
   }
 
   BlockStore blocks() {

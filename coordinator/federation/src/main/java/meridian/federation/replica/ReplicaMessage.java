@@ -3,6 +3,7 @@ package meridian.federation.replica;
 import java.util.List;
 import java.util.Optional;
 import meridian.federation.agreement.AgreementMessage;
+import meridian.federation.archive.ArchiveMessage;
 import meridian.federation.block.CommitProof;
 import meridian.federation.entry.ProvenReceipt;
 import meridian.federation.fast.FastMessage;
@@ -21,14 +22,18 @@ public sealed interface ReplicaMessage extends Message {
   /// The shard of the receiving replica.
   ShardId shard();
 
-  /// Only votes wait. Whatever is applied is already durable at a quorum.
+  /// Only votes and reports of stored shares wait. Whatever is applied is already durable at a
+  /// quorum.
   @Override
   default boolean waitsForDisk() {
     return (this instanceof Consensus consensus && consensus.message.waitsForDisk())
-        || (this instanceof Fast fast && fast.message.waitsForDisk());
+        || (this instanceof Fast fast && fast.message.waitsForDisk())
+        || this instanceof Archival(_, ArchiveMessage.Stored _);
   }
 
   record Consensus(ShardId shard, AgreementMessage message) implements ReplicaMessage {}
+
+  record Archival(ShardId shard, ArchiveMessage message) implements ReplicaMessage {}
 
   record Fast(ShardId shard, FastMessage message) implements ReplicaMessage {}
 

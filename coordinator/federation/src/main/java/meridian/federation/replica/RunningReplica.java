@@ -2,13 +2,16 @@ package meridian.federation.replica;
 
 import java.util.List;
 import meridian.federation.agreement.Agreement;
+import meridian.federation.agreement.AgreementMessage;
 import meridian.federation.agreement.PbftReplica;
+import meridian.federation.archive.Archive;
 import meridian.federation.block.ChainHead;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.entry.Approval;
 import meridian.federation.entry.ConfigurationChange;
 import meridian.federation.entry.ProvenConfiguration;
 import meridian.federation.entry.Rekey;
+import meridian.federation.membership.Configuration;
 import meridian.federation.transfer.ManifestStore;
 import meridian.federation.transfer.StateServer;
 import meridian.federation.validate.BlockEffects;
@@ -32,9 +35,11 @@ final class RunningReplica {
   private final StateKeeper keeper;
   private final StateServer server;
   private final FastPath fastPath;
+  private final Archive archive;
   private final Agreement agreement;
 
   RunningReplica(
+      Configuration first,
       Validator validator,
       Records records,
       ManifestStore manifests,
@@ -51,6 +56,11 @@ final class RunningReplica {
     this.keeper = new StateKeeper(validator, manifests, host);
     this.server = new StateServer(validator, records);
     this.fastPath = new FastPath(validator, records, host);
+    this.archive =
+        new Archive(
+            ChainHead.genesis(first, host.shard()),
+            records,
+            new ReplicaArchiveHost(first, validator, records, manifests, host));
     this.agreement =
         new PbftReplica(
             validator.admission().committee().domain(),
@@ -68,6 +78,10 @@ final class RunningReplica {
 
   void receive(NodeId from, ReplicaMessage message, Now now) {
     switch (message) {
+      case ReplicaMessage.Archival archival -> archive.receive(from, archival.message(), now);
+      case ReplicaMessage.Consensus(_, AgreementMessage.FetchChain(long height))
+          when !host.blocks().has(height) ->
+          archive.serveChain(from, height, now);
       case ReplicaMessage.Consensus consensus -> {
         if (!keeper.isFull()) {
           agreement.receive(from, consensus.message(), now);
@@ -122,6 +136,10 @@ final class RunningReplica {
     relays.applied(committed, effects);
     server.applied(effects);
     keeper.applied(head.header(), effects);
+  }
+
+  Archive archive() {
+    return archive;
   }
 
   Validator validator() {

@@ -1,0 +1,121 @@
+package meridian.federation.archive;
+
+import java.util.Optional;
+import meridian.federation.archive.SegmentStore.Cursor;
+import meridian.federation.block.ChainHead;
+import meridian.federation.block.CommittedBlock;
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.node.Now;
+import meridian.storage.records.Records;
+
+/// A replica's copy of its shard's history. It seals applied blocks into segments, and fetches
+/// those that a state transfer has skipped. Each task handles at most one segment per step.
+public final class Archive {
+  private static final long STEP_MICROS = 20_000;
+  private static final long RETRY_MICROS = 5_000_000;
+
+  /// Receipts are usually settled by then.
+  private static final long COMPACT_AFTER_MILLIS = 15 * 60 * 1_000L;
+
+  private final ArchiveHost host;
+  private final SegmentStore store;
+  private final SegmentFetcher fetcher;
+  private final ArchiveReader reader;
+  private final Disperser disperser;
+  private OpenSegment open;
+  private long stepAtMicros;
+  private long compactAtMicros;
+
+  public Archive(ChainHead genesis, Records records, ArchiveHost host) {
+    this.host = host;
+    this.store = new SegmentStore(records, genesis.header().shard());
+    this.fetcher = new SegmentFetcher(host);
+    this.reader = new ArchiveReader(store, host);
+    this.disperser = new Disperser(store, host);
+    this.open = new OpenSegment(store.history().orElse(genesis.history()));
+  }
+
+  public void receive(NodeId from, ArchiveMessage message, Now now) {
+    if (!host.committee().contains(from)) {
+      return;
+    }
+    switch (message) {
+      case ArchiveMessage.Stored report -> disperser.receive(from, report);
+      case ArchiveMessage.Fetch fetch -> reader.serveStored(from, fetch.from(), now);
+      case ArchiveMessage.Reply(StoredSegment reply) -> {
+        fetcher.receive(from, reply);
+        reader.receive(from, reply);
+        disperser.receive(from, reply);
+      }
+    }
+  }
+
+  /// Sends a peer the blocks from a height on, if that block is sealed.
+  public void serveChain(NodeId peer, long height, Now now) {
+    if (isSealed(height) && host.committee().contains(peer)) {
+      reader.serveChain(peer, height, now);
+    }
+  }
+
+  /// The segment with a block, which may still grow. If it is not at hand, call again later.
+  public Optional<Segment> read(long height) {
+    if (isSealed(height)) {
+      return reader.read(height);
+    }
+    return open.from() <= height && height < open.nextHeight()
+        ? Optional.of(open.toSegment())
+        : Optional.empty();
+  }
+
+  /// How many applied blocks this replica has yet to store, whole or as its current share.
+  public long backlog() {
+    long stored = store.get(Cursor.STORED);
+    return Math.max(
+        0, host.applied().height() - (isSealed(stored + 1) ? stored : open.nextHeight() - 1));
+  }
+
+  private boolean isSealed(long height) {
+    return 0 < height && height < open.from();
+  }
+
+  public void tick(Now now) {
+    if (now.monotonicMicros() >= stepAtMicros && host.committee().contains(host.self())) {
+      stepAtMicros = now.monotonicMicros() + STEP_MICROS;
+      nextSegment(now).ifPresent(segment -> open = new OpenSegment(store.append(segment)));
+      if (now.monotonicMicros() >= compactAtMicros && !compactNext()) {
+        compactAtMicros = now.monotonicMicros() + RETRY_MICROS;
+      }
+      disperser.tick(now);
+      reader.tick(now);
+    }
+  }
+
+  private Optional<Segment> nextSegment(Now now) {
+    while (open.nextHeight() <= host.applied().height()) {
+      Optional<CommittedBlock> next = host.committed(open.nextHeight());
+      if (next.isEmpty()) {
+        return fetcher.fetch(open.from(), Optional.empty(), now);
+      }
+      open.add(next.get());
+      if (open.isComplete()) {
+        return Optional.of(open.toSegment());
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean compactNext() {
+    Timestamp limit = host.applied().time().minusMillis(COMPACT_AFTER_MILLIS);
+    Optional<Segment> next =
+        store
+            .after(Cursor.COMPACTED)
+            .filter(stored -> stored.proof().header().time().isBefore(limit))
+            .flatMap(StoredSegment::whole);
+    if (next.isEmpty() || !host.tryRelease(next.get())) {
+      return false;
+    }
+    store.set(Cursor.COMPACTED, next.get().through());
+    return true;
+  }
+}

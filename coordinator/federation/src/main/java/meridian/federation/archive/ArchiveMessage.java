@@ -1,0 +1,33 @@
+package meridian.federation.archive;
+
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.InvalidChain;
+
+/// The messages between the archives of a shard.
+public sealed interface ArchiveMessage {
+  /// The sender durably has its share, in this configuration, of all segments through a height.
+  record Stored(int configuration, long through) implements ArchiveMessage {}
+
+  /// Asks for the sealed segment that begins at a height.
+  record Fetch(long from) implements ArchiveMessage {}
+
+  record Reply(StoredSegment segment) implements ArchiveMessage {}
+
+  static ArchiveMessage read(Decoder in) {
+    return switch (in.u8()) {
+      case 1 -> new Stored(in.i32(), in.u63());
+      case 2 -> new Fetch(in.u63());
+      case 3 -> new Reply(StoredSegment.read(in));
+      default -> throw new InvalidChain("unknown type of archive message");
+    };
+  }
+
+  default void write(Encoder out) {
+    switch (this) {
+      case Stored stored -> out.u8(1).i32(stored.configuration).i64(stored.through);
+      case Fetch fetch -> out.u8(2).i64(fetch.from);
+      case Reply reply -> reply.segment.write(out.u8(3));
+    }
+  }
+}

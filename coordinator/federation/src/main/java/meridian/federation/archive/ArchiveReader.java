@@ -1,0 +1,104 @@
+package meridian.federation.archive;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import meridian.model.NodeId;
+import meridian.node.Now;
+
+/// Serves sealed segments to peers and to this server's clients. Requesters take turns, with one
+/// request each.
+final class ArchiveReader {
+  private static final long PATIENCE_MICROS = 5_000_000;
+  private static final long BYTES_PER_MICRO = 16;
+  private static final long REPLY_MICROS = 1_000;
+  private static final long BURST_MICROS = 1_000_000;
+
+  private final SegmentStore store;
+  private final ArchiveHost host;
+  private final SegmentFetcher fetcher;
+  private final SequencedMap<NodeId, Long> wanted = new LinkedHashMap<>();
+  private final Map<NodeId, Long> servedUntilMicros = new TreeMap<>();
+  private Optional<StoredSegment> current = Optional.empty();
+  private long giveUpAtMicros;
+  private Optional<Segment> forClient = Optional.empty();
+
+  ArchiveReader(SegmentStore store, ArchiveHost host) {
+    this.store = store;
+    this.host = host;
+    this.fetcher = new SegmentFetcher(host);
+  }
+
+  void receive(NodeId from, StoredSegment reply) {
+    fetcher.receive(from, reply);
+  }
+
+  void serveStored(NodeId peer, long from, Now now) {
+    if (hasAllowance(peer, now)) {
+      store
+          .startingAt(from)
+          .ifPresent(
+              stored -> {
+                charge(peer, stored, now);
+                host.send(peer, new ArchiveMessage.Reply(stored));
+              });
+    }
+  }
+
+  void serveChain(NodeId peer, long height, Now now) {
+    if (hasAllowance(peer, now)) {
+      wanted.putIfAbsent(peer, height);
+    }
+  }
+
+  Optional<Segment> read(long height) {
+    Optional<Segment> found = forClient.filter(segment -> segment.contains(height));
+    if (found.isPresent()) {
+      forClient = Optional.empty();
+    } else {
+      wanted.putIfAbsent(host.self(), height);
+    }
+    return found;
+  }
+
+  void tick(Now now) {
+    if (wanted.isEmpty()) {
+      return;
+    }
+    NodeId requester = wanted.firstEntry().getKey();
+    long height = wanted.firstEntry().getValue();
+    if (current.isEmpty()) {
+      current = Optional.of(store.containing(height));
+      giveUpAtMicros = now.monotonicMicros() + PATIENCE_MICROS;
+      charge(requester, current.get(), now);
+    }
+    StoredSegment stored = current.get();
+    Optional<Segment> segment =
+        stored.whole().or(() -> fetcher.fetch(stored.summary().from(), current, now));
+    segment.ifPresent(found -> answer(requester, height, found));
+    if (segment.isPresent() || now.monotonicMicros() >= giveUpAtMicros) {
+      wanted.remove(requester);
+      current = Optional.empty();
+    }
+  }
+
+  private void answer(NodeId requester, long height, Segment segment) {
+    if (requester.equals(host.self())) {
+      forClient = Optional.of(segment);
+    } else {
+      host.sendChain(
+          requester, segment.committed().stream().skip(height - segment.from()).toList());
+    }
+  }
+
+  private boolean hasAllowance(NodeId peer, Now now) {
+    return servedUntilMicros.getOrDefault(peer, 0L) < now.monotonicMicros() + BURST_MICROS;
+  }
+
+  private void charge(NodeId peer, StoredSegment stored, Now now) {
+    long start = Math.max(servedUntilMicros.getOrDefault(peer, 0L), now.monotonicMicros());
+    servedUntilMicros.put(peer, start + REPLY_MICROS + stored.summary().length() / BYTES_PER_MICRO);
+  }
+}

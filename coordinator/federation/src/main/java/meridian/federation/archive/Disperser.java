@@ -1,0 +1,88 @@
+package meridian.federation.archive;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.chain.Hash;
+import meridian.federation.archive.SegmentStore.Cursor;
+import meridian.federation.membership.Committee;
+import meridian.model.NodeId;
+import meridian.node.Now;
+
+/// Replaces old segments by this replica's shares (rule T4). After a change of members it makes
+/// each segment whole again, and keeps it so until all members have it.
+final class Disperser {
+  private static final long AGE_MILLIS = 24 * 60 * 60 * 1_000L;
+  private static final long REPORT_MICROS = 1_000_000;
+
+  private final SegmentStore store;
+  private final ArchiveHost host;
+  private final SegmentFetcher fetcher;
+  private final Map<NodeId, ArchiveMessage.Stored> reports = new TreeMap<>();
+  private long reportAtMicros;
+  private boolean isWaiting;
+
+  Disperser(SegmentStore store, ArchiveHost host) {
+    this.store = store;
+    this.host = host;
+    this.fetcher = new SegmentFetcher(host);
+  }
+
+  void receive(NodeId from, ArchiveMessage.Stored report) {
+    reports.put(from, report);
+  }
+
+  void receive(NodeId from, StoredSegment reply) {
+    fetcher.receive(from, reply);
+  }
+
+  void tick(Now now) {
+    Committee committee = host.committee();
+    Hash layout = StoredSegment.layoutOf(committee.configuration());
+    store.useLayout(layout);
+    store.after(Cursor.STORED).ifPresent(next -> adapt(next, layout, now));
+    if (!committee.configuration().dispersed()) {
+      return;
+    }
+    if (now.monotonicMicros() >= reportAtMicros) {
+      reportAtMicros = now.monotonicMicros() + REPORT_MICROS;
+      var report =
+          new ArchiveMessage.Stored(committee.configuration().number(), store.get(Cursor.STORED));
+      committee.replicas().forEach(replica -> host.send(replica, report));
+      isWaiting = false;
+    }
+    if (!isWaiting) {
+      Optional<StoredSegment> due = store.after(Cursor.DISPERSED).filter(this::isDue);
+      due.ifPresent(
+          next -> {
+            store.put(next.shareOf(host.self(), committee));
+            store.set(Cursor.DISPERSED, next.through());
+          });
+      isWaiting = due.isEmpty();
+    }
+  }
+
+  private void adapt(StoredSegment stored, Hash layout, Now now) {
+    if (stored.suits(layout)) {
+      store.set(Cursor.STORED, stored.through());
+    } else {
+      fetcher
+          .fetch(stored.summary().from(), Optional.of(stored), now)
+          .map(StoredSegment::of)
+          .ifPresent(store::put);
+    }
+  }
+
+  private boolean isDue(StoredSegment stored) {
+    return stored.through() <= store.get(Cursor.COMPACTED)
+        && stored.proof().header().time().plusMillis(AGE_MILLIS).isBefore(host.applied().time())
+        && host.committee().replicas().stream().allMatch(replica -> hasStored(replica, stored));
+  }
+
+  private boolean hasStored(NodeId replica, StoredSegment stored) {
+    ArchiveMessage.Stored report = reports.get(replica);
+    return report != null
+        && report.configuration() == host.committee().configuration().number()
+        && report.through() >= stored.through();
+  }
+}

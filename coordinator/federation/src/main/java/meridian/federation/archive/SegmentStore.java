@@ -1,0 +1,100 @@
+package meridian.federation.archive;
+
+import java.util.Optional;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Frontier;
+import meridian.chain.Hash;
+import meridian.model.ShardId;
+import meridian.storage.records.Records;
+import meridian.storage.records.Table;
+
+/// A shard's sealed segments, which have no gaps, and how far each task has processed them.
+final class SegmentStore {
+  /// The last height that a task has finished.
+  enum Cursor {
+    /// The individual blocks are deleted.
+    COMPACTED('c'),
+    /// The segments are whole, or shares in the current layout.
+    STORED('s'),
+    /// Only shares are left.
+    DISPERSED('d');
+
+    private final char code;
+
+    Cursor(char code) {
+      this.code = code;
+    }
+  }
+
+  private static final char HISTORY = 'h';
+  private static final char LAYOUT = 'l';
+
+  /// By first height.
+  private final Table segments;
+
+  private final Table progress;
+
+  SegmentStore(Records records, ShardId shard) {
+    segments = records.table(shard, 'S');
+    progress = records.table(shard, 'P');
+  }
+
+  Optional<StoredSegment> startingAt(long from) {
+    return segments.get(from).map(bytes -> Decoder.decode(bytes, StoredSegment::read));
+  }
+
+  /// @param height of a sealed block
+  StoredSegment containing(long height) {
+    return segments
+        .lower(Table.name(height + 1))
+        .map(Table::number)
+        .flatMap(this::startingAt)
+        .orElseThrow();
+  }
+
+  Optional<StoredSegment> after(Cursor cursor) {
+    return startingAt(get(cursor) + 1);
+  }
+
+  void put(StoredSegment segment) {
+    segments.put(segment.summary().from(), Encoder.encode(segment::write));
+  }
+
+  /// Adds the next segment, and returns the new [#history].
+  Frontier append(Segment segment) {
+    put(StoredSegment.of(segment));
+    if (get(Cursor.STORED) + 1 == segment.from()) {
+      set(Cursor.STORED, segment.through());
+    }
+    Frontier history = segment.historyBelow(segment.through() + 1);
+    progress.put(HISTORY, Encoder.encode(history::write));
+    return history;
+  }
+
+  /// The tree of all sealed headers.
+  Optional<Frontier> history() {
+    return progress.get(HISTORY).map(bytes -> Decoder.decode(bytes, Frontier::read));
+  }
+
+  long get(Cursor cursor) {
+    return progress.get(cursor.code).map(bytes -> Decoder.decode(bytes, Decoder::u63)).orElse(0L);
+  }
+
+  void set(Cursor cursor, long height) {
+    progress.put(cursor.code, new Encoder().i64(height).toBytes());
+  }
+
+  /// Starts dispersal again if the layout has changed.
+  void useLayout(Hash layout) {
+    if (!progress
+        .get(LAYOUT)
+        .map(bytes -> Decoder.decode(bytes, Hash::read))
+        .orElse(Hash.ZERO)
+        .equals(layout)) {
+      progress.put(LAYOUT, layout.bytes());
+      set(Cursor.STORED, 0);
+      set(Cursor.DISPERSED, 0);
+    }
+  }
+}

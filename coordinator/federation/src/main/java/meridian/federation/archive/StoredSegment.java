@@ -1,0 +1,107 @@
+package meridian.federation.archive;
+
+import java.util.Optional;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.dispersal.ReedSolomon;
+import meridian.dispersal.Share;
+import meridian.federation.block.CommitProof;
+import meridian.federation.membership.Committee;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Formats;
+import meridian.model.NodeId;
+import meridian.model.Value;
+
+/// What one replica keeps of a sealed segment.
+public record StoredSegment(Summary summary, CommitProof proof, Content content) {
+  /// Identifies a segment. It is the same on all honest replicas.
+  record Summary(long from, int length, Hash body, Hash lastBlock) {}
+
+  sealed interface Content {}
+
+  record Whole(Value body) implements Content {}
+
+  /// @param layout identifies the members among whom the segment is dispersed
+  record Dispersed(Hash layout, ReedSolomon code, int index, Share share) implements Content {}
+
+  static StoredSegment of(Segment segment) {
+    byte[] body = segment.body();
+    return new StoredSegment(
+        new Summary(segment.from(), body.length, Hash.of(body), segment.proof().header().hash()),
+        segment.proof(),
+        new Whole(Value.wrap(body)));
+  }
+
+  /// Changes when the shares do. A new key alone does not change them.
+  static Hash layoutOf(Configuration configuration) {
+    return configuration.dispersed()
+        ? Hash.of(
+            new Encoder()
+                .list(configuration.members(), (member, out) -> out.i32(member.number()))
+                .toBytes())
+        : Hash.ZERO;
+  }
+
+  long through() {
+    return proof.header().height();
+  }
+
+  Optional<Segment> whole() {
+    return content instanceof Whole(Value body)
+        ? Optional.of(Segment.of(body.unsafeBytes(), proof))
+        : Optional.empty();
+  }
+
+  /// Whether this has the replica's share in a layout, or can produce it.
+  boolean suits(Hash layout) {
+    return !(content instanceof Dispersed dispersed) || dispersed.layout.equals(layout);
+  }
+
+  /// Any n - 2f shares restore the segment, so it survives f liars and f lost disks.
+  StoredSegment shareOf(NodeId replica, Committee committee) {
+    if (!(content instanceof Whole(Value body))) {
+      return this;
+    }
+    int total = committee.replicas().size();
+    var code = new ReedSolomon(total - 2 * committee.configuration().faultsMax(), total);
+    int index = committee.replicas().indexOf(replica);
+    Share share = Share.allOf(body.unsafeBytes(), code).get(index);
+    return new StoredSegment(
+        summary, proof, new Dispersed(layoutOf(committee.configuration()), code, index, share));
+  }
+
+  static StoredSegment read(Decoder in) {
+    CommitProof proof = CommitProof.read(in);
+    return new StoredSegment(
+        new Summary(in.u63(), in.count(Segment.BYTES_MAX), Hash.read(in), proof.header().hash()),
+        proof,
+        in.flag() ? readShare(in) : new Whole(Value.wrap(in.bytes(Segment.BYTES_MAX))));
+  }
+
+  private static Dispersed readShare(Decoder in) {
+    int total = in.count(Configuration.MEMBERS_MAX);
+    int required = in.count(total);
+    Formats.require(required > 1, "a segment needs at least two shares");
+    return new Dispersed(
+        Hash.read(in),
+        new ReedSolomon(required, total),
+        in.count(total - 1),
+        Share.read(in, Segment.BYTES_MAX / required));
+  }
+
+  void write(Encoder out) {
+    proof.write(out);
+    out.i64(summary.from).i32(summary.length).hash(summary.body);
+    switch (content) {
+      case Whole(Value body) -> out.flag(false).value(body);
+      case Dispersed(Hash layout, ReedSolomon code, int index, Share share) ->
+          out.flag(true)
+              .i32(code.total())
+              .i32(code.required())
+              .hash(layout)
+              .i32(index)
+              .raw(share.encode());
+    }
+  }
+}

@@ -1,0 +1,99 @@
+package meridian.federation.audit;
+
+import java.util.List;
+import java.util.function.Consumer;
+import meridian.chain.InvalidChain;
+import meridian.federation.archive.Segment;
+import meridian.federation.block.Block;
+import meridian.federation.block.ChainHead;
+import meridian.federation.block.Header;
+import meridian.federation.validate.ChainIndex;
+import meridian.federation.validate.Validator;
+import meridian.federation.validate.ValidatorState;
+import meridian.model.ShardId;
+import meridian.state.ShardState;
+import meridian.state.VersionStore;
+import meridian.storage.LogWrite;
+import meridian.storage.StateStore;
+import meridian.storage.Tables;
+import meridian.storage.records.RecordStore;
+import meridian.storage.records.Records;
+
+/// Replays an untrusted chain from its first block, with the validator that replicas use.
+public final class ChainAuditor {
+  private static final long FLUSH_BYTES = 8L * 1024 * 1024;
+
+  private final Lineage lineage;
+  private final ShardId shard;
+  private final StateStore states;
+  private final RecordStore recordStore;
+  private final Records records;
+  private final Validator validator;
+
+  /// The stores are scratch space, and must have nothing of this shard.
+  public ChainAuditor(Lineage lineage, ShardId shard, StateStore states, RecordStore recordStore) {
+    this.lineage = lineage;
+    this.shard = shard;
+    this.states = states;
+    this.recordStore = recordStore;
+    this.records = new Records(recordStore);
+    this.validator =
+        new Validator(
+            lineage.domain(),
+            new ShardState(shard, new VersionStore(shard, states), Tables.empty()),
+            new ChainIndex(records, shard),
+            ValidatorState.genesis(lineage.first(), shard));
+  }
+
+  /// Verifies the chain through its head.
+  ///
+  /// @throws InvalidChain naming the first faulty block
+  public void verify(Chains chains, Consumer<Block> verified) {
+    Header last = chains.heads().of(shard).header();
+    while (head().height() < last.height()) {
+      Segment segment = chains.segment(shard, head().height() + 1);
+      lineage.verify(segment.proof());
+      for (Block block : segment.blocks()) {
+        if (block.height() <= last.height()) {
+          append(block);
+          verified.accept(block);
+        }
+      }
+      flush();
+    }
+    require(head().header().equals(last), last.height(), "it is not the certified head");
+  }
+
+  private void append(Block block) {
+    require(head().isParentOf(block), head().height() + 1, "it does not continue the chain");
+    validator.validate(block);
+    require(
+        block.nextConfiguration().stream()
+            .allMatch(next -> next.equals(lineage.get(next.number()))),
+        block.height(),
+        "its configuration differs from that of the heads");
+    validator.apply(head().append(block), _ -> {});
+  }
+
+  private void flush() {
+    List<LogWrite> writes = records.drain();
+    if (!writes.isEmpty()) {
+      recordStore.commit(writes);
+    }
+    ShardState state = validator.state();
+    if (state.versions().unflushedBytes() >= FLUSH_BYTES) {
+      states.flush(state.versions().flush(state.tables()));
+      state.versions().flushed();
+    }
+  }
+
+  private ChainHead head() {
+    return validator.applied().head();
+  }
+
+  private void require(boolean condition, long height, String problem) {
+    if (!condition) {
+      throw new InvalidChain(shard, height, problem);
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package meridian.federation.audit;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.chain.ChainRecord;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.federation.block.Contents;
+import meridian.federation.entry.Entry;
+import meridian.federation.entry.Request;
+import meridian.federation.entry.SignedRequest;
+import meridian.federation.entry.Submission;
+import meridian.log.Decision;
+import meridian.model.KeyRange;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.model.Value;
+import meridian.state.ProgramEffects;
+
+/// What a proof states.
+public sealed interface Claim {
+  /// An outcome or a read, as an ordinary cluster's ledger records it. Ids have their member's tag.
+  record Effect(ChainRecord record) implements Claim {}
+
+  record Noted(Hash file) implements Claim {}
+
+  /// All that follows from one entry, or from a YES and its decision in the same shard.
+  ///
+  /// @param owned the keys of that shard
+  static List<Claim> allOf(List<Entry> entries, KeyRange owned) {
+    Entry first = entries.getFirst();
+    Entry last = entries.getLast();
+    if (!(first.submission() instanceof SignedRequest signed)
+        || entries.size() != (undecided(first).isPresent() ? 2 : 1)
+        || !undecided(first).equals(decided(last))) {
+      return List.of();
+    }
+    return switch (signed.request()) {
+      case Request.Note(Hash file) -> List.of(new Noted(file));
+      case Request.Retain _ -> List.of();
+      case Request.Vote(TxnPart part)
+          when last.verdict().orElse(null) instanceof Decision.Commit commit ->
+          effects(part, commit, owned).stream().<Claim>map(Effect::new).toList();
+      case Request.OfTxn refused -> List.of(new Effect(new ChainRecord.Aborted(refused.txn())));
+    };
+  }
+
+  /// The transaction that an entry prepares.
+  static Optional<TxnId> undecided(Entry entry) {
+    return entry.submission() instanceof SignedRequest signed
+            && signed.request() instanceof Request.Vote(TxnPart part)
+            && !part.isOnlyParticipant()
+        ? entry.verdict().filter(Decision.Commit.class::isInstance).map(_ -> part.txn())
+        : Optional.empty();
+  }
+
+  static Optional<TxnId> decided(Entry entry) {
+    return entry.submission() instanceof Submission.Decide decide
+        ? Optional.of(decide.txn())
+        : Optional.empty();
+  }
+
+  private static List<ChainRecord> effects(TxnPart part, Decision.Commit commit, KeyRange owned) {
+    if (!part.hasPrograms()) {
+      // A part without writes may be a `Batch` whose precondition has failed (rule T26).
+      return part.writes().isEmpty()
+          ? List.of()
+          : List.of(new ChainRecord.Committed(part.txn(), commit.ts()));
+    }
+    ProgramEffects effects = ProgramEffects.of(part, commit.inputs());
+    if (part.isOfClient() && part.programs().size() == 1 && !effects.isCompleted(0)) {
+      return List.of(new ChainRecord.Aborted(part.txn())); // Rule Q14.
+    }
+    List<ChainRecord> records = new ArrayList<>();
+    for (int i = 0; i < effects.ends().size(); i++) {
+      records.add(
+          new ChainRecord.Ran(part.programs().get(i).txn(), commit.ts(), effects.isCompleted(i)));
+    }
+    commit
+        .inputs()
+        .values()
+        .forEach(
+            (key, value) -> {
+              if (owned.contains(key)) {
+                records.add(new ChainRecord.Read(key, commit.ts(), value));
+              }
+            });
+    return records;
+  }
+
+  /// The transaction whose outcome this is.
+  default Optional<TxnId> txn() {
+    return switch (this) {
+      case Effect(ChainRecord.Committed committed) -> Optional.of(committed.txn());
+      case Effect(ChainRecord.Ran ran) -> Optional.of(ran.txn());
+      case Effect(ChainRecord.Aborted aborted) -> Optional.of(aborted.txn());
+      case Effect _, Noted _ -> Optional.empty();
+    };
+  }
+
+  static Claim read(Decoder in) {
+    return in.flag()
+        ? new Noted(Hash.read(in))
+        : new Effect(ChainRecord.decode(Value.wrap(in.bytes(Contents.BYTES_MAX))));
+  }
+
+  default void write(Encoder out) {
+    switch (this) {
+      case Noted noted -> out.flag(true).hash(noted.file);
+      case Effect effect -> out.flag(false).value(effect.record.encode());
+    }
+  }
+}

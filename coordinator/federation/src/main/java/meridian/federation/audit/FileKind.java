@@ -1,0 +1,33 @@
+package meridian.federation.audit;
+
+import java.util.Arrays;
+import java.util.function.Function;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.federation.membership.Formats;
+
+/// The text that begins each kind of file.
+public enum FileKind {
+  HEADS("meridian-federation-heads-1"),
+  PROOF("meridian-federation-proof-1"),
+  EVIDENCE("meridian-federation-evidence-1");
+
+  private final String text;
+
+  FileKind(String text) {
+    this.text = text;
+  }
+
+  public boolean matches(byte[] file) {
+    return Arrays.equals(Formats.utf8(text), Arrays.copyOf(file, text.length()));
+  }
+
+  Encoder begin() {
+    return new Encoder().raw(Formats.utf8(text));
+  }
+
+  <T> T decode(byte[] file, Function<Decoder, T> reader) {
+    Formats.require(matches(file), "the file does not begin with '" + text + "'");
+    return Decoder.decode(Arrays.copyOfRange(file, text.length(), file.length), reader);
+  }
+}

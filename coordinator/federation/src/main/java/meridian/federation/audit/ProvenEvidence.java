@@ -1,0 +1,34 @@
+package meridian.federation.audit;
+
+import meridian.chain.Encoder;
+import meridian.federation.block.Evidence;
+import meridian.federation.block.EvidenceFile;
+import meridian.federation.membership.Formats;
+import meridian.federation.membership.Member;
+
+/// Verified evidence, with the configurations that lead to the culprit's key.
+public record ProvenEvidence(Lineage lineage, Evidence evidence) {
+  public ProvenEvidence {
+    Formats.require(
+        evidence.isValid(lineage.domain(), lineage.get(evidence.view().configuration())),
+        "it does not have two conflicting signatures of a server of this federation");
+  }
+
+  public Member member() {
+    return lineage.get(evidence.view().configuration()).memberOf(evidence.culprit()).orElseThrow();
+  }
+
+  /// Evidence from the first configuration needs no lineage.
+  public static byte[] encode(byte[] lineage, Evidence evidence) {
+    return evidence.view().configuration() == 0
+        ? EvidenceFile.encode(evidence)
+        : FileKind.EVIDENCE.begin().raw(lineage).raw(Encoder.encode(evidence::write)).toBytes();
+  }
+
+  public static ProvenEvidence decode(byte[] file, Lineage trusted) {
+    return FileKind.EVIDENCE.matches(file)
+        ? FileKind.EVIDENCE.decode(
+            file, in -> new ProvenEvidence(trusted.read(in), Evidence.read(in)))
+        : new ProvenEvidence(trusted, EvidenceFile.decode(file));
+  }
+}

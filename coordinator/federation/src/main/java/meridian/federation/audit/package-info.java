@@ -1,0 +1,2 @@
+/// Verifies a federation's chains, proofs and evidence, trusting only its first configuration.
+package meridian.federation.audit;

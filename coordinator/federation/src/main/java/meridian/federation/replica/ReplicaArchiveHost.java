@@ -1,0 +1,109 @@
+package meridian.federation.replica;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.chain.Decoder;
+import meridian.federation.agreement.AgreementMessage;
+import meridian.federation.archive.ArchiveHost;
+import meridian.federation.archive.ArchiveMessage;
+import meridian.federation.archive.Segment;
+import meridian.federation.block.CommitProof;
+import meridian.federation.block.CommittedBlock;
+import meridian.federation.block.Header;
+import meridian.federation.entry.ProvenConfiguration;
+import meridian.federation.entry.Receipt;
+import meridian.federation.membership.Committee;
+import meridian.federation.membership.Configuration;
+import meridian.federation.transfer.ManifestStore;
+import meridian.federation.validate.Validator;
+import meridian.model.NodeId;
+import meridian.storage.records.Records;
+
+/// Connects an archive to a running replica.
+record ReplicaArchiveHost(
+    Configuration first,
+    Validator validator,
+    Records records,
+    ManifestStore manifests,
+    ReplicaHost host)
+    implements ArchiveHost {
+  @Override
+  public NodeId self() {
+    return host.self();
+  }
+
+  @Override
+  public Committee committee() {
+    return validator.admission().committee();
+  }
+
+  @Override
+  public Header applied() {
+    return validator.applied().head().header();
+  }
+
+  @Override
+  public boolean isValid(CommitProof proof) {
+    Optional<Configuration> signers =
+        proof.configuration() == 0
+            ? Optional.of(first)
+            : new ConfigurationLog(records)
+                .get(proof.configuration())
+                .map(ProvenConfiguration::configuration);
+    // A replica that catches up knows only the keys of the block's own configuration.
+    return proof.configuration() == proof.header().view().configuration()
+        && signers.isPresent()
+        && proof.isValid(new Committee(committee().domain(), signers.get(), host.shard()));
+  }
+
+  @Override
+  public Optional<CommittedBlock> committed(long height) {
+    return host.committed(height);
+  }
+
+  @Override
+  public boolean tryRelease(Segment segment) {
+    if (segment.through() >= flushedHeight() || !isSettled(segment)) {
+      return false;
+    }
+    segment.blocks().forEach(block -> host.blocks().delete(block.height()));
+    new HeaderTree(records, host.shard()).prune(segment.historyBelow(segment.through() + 1));
+    return true;
+  }
+
+  /// 0 during a flush, which may be visible before it is durable.
+  private long flushedHeight() {
+    return host.isFlushing()
+        ? 0
+        : manifests.load(first).map(manifest -> manifest.validator().head().height()).orElse(0L);
+  }
+
+  private boolean isSettled(Segment segment) {
+    return segment.blocks().stream()
+        .flatMap(block -> block.entries().stream())
+        .filter(Receipt::isReceipt)
+        .map(leaf -> Decoder.decode(leaf.unsafeBytes(), Receipt::read))
+        .allMatch(receipt -> validator.settlement().covers(receipt.txn(), receipt.participants()));
+  }
+
+  @Override
+  public void send(NodeId to, ArchiveMessage message) {
+    host.send(to, new ReplicaMessage.Archival(host.shard(), message));
+  }
+
+  @Override
+  public void sendChain(NodeId to, List<CommittedBlock> chain) {
+    int count = AgreementMessage.ChainReply.BLOCKS_MAX;
+    // Only the last block can be large. With the others it might not fit in a message.
+    int small = chain.size() - 1;
+    for (int i = 0; i < small; i += count) {
+      host.send(to, new AgreementMessage.ChainReply(chain.subList(i, Math.min(small, i + count))));
+    }
+    host.send(to, new AgreementMessage.ChainReply(List.of(chain.getLast())));
+  }
+
+  @Override
+  public void wrongShare(NodeId sender) {
+    host.wrongShares().merge(sender, 1L, Long::sum);
+  }
+}
