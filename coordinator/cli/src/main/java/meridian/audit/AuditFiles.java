@@ -2,33 +2,56 @@ package meridian.audit;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import meridian.chain.Decoder;
+import meridian.chain.Hash;
 import meridian.chain.Heads;
 import meridian.chain.InvalidChain;
 import meridian.chain.Proof;
 import meridian.exit.ExitCode;
+import meridian.federation.audit.CertifiedHeads;
+import meridian.federation.audit.FileKind;
+import meridian.federation.audit.Lineage;
 
 /// Reads untrusted files within a size limit, and writes files atomically and durably.
 public final class AuditFiles {
   private AuditFiles() {}
 
   public static Heads readHeads(Path file) throws IOException {
-    return read(file, Heads.BYTES_MAX, Heads::decode);
+    return read(file, Heads.BYTES_MAX, bytes -> Heads.decode(ordinary(bytes)));
   }
 
   public static Proof readProof(Path file) throws IOException {
-    return read(file, Proof.BYTES_MAX, Proof::decode);
+    return read(file, Proof.BYTES_MAX, bytes -> Proof.decode(ordinary(bytes)));
+  }
+
+  public static CertifiedHeads readHeads(Path file, Lineage trusted) throws IOException {
+    return read(file, Lineage.FILE_BYTES_MAX, bytes -> CertifiedHeads.decode(bytes, trusted));
+  }
+
+  private static byte[] ordinary(byte[] file) {
+    if (Stream.of(FileKind.values()).anyMatch(kind -> kind.matches(file))) {
+      throw new IllegalArgumentException(
+          "this is a federation's ledger: export, verify, prove and check require --cluster, and other commands are not supported");
+    }
+    return file;
   }
 
   /// @throws InvalidChain naming the file
-  static <T> T read(Path file, int bytesMax, Function<byte[], T> decoder) throws IOException {
+  public static <T> T read(Path file, int bytesMax, Function<byte[], T> decoder)
+      throws IOException {
     // Opening a named pipe would block.
     if (Files.exists(file) && !Files.isRegularFile(file)) {
       throw new InvalidChain(file + ": not a regular file");
@@ -41,6 +64,17 @@ public final class AuditFiles {
       return decoder.apply(bytes);
     } catch (InvalidChain malformed) {
       throw new InvalidChain(file + ": " + malformed.getMessage());
+    }
+  }
+
+  public static Hash sha256(Path file) throws IOException {
+    try (var sink =
+        new DigestOutputStream(
+            OutputStream.nullOutputStream(), MessageDigest.getInstance("SHA-256"))) {
+      Files.copy(file, sink);
+      return Decoder.decode(sink.getMessageDigest().digest(), Hash::read);
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new IllegalStateException("every JVM has SHA-256", impossible);
     }
   }
 

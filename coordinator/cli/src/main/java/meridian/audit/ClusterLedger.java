@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import meridian.admin.AdminException;
 import meridian.admin.LedgerRequest;
 import meridian.admin.LedgerStatus;
+import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.admin.Routes;
 import meridian.admin.client.AdminClient;
@@ -143,6 +144,10 @@ public final class ClusterLedger implements AutoCloseable {
   }
 
   <Q extends LedgerRequest, A> A send(Route<Q, A> route, Q request) {
+    return send(client, route, request);
+  }
+
+  static <Q extends Request, A> A send(AdminClient client, Route<Q, A> route, Q request) {
     try {
       return client.send(route, request);
     } catch (AdminException failure) {

@@ -1,8 +1,10 @@
 package meridian.audit;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +16,7 @@ import meridian.chain.ExportSegment;
 import meridian.chain.Head;
 import meridian.chain.Heads;
 import meridian.chain.InvalidChain;
+import meridian.exit.ExitCode;
 import meridian.model.ShardId;
 
 /// The directory of an export. Its head file says which blocks belong to it.
@@ -37,6 +40,33 @@ public record Export(Path directory) {
 
   public boolean isIncomplete() {
     return Files.exists(incompleteMarker());
+  }
+
+  /// Refuses a directory that holds something else.
+  void requireWritable() throws IOException {
+    if (Files.exists(directory) && !Files.exists(lockFile()) && !Files.exists(headFile())) {
+      try (Stream<Path> files = Files.list(directory)) {
+        if (files.findAny().isPresent()) {
+          throw new AuditException(
+              ExitCode.CANNOT_CREATE, directory + " is neither empty nor a ledger export");
+        }
+      }
+    }
+  }
+
+  /// Creates the directory, and excludes other writers until the result is closed.
+  FileChannel lock() throws IOException {
+    AuditFiles.createDirectory(directory);
+    var lock = FileChannel.open(lockFile(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    if (lock.tryLock() == null) {
+      lock.close();
+      throw new AuditException(ExitCode.CANNOT_CREATE, "another export is writing to " + directory);
+    }
+    return lock;
+  }
+
+  private Path lockFile() {
+    return directory.resolve("lock");
   }
 
   Heads heads() throws IOException {

@@ -1,10 +1,8 @@
 package meridian.audit;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -12,7 +10,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import meridian.chain.ChainRecord;
 import meridian.chain.ChainVerifier;
 import meridian.chain.Checkpoint;
@@ -23,7 +20,6 @@ import meridian.chain.Header;
 import meridian.chain.Heads;
 import meridian.chain.InvalidChain;
 import meridian.chain.TrustedHeads;
-import meridian.exit.ExitCode;
 import meridian.model.ShardId;
 
 /// Extends an export with verified segments. Replacing the head file commits them, so a crash
@@ -51,20 +47,9 @@ public final class Exporter {
 
   /// @param source returns the current chains, in ascending order of shards
   public Heads run(Supplier<List<CertifiedChain>> source) throws IOException {
-    Path lockFile = export.directory().resolve("lock");
-    if (Files.exists(export.directory())
-        && !Files.exists(lockFile)
-        && !Files.exists(export.headFile())) {
-      requireEmptyDirectory();
-    }
+    export.requireWritable();
     List<CertifiedChain> chains = source.get();
-    AuditFiles.createDirectory(export.directory());
-    try (var lock =
-        FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      if (lock.tryLock() == null) {
-        throw new AuditException(
-            ExitCode.CANNOT_CREATE, "another export is writing to " + export.directory());
-      }
+    try (var _ = export.lock()) {
       Heads heads = committedHeads();
       AuditFiles.write(export.incompleteMarker(), new byte[0]);
       heads = extend(heads, chains);
@@ -76,15 +61,6 @@ public final class Exporter {
       }
       Files.delete(export.incompleteMarker());
       return heads;
-    }
-  }
-
-  private void requireEmptyDirectory() throws IOException {
-    try (Stream<Path> files = Files.list(export.directory())) {
-      if (files.findAny().isPresent()) {
-        throw new AuditException(
-            ExitCode.CANNOT_CREATE, export.directory() + " is neither empty nor a ledger export");
-      }
     }
   }
 

@@ -472,6 +472,15 @@ public final class Routes {
           Request.None.class,
           Format.list(FederationStatus.Evidence.class),
           "Evidence of equivocation");
+  public static final Route<Request.None, byte[]> FEDERATION_LINEAGE =
+      add(
+          "GET",
+          "/federation/lineage",
+          Access.ADMIN,
+          READ_ONLY,
+          Request.None.class,
+          Format.BASE64,
+          "The configurations after the first with their certificates, in Base64");
   public static final Route<FederationRequest.Depose, String> FEDERATION_DEPOSE =
       add(
           "POST",

@@ -110,8 +110,10 @@ public final class FederationSection {
         section.each("members").stream()
             .flatMap(one -> member(one, prefixes(one)).stream())
             .toList();
-    List<Member> learners =
-        section.each("learners").stream().flatMap(one -> member(one, List.of()).stream()).toList();
+    if (!section.each("learners").isEmpty()) {
+      section.complain(
+          "learners", "learners are not supported in a federation: use `meridian ledger export`");
+    }
     List<Procedure> procedures =
         section.each("procedures").stream().flatMap(one -> procedure(one).stream()).toList();
     String archive = section.text("archive", "whole");
@@ -121,7 +123,7 @@ public final class FederationSection {
     section.end();
     serversByMember
         .keySet()
-        .forEach(name -> top.complain("nodes", "'" + name + "' is neither a member nor a learner"));
+        .forEach(name -> top.complain("nodes", "'" + name + "' is not a member"));
     return complaints.isEmpty()
         ? Optional.of(
             new Configuration(
@@ -129,7 +131,7 @@ public final class FederationSection {
                 0,
                 RULES_VERSION,
                 members,
-                learners,
+                List.of(),
                 procedures,
                 splits,
                 archive.equals("dispersed")))

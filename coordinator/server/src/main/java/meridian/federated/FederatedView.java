@@ -1,7 +1,9 @@
 package meridian.federated;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import meridian.admin.FederationStatus;
 import meridian.federation.agreement.Agreement;
 import meridian.federation.block.Evidence;
@@ -9,6 +11,7 @@ import meridian.federation.membership.Configuration;
 import meridian.federation.node.FederatedNode;
 import meridian.federation.replica.FederatedReplica;
 import meridian.host.NodeView;
+import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.node.Now;
 
@@ -22,6 +25,8 @@ public record FederatedView(
     List<FederationStatus.Shard> shards,
     List<Evidence> evidence,
     Optional<String> trouble,
+    long archiveBacklog,
+    Map<NodeId, Long> wrongShares,
     NodeView coordinator,
     long rejectedMessages) {
   /// Longer than a view change. Idle leaders propose blocks too.
@@ -36,6 +41,10 @@ public record FederatedView(
         agreements.stream().map(FederatedView::shard).toList(),
         node.evidence(),
         trouble(node, now),
+        node.replicas().stream().mapToLong(one -> one.archive().backlog()).sum(),
+        node.replicas().stream()
+            .flatMap(one -> one.wrongShares().entrySet().stream())
+            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Long::sum)),
         NodeView.of(
             node.identity().self(), node.identity().region(), List.of(), node.coordinator()),
         node.rejectedMessages());

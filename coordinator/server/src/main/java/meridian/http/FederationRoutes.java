@@ -93,6 +93,7 @@ public final class FederationRoutes {
     var approvals = new ApprovalRoutes(node.access());
     handlers.async(Routes.FEDERATION_APPROVALS, (_, _) -> approvals.list());
     handlers.async(Routes.FEDERATION_APPROVE, (_, request) -> approvals.submit(request.approval()));
+    new FederatedLedgerRoutes(node).register(handlers);
     handlers.refuseUnhandled(
         "/", "this operation is not supported in a federation: see `meridian federation --help`");
     return handlers;
@@ -191,6 +192,11 @@ public final class FederationRoutes {
       scrape.add(MetricCatalog.QUEUE, view.coordinator().inFlight(), "requests");
       scrape.add(MetricCatalog.FEDERATION_EVIDENCE, view.evidence().size());
       scrape.add(MetricCatalog.FEDERATION_REJECTED, view.rejectedMessages());
+      scrape.add(MetricCatalog.FEDERATION_ARCHIVE_BACKLOG, view.archiveBacklog());
+      view.wrongShares()
+          .forEach(
+              (peer, count) ->
+                  scrape.add(MetricCatalog.FEDERATION_WRONG_SHARES, count, peer.toString()));
       view.shards().forEach(shard -> addShard(scrape, shard));
       // The telemetry has the servers of this organization.
       node.peers().stream()

@@ -225,6 +225,18 @@ public final class MetricCatalog {
           Metric.Type.GAUGE,
           "shard",
           "Height of the last applied block");
+  public static final Metric FEDERATION_ARCHIVE_BACKLOG =
+      add(
+          "meridian_federation_archive_backlog",
+          Metric.Type.GAUGE,
+          "",
+          "Applied blocks that the archive has yet to store or fetch");
+  public static final Metric FEDERATION_WRONG_SHARES =
+      add(
+          "meridian_federation_wrong_shares_total",
+          Metric.Type.COUNTER,
+          "peer",
+          "Wrong shares of archived segments");
   public static final Metric FEDERATION_VIEW =
       add(
           "meridian_federation_view",

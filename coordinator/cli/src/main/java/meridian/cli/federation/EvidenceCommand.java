@@ -11,6 +11,7 @@ import meridian.admin.FederationStatus;
 import meridian.admin.Routes;
 import meridian.admin.client.AdminClient;
 import meridian.exit.ExitCode;
+import meridian.federation.audit.ProvenEvidence;
 import meridian.federation.block.Evidence;
 import meridian.federation.block.EvidenceFile;
 import picocli.CommandLine.Command;
@@ -40,8 +41,9 @@ final class EvidenceCommand extends FederationSubcommand {
       List<FederationStatus.Evidence> all = client.send(Routes.FEDERATION_EVIDENCE);
       if (folder.isPresent()) {
         Files.createDirectories(folder.get());
+        byte[] lineage = client.send(Routes.FEDERATION_LINEAGE);
         for (FederationStatus.Evidence one : all) {
-          save(Base64.getDecoder().decode(one.file()), folder.get());
+          save(Base64.getDecoder().decode(one.file()), lineage, folder.get());
         }
       }
       format.print(
@@ -54,7 +56,7 @@ final class EvidenceCommand extends FederationSubcommand {
     }
   }
 
-  private void save(byte[] content, Path into) throws IOException {
+  private void save(byte[] content, byte[] lineage, Path into) throws IOException {
     Evidence evidence = EvidenceFile.decode(content);
     String name =
         "%s-%s-%s-%s.evidence"
@@ -63,6 +65,6 @@ final class EvidenceCommand extends FederationSubcommand {
                 evidence.shard(),
                 evidence.view(),
                 evidence.first().vote().height());
-    note("saved " + Files.write(into.resolve(name), content));
+    note("saved " + Files.write(into.resolve(name), ProvenEvidence.encode(lineage, evidence)));
   }
 }

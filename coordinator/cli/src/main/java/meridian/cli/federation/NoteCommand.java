@@ -2,18 +2,14 @@ package meridian.cli.federation;
 
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import meridian.admin.AdminException;
 import meridian.admin.FederationRequest;
 import meridian.admin.Routes;
 import meridian.admin.client.AdminClient;
+import meridian.audit.AuditFiles;
 import meridian.exit.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,7 +34,7 @@ public final class NoteCommand extends FederationSubcommand {
     if (!Files.exists(file) || Files.isDirectory(file)) {
       return fail(ExitCode.USAGE, "no such file: " + file);
     }
-    String hash = sha256(file);
+    String hash = AuditFiles.sha256(file).toString();
     try (AdminClient client = server.client()) {
       String result = client.send(Routes.FEDERATION_NOTE, new FederationRequest.Note(hash));
       format.print(
@@ -46,17 +42,6 @@ public final class NoteCommand extends FederationSubcommand {
           List.of(List.of("sha256", "result"), List.of(hash, result)),
           spec);
       return ExitCode.OK;
-    }
-  }
-
-  private static String sha256(Path file) throws IOException {
-    try (var sink =
-        new DigestOutputStream(
-            OutputStream.nullOutputStream(), MessageDigest.getInstance("SHA-256"))) {
-      Files.copy(file, sink);
-      return HexFormat.of().formatHex(sink.getMessageDigest().digest());
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("every JVM has SHA-256", impossible);
     }
   }
 }

@@ -5,9 +5,11 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import meridian.admin.client.AdminClient;
 import meridian.audit.ClusterLedger;
+import meridian.audit.FederatedLedger;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
+import meridian.federation.audit.Lineage;
 import meridian.tls.TlsFiles;
 import picocli.CommandLine.Option;
 
@@ -28,10 +30,19 @@ final class ClusterOptions {
   private String tls = System.getenv().getOrDefault("MERIDIAN_TLS", "");
 
   ClusterLedger ledger(int waitSeconds, Consumer<String> warnings) {
+    Duration wait = waitOf(waitSeconds);
+    return new ClusterLedger(AdminClient.of(at, tls), wait, warnings);
+  }
+
+  FederatedLedger federatedLedger(int waitSeconds, Lineage trusted) {
+    return new FederatedLedger(at, tls, waitOf(waitSeconds), trusted);
+  }
+
+  private static Duration waitOf(int waitSeconds) {
     if (waitSeconds < 0) {
       throw new IllegalArgumentException("--wait must not be negative");
     }
-    return new ClusterLedger(AdminClient.of(at, tls), Duration.ofSeconds(waitSeconds), warnings);
+    return Duration.ofSeconds(waitSeconds);
   }
 
   Database database() {

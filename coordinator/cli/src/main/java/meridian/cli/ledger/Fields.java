@@ -12,6 +12,7 @@ import meridian.chain.Head;
 import meridian.chain.Header;
 import meridian.chain.InvalidChain;
 import meridian.chain.Proof;
+import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 
@@ -53,16 +54,19 @@ final class Fields {
 
   /// What a proof claims.
   static JsonObject of(Proof proof) {
-    Header header = proof.header();
+    return of(ChainRecord.decode(proof.record()), proof.header().shard(), proof.header().height());
+  }
+
+  static JsonObject of(ChainRecord record, ShardId shard, long height) {
     JsonObject claim =
-        switch (ChainRecord.decode(proof.record())) {
+        switch (record) {
           case ChainRecord.Committed(var txn, var ts) ->
               outcome(txn, "committed").put("time", time(ts));
           case ChainRecord.Ran(var txn, var ts, boolean isCompleted) ->
               outcome(txn, isCompleted ? "committed" : "no effect").put("time", time(ts));
           // Anybody can make a shard abort the id of a transaction that has committed elsewhere.
           case ChainRecord.Aborted(var txn) ->
-              outcome(txn, "no effect in " + header.shard() + "; other shards not proven");
+              outcome(txn, "no effect in " + shard + "; other shards not proven");
           case ChainRecord.Read(var key, var ts, var value) -> {
             var fields = JsonObject.of("key", text(key.unsafeBytes()), "exists", value.isPresent());
             value.ifPresent(present -> fields.put("value", text(present.unsafeBytes())));
@@ -75,10 +79,9 @@ final class Fields {
               ChainRecord.BaseComplete _,
               ChainRecord.Owns _,
               ChainRecord.SignersChanged _ ->
-              throw new InvalidChain(
-                  header.shard(), header.height(), "the record is neither an outcome nor a read");
+              throw new InvalidChain(shard, height, "the record is neither an outcome nor a read");
         };
-    return claim.put("shard", header.shard().toString()).put("block", header.height());
+    return claim.put("shard", shard.toString()).put("block", height);
   }
 
   private static JsonObject outcome(TxnId txn, String outcome) {

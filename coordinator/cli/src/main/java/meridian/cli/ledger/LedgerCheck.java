@@ -1,5 +1,6 @@
 package meridian.cli.ledger;
 
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -7,6 +8,11 @@ import java.util.Optional;
 import meridian.audit.AuditFiles;
 import meridian.chain.InvalidChain;
 import meridian.chain.Proof;
+import meridian.federation.audit.CertifiedHeads;
+import meridian.federation.audit.ClaimProof;
+import meridian.federation.audit.FileKind;
+import meridian.federation.audit.Lineage;
+import meridian.federation.audit.ProvenEvidence;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,19 +25,26 @@ import picocli.CommandLine.Parameters;
       "Checks a proof against a trusted head, offline, and prints what it proves.",
       "Exits with 1 unless the proof is authentic."
     },
-    footer = "  meridian ledger check a.proof --head may.head")
+    footer = {
+      "  meridian ledger check a.proof --head may.head",
+      "  meridian ledger check n2.evidence --cluster first.yaml"
+    })
 final class LedgerCheck extends LedgerSubcommand {
+  private static final String ONLY_SIGNED =
+      "the proof is signed, but does not lead to the trusted head: request one made with --head";
+
+  @Mixin private FederationOption federation = new FederationOption();
   @Mixin private TrustOptions trust = new TrustOptions();
 
-  @Parameters(paramLabel = "FILE", description = "The proof.")
+  @Parameters(paramLabel = "FILE", description = "The proof, or a federation's evidence file.")
   private Path file = Path.of("");
 
   @Option(
       names = "--head",
-      required = true,
       paramLabel = "HEAD",
-      description = "A head file that you trust, not one that came with the proof.")
-  private Path headFile = Path.of("");
+      description =
+          "A head file that you trust, not one that came with the proof. Optional with --cluster.")
+  private Optional<Path> headFile = Optional.empty();
 
   @Option(
       names = "--strict",
@@ -41,13 +54,52 @@ final class LedgerCheck extends LedgerSubcommand {
 
   @Override
   void run() throws IOException {
-    Proof proof = AuditFiles.readProof(file);
-    Proof.Basis basis = proof.check(trust.with(Optional.of(headFile)));
+    if (headFile.isEmpty() && (isStrict || !federation.isPresent())) {
+      throw new IllegalArgumentException(
+          isStrict ? "--strict requires --head" : "specify --head, or --cluster for a federation");
+    }
+    if (federation.isPresent()) {
+      checkFederation();
+    } else {
+      checkCluster();
+    }
+  }
+
+  private void checkFederation() throws IOException {
+    Lineage trusted = federation.trusted();
+    Optional<CertifiedHeads> heads = federation.heads(headFile);
+    JsonObject proven =
+        AuditFiles.read(
+            file,
+            Lineage.FILE_BYTES_MAX,
+            bytes ->
+                FileKind.PROOF.matches(bytes)
+                    ? check(ClaimProof.decode(bytes, trusted), heads)
+                    : check(ProvenEvidence.decode(bytes, trusted), heads));
+    show(proven);
+  }
+
+  private JsonObject check(ClaimProof proof, Optional<CertifiedHeads> heads) {
+    Proof.Basis basis = heads.map(proof::basis).orElse(Proof.Basis.SIGNATURES);
     if (isStrict && basis != Proof.Basis.HEAD) {
-      throw new InvalidChain(
-          proof.header().shard(),
-          proof.header().height(),
-          "the proof is signed, but does not lead to the trusted head: request one made with --head");
+      throw new InvalidChain(ONLY_SIGNED);
+    }
+    return FederatedFields.of(proof).put("basis", basis.name().toLowerCase(Locale.ROOT));
+  }
+
+  private JsonObject check(ProvenEvidence proven, Optional<CertifiedHeads> heads) {
+    heads.ifPresent(kept -> proven.lineage().requireConsistent(kept.lineage()));
+    if (isStrict && !heads.orElseThrow().lineage().has(proven.evidence().view().configuration())) {
+      throw new InvalidChain("the trusted head is older than the configuration of the evidence");
+    }
+    return FederatedFields.of(proven);
+  }
+
+  private void checkCluster() throws IOException {
+    Proof proof = AuditFiles.readProof(file);
+    Proof.Basis basis = proof.check(trust.with(headFile));
+    if (isStrict && basis != Proof.Basis.HEAD) {
+      throw new InvalidChain(proof.header().shard(), proof.header().height(), ONLY_SIGNED);
     }
     show(Fields.of(proof).put("basis", basis.name().toLowerCase(Locale.ROOT)));
   }

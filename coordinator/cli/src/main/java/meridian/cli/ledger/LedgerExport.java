@@ -7,8 +7,9 @@ import java.util.TreeMap;
 import meridian.audit.ClusterLedger;
 import meridian.audit.Export;
 import meridian.audit.Exporter;
-import meridian.chain.Header;
+import meridian.audit.FederatedLedger;
 import meridian.chain.Heads;
+import meridian.federation.audit.Chains;
 import meridian.model.ShardId;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Option;
     },
     footer = "  meridian ledger export --at localhost:7101 --out audit")
 final class LedgerExport extends LedgerSubcommand {
+  @Mixin private FederationOption federation = new FederationOption();
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private TrustOptions trust = new TrustOptions();
 
@@ -49,9 +51,29 @@ final class LedgerExport extends LedgerSubcommand {
 
   @Override
   void run() throws IOException {
+    if (federation.isPresent()) {
+      exportFederation();
+    } else {
+      exportCluster();
+    }
+  }
+
+  private void exportFederation() throws IOException {
+    try (FederatedLedger ledger = cluster.federatedLedger(waitSeconds, federation.trusted())) {
+      Chains chains = ledger.currentChains();
+      federation.export(out).extend(chains, header -> count(header.shard(), header.height()));
+      show(FederatedFields.of(chains.heads(), "copied", copied));
+    }
+  }
+
+  private void exportCluster() throws IOException {
     try (ClusterLedger ledger = cluster.ledger(waitSeconds, this::warn)) {
       Heads heads =
-          new Exporter(new Export(out), trust.accepted(), allowsPruned, this::count)
+          new Exporter(
+                  new Export(out),
+                  trust.accepted(),
+                  allowsPruned,
+                  header -> count(header.shard(), header.height()))
               .run(ledger::currentChains);
       show(
           heads.byShard().values().stream()
@@ -62,8 +84,8 @@ final class LedgerExport extends LedgerSubcommand {
     }
   }
 
-  private void count(Header header) {
-    copied.merge(header.shard(), 1L, Long::sum);
-    reportProgress(header);
+  private void count(ShardId shard, long height) {
+    copied.merge(shard, 1L, Long::sum);
+    reportProgress(shard, height);
   }
 }

@@ -1,5 +1,6 @@
 package meridian.cli.ledger;
 
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -7,12 +8,17 @@ import meridian.audit.AuditException;
 import meridian.audit.AuditFiles;
 import meridian.audit.ClusterLedger;
 import meridian.audit.Export;
+import meridian.audit.FederatedLedger;
 import meridian.audit.Prover;
 import meridian.chain.Heads;
 import meridian.chain.Proof;
 import meridian.client.Database;
 import meridian.client.Tokens;
 import meridian.exit.ExitCode;
+import meridian.federation.audit.CertifiedHeads;
+import meridian.federation.audit.Chains;
+import meridian.federation.audit.ClaimProof;
+import meridian.federation.audit.ClaimProver;
 import meridian.model.Key;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
@@ -21,18 +27,22 @@ import meridian.program.Syntax;
 import meridian.shell.KeyText;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `meridian ledger prove`.
 @Command(
     name = "prove",
     description =
-        "Writes a proof of a transaction's outcome, or of a key's current value or absence.",
+        "Writes a proof of a transaction's outcome, of a key's current value or absence, or of a note.",
     footer = {
       "  meridian ledger prove --key balance/alice --at localhost:7101 --out a.proof",
-      "  meridian ledger prove --txn ID --from audit --head may.head --out t.proof"
+      "  meridian ledger prove --txn ID --from audit --head may.head --out t.proof",
+      "  meridian ledger prove --note contract.pdf --from audit --cluster first.yaml --out n.proof"
     })
 final class LedgerProve extends LedgerSubcommand {
+  @Mixin private FederationOption federation = new FederationOption();
+
   private static final class Subject {
     @Option(
         names = "--txn",
@@ -46,6 +56,16 @@ final class LedgerProve extends LedgerSubcommand {
         paramLabel = "KEY",
         description = "Text, a tuple, or 0x and hexadecimal digits. Requires --at.")
     String key = "";
+
+    @Option(
+        names = "--note",
+        paramLabel = "FILE",
+        description = "A file that `ledger note` has recorded in a federation.")
+    Optional<Path> note = Optional.empty();
+
+    boolean isKey() {
+      return txn.isEmpty() && note.isEmpty();
+    }
   }
 
   private static final class Source {
@@ -84,28 +104,121 @@ final class LedgerProve extends LedgerSubcommand {
       description = "How long to wait for the servers' signatures (default: 30).")
   private int waitSeconds = 30;
 
+  @Option(
+      names = "--member",
+      paramLabel = "NAME",
+      description =
+          "In a federation, whose transaction it is (default: the member of the server at --at).")
+  private Optional<String> member = Optional.empty();
+
   @Override
   void run() throws IOException {
+    if (subject.isKey() && source.export.isPresent()) {
+      throw new IllegalArgumentException(
+          "--key reads the current value, so it requires --at; for an export, use `ledger history`");
+    }
+    if (federation.isPresent()) {
+      proveInFederation();
+    } else {
+      proveInCluster();
+    }
+  }
+
+  private void proveInFederation() throws IOException {
+    Optional<CertifiedHeads> recipient = federation.heads(headFile);
+    ClaimProof proof;
+    if (source.export.isPresent()) {
+      proof =
+          proveRecorded(prover(federation.export(source.export.get()).chains(), recipient), member);
+    } else {
+      try (FederatedLedger ledger =
+          source.cluster.federatedLedger(waitSeconds, federation.trusted())) {
+        proof =
+            subject.isKey()
+                ? proveRead(ledger, recipient)
+                : proveRecorded(
+                    prover(ledger.currentChains(), recipient),
+                    member.or(() -> Optional.of(ledger.member())));
+      }
+    }
+    save(proof.encode(), FederatedFields.of(proof));
+  }
+
+  private ClaimProver prover(Chains chains, Optional<CertifiedHeads> recipient) {
+    return new ClaimProver(
+        chains, recipient, header -> reportProgress(header.shard(), header.height()));
+  }
+
+  private ClaimProof proveRead(FederatedLedger ledger, Optional<CertifiedHeads> recipient) {
+    Key key = KeyText.parse(subject.key);
+    try (Database database = source.cluster.database()) {
+      Timestamp ts = database.execute(reading(key)).commitTimestamp().orElseThrow();
+      return prover(ledger.currentChains(), recipient)
+          .read(key, ts)
+          .orElseThrow(() -> notRecorded(key));
+    }
+  }
+
+  private ClaimProof proveRecorded(ClaimProver prover, Optional<String> owner) throws IOException {
+    if (subject.note.isPresent()) {
+      Path file = subject.note.get();
+      return prover
+          .note(AuditFiles.sha256(file))
+          .orElseThrow(
+              () ->
+                  new AuditException(
+                      ExitCode.USAGE,
+                      "no block records "
+                          + file
+                          + ": it has changed, was not noted, or is too recent"));
+    }
+    TxnId txn = parseTxn(subject.txn.orElseThrow());
+    String name =
+        owner.orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "each member has its own transaction ids: specify --member"));
+    return prover.outcome(txn, name).orElseThrow(() -> notRecorded(txn));
+  }
+
+  private void proveInCluster() throws IOException {
     Heads recipient = TrustOptions.read(headFile);
     Proof proof =
         subject.txn.isPresent()
             ? proveOutcome(subject.txn.get(), recipient)
             : proveValue(KeyText.parse(subject.key), recipient);
-    byte[] bytes = proof.encode();
+    save(proof.encode(), Fields.of(proof));
+  }
+
+  private void save(byte[] bytes, JsonObject claim) throws IOException {
     AuditFiles.write(out, bytes);
-    show(Fields.of(proof).put("bytes", bytes.length));
+    show(claim.put("bytes", bytes.length));
   }
 
   private Proof proveOutcome(String id, Heads recipient) throws IOException {
-    TxnId txn = id.contains("@") ? Tokens.parse(id).txn() : TxnId.parse(id);
-    return findOutcome(txn, recipient)
-        .orElseThrow(
-            () ->
-                new AuditException(
-                    ExitCode.USAGE,
-                    "no block records transaction "
-                        + txn
-                        + ". This does not prove an abort: it may be read-only, too recent, or pruned"));
+    TxnId txn = parseTxn(id);
+    return findOutcome(txn, recipient).orElseThrow(() -> notRecorded(txn));
+  }
+
+  private static TxnId parseTxn(String id) {
+    return id.contains("@") ? Tokens.parse(id).txn() : TxnId.parse(id);
+  }
+
+  private static AuditException notRecorded(TxnId txn) {
+    return new AuditException(
+        ExitCode.USAGE,
+        "no block records transaction "
+            + txn
+            + ". This does not prove an abort: it may be read-only, too recent, or pruned");
+  }
+
+  private static AuditException notRecorded(Key key) {
+    return new AuditException(
+        ExitCode.UNAVAILABLE, "no signed block records the read of " + key + ": try again");
+  }
+
+  private static Program reading(Key key) {
+    return Program.of(Syntax.let("value", Syntax.get(key)));
   }
 
   private Optional<Proof> findOutcome(TxnId txn, Heads recipient) throws IOException {
@@ -124,24 +237,16 @@ final class LedgerProve extends LedgerSubcommand {
 
   /// The ledger records what programs read (rule T2).
   private Proof proveValue(Key key, Heads recipient) {
-    if (source.export.isPresent()) {
-      throw new IllegalArgumentException(
-          "--key reads the current value, so it requires --at; for an export, use `ledger history`");
-    }
     try (ClusterLedger ledger = source.cluster.ledger(waitSeconds, this::warn)) {
       // A read before a chain's start would not be recorded.
       ledger.await(_ -> true, Timestamp.ZERO);
       try (Database database = source.cluster.database()) {
-        var read = database.execute(Program.of(Syntax.let("value", Syntax.get(key))));
+        var read = database.execute(reading(key));
         Timestamp ts = read.commitTimestamp().orElseThrow();
         return new Prover(
                 ledger.await(read.shards()::contains, ts), recipient, this::reportProgress)
             .read(key, ts)
-            .orElseThrow(
-                () ->
-                    new AuditException(
-                        ExitCode.UNAVAILABLE,
-                        "no signed block records the read of " + key + ": try again"));
+            .orElseThrow(() -> notRecorded(key));
       }
     }
   }

@@ -15,6 +15,7 @@ import meridian.chain.InvalidChain;
 import meridian.cli.admin.OutputFormat;
 import meridian.client.MeridianException;
 import meridian.exit.ExitCode;
+import meridian.model.ShardId;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -38,6 +39,7 @@ abstract class LedgerSubcommand implements Callable<Integer> {
   public final Integer call() {
     format.validate(spec);
     try {
+      refuseForeignOptions();
       run();
       return ExitCode.OK;
     } catch (InvalidChain invalid) {
@@ -57,6 +59,24 @@ abstract class LedgerSubcommand implements Callable<Integer> {
     }
   }
 
+  /// Some options apply only to federations, and some only to ordinary clusters.
+  private void refuseForeignOptions() {
+    var given = spec.commandLine().getParseResult();
+    boolean isFederation = given.hasMatchedOption("--cluster");
+    for (String option :
+        isFederation
+            ? List.of("--pruned", "--accept-signers", "--accept-shards")
+            : List.of("--note", "--member")) {
+      if (given.hasMatchedOption(option)) {
+        throw new IllegalArgumentException(
+            option
+                + (isFederation
+                    ? " is not supported in a federation"
+                    : " requires a federation's --cluster"));
+      }
+    }
+  }
+
   private int fail(int code, Exception failure) {
     note("error: " + failure.getMessage());
     return code;
@@ -72,9 +92,13 @@ abstract class LedgerSubcommand implements Callable<Integer> {
   }
 
   void reportProgress(Header header) {
+    reportProgress(header.shard(), header.height());
+  }
+
+  void reportProgress(ShardId shard, long height) {
     if (System.nanoTime() - reportedNanos > PROGRESS_INTERVAL.toNanos()) {
       reportedNanos = System.nanoTime();
-      note("at shard " + header.shard() + ", block " + header.height());
+      note("at shard " + shard + ", block " + height);
     }
   }
 

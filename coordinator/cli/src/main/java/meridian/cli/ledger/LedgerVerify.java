@@ -13,8 +13,11 @@ import meridian.chain.ChainRecord;
 import meridian.chain.Head;
 import meridian.chain.Header;
 import meridian.chain.Heads;
+import meridian.federation.audit.CertifiedHeads;
+import meridian.federation.entry.Receipt;
 import meridian.model.ShardId;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -22,11 +25,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "verify",
     description = {
-      "Checks every hash and signature of an export, offline.",
+      "Checks every hash and signature of an export, offline. In a federation it also validates every entry.",
       "Exits with 1 at the first fault, and names its shard and block."
     },
     footer = "  meridian ledger verify audit --since may.head --save-head june.head")
 final class LedgerVerify extends VerifyingCommand {
+  @Mixin private FederationOption federation = new FederationOption();
+
   @Parameters(paramLabel = "DIR", description = "The export.")
   private Path directory = Path.of("");
 
@@ -41,6 +46,37 @@ final class LedgerVerify extends VerifyingCommand {
 
   @Override
   void run() throws IOException {
+    if (federation.isPresent()) {
+      verifyFederation();
+    } else {
+      verifyCluster();
+    }
+  }
+
+  private void verifyFederation() throws IOException {
+    Map<ShardId, Long> entries = new TreeMap<>();
+    CertifiedHeads heads =
+        federation
+            .export(directory)
+            .verify(
+                federation.heads(since()),
+                block -> {
+                  entries.merge(
+                      block.header().shard(),
+                      block.entries().stream().filter(leaf -> !Receipt.isReceipt(leaf)).count(),
+                      Long::sum);
+                  reportProgress(block.header().shard(), block.height());
+                });
+    if (headFile.isPresent()) {
+      AuditFiles.write(headFile.get(), heads.encode());
+    }
+    note(
+        "verified: every signature and entry is valid"
+            + since().map(file -> ", and the export continues " + file).orElse(""));
+    show(FederatedFields.of(heads, "entries", entries));
+  }
+
+  private void verifyCluster() throws IOException {
     Heads heads = verify(new Export(directory), this::count);
     if (headFile.isPresent()) {
       AuditFiles.write(headFile.get(), heads.encode());

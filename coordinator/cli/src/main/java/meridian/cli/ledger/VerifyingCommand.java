@@ -37,6 +37,10 @@ abstract class VerifyingCommand extends LedgerSubcommand {
 
   private Heads kept = Heads.NONE;
 
+  Optional<Path> since() {
+    return since;
+  }
+
   /// What a block of the verified export rests on.
   Proof.Basis basis(ShardId shard, long height) {
     return kept.of(shard).filter(head -> height <= head.header().height()).isPresent()

@@ -1,0 +1,55 @@
+package meridian.cli.ledger;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import meridian.audit.AuditException;
+import meridian.audit.AuditFiles;
+import meridian.audit.Export;
+import meridian.audit.FederatedExport;
+import meridian.config.BadConfig;
+import meridian.config.ClusterFile;
+import meridian.exit.ExitCode;
+import meridian.federation.audit.CertifiedHeads;
+import meridian.federation.audit.Lineage;
+import meridian.federation.membership.SignatureScheme;
+import picocli.CommandLine.Option;
+
+/// Selects a federation's ledger, and names the keys to trust.
+final class FederationOption {
+  @Option(
+      names = "--cluster",
+      paramLabel = "FILE",
+      description = "Required for a federation: its original cluster file.")
+  private Optional<Path> file = Optional.empty();
+
+  boolean isPresent() {
+    return file.isPresent();
+  }
+
+  Lineage trusted() {
+    Path path = file.orElseThrow();
+    try {
+      return new Lineage(
+          ClusterFile.read(path)
+              .federation()
+              .orElseThrow(
+                  () ->
+                      new IllegalArgumentException(
+                          path + " does not describe a federation: omit --cluster")),
+          SignatureScheme.ED25519);
+    } catch (BadConfig bad) {
+      throw new AuditException(ExitCode.CONFIG, String.join("\n", bad.complaints()));
+    }
+  }
+
+  FederatedExport export(Path directory) {
+    return new FederatedExport(new Export(directory), trusted());
+  }
+
+  Optional<CertifiedHeads> heads(Optional<Path> headFile) throws IOException {
+    return headFile.isEmpty()
+        ? Optional.empty()
+        : Optional.of(AuditFiles.readHeads(headFile.get(), trusted()));
+  }
+}
