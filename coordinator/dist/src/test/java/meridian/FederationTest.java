@@ -34,7 +34,10 @@ import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
+import meridian.model.TxnId;
 import meridian.model.Value;
+import meridian.program.Program;
+import meridian.program.Syntax;
 import meridian.tls.TlsFiles;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -139,6 +142,7 @@ class FederationTest {
       refusals(first);
       commands(federation);
       equivocation(federation, first);
+      ledger(federation, first);
       federation.kill(THIRD);
       federation.start(THIRD);
       try (Database third = federation.connect(THIRD, patient)) {
@@ -280,6 +284,57 @@ class FederationTest {
         federation.cluster().nodes().getFirst().address(),
         "--tls",
         foreign);
+  }
+
+  private String offline(int exitCode, String command, Object... more) {
+    return run(
+        exitCode,
+        "ledger " + command + " --format json --cluster",
+        Stream.concat(Stream.of(folder.resolve("cluster.yaml")), Stream.of(more)).toArray());
+  }
+
+  private void ledger(DevFederation federation, Database first) throws IOException {
+    Path cluster = folder.resolve("cluster.yaml");
+    Path audit = folder.resolve("audit");
+    Path head = folder.resolve("head");
+    Path proof = folder.resolve("proof");
+    Object[] export = {"--out", audit, "--cluster", cluster};
+    contains(
+        "require --cluster",
+        at(
+            federation,
+            FIRST,
+            ExitCode.of(ErrorReason.INVALID_ARGUMENT),
+            "ledger export --at",
+            "--out",
+            audit));
+    at(federation, FIRST, 0, "ledger export --wait 0 --at", export);
+    offline(0, "verify", audit, "--save-head", head);
+    TxnId txn = first.execute(Program.of(Syntax.let("own", Syntax.get(OWN)))).txn();
+    at(
+        federation,
+        FIRST,
+        0,
+        "ledger prove --key org1/a --at",
+        "--cluster",
+        cluster,
+        "--out",
+        proof);
+    contains("\"exists\":true", offline(0, "check", proof, "--head", head));
+    contains("does not lead to", offline(1, "check --strict", proof, "--head", head));
+    at(federation, FIRST, 0, "ledger export --wait 0 --at", export);
+    offline(0, "verify", audit, "--since", head, "--save-head", head);
+    contains(
+        "committed",
+        offline(0, "prove --member org1", "--txn", txn, "--from", audit, "--out", proof));
+    offline(0, "prove", "--note", folder.resolve("contract"), "--from", audit, "--out", proof);
+    contains("ba7816bf", offline(0, "check --strict", proof, "--head", head));
+    try (Stream<Path> files = Files.list(folder.resolve("proofs"))) {
+      contains("org2", offline(0, "check", files.findFirst().orElseThrow()));
+    }
+    contains("require --cluster", run(ExitCode.USAGE, "ledger verify", audit));
+    Files.delete(audit.resolve("s2/000000000000000001.blocks"));
+    contains("shard s2, block 1", offline(1, "verify", audit));
   }
 
   private void equivocation(DevFederation federation, Database first) throws IOException {

@@ -1,0 +1,176 @@
+package meridian.federation.archive;
+
+import static meridian.federation.archive.TestArchives.CHAIN;
+import static meridian.federation.archive.TestArchives.GENESIS;
+import static meridian.federation.archive.TestArchives.SIGNERS;
+import static meridian.federation.archive.TestArchives.configuration;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.InvalidChain;
+import meridian.chain.MerkleTree;
+import meridian.federation.block.Block;
+import meridian.federation.block.ChainHead;
+import meridian.federation.block.CommitProof;
+import meridian.federation.block.CommittedBlock;
+import meridian.federation.block.Header;
+import meridian.federation.block.Phase;
+import meridian.federation.block.QuorumCertificate;
+import meridian.federation.validate.Mutations;
+import meridian.model.NodeId;
+import org.junit.jupiter.api.Test;
+
+class ArchiveTest {
+  private static final Optional<Block> TRUE_BLOCK = Optional.of(CHAIN.getFirst().block());
+
+  private final TestArchives net = new TestArchives();
+
+  private static Segment firstSegment(String variant) {
+    CommittedBlock first = TestArchives.chain(variant).getFirst();
+    return new Segment(GENESIS.history(), List.of(first.block()), first.proof());
+  }
+
+  @Test
+  void segmentsStayWholeUntilAllHaveStoredThem() {
+    net.stop(4);
+    net.run();
+    assertTrue(net.site(1).isWhole());
+    assertEquals(3, net.join(4).archive.backlog());
+    net.run();
+    assertFalse(net.site(1).isWhole());
+    assertEquals(0, net.site(4).archive.backlog());
+  }
+
+  @Test
+  void segmentsStayWholeForADay() {
+    net.applied = CHAIN.get(1).block().header();
+    net.run();
+    assertTrue(net.site(1).isWhole());
+  }
+
+  @Test
+  void aLostDiskIsRebuiltBesideALiar() {
+    net.run();
+    var wrong = StoredSegment.of(firstSegment("false")).shareOf(new NodeId(1), SIGNERS);
+    net.site(1).forges =
+        reply -> new StoredSegment(reply.summary(), reply.proof(), wrong.content());
+    var fresh = net.join(4);
+    net.run();
+    assertEquals(Set.of(new NodeId(1)), fresh.liars);
+    assertFalse(fresh.isWhole());
+    net.stop(2);
+    fresh.archive = new Archive(GENESIS, fresh.records, fresh);
+    assertEquals(TRUE_BLOCK, fresh.read());
+    fresh.archive.serveChain(new NodeId(3), 2, net.now);
+    net.run();
+    assertEquals(CHAIN.subList(1, 2), fresh.served);
+    net.stop(3);
+    assertEquals(Optional.empty(), fresh.read());
+  }
+
+  @Test
+  void onePeerCannotPlantASegmentOrACertificate() {
+    net.run();
+    var forged = StoredSegment.of(firstSegment("signed with leaked keys"));
+    var truth = StoredSegment.of(firstSegment("true"));
+    Header header = truth.proof().header();
+    var unsigned =
+        CommitProof.of(new QuorumCertificate(Phase.COMMIT, header.view(), header, List.of()));
+    for (StoredSegment lie :
+        List.of(
+            forged,
+            new StoredSegment(truth.summary(), truth.proof(), forged.content()),
+            new StoredSegment(truth.summary(), unsigned, truth.content()))) {
+      net.site(1).forges = _ -> lie;
+      var fresh = net.join(4);
+      net.run();
+      assertEquals(
+          truth.shareOf(fresh.self, SIGNERS),
+          new SegmentStore(fresh.records, TestArchives.SHARD).containing(1));
+    }
+  }
+
+  @Test
+  void sharesFollowTheMembers() {
+    net.run();
+    net.configuration = configuration(1, true, 1, 2, 3, 4, 5);
+    net.run();
+    assertTrue(net.site(1).isWhole());
+    net.join(5);
+    net.run();
+    assertFalse(net.site(1).isWhole());
+    net.stop(1);
+    net.stop(2);
+    net.configuration = configuration(2, true, 2, 3, 4, 5);
+    net.run();
+    assertTrue(net.site(5).isWhole(), "member 2 has reported only for an older configuration");
+    net.join(2);
+    net.run();
+    assertFalse(net.site(5).isWhole());
+    net.stop(3);
+    net.stop(4);
+    net.configuration = configuration(3, false, 2, 3, 4, 5);
+    net.run();
+    net.stop(2);
+    assertEquals(TRUE_BLOCK, net.site(5).read());
+  }
+
+  @Test
+  void anIdleSegmentIsSmallAndProvesEachBlock() {
+    List<ChainHead> heads = new ArrayList<>(List.of(GENESIS));
+    List<Block> blocks = new ArrayList<>();
+    for (int i = 1; i <= 270; i++) {
+      blocks.add(TestArchives.child(heads.getLast(), 300L * i, List.of()));
+      heads.add(heads.getLast().append(blocks.getLast()));
+    }
+    MerkleTree tree = MerkleTree.of(heads.stream().map(head -> head.header().hash()).toList());
+    Header last = heads.get(261).header();
+    var byDescendant =
+        new CommitProof(
+            last,
+            tree.inclusionProof(261, 270),
+            TestArchives.certify(heads.getLast().header()).certificate());
+    for (CommitProof proof : List.of(TestArchives.certify(last), byDescendant)) {
+      var segment = new Segment(heads.get(5).history(), blocks.subList(5, 261), proof);
+      assertEquals(segment, Segment.decode(segment.encode()));
+      assertTrue(segment.encode().length < 14 * Segment.BLOCKS_MAX);
+      assertTrue(segment.committed().stream().allMatch(block -> block.proof().isValid(SIGNERS)));
+    }
+  }
+
+  @Test
+  void damagedRepliesAreRejectedOrOutvoted() {
+    var random = new Random(1);
+    Segment segment = firstSegment("true");
+    var whole = StoredSegment.of(segment);
+    for (int i = 0; i < 1_000; i++) {
+      var reply =
+          new ArchiveMessage.Reply(i % 2 == 0 ? whole : whole.shareOf(new NodeId(1), SIGNERS));
+      ArchiveMessage damaged;
+      try {
+        damaged =
+            Decoder.decode(
+                Mutations.of(Encoder.encode(reply::write), random), ArchiveMessage::read);
+      } catch (InvalidChain _) {
+        continue;
+      }
+      var fetcher = new SegmentFetcher(net.site(4));
+      assertEquals(Optional.empty(), fetcher.fetch(1, Optional.empty(), net.now));
+      fetcher.receive(new NodeId(1), ((ArchiveMessage.Reply) damaged).segment());
+      SIGNERS
+          .replicas()
+          .subList(1, 3)
+          .forEach(peer -> fetcher.receive(peer, whole.shareOf(peer, SIGNERS)));
+      assertEquals(Optional.of(segment), fetcher.fetch(1, Optional.empty(), net.now));
+    }
+    assertEquals(Set.of(new NodeId(1)), net.site(4).liars);
+  }
+}
