@@ -142,7 +142,6 @@ class FederationTest {
       refusals(first);
       commands(federation);
       equivocation(federation, first);
-      ledger(federation, first);
       federation.kill(THIRD);
       federation.start(THIRD);
       try (Database third = federation.connect(THIRD, patient)) {
@@ -150,6 +149,7 @@ class FederationTest {
         assertEquals(Optional.of(Value.number(5)), third.get(Key.utf8("org2/balance/org3")));
       }
       replaceDisk(federation);
+      ledger(federation, first);
       replaceFaultyMember(federation, patient);
     }
     assertEquals(List.of(), crashes);
@@ -205,6 +205,16 @@ class FederationTest {
       pay(fifth, "org5");
       assertEquals(Optional.of(Value.number(15)), fifth.get(Key.utf8("balance/org3")));
     }
+    Path rebuilt = folder.resolve("rebuilt");
+    offline(
+        0,
+        "export --at 127.0.0.1:" + port,
+        "--tls",
+        folder.resolve("org5/admin"),
+        "--out",
+        rebuilt);
+    contains(
+        "\"configuration\":2", offline(0, "verify", rebuilt, "--since", folder.resolve("head")));
   }
 
   private String approve(DevFederation federation, int member, Path file, String flags) {
