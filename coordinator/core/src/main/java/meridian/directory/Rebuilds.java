@@ -95,11 +95,17 @@ public final class Rebuilds {
   public static ClusterMap begun(ClusterMap map, Configuration directory, Predicate<NodeId> isUp) {
     Stream<NodeId> servers =
         map.nodes().keySet().stream()
-            .filter(node -> isUp.test(node) || !map.directory().contains(node));
+            .filter(node -> isUp.test(node) || !isLostWithDirectory(map, node, isUp));
     // A lost join may have skipped to the number that the previous rebuild recorded.
     long unused = Math.max(lastNumber(map), unusedNumber(map).orElse(0L)) + LOST_JOINS_MAX;
     ClusterMap next = map.with(map.wishes().with(Map.of(UNUSED_NUMBER, String.valueOf(unused))));
     return awaitingShards(awaiting(next.with(ShardId.DIRECTORY, directory), servers));
+  }
+
+  /// Whether a node runs on a member of the directory that is down. Siblings are lost with it.
+  private static boolean isLostWithDirectory(ClusterMap map, NodeId node, Predicate<NodeId> isUp) {
+    NodeId server = map.serverOf(node);
+    return map.directory().contains(server) && !isUp.test(server);
   }
 
   /// The number of the next server to join. A server that has not reported may know of joins that
@@ -273,7 +279,7 @@ public final class Rebuilds {
     return awaiting(
         map,
         earlier.nodes().keySet().stream()
-            .filter(node -> !isUp.test(node) && !earlier.directory().contains(node)));
+            .filter(node -> !isUp.test(node) && !isLostWithDirectory(earlier, node, isUp)));
   }
 
   private static ClusterMap withClockRule(ClusterMap map, ClusterMap earlier) {

@@ -41,7 +41,10 @@ class SiblingsTest {
     for (int i = 0; i <= shardCount; i++) {
       var shard =
           new ShardMap.Shard(
-              new ShardId(i), KeyRange.prefix(Key.tuple((long) i)), 1, List.of(n(1), n(2), n(3)));
+              new ShardId(i),
+              shardCount == 1 ? KeyRange.ALL : KeyRange.prefix(Key.tuple((long) i)),
+              1,
+              List.of(n(1), n(2), n(3)));
       shards.put(shard.id(), new Shard(shard, 0));
     }
     ClusterMap map = new ClusterMap(1, nodes, shards).with(Automation.USUAL);
@@ -69,6 +72,18 @@ class SiblingsTest {
       }
     }
     throw new AssertionError("the moves do not end");
+  }
+
+  @Test
+  void aRebuiltDirectoryDoesNotAwaitTheSiblingsOfItsLostMembers() throws Refused {
+    ClusterMap map =
+        cluster(1, 2, 2, 2, 2)
+            .with(ShardId.DIRECTORY, new Configuration(1, List.of(n(1), n(2), n(3)), List.of()));
+    var rebuilt = new Configuration(1 + Configuration.REBUILD_STEP, List.of(n(1)), List.of());
+    ClusterMap begun = Rebuilds.begun(map, rebuilt, n(1)::equals);
+    assertEquals(
+        List.of(n(1), n(4), n(10_001), n(10_004)),
+        Rebuilds.awaitedServers(Rebuilds.awaitingAbsent(begun, map, n(1)::equals)));
   }
 
   private static long replicasOn(ClusterMap map, NodeId server) {

@@ -14,6 +14,7 @@ import meridian.admin.ReplicaStatus;
 import meridian.admin.Routes;
 import meridian.config.Contents;
 import meridian.directory.ClusterMap;
+import meridian.directory.Siblings;
 import meridian.host.DirectoryServices;
 import meridian.host.HostedNode;
 import meridian.host.NodeGroup;
@@ -89,10 +90,16 @@ public final class HealthRoutes {
     Optional<Certificates> certificates = node.config().tls().certificates();
     Optional<String> withdrawn =
         certificates.flatMap(ours -> ours.current().ownWithdrawal(Instant.now()));
+    Optional<String> missing = missingSibling(node);
     boolean isUsable = disk.isEmpty() || replicas.stream().anyMatch(ReplicaStatus::leads);
     return new HealthReport(
-        !isStalled && isConnected && isUsable && stale.isEmpty() && withdrawn.isEmpty(),
-        withdrawn.or(() -> disk).or(() -> stale),
+        !isStalled
+            && isConnected
+            && isUsable
+            && stale.isEmpty()
+            && withdrawn.isEmpty()
+            && missing.isEmpty(),
+        withdrawn.or(() -> disk).or(() -> stale).or(() -> missing),
         certificates.map(ours -> tls(ours.current())),
         certificates.flatMap(Certificates::warning),
         node.directory().store().sinceHeard().map(Duration::toMillis),
@@ -104,6 +111,20 @@ public final class HealthRoutes {
         Optional.of(replicas),
         Optional.of(peers.values().stream().map(HealthRoutes::peer).toList()),
         node.gateway());
+  }
+
+  /// A rolling restart must not continue while this server runs without some of its replicas.
+  private static Optional<String> missingSibling(HostedNode node) {
+    ClusterMap map = node.map().map();
+    return Siblings.of(map, node.server().self()).stream()
+        .map(ClusterMap.Node::id)
+        .filter(id -> map.replicasOf(id) > 0 && node.group().named(id.toString()).isEmpty())
+        .findFirst()
+        .map(
+            id ->
+                ("its node %s has replicas but is not running: if its directory under siblings/ is"
+                        + " lost, drain and retire it")
+                    .formatted(id));
   }
 
   /// A rolling restart must not continue while this node still refuses every login.

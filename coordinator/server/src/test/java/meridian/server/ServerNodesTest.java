@@ -1,6 +1,7 @@
 package meridian.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
@@ -27,6 +28,7 @@ import meridian.directory.ClusterMap;
 import meridian.host.HostedNode;
 import meridian.host.MapKeeper;
 import meridian.host.NodeGroup;
+import meridian.http.HealthRoutes;
 import meridian.http.HttpApi;
 import meridian.model.Key;
 import meridian.model.NodeId;
@@ -114,6 +116,7 @@ class ServerNodesTest {
     await(() -> grown.map().map().replicasOf(SIBLING) == 1 && grown.view().replicas().size() == 2);
     checkMonitoring(grown);
     stop();
+    checkMissingDirectory(port);
 
     NodeGroup group = start(port, 1);
     assertEquals(
@@ -133,6 +136,17 @@ class ServerNodesTest {
     keeper.admin().set(SIBLING, ClusterMap.State.RETIRED);
     await(() -> group.siblings().isEmpty());
     checkData(port);
+  }
+
+  private void checkMissingDirectory(int port) throws Exception {
+    Path siblings = folder.resolve("data/siblings");
+    Path moved = Files.move(siblings, folder.resolve("moved"));
+    HostedNode alone = start(port, 1).first();
+    await(() -> alone.led().size() == 2);
+    await(() -> HealthRoutes.report(alone).trouble().orElse("").contains(SIBLING.toString()));
+    assertFalse(HealthRoutes.report(alone).healthy());
+    stop();
+    Files.move(moved, siblings);
   }
 
   private void checkMonitoring(HostedNode first) throws Exception {
