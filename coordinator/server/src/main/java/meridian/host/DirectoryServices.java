@@ -45,11 +45,11 @@ public final class DirectoryServices implements AutoCloseable {
   /// The limit is low because each request holds a page in memory.
   private final RequestExecutor metadataRequests = new RequestExecutor("metadata", 4, this::send);
 
-  DirectoryServices(Vertx vertx, Features features, RightsConfig config) {
+  DirectoryServices(Vertx vertx, Features features, RightsConfig config, Logins.Backoff backoff) {
     this.store =
         new UserStore(() -> node.join().directory(), () -> features.isInUse(Feature.USERS));
     this.audit = new Audit(config.audit());
-    this.logins = new Logins(vertx, store, audit, config.staleAfter());
+    this.logins = new Logins(vertx, store, audit, config.staleAfter(), backoff);
     this.procedures = new ProcedureHandler(store::database, features::isInUse);
     this.metadata = new MetadataHandler(new MetadataStore(store, node::join));
   }

@@ -227,7 +227,8 @@ public final class HostedNode {
     shards.signWith(LedgerKey.in(where));
     shards.allowIdleShards(IdleShards.Policy.DEFAULT);
     shards.followRoster(features::hasReplacedDisk);
-    DirectoryServices directory = new DirectoryServices(vertx, features, config.rights());
+    DirectoryServices directory =
+        new DirectoryServices(vertx, features, config.rights(), group.backoff(vertx));
     MapKeeper map = new MapKeeper(config, features);
     shards.followListing(map::listsSelf);
     // A new sibling has no map yet.
@@ -326,7 +327,8 @@ public final class HostedNode {
     Hlc hlc = new Hlc(Timestamp.ZERO, config.tuning().clockOffsetMillisMax());
     int servers = config.cluster().nodes().size();
     Features features = Identities.ofCoordinator(config, self);
-    DirectoryServices directory = new DirectoryServices(vertx, features, config.rights());
+    DirectoryServices directory =
+        new DirectoryServices(vertx, features, config.rights(), group.backoff(vertx));
     MapKeeper map = new MapKeeper(config, features);
     CoordinatorNode node =
         new CoordinatorNode(coordinator(self, config, hlc, features, directory, map), hlc, servers);

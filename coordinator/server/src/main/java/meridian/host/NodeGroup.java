@@ -1,9 +1,11 @@
 package meridian.host;
 
+import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import meridian.login.Logins;
 import meridian.model.NodeId;
 import meridian.runtime.grpc.Colocation;
 
@@ -12,6 +14,7 @@ import meridian.runtime.grpc.Colocation;
 public final class NodeGroup {
   private final int capacity;
   private final List<HostedNode> started = new CopyOnWriteArrayList<>();
+  private Optional<Logins.Backoff> backoff = Optional.empty();
 
   /// @param capacity the number of nodes among which memory is divided
   public NodeGroup(int capacity) {
@@ -49,6 +52,13 @@ public final class NodeGroup {
   /// The number of the server, for a node that is about to start.
   NodeId serverOf(NodeId starting) {
     return started.isEmpty() ? starting : first().server().self();
+  }
+
+  Logins.Backoff backoff(Vertx vertx) {
+    if (backoff.isEmpty()) {
+      backoff = Optional.of(new Logins.Backoff(vertx));
+    }
+    return backoff.orElseThrow();
   }
 
   Colocation nextPlace() {

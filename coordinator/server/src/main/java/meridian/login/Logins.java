@@ -59,6 +59,18 @@ public final class Logins implements Authenticator, Gate {
   /// A name and a password.
   private record Credentials(String name, String password) {}
 
+  /// The state that slows down password guesses. The nodes of a server share it, so that more nodes
+  /// do not allow more guesses.
+  public static final class Backoff {
+    private final Turns turns;
+    private final Cache<String, Integer> failures =
+        Caffeine.newBuilder().maximumSize(10_000).expireAfterWrite(Duration.ofMinutes(10)).build();
+
+    public Backoff(Vertx vertx) {
+      this.turns = new Turns(vertx, WAITING_MAX);
+    }
+  }
+
   private final Vertx vertx;
   private final UserStore store;
   private final Audit audit;
@@ -71,8 +83,7 @@ public final class Logins implements Authenticator, Gate {
   private final Map<NodeId, Stream> loggedIn = new ConcurrentHashMap<>();
 
   /// Failures of late, by user and address.
-  private final Cache<String, Integer> failures =
-      Caffeine.newBuilder().maximumSize(10_000).expireAfterWrite(Duration.ofMinutes(10)).build();
+  private final Cache<String, Integer> failures;
 
   /// What was found right of late: a client that opens its stream again is not held up. A key of
   /// this process' own keeps them from telling anybody the passwords.
@@ -84,11 +95,18 @@ public final class Logins implements Authenticator, Gate {
   /// @param staleAfter for how long a node that does not hear who the users are may go by what it
   ///   has heard; nothing for as long as it likes
   public Logins(Vertx vertx, UserStore store, Audit audit, Optional<Duration> staleAfter) {
+    this(vertx, store, audit, staleAfter, new Backoff(vertx));
+  }
+
+  /// The same, for a node that shares its port with others.
+  public Logins(
+      Vertx vertx, UserStore store, Audit audit, Optional<Duration> staleAfter, Backoff backoff) {
     this.vertx = vertx;
     this.store = store;
     this.audit = audit;
     this.staleAfter = staleAfter;
-    this.turns = new Turns(vertx, WAITING_MAX);
+    this.turns = backoff.turns;
+    this.failures = backoff.failures;
     this.hashing = vertx.createSharedWorkerExecutor("meridian-passwords", HASHES_AT_ONCE);
     new SecureRandom().nextBytes(key);
   }
