@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /// The events that a campaign of federated runs should reach.
 
 enum FederatedMark {
-  BLOCKS,
+  BLOCKS, AUDITED_BLOCKS,
   VIEW_CHANGES,
   CROSS_SHARD_COMMITS,
   PROGRAMS,

@@ -103,6 +103,9 @@ public final class FederatedSimulation {
     await(() -> unless(stage.act() == Stage.Act.OVER, "the last reads do not commit"));
     await(() -> unfinished().or(this::laggingReplica));
     check();
+    if (!plan.isSwarm() || plan.seed() % 4 == 1) { // It validates every block once more.
+      new FederatedAudit(cluster).verify();
+    }
     Tally tally = world.tally();
     tally.count(FederatedMark.SNAPSHOT_READS.label(), promises.snapshots());
     return new Summary(
