@@ -1,25 +1,25 @@
 package meridian.simulate;
 
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
-import meridian.sim.World;
+import java.util.stream.IntStream;
+import meridian.chain.Decoder;
+import meridian.federation.archive.Segment;
 import meridian.federation.audit.CertifiedHeads;
 import meridian.federation.audit.ChainAuditor;
 import meridian.federation.audit.Chains;
-import java.util.Comparator;
-import meridian.federation.membership.Configuration;
-import meridian.federation.replica.ConfigurationLog;
-import meridian.chain.Decoder;
-import meridian.federation.sim.FederatedDisk;
-import meridian.federation.node.FederatedNode;
-import meridian.federation.replica.FederatedReplica;
-import java.util.stream.IntStream;
 import meridian.federation.audit.Lineage;
-import java.util.List;
-import java.util.Optional;
 import meridian.federation.entry.ProvenConfiguration;
-import meridian.federation.archive.Segment;
-import meridian.model.ShardId;
+import meridian.federation.membership.Configuration;
 import meridian.federation.membership.SignatureScheme;
+import meridian.federation.node.FederatedNode;
+import meridian.federation.replica.ConfigurationLog;
+import meridian.federation.replica.FederatedReplica;
+import meridian.model.ShardId;
+import meridian.sim.World;
+import meridian.testbed.FederatedDisk;
 
 /// Exports the honest servers' archives, and verifies them as `ledger verify` does.
 record FederatedAudit(FederatedCluster cluster) implements Chains {
@@ -29,15 +29,25 @@ record FederatedAudit(FederatedCluster cluster) implements Chains {
   void verify() {
     for (ShardId shard : shards()) {
       var scratch = new FederatedDisk();
-      new ChainAuditor(lineage(), shard, scratch.openState(), scratch.openLog()).verify(this, _ -> cluster.count(FederatedMark.AUDITED_BLOCKS));
+      new ChainAuditor(lineage(), shard, scratch.openState(), scratch.openLog())
+          .verify(this, _ -> cluster.count(FederatedMark.AUDITED_BLOCKS));
     }
   }
 
-  @Override public CertifiedHeads heads() {
-    return new CertifiedHeads(lineage(), shards().stream().map(shard -> segment(shard, await(shard, replica -> Optional.of(replica.appliedHeight()))).proof()).toList());
+  @Override
+  public CertifiedHeads heads() {
+    return new CertifiedHeads(
+        lineage(),
+        shards().stream()
+            .map(
+                shard ->
+                    segment(shard, await(shard, replica -> Optional.of(replica.appliedHeight())))
+                        .proof())
+            .toList());
   }
 
-  @Override public Segment segment(ShardId shard, long height) {
+  @Override
+  public Segment segment(ShardId shard, long height) {
     return Segment.decode(await(shard, replica -> replica.archive().read(height)).encode());
   }
 
@@ -46,22 +56,42 @@ record FederatedAudit(FederatedCluster cluster) implements Chains {
     World world = cluster.world();
     for (long waited = 0; waited < TIMEOUT_MICROS; waited += POLL_MICROS) {
       Optional<T> answer = source(shard).flatMap(query);
-      if (answer.isPresent()) { return answer.get(); }
+      if (answer.isPresent()) {
+        return answer.get();
+      }
       world.runUntil(world.nowMicros() + POLL_MICROS);
     }
     throw new IllegalStateException("liveness: no server can export the archive of " + shard);
   }
 
   private Lineage lineage() {
-    ConfigurationLog log = cluster.honest().stream().flatMap(site -> site.node().stream()).map(FederatedNode::configurations).max(Comparator.comparingInt(ConfigurationLog::lastNumber)).orElseThrow();
-    List<ProvenConfiguration> changes = IntStream.rangeClosed(1, log.lastNumber()).mapToObj(number -> log.get(number).orElseThrow()).toList();
+    ConfigurationLog log =
+        cluster.honest().stream()
+            .flatMap(site -> site.node().stream())
+            .map(FederatedNode::configurations)
+            .max(Comparator.comparingInt(ConfigurationLog::lastNumber))
+            .orElseThrow();
+    List<ProvenConfiguration> changes =
+        IntStream.rangeClosed(1, log.lastNumber())
+            .mapToObj(number -> log.get(number).orElseThrow())
+            .toList();
     Configuration first = cluster.plan().first();
-    return Decoder.decode(Lineage.encode(first.hash(), changes), new Lineage(first, SignatureScheme.SIMULATED)::read);
+    return Decoder.decode(
+        Lineage.encode(first.hash(), changes), new Lineage(first, SignatureScheme.SIMULATED)::read);
   }
 
   private Optional<FederatedReplica> source(ShardId shard) {
-    return cluster.honest().stream().flatMap(site -> site.node().flatMap(node -> node.replica(shard)).stream()).filter(replica -> replica.isAvailable() && replica.appliedHeight() > 0 && replica.archive().backlog() == 0).findFirst();
+    return cluster.honest().stream()
+        .flatMap(site -> site.node().flatMap(node -> node.replica(shard)).stream())
+        .filter(
+            replica ->
+                replica.isAvailable()
+                    && replica.appliedHeight() > 0
+                    && replica.archive().backlog() == 0)
+        .findFirst();
   }
 
-  private List<ShardId> shards() { return cluster.plan().first().shards(); }
+  private List<ShardId> shards() {
+    return cluster.plan().first().shards();
+  }
 }

@@ -21,7 +21,6 @@ import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.Submission;
 import meridian.federation.membership.Configuration;
 import meridian.federation.replica.FederatedReplica;
-import meridian.federation.sim.FederatedDisk;
 import meridian.federation.validate.ChainIndex;
 import meridian.federation.validate.Validator;
 import meridian.federation.validate.ValidatorState;
@@ -37,6 +36,7 @@ import meridian.state.ShardState;
 import meridian.state.VersionStore;
 // agree.
 import meridian.storage.records.Records;
+import meridian.testbed.FederatedDisk;
 
 /// Verifies and replays the chains on the honest servers' disks, and checks that their replicas
 final class FederatedChains implements Observer {

@@ -11,7 +11,6 @@ import meridian.federation.membership.Member;
 import meridian.federation.membership.Server;
 import meridian.federation.node.FederatedNode;
 import meridian.federation.node.ServerIdentity;
-import meridian.federation.sim.FederatedWire;
 import meridian.model.NodeId;
 import meridian.node.Node;
 import meridian.sim.Machine;
@@ -20,6 +19,7 @@ import meridian.sim.World;
 import meridian.simulate.byzantine.Adversary;
 import meridian.simulate.byzantine.AttackKind;
 import meridian.simulate.byzantine.TwinRouting;
+import meridian.testbed.FederatedWire;
 
 /// The servers of a simulated federation.
 final class FederatedCluster {

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import meridian.federation.agreement.AgreementRecord;
 import meridian.federation.agreement.BlockStore;
-import meridian.federation.sim.FederatedDisk;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.node.Room;
@@ -20,6 +19,7 @@ import meridian.simulate.byzantine.AttackKind;
 import meridian.storage.memory.MemoryDisk;
 import meridian.storage.records.RecordStore;
 import meridian.storage.records.Records;
+import meridian.testbed.FederatedDisk;
 
 /// Injects the ordinary faults on all machines until the run heals, and the Byzantine ones until it
 final class FederatedFaults {

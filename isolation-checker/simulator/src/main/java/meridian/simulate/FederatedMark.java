@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 /// The events that a campaign of federated runs should reach.
 
 enum FederatedMark {
-  BLOCKS, AUDITED_BLOCKS,
+  BLOCKS,
+  AUDITED_BLOCKS,
   VIEW_CHANGES,
   CROSS_SHARD_COMMITS,
   PROGRAMS,

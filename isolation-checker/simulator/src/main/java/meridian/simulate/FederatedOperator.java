@@ -16,13 +16,13 @@ import meridian.federation.entry.Rekey;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
 import meridian.federation.node.FederatedNode;
-import meridian.federation.sim.FederatedDisk;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.sim.Chance;
 import meridian.sim.SimClock;
 import meridian.sim.World;
+import meridian.testbed.FederatedDisk;
 
 /// Changes the configuration amid faults: rights, members, and the key of a server that has lost
 /// its disk.

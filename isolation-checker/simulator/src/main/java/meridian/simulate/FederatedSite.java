@@ -8,7 +8,6 @@ import meridian.coordinate.CoordinatorLimits;
 import meridian.federation.node.FederatedNode;
 import meridian.federation.node.ServerIdentity;
 import meridian.federation.replica.FederatedReplica;
-import meridian.federation.sim.FederatedDisk;
 import meridian.model.NodeId;
 import meridian.node.Effects;
 import meridian.node.ForwardingNode;
@@ -24,6 +23,7 @@ import meridian.sim.World;
 import meridian.storage.LogStore;
 import meridian.storage.StateStore;
 import meridian.storage.records.RecordStore;
+import meridian.testbed.FederatedDisk;
 
 /// The machine of a federated server, with a replaceable disk.
 final class FederatedSite implements SimDisk.Stores {

@@ -18,8 +18,6 @@ import meridian.federation.membership.Member;
 import meridian.federation.membership.Server;
 import meridian.federation.membership.SignatureScheme;
 import meridian.federation.membership.TestFederation;
-import meridian.federation.sim.FederatedDisk;
-import meridian.federation.sim.FederatedWire;
 import meridian.model.Key;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -38,6 +36,8 @@ import meridian.sim.SimDisk;
 import meridian.sim.Trace;
 import meridian.sim.World;
 import meridian.storage.records.RecordStore;
+import meridian.testbed.FederatedDisk;
+import meridian.testbed.FederatedWire;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
 

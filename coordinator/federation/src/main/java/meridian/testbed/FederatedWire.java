@@ -1,4 +1,4 @@
-package meridian.federation.sim;
+package meridian.testbed;
 
 import java.util.Arrays;
 import meridian.chain.Encoder;

@@ -1,4 +1,4 @@
-package meridian.federation.sim;
+package meridian.testbed;
 
 import meridian.sim.SimDisk;
 import meridian.storage.StateStore;

@@ -1,2 +1,2 @@
 /// Connects federated servers to the disks and the network of the simulation kernel.
-package meridian.federation.sim;
+package meridian.testbed;
