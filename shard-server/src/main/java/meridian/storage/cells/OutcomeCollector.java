@@ -15,11 +15,14 @@ import meridian.storage.Tables;
 /// @param tables of the flush, so the watermark is durable when an outcome disappears
 /// @param map tells which shards are dissolved, and ask nothing any more
 record OutcomeCollector(Cells.Writer cells, OutcomeCells outcomes, Tables tables, ShardMap map) {
-  /// The blocks that any flush may drop, or the outcomes that it may decode.
+  /// The blocks that any flush may drop, or the small outcomes that it may decode.
   private static final int WORK_MIN = 20_000;
 
   /// More than one, so that forgetting overtakes any write rate.
   private static final int WORK_PER_ADDED = 2;
+
+  /// The outcome of a program includes what it read, and may take megabytes.
+  private static final int BYTES_PER_WORK = 1024;
 
   /// Continues where the last flush stopped. At the watermark, the pass ends.
   ///
@@ -55,15 +58,22 @@ record OutcomeCollector(Cells.Writer cells, OutcomeCells outcomes, Tables tables
       cells.deleteHere();
       return 1;
     }
+    int work = workToDecode(block.size());
     OutcomeCells.deleteFromBlock(cells, entry -> isSettled(entry.checked()));
-    return block.size();
+    return work;
   }
 
   private int collectSingle() {
+    int work = workToDecode(1);
     if (isSettled(Seal.body(cells.name(), cells.content()))) {
       cells.deleteHere();
     }
-    return 1;
+    return work;
+  }
+
+  /// For the cell at the cursor.
+  private int workToDecode(int records) {
+    return Math.max(records, cells.contentBytes() / BYTES_PER_WORK);
   }
 
   /// A damaged record stays until scrubbing has it repaired.

@@ -27,6 +27,8 @@ import meridian.model.Lifetime;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
+import meridian.state.ShardState;
+import meridian.state.VersionStore;
 import meridian.storage.Samples;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateFlush;
@@ -73,6 +75,7 @@ class BlockLayoutDifferentialTest {
       blocks = disk.openState();
       compareVersions();
       compareOutcomes();
+      assertEquals(digest(plain), digest(blocks));
     }
     horizon = slot;
     flushBoth(List.of(), true);
@@ -178,6 +181,12 @@ class BlockLayoutDifferentialTest {
         assertEquals(plain.legible(SHARD, key, bytes), blocks.legible(SHARD, key, bytes));
       }
     }
+  }
+
+  private long digest(StateStore store) {
+    Tables tables = store.tables(SHARD).orElseThrow();
+    return new ShardState(SHARD, new VersionStore(SHARD, store), tables)
+        .digest(version(horizon).ts());
   }
 
   private boolean isLive(Version version) {
