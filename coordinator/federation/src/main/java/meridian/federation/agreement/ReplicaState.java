@@ -71,6 +71,7 @@ final class ReplicaState {
     }
     isLastPreparedApplied =
         lastPrepared
+            .filter(header -> header.height() <= height())
             .flatMap(header -> host.committed(header.height()))
             .map(stored -> stored.block().header())
             .equals(lastPrepared);

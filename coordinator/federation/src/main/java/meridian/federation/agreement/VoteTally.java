@@ -13,11 +13,13 @@ import meridian.chain.Signature;
 import meridian.federation.block.BlockVote;
 import meridian.federation.block.Evidence;
 import meridian.federation.block.SignedVote;
+import meridian.federation.membership.View;
 import meridian.model.NodeId;
 import meridian.node.Now;
 
-/// The votes of one phase: for each height near the tip, each replica's vote of its latest view.
-/// Channels are authenticated, so a signature is verified only when a certificate needs it.
+/// The votes of one phase: for each height near the tip, each replica's vote of the current view,
+/// or else of its latest. Channels are authenticated, so a signature is verified only when a
+/// certificate needs it.
 final class VoteTally {
   /// How far beyond its tip a replica keeps votes and proposals.
   static final int WINDOW_BLOCKS = 32;
@@ -50,10 +52,16 @@ final class VoteTally {
       peers.examine(
           signed.signer(), new Evidence(state.committee().shard(), old.signed(), signed), now);
     } else if (old == null
-        || vote.view().isAfter(old.signed().vote().view())
+        || supersedes(vote.view(), old.signed().vote().view())
         || (isVerified && vote.equals(old.signed().vote()))) {
       votes.put(signed.signer(), new Entry(signed, isVerified));
     }
+  }
+
+  /// A vote for a future view must not displace one of the current view, or a leader could hide its
+  /// equivocation behind it.
+  private boolean supersedes(View view, View old) {
+    return !old.equals(state.view()) && (view.equals(state.view()) || view.isAfter(old));
   }
 
   boolean has(NodeId replica, BlockVote vote) {

@@ -59,8 +59,11 @@ public final class Committee {
     return view.configuration() == configuration.number();
   }
 
+  /// Each configuration starts with another leader, since any member can end one by changing a key
+  /// (rule V4).
   public NodeId leader(View view) {
-    return replicas.get(Math.floorMod(view.round() + shard.number(), replicas.size()));
+    return replicas.get(
+        Math.floorMod(view.round() + view.configuration() + shard.number(), replicas.size()));
   }
 
   public Optional<PublicKey> keyOf(NodeId replica) {

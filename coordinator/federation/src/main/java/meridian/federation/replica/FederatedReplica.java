@@ -14,7 +14,6 @@ import meridian.federation.entry.Request;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.SigningDomain;
-import meridian.federation.membership.View;
 import meridian.federation.transfer.Manifest;
 import meridian.federation.transfer.ManifestStore;
 import meridian.federation.transfer.Recovery;
@@ -115,11 +114,10 @@ public final class FederatedReplica {
   public void on(NodeId from, ReplicaMessage message, Now now, Effects out) {
     if (message instanceof ReplicaMessage.StateReply state) {
       recovery.ifPresent(current -> current.receive(from, state.reply()));
-    } else if (message
-            instanceof ReplicaMessage.Consensus(_, AgreementMessage.Status(View view, long height))
+    } else if (message instanceof ReplicaMessage.Consensus(_, AgreementMessage.Status status)
         && recovery.isPresent()
         && recovery.get() instanceof StateTransfer transfer) {
-      transfer.onStatus(from, view, height, now);
+      transfer.onStatus(from, status, now).ifPresent(reply -> host.send(from, reply));
     }
     step(now, out, () -> running.receive(from, message, now));
   }

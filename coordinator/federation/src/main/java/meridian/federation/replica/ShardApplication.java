@@ -11,6 +11,9 @@ import meridian.federation.block.ChainHead;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.block.Contents;
 import meridian.federation.block.Header;
+import meridian.federation.entry.Approval;
+import meridian.federation.entry.SignedRequest;
+import meridian.federation.entry.Submission;
 import meridian.federation.fast.Adoption;
 import meridian.federation.fast.FastVoter;
 import meridian.federation.membership.View;
@@ -101,8 +104,24 @@ final class ShardApplication implements Application {
 
   @Override
   public void forward(Hash awaited) {
+    List<Submission> found = pool.find(awaited).stream().toList();
     host.send(
-        validator.admission().committee().replicas(), true, pool.find(awaited).stream().toList());
+        validator.admission().committee().replicas(), found.stream().noneMatch(this::isOwn), found);
+  }
+
+  /// A member's own submissions go to the queue of its requests. A faulty leader can keep the queue
+  /// of forwarded ones full, and no other replica would then time them (rule V3).
+  private boolean isOwn(Submission submission) {
+    if (submission instanceof Approval approval) {
+      return validator
+          .admission()
+          .committee()
+          .configuration()
+          .member(approval.member())
+          .flatMap(member -> member.server(host.self()))
+          .isPresent();
+    }
+    return submission instanceof SignedRequest signed && signed.server().equals(host.self());
   }
 
   @Override

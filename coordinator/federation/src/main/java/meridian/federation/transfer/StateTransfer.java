@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import meridian.chain.Decoder;
 import meridian.chain.Encoder;
+import meridian.federation.agreement.AgreementMessage.Status;
 import meridian.federation.entry.Request;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.View;
@@ -34,6 +35,7 @@ public final class StateTransfer implements Recovery {
   private final Records records;
   private final Environment environment;
   private final PieceFetcher fetcher;
+  private final ViewChangeSupport viewChanges;
   private final Encoder manifestBytes = new Encoder();
   private final Timestamp issued;
   private final Map<NodeId, Report> reports = new TreeMap<>();
@@ -61,15 +63,22 @@ public final class StateTransfer implements Recovery {
     this.records = records;
     this.environment = environment;
     this.fetcher = new PieceFetcher(committee, self, environment);
+    this.viewChanges = new ViewChangeSupport(committee);
     this.issued = Timestamp.ofMicros(now.wallMicros());
     this.next = Optional.of(new Query.ManifestBytes(issued, 0));
     retain(now);
   }
 
+  /// Handles a peer's status, and returns the reply to it, if one is due.
+  public Optional<Status> onStatus(NodeId from, Status status, Now now) {
+    noteHeight(from, status.requested(), status.height(), now);
+    return viewChanges.replyTo(from, status);
+  }
+
   /// Notes a peer's applied height. A shard that needs this replica for a quorum cannot log a
   /// checkpoint, so the transfer then asks for the state at which f + 1 peers have halted (rule
   /// D7).
-  public void onStatus(NodeId from, View view, long height, Now now) {
+  private void noteHeight(NodeId from, View view, long height, Now now) {
     if (stage != Stage.CHECKPOINT || !committee.contains(from) || !committee.governs(view)) {
       return;
     }

@@ -278,6 +278,16 @@ class ReplicaTest {
   }
 
   @Test
+  void aVoteForALaterViewHidesNoEquivocation() {
+    Prepare decoy = prepare(1, newViewBlock(GENESIS, 100));
+    receive(1, decoy);
+    assertTrue(prepares(LEFT));
+    receive(1, decoy);
+    receive(2, prepare(2, RIGHT));
+    assertEquals(List.of(new NodeId(1)), replica.evidence.stream().map(Evidence::culprit).toList());
+  }
+
+  @Test
   void honestVotesAreNoEvidence() {
     SignedVote honest = vote(1, PREPARE, LEFT);
     for (SignedVote other :

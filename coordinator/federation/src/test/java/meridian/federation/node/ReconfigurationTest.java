@@ -142,6 +142,14 @@ class ReconfigurationTest {
   }
 
   @Test
+  void aLeaderCannotRenewItsTermByChangingItsKey() {
+    submit(Rekey.sign(domain(), new NodeId(1), signer(11), federation.now(), memberSigner(1)));
+    var directory = federation.node(2).replica(ShardId.DIRECTORY).orElseThrow().agreement();
+    assertEquals(new View(1, 0), directory.view());
+    assertEquals(new NodeId(2), directory.leader());
+  }
+
+  @Test
   void aRemovedMemberNoLongerCounts() {
     federation.put(1, "old", "a", "z");
     enact(1, 2, 3, 4, 5);

@@ -14,12 +14,14 @@ import static meridian.federation.validate.TestParts.signed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import meridian.chain.Encoder;
 import meridian.chain.InvalidChain;
+import meridian.federation.agreement.AgreementMessage.Status;
 import meridian.federation.replica.TestReplicas.Packet;
 import meridian.federation.validate.Mutations;
 import meridian.model.Key;
@@ -46,8 +48,12 @@ class FederatedReplicaTest {
   }
 
   private static ReplicaMessage submit(TxnPart part) {
+    return submit(part, false);
+  }
+
+  private static ReplicaMessage submit(TxnPart part, boolean forwarded) {
     return new ReplicaMessage.Submit(
-        S1, false, List.of(Value.wrap(Encoder.encode(signed(part)::write))));
+        S1, forwarded, List.of(Value.wrap(Encoder.encode(signed(part)::write))));
   }
 
   @Test
@@ -71,6 +77,45 @@ class FederatedReplicaTest {
         .map(Packet::from)
         .sorted()
         .toList();
+  }
+
+  @Test
+  void aLeaderCannotCensorByFillingTheQueuesOfForwardedRequests() {
+    net.drops = packet -> packet.to() == 2 && packet.message() instanceof ReplicaMessage.Submit;
+    Value large = Value.wrap(new byte[700 * 1024]);
+    Write[] writes =
+        IntStream.range(0, 3)
+            .mapToObj(i -> new Write.Put(Key.utf8("a" + i), large))
+            .toArray(Write[]::new);
+    List<TxnPart> decoys = new ArrayList<>();
+    for (int second = 0; second < 5 && round() == 0; second++) {
+      // Member 1 forwards each decoy just before its own request. The leader then orders the decoy.
+      decoys.add(local(net.id(2), List.of(), writes));
+      net.send(new Packet(2, 1, submit(decoys.getLast(), second % 2 == 0)));
+      net.run(100);
+      if (second == 0) {
+        net.submit(increment(net.id(1), "a"));
+      }
+      net.run(100);
+      if (second > 0) {
+        net.submit(decoys.get(second - 1));
+      }
+      net.run(800);
+    }
+    assertEquals(1, number(net.replica(1, S1).state(), "a"));
+  }
+
+  @Test
+  void aLeaderCannotStayByCensoringTheCheckpointOfAJoiningReplica() {
+    net.drops =
+        packet ->
+            packet.to() == 2
+                && (packet.message() instanceof ReplicaMessage.Submit
+                    || packet.message() instanceof ReplicaMessage.Consensus(_, Status _));
+    net.replica(4, S1).transferState(CONFIGURATION);
+    net.submit(increment(net.id(1), "a"));
+    net.run(10_000);
+    assertEquals(1, number(net.replica(4, S1).state(), "a"));
   }
 
   @Test
