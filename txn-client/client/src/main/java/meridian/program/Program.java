@@ -50,6 +50,11 @@ public record Program(int version, List<Step> steps) {
     return new ProgramSurvey(this).expiresKeys();
   }
 
+  /// Returns an upper bound on the steps of a run, in time proportional to the program's size.
+  public int stepsMax() {
+    return new ProgramSurvey(this).stepsMax();
+  }
+
   /// Returns this program as source text that [#parse] accepts.
   @Override
   public String toString() {

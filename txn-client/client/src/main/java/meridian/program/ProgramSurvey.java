@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import meridian.model.Limits;
 
 /// Internal: the names and instructions that occur in any branch of a program.
 final class ProgramSurvey {
@@ -12,6 +13,10 @@ final class ProgramSurvey {
   private final SortedSet<String> returned = new TreeSet<>();
   private boolean computesTuples;
   private boolean expiresKeys;
+  private long stepsMax;
+
+  /// How often the enclosing loops repeat the current instruction.
+  private long repetitions = 1;
 
   ProgramSurvey(Program program) {
     look(program.steps());
@@ -19,6 +24,10 @@ final class ProgramSurvey {
 
   SortedSet<String> returned() {
     return returned;
+  }
+
+  int stepsMax() {
+    return (int) Math.min(stepsMax, Limits.PROGRAM_STEPS_MAX);
   }
 
   boolean expiresKeys() {
@@ -42,6 +51,7 @@ final class ProgramSurvey {
   }
 
   private void look(Step step) {
+    stepsMax += repetitions;
     switch (step) {
       case Step.Put(Datum key, Datum value) -> look(key, value);
       case Step.Add(Datum key, Datum delta) -> look(key, delta);
@@ -61,7 +71,11 @@ final class ProgramSurvey {
       case Step.For(String name, List<Datum> items, List<Step> body) -> {
         given.add(name);
         items.forEach(this::look);
+        long outer = repetitions;
+        repetitions = Math.min(outer * items.size(), Limits.PROGRAM_STEPS_MAX);
+        stepsMax += repetitions;
         look(body);
+        repetitions = outer;
       }
       case Step.Require(Condition condition, Datum otherwise) -> {
         look(condition);
@@ -75,6 +89,7 @@ final class ProgramSurvey {
   }
 
   private void look(Condition condition) {
+    stepsMax += repetitions;
     switch (condition) {
       case Condition.Equal(Datum left, Datum right) -> look(left, right);
       case Condition.Less(Datum left, Datum right) -> look(left, right);
@@ -97,6 +112,7 @@ final class ProgramSurvey {
   }
 
   private void look(Datum datum) {
+    stepsMax += repetitions;
     switch (datum) {
       case Datum.Constant constant -> {}
       case Datum.Name(String name) -> used.add(name);

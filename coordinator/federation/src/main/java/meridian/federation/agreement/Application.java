@@ -39,6 +39,11 @@ public interface Application {
   /// Makes a child of the tip the new tip. This replica or a quorum has already validated it.
   void extend(Block block);
 
+  /// The memory that the speculative blocks take beyond their own size.
+  default long computedBytes() {
+    return 0;
+  }
+
   /// Discards all speculative blocks. Their requests wait again.
   void rewind();
 

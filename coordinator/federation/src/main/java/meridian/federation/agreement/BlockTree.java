@@ -43,7 +43,7 @@ final class BlockTree {
   }
 
   long speculativeBytes() {
-    long bytes = 0;
+    long bytes = application.computedBytes();
     for (Link link : speculative) {
       bytes += link.block().sizeBytes();
     }

@@ -24,6 +24,7 @@ import meridian.federation.proxy.HeightMessage;
 import meridian.federation.proxy.RequestProxy;
 import meridian.federation.replica.ConfigurationLog;
 import meridian.federation.replica.FederatedReplica;
+import meridian.federation.replica.QueueBudget;
 import meridian.federation.replica.ReplicaMessage;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -92,6 +93,7 @@ public final class FederatedNode implements Node {
     this.random = random;
     this.sync = new ConfigurationSync(identity, seed, configurations());
     this.policy = new ClientPolicy(identity.first(), identity.member().number());
+    var budget = new QueueBudget();
     for (ShardId shard : identity.shards()) {
       var replica =
           new FederatedReplica(
@@ -102,6 +104,7 @@ public final class FederatedNode implements Node {
               identity.signer(),
               records,
               state,
+              budget,
               (entry, out) -> proxy(shard).ifPresent(proxy -> proxy.applied(entry, out)));
       replicas.put(shard, replica);
     }

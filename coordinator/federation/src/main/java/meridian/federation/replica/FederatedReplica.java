@@ -50,6 +50,7 @@ public final class FederatedReplica {
   private final Configuration first;
   private final Records records;
   private final StateReader reader;
+  private final QueueBudget budget;
   private final Listener listener;
   private final ReplicaHost host;
   private final ManifestStore manifests;
@@ -73,11 +74,13 @@ public final class FederatedReplica {
       Signer signer,
       Records records,
       StateReader reader,
+      QueueBudget budget,
       Listener listener) {
     this.domain = domain;
     this.first = first;
     this.records = records;
     this.reader = reader;
+    this.budget = budget;
     this.listener = listener;
     this.host = new ReplicaHost(shard, self, signer, records);
     this.manifests = new ManifestStore(records, reader, shard);
@@ -107,6 +110,7 @@ public final class FederatedReplica {
         records,
         manifests,
         host,
+        budget,
         listener);
   }
 

@@ -44,11 +44,13 @@ final class RunningReplica {
       Records records,
       ManifestStore manifests,
       ReplicaHost host,
+      QueueBudget budget,
       FederatedReplica.Listener listener) {
     this.validator = validator;
     this.host = host;
     this.listener = listener;
-    this.pool = new SubmissionPool(validator);
+    this.pool = new SubmissionPool(validator, budget);
+    budget.register(host.shard(), pool);
     this.own = new OwnRequests(validator, pool, host);
     this.headers = new HeaderTree(records, host.shard());
     this.configurations = new ConfigurationLog(records);

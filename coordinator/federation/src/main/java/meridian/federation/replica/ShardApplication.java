@@ -87,6 +87,11 @@ final class ShardApplication implements Application {
   }
 
   @Override
+  public long computedBytes() {
+    return validator.computedBytes();
+  }
+
+  @Override
   public void rewind() {
     validator.rewind();
     pool.reopen();

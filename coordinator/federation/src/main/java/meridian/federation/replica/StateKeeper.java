@@ -23,6 +23,7 @@ final class StateKeeper {
   private final ReplicaHost host;
   private final Forgetting forgetting;
   private long flushedSlot;
+  private long computedBytes;
   private long flushAtMicros;
   private long forgetAtMicros;
 
@@ -36,6 +37,7 @@ final class StateKeeper {
   }
 
   void applied(Header header, BlockEffects effects) {
+    computedBytes += effects.computedBytes();
     if (effects.collects()) {
       forgetting.risen();
     }
@@ -46,7 +48,12 @@ final class StateKeeper {
 
   /// Whether the state store is so far behind that the replica must take no more blocks.
   boolean isFull() {
-    return state.versions().unflushedBytes() > BUFFER_BYTES_MAX;
+    return unflushedBytes() > BUFFER_BYTES_MAX;
+  }
+
+  /// The store's own estimate misses the overhead of many small results.
+  private long unflushedBytes() {
+    return Math.max(state.versions().unflushedBytes(), computedBytes);
   }
 
   void tick(Now now) {
@@ -55,13 +62,13 @@ final class StateKeeper {
       forgetting.tick(now);
       validator.index().forget(validator.settlement());
     }
-    boolean isDue =
-        now.monotonicMicros() >= flushAtMicros || state.versions().unflushedBytes() >= FLUSH_BYTES;
+    boolean isDue = now.monotonicMicros() >= flushAtMicros || unflushedBytes() >= FLUSH_BYTES;
     if (isDue && state.slot() > flushedSlot && !host.isFlushing()) {
       Tables tables = state.tables();
       manifests.save(new Manifest(tables, validator.applied()), flushedSlot);
       host.flush(state.versions().flush(tables));
       flushedSlot = tables.slot();
+      computedBytes = 0;
       flushAtMicros = now.monotonicMicros() + FLUSH_MICROS;
     }
   }

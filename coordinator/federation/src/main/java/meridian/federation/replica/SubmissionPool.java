@@ -36,6 +36,7 @@ final class SubmissionPool {
   private static final long PENALTY_MICROS = 100_000;
 
   private final Validator validator;
+  private final QueueBudget budget;
   private final Map<NodeId, SubmissionQueue> direct = new TreeMap<>();
   private final Map<NodeId, SubmissionQueue> forwarded = new TreeMap<>();
 
@@ -45,7 +46,8 @@ final class SubmissionPool {
   private final Map<NodeId, Long> ignoredUntilMicros = new TreeMap<>();
   private boolean hasChanged;
 
-  SubmissionPool(Validator validator) {
+  SubmissionPool(Validator validator, QueueBudget budget) {
+    this.budget = budget;
     this.validator = validator;
   }
 
@@ -63,7 +65,11 @@ final class SubmissionPool {
     SubmissionQueue queue = queue(message.forwarded() ? forwarded : direct, from);
     try {
       for (Value bytes : message.submissions()) {
-        if (queue.hasRoom(0)) {
+        if (queue.hasRoom(0)
+            && budget.allows(
+                from,
+                message.forwarded(),
+                queue.heapBytes() + SubmissionQueue.EXPANSION_MAX * bytes.size())) {
           receive(Decoder.decode(bytes.unsafeBytes(), Submission::read), bytes.size(), queue, now);
         }
       }
@@ -91,6 +97,11 @@ final class SubmissionPool {
   void add(Submission submission, long bytes, SubmissionQueue queue, Now now) {
     queue.add(new SubmissionQueue.Item(submission, bytes, now));
     hasChanged = true;
+  }
+
+  long heapBytes(NodeId peer, boolean isForwarded) {
+    SubmissionQueue queue = (isForwarded ? forwarded : direct).get(peer);
+    return queue == null ? 0 : queue.heapBytes();
   }
 
   SubmissionQueue requestsOf(NodeId server) {

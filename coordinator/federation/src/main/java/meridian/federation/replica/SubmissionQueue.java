@@ -7,15 +7,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import meridian.chain.Hash;
+import meridian.federation.entry.Request;
+import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.Submission;
 import meridian.federation.validate.Eligibility;
 import meridian.federation.validate.Validator;
+import meridian.model.TxnPart;
 import meridian.node.Now;
+import meridian.storage.Tables;
 
 /// The admitted submissions from one source, in order of arrival and within a memory limit.
 final class SubmissionQueue {
   /// Counted for each item, besides its encoding.
   static final int OVERHEAD_BYTES = 512;
+
+  /// About how many times its encoded size a submission with tiny keys takes in memory.
+  static final long EXPANSION_MAX = 16;
+
+  private static final long KEY_OVERHEAD_BYTES = 160;
 
   /// A submission stays queued until the block that makes it obsolete is applied, since a view
   /// change may discard that block.
@@ -35,6 +44,18 @@ final class SubmissionQueue {
       this.sinceMicros = now.monotonicMicros();
     }
 
+    /// A request is kept both encoded and decoded, and a point read holds its key twice.
+    private long heapBytes() {
+      if (submission instanceof SignedRequest signed
+          && signed.request() instanceof Request.Vote(TxnPart part)) {
+        return OVERHEAD_BYTES
+            + bytes
+            + Tables.sizeBytes(part)
+            + KEY_OVERHEAD_BYTES * (part.reads().size() + part.writes().size());
+      }
+      return EXPANSION_MAX * bytes;
+    }
+
     boolean isOpen() {
       return obsoleteAt == OPEN;
     }
@@ -47,6 +68,7 @@ final class SubmissionQueue {
   private final Map<Hash, Item> items = new LinkedHashMap<>();
   private final long bytesMax;
   private long bytes;
+  private long heapBytes;
 
   SubmissionQueue(long bytesMax) {
     this.bytesMax = bytesMax;
@@ -57,6 +79,11 @@ final class SubmissionQueue {
     return bytes + reservedBytes < bytesMax;
   }
 
+  /// An estimate of the memory that the items take.
+  long heapBytes() {
+    return heapBytes;
+  }
+
   Optional<Item> get(Hash id) {
     return Optional.ofNullable(items.get(id));
   }
@@ -64,6 +91,7 @@ final class SubmissionQueue {
   void add(Item item) {
     if (items.putIfAbsent(item.id, item) == null) {
       bytes += item.bytes + OVERHEAD_BYTES;
+      heapBytes += item.heapBytes();
     }
   }
 
@@ -77,6 +105,7 @@ final class SubmissionQueue {
       if (isUnwanted.test(item)) {
         each.remove();
         bytes -= item.bytes + OVERHEAD_BYTES;
+        heapBytes -= item.heapBytes();
       }
     }
   }

@@ -14,11 +14,13 @@ import meridian.model.TxnId;
 ///
 /// @param ended the transactions and programs that get an outcome
 /// @param checkpoints the servers that have asked for the state after the block
+/// @param computedBytes the memory taken by what its programs have written and returned
 public record BlockEffects(
     List<LogEntry> log,
     List<TxnId> ended,
     List<ChainIndex.Row> indexed,
-    SortedMap<NodeId, Timestamp> checkpoints) {
+    SortedMap<NodeId, Timestamp> checkpoints,
+    long computedBytes) {
   /// Whether the block ends with a garbage collection.
   public boolean collects() {
     return !log.isEmpty() && log.getLast().command() instanceof Command.Collect;
@@ -26,6 +28,10 @@ public record BlockEffects(
 
   static BlockEffects empty() {
     return new BlockEffects(
-        new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new TreeMap<>());
+        new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new TreeMap<>(), 0);
+  }
+
+  BlockEffects withComputedBytes(long bytes) {
+    return new BlockEffects(log, ended, indexed, checkpoints, bytes);
   }
 }

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import meridian.chain.Decoder;
 import meridian.chain.Encoder;
 import meridian.federation.entry.MemberIds;
+import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Timestamp;
@@ -18,10 +19,11 @@ import meridian.model.TxnPart;
 import meridian.storage.Tables;
 
 /// How long and how much each member locks. A member that has held keys for long must leave them to
-/// the others for a while (rule Z6).
+/// the others for a while (rules Z6, Z7).
 public final class LockHistory {
   private static final long SLOW_MILLIS = 1_000;
   private static final long COOLING_MILLIS_MAX = 10_000;
+  private static final int BARRED_RANGES_MAX = 256;
 
   /// @param time when the locks were taken or, after their release, when the member may lock again
   private record Hold(TxnId txn, Timestamp time, long bytes, List<KeyRange> keys) {
@@ -45,11 +47,14 @@ public final class LockHistory {
   private final List<Hold> cooling = new ArrayList<>();
   private final Map<Integer, Long> bytesByMember = new TreeMap<>();
 
+  private Starvation starvation = new Starvation();
+
   LockHistory copy() {
     var copy = new LockHistory();
     copy.held.putAll(held);
     copy.cooling.addAll(cooling);
     copy.bytesByMember.putAll(bytesByMember);
+    copy.starvation = starvation.copy();
     return copy;
   }
 
@@ -80,7 +85,25 @@ public final class LockHistory {
     return time.millis() - hold.time.millis() > SLOW_MILLIS;
   }
 
+  /// Records a NO for a locked key.
+  void refused(TxnPart part, TxnId holder, Key key, Timestamp time) {
+    if (starvation.refused(part, MemberIds.memberOf(holder), key, time)) {
+      List<KeyRange> wanted =
+          Stream.concat(Stream.of(KeyRange.point(key)), part.keys())
+              .filter(keys -> !keys.isEmpty())
+              .limit(BARRED_RANGES_MAX)
+              .toList();
+      cooling.add(new Hold(holder, time.plusMillis(Starvation.BAR_MILLIS), 0, wanted));
+    }
+  }
+
+  /// Records a YES.
+  void accepted(TxnPart part) {
+    starvation.accepted(part);
+  }
+
   void expire(Timestamp time) {
+    starvation.expire(time);
     cooling.removeIf(hold -> !hold.time.isAfter(time));
   }
 
@@ -119,10 +142,12 @@ public final class LockHistory {
     var history = new LockHistory();
     in.list(Integer.MAX_VALUE, Hold::read).forEach(history::add);
     history.cooling.addAll(in.list(Integer.MAX_VALUE, Hold::read));
+    history.starvation = Starvation.read(in);
     return history;
   }
 
   void write(Encoder out) {
     out.list(List.copyOf(held.values()), Hold::write).list(cooling, Hold::write);
+    starvation.write(out);
   }
 }

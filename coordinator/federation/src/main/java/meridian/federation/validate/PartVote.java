@@ -35,6 +35,11 @@ final class PartVote {
   private final Tail tail;
   private long scanned;
 
+  /// Of the scanned versions: the largest timestamp, and the first that makes a read stale.
+  private Timestamp newest = Timestamp.ZERO;
+
+  private Optional<AbortReason> staleRead = Optional.empty();
+
   PartVote(TxnPart part, Speculation tip) {
     this.part = part;
     this.tip = tip;
@@ -43,16 +48,15 @@ final class PartVote {
 
   Decision cast() {
     tip.work().add(LockSearch.cost(tail.locks(), part));
-    TxnPart validated = withoutScansAtVote();
-    Optional<AbortReason> refusal =
-        endedProgram().or(this::lockingLimits).or(() -> oversizedReads(validated));
+    Optional<AbortReason> refusal = endedProgram().or(this::lockingLimits).or(this::scanReads);
     if (refusal.isPresent()) {
       return new Decision.Abort(refusal.get());
     }
-    Validation.Result reads = Validation.of(validated, tail);
+    Validation.Result reads = Validation.of(withEmptyReads(), tail);
     refusal =
         reads
             .complaint()
+            .or(() -> staleRead)
             .or(this::lockConflict)
             .or(() -> Validation.complaintAboutWrites(part, tail));
     if (refusal.isPresent()) {
@@ -66,7 +70,8 @@ final class PartVote {
               "its programs read more than %d bytes of %s: read less in one program"
                   .formatted(inputBytesMax(part), part.shard())));
     }
-    Timestamp above = validated.reads().size() < part.reads().size() ? tail.tsMax() : reads.above();
+    Timestamp above =
+        part.reads().stream().anyMatch(PartVote::isScanAtVote) ? tail.tsMax() : newest;
     return new Decision.Commit(VoteTimestamps.of(part, above, tip.floors(), tail), inputs.get());
   }
 
@@ -94,10 +99,9 @@ final class PartVote {
     return INPUT_BYTES_MAX / part.participants().size();
   }
 
-  /// A range that is read with the vote cannot be stale. It only needs a timestamp above its
-  /// versions, which takes no scan.
-  private TxnPart withoutScansAtVote() {
-    if (part.reads().stream().noneMatch(PartVote::isScanAtVote)) {
+  /// Leaves to [Validation] what needs no scan: the age of the reads, and snapshot isolation.
+  private TxnPart withEmptyReads() {
+    if (part.reads().isEmpty()) {
       return part;
     }
     return TxnPart.of(
@@ -109,10 +113,16 @@ final class PartVote {
         part.participants(),
         part.isolation(),
         part.snapshot(),
-        part.reads().stream().filter(read -> !isScanAtVote(read)).toList(),
+        part.reads().stream().map(PartVote::emptied).toList(),
         part.writes());
   }
 
+  private static Observed emptied(Observed read) {
+    return new Observed(KeyRange.of(read.range().start(), read.range().start()), read.slot());
+  }
+
+  /// A range that is read with the vote cannot be stale. It only needs a timestamp above its
+  /// versions, which takes no scan.
   private static boolean isScanAtVote(Observed read) {
     return read.isAtVote() && !read.range().isPoint();
   }
@@ -165,10 +175,10 @@ final class PartVote {
                     "the member has recently locked this key for over a second: retry later"));
   }
 
-  private Optional<AbortReason> oversizedReads(TxnPart validated) {
-    for (Observed read : validated.reads()) {
-      if (scanned <= WorkMeter.UNITS_MAX) {
-        tail.scan(read.range(), (_, version) -> count(version));
+  private Optional<AbortReason> scanReads() {
+    for (Observed read : part.reads()) {
+      if (!isScanAtVote(read) && scanned <= WorkMeter.UNITS_MAX) {
+        tip.live().scan(read.range(), (key, version) -> check(read, key, version));
       }
     }
     tip.work().add(Math.min(scanned, WorkMeter.UNITS_MAX));
@@ -179,11 +189,10 @@ final class PartVote {
         : Optional.empty();
   }
 
-  /// Skips the deletions that some replicas have already collected.
-  private boolean count(Version version) {
-    if (version.value().isPresent() || version.slot() > tail.horizonSlot()) {
-      scanned += 1 + version.value().map(Value::size).orElse(0) / SCANNED_BYTES_PER_UNIT;
-    }
+  private boolean check(Observed read, Key key, Version version) {
+    scanned += 1 + version.value().map(Value::size).orElse(0) / SCANNED_BYTES_PER_UNIT;
+    newest = Timestamp.max(newest, version.ts());
+    staleRead = staleRead.or(() -> Validation.conflict(read, key, version));
     return scanned <= WorkMeter.UNITS_MAX;
   }
 

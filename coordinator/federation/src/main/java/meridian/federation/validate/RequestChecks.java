@@ -34,6 +34,9 @@ final class RequestChecks {
   private static final long PART_BYTES_MAX = 12L * 1024 * 1024;
   private static final long CODE_BYTES_MAX = 2L * 1024 * 1024;
 
+  /// No sequencer forms a longer batch.
+  private static final int STEPS_MAX = 1_000_000;
+
   private final List<Key> splits;
   private final ShardId shard;
   private final KeyRange owned;
@@ -152,6 +155,7 @@ final class RequestChecks {
     SortedSet<TxnId> ids = new TreeSet<>(programs.size() > 1 ? List.of(part.txn()) : List.of());
     SortedSet<Key> reads = new TreeSet<>();
     SortedSet<Key> writes = new TreeSet<>();
+    int steps = 0;
     for (BatchedProgram program : programs) {
       if (MemberIds.memberOf(program.txn()) != member || !ids.add(program.txn())) {
         return invalid("a program's id is repeated or belongs to another member");
@@ -163,11 +167,16 @@ final class RequestChecks {
         if (refusal.isPresent()) {
           return refusal;
         }
+        steps += call.program().stepsMax();
         reads.addAll(call.footprint().reads());
         writes.addAll(call.footprint().writes());
       } catch (BadMessage unreadable) {
         return invalid("a program cannot be read: " + unreadable.getMessage());
       }
+    }
+    if (steps > STEPS_MAX) {
+      return invalid(
+          "the batch of programs may take more than %d steps: split it".formatted(STEPS_MAX));
     }
     return isWhole(part, new Footprint(reads, writes))
         ? Optional.empty()

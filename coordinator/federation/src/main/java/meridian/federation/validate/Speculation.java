@@ -51,6 +51,7 @@ final class Speculation {
   private final ShardState state;
   private final ChainIndex index;
   private final Tail tail;
+  private final LiveVersions live;
   private final Floors floors = new Floors();
   private final Retention retention;
   private final LockHistory locks;
@@ -74,6 +75,7 @@ final class Speculation {
     this.state = state;
     this.index = index;
     this.tail = new Tail(state);
+    this.live = new LiveVersions(state, tail);
     this.retention = applied.retention().copy();
     this.locks = applied.locks().copy();
     this.governance = applied.governance().copy();
@@ -133,6 +135,11 @@ final class Speculation {
             request instanceof Request.Vote(TxnPart part) ? part.coordinator() : NodeId.NONE;
         log(new Command.Fence(request.txn(), request.participants(), coordinator, no.reason()));
         markEnded(request.txn());
+        if (request instanceof Request.Vote(TxnPart part) && no.reason().holder().isPresent()) {
+          // The reason's key is the leader's choice.
+          LockSearch.oldest(tail.locks(), part)
+              .ifPresent(lock -> locks.refused(part, lock.getKey(), lock.getValue(), time));
+        }
         yield receipt(request, Hash.ZERO, no);
       }
     };
@@ -140,6 +147,7 @@ final class Speculation {
 
   private Optional<Receipt> accept(Request.Vote request, Decision.Commit yes) {
     TxnPart part = request.part();
+    locks.accepted(part);
     if (part.isOnlyParticipant()) {
       log(new Command.OnePhase(part, yes.ts(), yes.inputs()));
       markEnded(part.txn());
@@ -202,8 +210,11 @@ final class Speculation {
   Timestamp end() {
     Timestamp closed = time.minusMillis(CLOSED_LAG_MILLIS);
     if (!closed.isBefore(tail.closedTimestamp().plusMillis(CLOSE_MILLIS))) {
-      log(new Command.ClosedTimestamp(closed));
-      floors.dropThrough(closed);
+      close(closed);
+    }
+    // Floors at future timestamps would otherwise fill the memory for seconds.
+    if (floors.areMany()) {
+      close(Timestamp.max(floors.max(), tail.closedTimestamp()));
     }
     retention.collect(time, slot, tail.tsMax()).ifPresent(this::collect);
     locks.expire(time);
@@ -211,11 +222,21 @@ final class Speculation {
     next = Optional.empty();
     unapplied.add(
         new Executed(
-            open, admission, retention.copy(), locks.copy(), governance.copy(), settlement));
+            open.withComputedBytes(work.computedBytes()),
+            admission,
+            retention.copy(),
+            locks.copy(),
+            governance.copy(),
+            settlement));
     open = BlockEffects.empty();
     height++;
     opensView = false;
     return Timestamp.min(tail.watermark(), locks.decidedThrough());
+  }
+
+  private void close(Timestamp limit) {
+    log(new Command.ClosedTimestamp(limit));
+    floors.dropThrough(limit);
   }
 
   private void collect(Command.Collect collect) {
@@ -226,6 +247,7 @@ final class Speculation {
   /// Moves the oldest block into the shard's state.
   Executed apply(Consumer<LogEntry> observer) {
     Executed block = unapplied.remove();
+    live.stateChanged();
     for (LogEntry entry : block.effects.log()) {
       Optional<TxnPart> settled = state.settledBy(entry.command());
       state.apply(entry, tail.effects(entry.slot()));
@@ -259,6 +281,14 @@ final class Speculation {
         .isPresent();
   }
 
+  long computedBytes() {
+    long bytes = 0;
+    for (Executed block : unapplied) {
+      bytes += block.effects.computedBytes();
+    }
+    return bytes;
+  }
+
   ShardId shard() {
     return state.shard();
   }
@@ -279,6 +309,10 @@ final class Speculation {
 
   Tail tail() {
     return tail;
+  }
+
+  LiveVersions live() {
+    return live;
   }
 
   Floors floors() {

@@ -126,6 +126,11 @@ public final class Validator {
     return tip.tail().locks();
   }
 
+  /// The memory taken by what the programs of unapplied blocks have written and returned.
+  public long computedBytes() {
+    return tip.computedBytes();
+  }
+
   public long tipHeight() {
     return tip.height();
   }

@@ -1,5 +1,6 @@
 package meridian.federation.validate;
 
+import meridian.program.ProgramEnd;
 import meridian.state.ProgramEffects;
 
 /// Counts the work that a block causes, in the same way on all replicas. A small request can scan
@@ -9,12 +10,15 @@ final class WorkMeter {
   static final int UNITS_MAX = 200_000;
 
   private static final long UNITS_PER_PROGRAM = 200;
-  private static final int WRITTEN_BYTES_PER_UNIT = 32;
+  private static final int COMPUTED_BYTES_PER_UNIT = 32;
+  private static final long RESULT_OVERHEAD_BYTES = 96;
 
   private long units;
+  private long computedBytes;
 
   void reset() {
     units = 0;
+    computedBytes = 0;
   }
 
   void add(long more) {
@@ -23,7 +27,20 @@ final class WorkMeter {
 
   void ran(ProgramEffects effects) {
     units += UNITS_PER_PROGRAM * effects.ends().size();
-    effects.writes().forEach(write -> add(write.sizeBytes() / WRITTEN_BYTES_PER_UNIT));
+    effects.writes().forEach(write -> computed(write.sizeBytes()));
+    for (ProgramEnd end : effects.ends()) {
+      int results = end instanceof ProgramEnd.Returned returned ? returned.values().size() : 0;
+      computed(end.sizeBytes() + RESULT_OVERHEAD_BYTES * results);
+    }
+  }
+
+  private void computed(long bytes) {
+    computedBytes += bytes;
+    add(bytes / COMPUTED_BYTES_PER_UNIT);
+  }
+
+  long computedBytes() {
+    return computedBytes;
   }
 
   boolean isSpent() {

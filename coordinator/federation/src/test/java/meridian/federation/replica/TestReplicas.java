@@ -77,6 +77,7 @@ final class TestReplicas {
               TestFederation.signer(member),
               records,
               stateStore,
+              new QueueBudget(),
               (_, _) -> {});
     }
 

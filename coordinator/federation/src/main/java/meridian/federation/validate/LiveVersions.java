@@ -1,0 +1,109 @@
+package meridian.federation.validate;
+
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.state.ShardState;
+import meridian.state.VersionStore;
+import meridian.storage.Version;
+import meridian.validation.Tail;
+
+/// Scans the newest versions without the deletions below the horizon. Replicas collect those at
+/// their own pace, so no limit can count them (rule J1). Instead, long runs of them are read only
+/// once per block, however many ranges cover them.
+final class LiveVersions {
+  private static final int RUN_LENGTH_MIN = 8;
+
+  private final ShardState state;
+  private final Tail tail;
+
+  /// The starts and ends of disjoint ranges in which the applied state has only such deletions.
+  private final NavigableMap<Key, Key> gaps = new TreeMap<>();
+
+  LiveVersions(ShardState state, Tail tail) {
+    this.state = state;
+    this.tail = tail;
+  }
+
+  void stateChanged() {
+    gaps.clear();
+  }
+
+  /// Visits the unapplied versions, and then the applied ones.
+  void scan(KeyRange range, VersionStore.Visitor visitor) {
+    if (range.isPoint()) {
+      tail.latest(range.start())
+          .filter(this::isLive)
+          .ifPresent(version -> visitor.visit(range.start(), version));
+      return;
+    }
+    var scan = new Scan(range, visitor);
+    tail.scan(range, (key, version) -> tail.unapplied(key).isPresent() && scan.offer(key, version));
+    scan.visitApplied();
+  }
+
+  private boolean isLive(Version version) {
+    return version.value().isPresent() || version.slot() > tail.horizonSlot();
+  }
+
+  private final class Scan {
+    private final KeyRange range;
+    private final VersionStore.Visitor visitor;
+    private boolean wantsMore = true;
+    private Key runStart = Key.EMPTY;
+    private Key runEnd = Key.EMPTY;
+    private long runLength;
+
+    Scan(KeyRange range, VersionStore.Visitor visitor) {
+      this.range = range;
+      this.visitor = visitor;
+    }
+
+    boolean offer(Key key, Version version) {
+      wantsMore = !isLive(version) || visitor.visit(key, version);
+      return wantsMore;
+    }
+
+    void visitApplied() {
+      Optional<Key> next = Optional.of(range.start());
+      while (wantsMore && next.filter(range::isBelowEnd).isPresent()) {
+        Key from = next.orElseThrow();
+        Map.Entry<Key, Key> gap = gaps.floorEntry(from);
+        if (gap != null && from.compareTo(gap.getValue()) < 0) {
+          extendRun(gap.getKey(), gap.getValue(), RUN_LENGTH_MIN);
+          next = Optional.of(gap.getValue());
+        } else {
+          next = Optional.ofNullable(gaps.higherKey(from));
+          state.scan(range.intersect(new KeyRange(from, next)), false, this::visit);
+        }
+      }
+      endRun();
+    }
+
+    private boolean visit(Key key, Version version) {
+      if (!isLive(version)) {
+        extendRun(key, key.next(), 1);
+        return true;
+      }
+      endRun();
+      return tail.unapplied(key).isPresent() || offer(key, version);
+    }
+
+    private void extendRun(Key start, Key end, int length) {
+      runStart = runLength == 0 ? start : runStart;
+      runEnd = end;
+      runLength += length;
+    }
+
+    private void endRun() {
+      if (runLength >= RUN_LENGTH_MIN) {
+        gaps.subMap(runStart, runEnd).clear();
+        gaps.put(runStart, runEnd);
+      }
+      runLength = 0;
+    }
+  }
+}

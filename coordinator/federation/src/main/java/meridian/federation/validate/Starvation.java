@@ -1,0 +1,87 @@
+package meridian.federation.validate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.federation.entry.MemberIds;
+import meridian.model.Key;
+import meridian.model.Timestamp;
+import meridian.model.TxnPart;
+
+/// Notices when one member's locks keep another from a key. Short locks can overlap for ever, so
+/// their duration does not show that (rule Z7).
+final class Starvation {
+  static final long BAR_MILLIS = 3_000;
+  private static final long PATIENCE_MILLIS = 1_000;
+
+  /// @param isRelieved whether the holder was barred, at `since`. The wait then stays for twice the
+  ///   time of the bar, so a faulty waiter cannot bar anybody permanently
+  private record Wait(
+      int waiter, int holder, Key key, boolean isWrite, Timestamp since, boolean isRelieved) {
+    boolean isContinuedBy(TxnPart part) {
+      return !isRelieved
+          && waiter == MemberIds.memberOf(part.txn())
+          && (isWrite ? writes(part, key) : part.keys().anyMatch(keys -> keys.contains(key)));
+    }
+
+    static Wait read(Decoder in) {
+      return new Wait(in.u8(), in.u8(), in.key(), in.flag(), in.timestamp(), in.flag());
+    }
+
+    void write(Encoder out) {
+      out.u8(waiter).u8(holder).key(key).flag(isWrite).timestamp(since).flag(isRelieved);
+    }
+  }
+
+  /// At most one for each waiter and holder.
+  private final List<Wait> waits = new ArrayList<>();
+
+  Starvation copy() {
+    var copy = new Starvation();
+    copy.waits.addAll(waits);
+    return copy;
+  }
+
+  /// Records a NO for a locked key, and returns whether the holding member must now give way.
+  boolean refused(TxnPart part, int holder, Key key, Timestamp time) {
+    int waiter = MemberIds.memberOf(part.txn());
+    Optional<Wait> known =
+        waits.stream().filter(wait -> wait.waiter == waiter && wait.holder == holder).findFirst();
+    boolean isStarved =
+        known
+            .filter(
+                wait ->
+                    time.isAfter(wait.since.plusMillis(PATIENCE_MILLIS))
+                        && wait.isContinuedBy(part))
+            .isPresent();
+    if (waiter != holder && (known.isEmpty() || isStarved)) {
+      known.ifPresent(waits::remove);
+      waits.add(new Wait(waiter, holder, key, writes(part, key), time, isStarved));
+    }
+    return isStarved;
+  }
+
+  void accepted(TxnPart part) {
+    waits.removeIf(wait -> wait.isContinuedBy(part));
+  }
+
+  void expire(Timestamp time) {
+    waits.removeIf(wait -> time.isAfter(wait.since.plusMillis(2 * BAR_MILLIS)));
+  }
+
+  private static boolean writes(TxnPart part, Key key) {
+    return part.writes().stream().anyMatch(write -> write.key().equals(key));
+  }
+
+  static Starvation read(Decoder in) {
+    var starvation = new Starvation();
+    starvation.waits.addAll(in.list(Integer.MAX_VALUE, Wait::read));
+    return starvation;
+  }
+
+  void write(Encoder out) {
+    out.list(waits, Wait::write);
+  }
+}
