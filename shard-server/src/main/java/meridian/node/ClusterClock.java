@@ -61,11 +61,11 @@ public final class ClusterClock {
 
   private int servers;
   private final boolean isServer;
-  private final boolean isNew;
-  private final long reachedMicros;
+  private boolean isNew;
+  private long reachedMicros;
   private int othersForMajority;
   private final Map<NodeId, Heard> others = new TreeMap<>();
-  private NodeId self = NodeId.NONE;
+  private NodeId ownServer = NodeId.NONE;
   private UnaryOperator<NodeId> serverOf = UnaryOperator.identity();
 
   /// The largest limit in a log.
@@ -108,8 +108,10 @@ public final class ClusterClock {
   }
 
   /// Makes the nodes of one server count once, since they read the same clock (rule N25).
-  public void groupBy(NodeId self, UnaryOperator<NodeId> serverOf) {
-    this.self = self;
+  ///
+  /// @param serverOf must know every sibling before it is heard
+  public void groupBy(NodeId ownServer, UnaryOperator<NodeId> serverOf) {
+    this.ownServer = ownServer;
     this.serverOf = serverOf;
   }
 
@@ -121,11 +123,10 @@ public final class ClusterClock {
   /// Another node's clocks, as of when it sent something.
   public void heard(NodeId node, Stamp sent, Now now) {
     NodeId server = serverOf.apply(node);
-    // It may have been heard before the map listed it. A majority that was reached must remain.
-    if (!server.equals(node) && others.size() > othersForMajority && others.remove(node) != null) {
-      isCurrent = false;
-    }
-    if (server.equals(serverOf.apply(self))) {
+    if (server.equals(ownServer)) {
+      if (isNew && node.equals(ownServer) && sent.clock().isAfter(Timestamp.ZERO)) {
+        inherit(sent.clock());
+      }
       return;
     }
     Heard known = others.get(server);
@@ -133,6 +134,15 @@ public final class ClusterClock {
       others.put(server, new Heard(sent, now.monotonicMicros()));
       isCurrent = false;
     }
+  }
+
+  /// A new sibling continues from its first node's clock, as after a restart. Otherwise it would
+  /// ignore its share of the server's clients while one of three servers is down (rule N25).
+  private void inherit(Timestamp reached) {
+    isNew = false;
+    reachedMicros = reached.millis() * 1_000;
+    othersForMajority = Math.min(othersForMajority, servers / 2);
+    isCurrent = false;
   }
 
   /// All that a shard still writes has a timestamp above this one, says its log.

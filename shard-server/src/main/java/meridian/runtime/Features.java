@@ -1,8 +1,10 @@
 package meridian.runtime;
 
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import meridian.identity.Gatekeeper;
 import meridian.identity.Greeting;
@@ -13,6 +15,7 @@ import meridian.storage.Feature;
 /// is confirmed. Only the node's event loop changes it.
 public final class Features {
   private final Gatekeeper gatekeeper;
+  private final Map<NodeId, NodeId> serverOfSibling = new ConcurrentHashMap<>();
   private volatile Greeting greeting;
   private volatile Set<Feature> inUse;
   private volatile Optional<String> obstacle;
@@ -38,6 +41,16 @@ public final class Features {
 
   public boolean hasReplacedDisk(NodeId server) {
     return greeting.identity().roster().hasReplacedDisk(server);
+  }
+
+  /// Records the server that a sibling has named, before any of its messages arrives (rule N25).
+  public void addSibling(NodeId sibling, NodeId server) {
+    serverOfSibling.put(sibling, server);
+  }
+
+  /// The server that a peer has named, or else the peer itself. The map may not list it yet.
+  public NodeId serverOf(NodeId peer) {
+    return serverOfSibling.getOrDefault(peer, peer);
   }
 
   /// What keeps this server's disk from being confirmed, if it is not.

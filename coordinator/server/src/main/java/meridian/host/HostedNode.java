@@ -232,9 +232,8 @@ public final class HostedNode {
     MapKeeper map = new MapKeeper(config, features);
     shards.followListing(map::listsSelf);
     // A new sibling has no map yet.
-    shards
-        .clusterClock()
-        .groupBy(self, first.equals(self) ? map::serverOf : group.first().map()::serverOf);
+    MapKeeper listing = first.equals(self) ? map : group.first().map();
+    shards.clusterClock().groupBy(first, id -> listing.serverOf(features.serverOf(id)));
     shards.followFeeds(map.feeds()::current);
     Coordinator coordinator = coordinator(self, config, hlc, features, directory, map);
     ServerNode node = new ServerNode(shards, coordinator);
@@ -332,7 +331,7 @@ public final class HostedNode {
     MapKeeper map = new MapKeeper(config, features);
     CoordinatorNode node =
         new CoordinatorNode(coordinator(self, config, hlc, features, directory, map), hlc, servers);
-    node.clusterClock().groupBy(self, map::serverOf);
+    node.clusterClock().groupBy(self, id -> map.serverOf(features.serverOf(id)));
     Overseer overseer = Overseer.of(self, config.region(), node);
     NodeServer server =
         listen(

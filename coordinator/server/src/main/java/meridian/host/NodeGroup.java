@@ -62,7 +62,8 @@ public final class NodeGroup {
   }
 
   Colocation nextPlace() {
-    return new Colocation(started.size(), capacity, id -> named(id.toString()).isPresent());
+    return new Colocation(
+        started.size(), capacity, id -> named(id.toString()).isPresent(), serverOf(NodeId.NONE));
   }
 
   void add(HostedNode node) {

@@ -4,11 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.vertx.core.Future;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,14 +99,43 @@ class ServerNodesTest {
     }
   }
 
-  @Test
-  void aSiblingTakesAShardAndRunsUntilItIsRetired() throws Exception {
+  /// Creates the certificates, and returns a free port.
+  private int prepare() throws Exception {
     Authority.create(folder, "shop", Validity.ofDays(1))
         .signNode("first", "oregon", Optional.of(1L), List.of(), Validity.ofDays(1));
-    int port;
     try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = socket.getLocalPort();
+      return socket.getLocalPort();
     }
+  }
+
+  /// Each node gets fewer guesses than may wait, so only a shared queue overflows.
+  @Test
+  void theNodesShareThePasswordBackoff() throws Exception {
+    NodeGroup group = start(prepare(), 2);
+    await(
+        () ->
+            group.all().size() == 2 && group.all().getLast().map().map().node(SIBLING).isPresent());
+    group.first().addUser("ada", "the right password", true, List.of());
+    String wrong =
+        "Basic " + Base64.getEncoder().encodeToString("ada:wrong".getBytes(StandardCharsets.UTF_8));
+    List<Future<?>> guesses = new ArrayList<>();
+    for (HostedNode node : group.all()) {
+      var store = node.directory().store();
+      await(() -> store.areThereUsers() && store.users().isPresent());
+      for (int i = 0; i < 520; i++) {
+        guesses.add(
+            node.directory().logins().caller(Optional.of(wrong), Optional.empty(), "127.0.0.1"));
+      }
+    }
+    assertTrue(
+        guesses.stream()
+            .anyMatch(
+                guess -> String.valueOf(guess.cause()).contains("too many concurrent logins")));
+  }
+
+  @Test
+  void aSiblingTakesAShardAndRunsUntilItIsRetired() throws Exception {
+    int port = prepare();
     HostedNode grown = start(port, 2).first();
     grown
         .server()
@@ -114,6 +146,7 @@ class ServerNodesTest {
               return true;
             });
     await(() -> grown.map().map().replicasOf(SIBLING) == 1 && grown.view().replicas().size() == 2);
+    assertEquals(grown.server().self(), grown.server().features().serverOf(SIBLING));
     checkMonitoring(grown);
     stop();
     checkMissingDirectory(port);

@@ -75,12 +75,15 @@ final class ControlCluster extends Fleet {
     add(site);
   }
 
+  @Override
+  NodeId serverOf(NodeId node) {
+    return serverOfSibling.getOrDefault(node, node);
+  }
+
   /// The nodes in the same process as a node, including itself.
   List<NodeId> colocated(NodeId node) {
-    NodeId server = serverOfSibling.getOrDefault(node, node);
-    return nodes().stream()
-        .filter(any -> serverOfSibling.getOrDefault(any, any).equals(server))
-        .toList();
+    NodeId server = serverOf(node);
+    return nodes().stream().filter(any -> serverOf(any).equals(server)).toList();
   }
 
   /// A node is gone for good.

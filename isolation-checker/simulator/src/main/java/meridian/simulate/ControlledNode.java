@@ -172,7 +172,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
             (request, client) -> Optional.empty());
     if (!site.id().isServer()) {
       var alone = new CoordinatorNode(coordinator, hlc, plan.founders().size());
-      alone.clusterClock().groupBy(site.id(), id -> local().serverOf(id));
+      alone.clusterClock().groupBy(site.id(), cluster::serverOf);
       return alone;
     }
     long others = plan.founders().stream().filter(founder -> !founder.equals(site.id())).count();
@@ -188,7 +188,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
               new IdleShards.Policy(
                   1, boot.chance().split("idle").pick(List.of(50_000L, 500_000L))));
     }
-    server.shards().clusterClock().groupBy(site.id(), id -> local().serverOf(id));
+    server.shards().clusterClock().groupBy(cluster.serverOf(site.id()), cluster::serverOf);
     server.shards().followListing(() -> local().listsSelf());
     server.shards().followFeeds(() -> local().feeds().current());
     return new FirstSleep(

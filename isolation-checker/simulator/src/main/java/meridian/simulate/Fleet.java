@@ -203,4 +203,9 @@ abstract sealed class Fleet implements Observer, Topology permits Cluster, Contr
     }
     world.after(MEASURE_MICROS, this::measure);
   }
+
+  /// The server that runs a node. Real siblings name it when they connect.
+  NodeId serverOf(NodeId node) {
+    return node;
+  }
 }

@@ -15,9 +15,9 @@ import meridian.model.NodeId;
 /// @param position selects the event loop
 /// @param nodes the number of nodes among which memory is divided
 /// @param isLocal whether a node listens in this process now
-
-public record Colocation(int position, int nodes, Predicate<NodeId> isLocal) {
-  public static final Colocation NONE = new Colocation(0, 1, _ -> false);
+/// @param siblingOf the first node of the process; `NodeId.NONE` for that node itself
+public record Colocation(int position, int nodes, Predicate<NodeId> isLocal, NodeId siblingOf) {
+  public static final Colocation NONE = new Colocation(0, 1, _ -> false, NodeId.NONE);
 
   /// The part of the heap from which this node takes its budgets.
   public long heapBytes() {

@@ -29,7 +29,15 @@ record Handshake(PeerFrame.Hello us, Optional<Certificates> certificates, NodeCl
             .map(own -> claims.proof(own.chain().getFirst()))
             .orElse("");
     return new PeerFrame.Hello(
-        us.protocol(), us.node(), us.cluster(), us.region(), greeting, proof, us.life(), callee);
+        us.protocol(),
+        us.node(),
+        us.cluster(),
+        us.region(),
+        greeting,
+        proof,
+        us.life(),
+        callee,
+        us.siblingOf());
   }
 
   /// What is wrong with a node that opens a stream or answers on one, if anything.

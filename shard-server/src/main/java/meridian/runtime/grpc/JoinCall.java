@@ -68,6 +68,7 @@ public final class JoinCall {
             Greeting.of(Set.of(), true, NodeIdentity.RELEASED),
             "",
             0,
+            NodeId.NONE,
             NodeId.NONE);
     stream.offer(PeerFrame.ofJoin(hello, wanted));
   }

@@ -240,7 +240,8 @@ public final class NodeServer {
             setup.features.greeting(),
             "",
             new SecureRandom().nextLong(),
-            NodeId.NONE);
+            NodeId.NONE,
+            setup.colocation.siblingOf());
     peers =
         new Peers(
             hello,

@@ -80,6 +80,7 @@ record PeerFrame(
   /// @param proof that the certificate of this connection is the node's; see `NodeClaims`
   /// @param life drawn at each start of the process; 0 from an earlier release
   /// @param callee the server that the sender has dialled, or `NodeId.NONE`
+  /// @param siblingOf the server that runs the sender if that is a sibling, or `NodeId.NONE`
   record Hello(
       int protocol,
       NodeId node,
@@ -88,7 +89,8 @@ record PeerFrame(
       Greeting greeting,
       String proof,
       long life,
-      NodeId callee) {}
+      NodeId callee,
+      NodeId siblingOf) {}
 
   static PeerFrame decode(byte[] bytes) throws BadMessage {
     return WireReader.readAll(
@@ -242,6 +244,7 @@ record PeerFrame(
     if (!hello.greeting().identity().isReleased()) {
       out.message(11, hello.greeting().identity(), PeerFrame::identity);
     }
+    ModelCodec.node(out, 12, hello.siblingOf());
   }
 
   private static Hello hello(WireReader in) throws BadMessage {
@@ -256,11 +259,12 @@ record PeerFrame(
     long life = in.fixed(9);
     NodeId callee = ModelCodec.node(in, 10);
     NodeIdentity identity = in.optional(11, PeerFrame::identity).orElse(NodeIdentity.RELEASED);
+    NodeId siblingOf = ModelCodec.node(in, 12);
     if (!Stream.concat(known.stream(), inUse.stream()).allMatch(LABEL.asMatchPredicate())) {
       throw new BadMessage("the label of a feature is not a word");
     }
     var greeting = new Greeting(known, inUse, isNew, identity);
-    return new Hello(protocol, node, cluster, region, greeting, proof, life, callee);
+    return new Hello(protocol, node, cluster, region, greeting, proof, life, callee, siblingOf);
   }
 
   private static void identity(WireWriter out, NodeIdentity identity) {

@@ -375,6 +375,9 @@ final class Peers {
 
   private PeerLink opened(
       Map<NodeId, PeerLink> links, PeerFrame.Hello ours, PeerFrame.Hello them, FrameStream stream) {
+    if (them.node().isServer() && them.siblingOf().isServer()) {
+      features.addSibling(them.node(), them.siblingOf());
+    }
     PeerLink link = new PeerLink(ours, them, stream, wan, loop.nettyEventLoop(), meters);
     PeerLink before = links.put(them.node(), link);
     rejections.streamOpened();

@@ -101,6 +101,7 @@ class NodeServerTest {
                 knowsNothing,
                 "",
                 0,
+                NodeId.NONE,
                 NodeId.NONE)));
     Nodes.await(() -> server.peers().containsKey(COORDINATOR));
     server.useWithoutAsking(Feature.CLOCK_RULES).await(10, TimeUnit.SECONDS);

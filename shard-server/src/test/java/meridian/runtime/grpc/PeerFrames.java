@@ -27,7 +27,8 @@ public final class PeerFrames {
             Greeting.of(Set.of(), true, NodeIdentity.member(new NodeId(2), 4, 5)),
             "ab",
             6,
-            new NodeId(1));
+            new NodeId(1),
+            new NodeId(7));
     WireWriter messages = new WireWriter();
     PeerFrame.add(messages, message);
     return List.of(
