@@ -210,6 +210,9 @@ class FalseAlarmTest {
 
     /// A reader keeps LMDB from reusing pages, so the lists of free pages accumulate.
     private void commitBesideAReader() {
+      // Enlarging the map would wait for the reader, which is this thread.
+      cells.close();
+      cells = LmdbCells.open(live, new MapLimits(limits.bytesMax(), limits.bytesMax()));
       int commits = random.nextInt(5) == 0 ? 100 : 3;
       var _ =
           cells.read(
