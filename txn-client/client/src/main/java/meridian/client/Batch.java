@@ -39,7 +39,12 @@ public final class Batch {
   private sealed interface Write {
     Key key();
 
-    record Put(Key key, Optional<Value> value, Lifetime lifetime) implements Write {}
+    record Put(Key key, Optional<Value> value, Lifetime lifetime) implements Write {
+      @SuppressWarnings("EffectivelyPrivate") // public in released class files
+      public Put(Key key, Optional<Value> value) {
+        this(key, value, Lifetime.none());
+      }
+    }
 
     record Add(Key key, long delta) implements Write {}
   }
@@ -60,7 +65,7 @@ public final class Batch {
 
   /// Sets the value of a key.
   public Batch put(Key key, Value value) {
-    writes.add(new Write.Put(key, Optional.of(value), Lifetime.none()));
+    writes.add(new Write.Put(key, Optional.of(value)));
     return this;
   }
 
@@ -78,7 +83,7 @@ public final class Batch {
 
   /// Deletes a key if it exists.
   public Batch delete(Key key) {
-    writes.add(new Write.Put(key, Optional.empty(), Lifetime.none()));
+    writes.add(new Write.Put(key, Optional.empty()));
     return this;
   }
 
