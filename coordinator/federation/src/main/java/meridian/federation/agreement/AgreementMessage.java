@@ -1,5 +1,6 @@
 package meridian.federation.agreement;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import meridian.chain.Decoder;
@@ -17,6 +18,7 @@ import meridian.federation.block.QuorumCertificate;
 import meridian.federation.block.SignedVote;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Formats;
 import meridian.federation.membership.View;
 import meridian.model.NodeId;
 import meridian.model.Value;
@@ -102,6 +104,19 @@ public sealed interface AgreementMessage {
   /// Consecutive committed blocks.
   record ChainReply(List<CommittedBlock> blocks) implements AgreementMessage {
     public static final int BLOCKS_MAX = 64;
+
+    /// Only the last block may have a configuration, which takes up to ten times its size in
+    /// memory.
+    private static ChainReply readFields(Decoder in) {
+      List<CommittedBlock> blocks = new ArrayList<>();
+      for (int left = in.count(BLOCKS_MAX); left > 0; left--) {
+        blocks.add(CommittedBlock.read(in));
+        Formats.require(
+            left == 1 || !blocks.getLast().block().header().endsConfiguration(),
+            "a reply continues after the end of a configuration");
+      }
+      return new ChainReply(blocks);
+    }
   }
 
   /// Asks for an uncommitted block that a new view builds on.
@@ -134,7 +149,7 @@ public sealed interface AgreementMessage {
       case 4 -> new Status(View.read(in), in.u63());
       case 5 -> ViewChange.readFields(in);
       case 6 -> new FetchChain(in.u63());
-      case 7 -> new ChainReply(in.list(ChainReply.BLOCKS_MAX, CommittedBlock::read));
+      case 7 -> ChainReply.readFields(in);
       case 8 -> new FetchBlock(Hash.read(in));
       case 9 -> new BlockReply(Block.read(in));
       case 10 -> new Accusation(Evidence.read(in));

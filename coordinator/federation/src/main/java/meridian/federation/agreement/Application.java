@@ -44,6 +44,11 @@ public interface Application {
     return 0;
   }
 
+  /// Whether applied blocks fill the memory until they are stored.
+  default boolean isFull() {
+    return false;
+  }
+
   /// Discards all speculative blocks. Their requests wait again.
   void rewind();
 

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import meridian.chain.Hash;
 import meridian.chain.MerkleTree;
 import meridian.federation.agreement.AgreementRecord.Accepted;
@@ -16,10 +17,18 @@ import meridian.federation.block.CommitProof;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.block.Header;
 import meridian.federation.block.QuorumCertificate;
+import meridian.federation.membership.Committee;
+import meridian.federation.membership.Configuration;
+import meridian.model.NodeId;
 
 /// The applied chain and the uncommitted blocks above it. Keeps the application's speculative state
 /// on one branch.
 final class BlockTree {
+  private static final long ENTRY_OVERHEAD_BYTES = 48;
+
+  /// Covers a configuration of the largest size that consists of empty prefixes.
+  private static final long CONFIGURATION_HEAP_BYTES = 10L * Configuration.BYTES_MAX;
+
   private record Link(Block block, ChainHead head) {}
 
   private final Application application;
@@ -27,6 +36,7 @@ final class BlockTree {
   private final Map<Hash, Block> uncommitted = new LinkedHashMap<>();
   private final Deque<Link> speculative = new ArrayDeque<>();
   private ChainHead applied;
+  private boolean hasChanged;
 
   BlockTree(ChainHead applied, Application application, Host host) {
     this.applied = applied;
@@ -50,6 +60,31 @@ final class BlockTree {
     return bytes;
   }
 
+  /// The most memory that a block takes before it is validated.
+  static long untrustedBytes(Block block) {
+    return block.sizeBytes()
+        + ENTRY_OVERHEAD_BYTES * block.entries().size()
+        + (block.header().endsConfiguration() ? CONFIGURATION_HEAP_BYTES : 0);
+  }
+
+  /// Charges each uncommitted block to its leader, and the speculative state to that of the tip.
+  void charge(BlockBudget budget, Committee committee) {
+    if (hasChanged) {
+      hasChanged = false;
+      Map<NodeId, Long> bytes = new TreeMap<>();
+      bytes.put(committee.leader(tip().header().view()), speculativeBytes());
+      for (Block block : uncommitted.values()) {
+        bytes.merge(committee.leader(block.header().view()), block.sizeBytes(), Long::sum);
+      }
+      budget.setAccepted(committee.shard(), bytes);
+    }
+  }
+
+  /// Whether the application must store what it has applied before it gets more.
+  boolean isApplicationFull() {
+    return application.isFull();
+  }
+
   Optional<Block> find(Hash hash) {
     return Optional.ofNullable(uncommitted.get(hash));
   }
@@ -63,6 +98,7 @@ final class BlockTree {
 
   /// Adds a block without writing it, and returns whether it is new.
   boolean restore(Block block) {
+    hasChanged = true;
     return block.height() > applied.height()
         && uncommitted.putIfAbsent(block.header().hash(), block) == null;
   }
@@ -116,12 +152,14 @@ final class BlockTree {
   }
 
   void rewind() {
+    hasChanged = true;
     speculative.clear();
     application.rewind();
   }
 
   /// Applies the child of the applied block.
   void apply(CommittedBlock committed) {
+    hasChanged = true;
     Block block = committed.block();
     if (!speculative.isEmpty() && !speculative.getFirst().block().header().equals(block.header())) {
       rewind();

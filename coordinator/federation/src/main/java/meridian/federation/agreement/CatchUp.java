@@ -90,6 +90,9 @@ final class CatchUp {
 
   void onChain(NodeId from, List<CommittedBlock> chain, Now now) {
     for (CommittedBlock next : chain) {
+      if (state.blocks().isApplicationFull()) {
+        return; // Small blocks can compute large values. The rest is fetched again.
+      }
       if (next.block().height() != state.height() + 1) {
         continue;
       }

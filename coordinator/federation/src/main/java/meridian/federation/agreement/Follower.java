@@ -23,9 +23,16 @@ final class Follower {
   private final Application application;
   private final Voter voter;
   private final Pacemaker pacemaker;
+  private final BlockBudget budget;
   private final NavigableMap<Long, PrePrepare> waiting = new TreeMap<>();
 
-  Follower(ReplicaState state, Application application, Voter voter, Pacemaker pacemaker) {
+  Follower(
+      ReplicaState state,
+      Application application,
+      Voter voter,
+      Pacemaker pacemaker,
+      BlockBudget budget) {
+    this.budget = budget;
     this.state = state;
     this.application = application;
     this.voter = voter;
@@ -50,9 +57,7 @@ final class Follower {
     if (!isObsolete(block)) {
       waiting.putIfAbsent(block.height(), proposal);
     }
-    while (waiting.size() > 1
-        && waiting.values().stream().map(PrePrepare::block).mapToLong(Block::sizeBytes).sum()
-            > PIPELINE_BYTES_MAX) {
+    while (waiting.size() > 1 && waitingBytes() > PIPELINE_BYTES_MAX) {
       waiting.pollLastEntry();
     }
   }
@@ -72,6 +77,21 @@ final class Follower {
       }
       dropObsolete();
     }
+    while (!budget.keepsWaiting(state.committee().shard(), state.leader(), waitingBytes())) {
+      waiting.pollLastEntry(); // The leader sends it again.
+    }
+  }
+
+  private long waitingBytes() {
+    return waiting.values().stream()
+        .map(PrePrepare::block)
+        .mapToLong(BlockTree::untrustedBytes)
+        .sum();
+  }
+
+  private boolean hasBudget() {
+    state.blocks().charge(budget, state.committee());
+    return budget.mayValidate(state.leader());
   }
 
   private boolean isReady(Block block, Now now) {
@@ -80,6 +100,7 @@ final class Follower {
         && block.height() == state.tipHeight() + 1
         && block.height() <= state.height() + PIPELINE_BLOCKS_MAX
         && !isEarly(block, now)
+        && hasBudget()
         && state.blocks().moveTo(state.votingTip())
         && state.blocks().speculativeBytes() < PIPELINE_BYTES_MAX;
   }

@@ -35,6 +35,7 @@ public final class PbftReplica implements Agreement {
   private final Follower follower;
   private final Proposer proposer;
   private final ViewChanger viewChanger;
+  private final BlockBudget budget;
 
   /// Creates a replica whose application has applied the chain up to `applied`.
   public PbftReplica(
@@ -43,14 +44,16 @@ public final class PbftReplica implements Agreement {
       Signer signer,
       ChainHead applied,
       Application application,
-      Host host) {
+      Host host,
+      BlockBudget budget) {
+    this.budget = budget;
     state = new ReplicaState(domain, self, signer, applied, application, host);
     peers = new Peers(state, host);
     voter = new Voter(state, peers);
     catchUp = new CatchUp(state, peers, host);
     pacemaker = new Pacemaker(state, application, peers, catchUp);
-    follower = new Follower(state, application, voter, pacemaker);
-    proposer = new Proposer(state, application, voter);
+    follower = new Follower(state, application, voter, pacemaker, budget);
+    proposer = new Proposer(state, application, voter, budget);
     viewChanger = new ViewChanger(state, application, peers, voter, pacemaker, catchUp);
   }
 
@@ -85,6 +88,7 @@ public final class PbftReplica implements Agreement {
     }
     viewChanger.advance(now);
     follower.advance(now);
+    state.blocks().charge(budget, state.committee());
   }
 
   @Override
@@ -95,6 +99,7 @@ public final class PbftReplica implements Agreement {
     proposer.tick(now);
     voter.tick(now);
     catchUp.tick(now);
+    state.blocks().charge(budget, state.committee());
   }
 
   @Override

@@ -10,6 +10,7 @@ import meridian.federation.block.ChainHead;
 import meridian.federation.block.Contents;
 import meridian.federation.block.Header;
 import meridian.federation.membership.View;
+import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.node.Now;
 
@@ -25,6 +26,7 @@ final class Proposer {
   private final ReplicaState state;
   private final Application application;
   private final Voter voter;
+  private final BlockBudget budget;
 
   /// When each uncommitted block was proposed, by height.
   private final NavigableMap<Long, Long> inFlight = new TreeMap<>();
@@ -36,7 +38,8 @@ final class Proposer {
   private long proposedAtMicros = -IDLE_MICROS;
   private View view;
 
-  Proposer(ReplicaState state, Application application, Voter voter) {
+  Proposer(ReplicaState state, Application application, Voter voter, BlockBudget budget) {
+    this.budget = budget;
     this.state = state;
     this.application = application;
     this.voter = voter;
@@ -48,11 +51,17 @@ final class Proposer {
   }
 
   void tick(Now now) {
+    ShardId shard = state.committee().shard();
     if (!state.leader().equals(state.self()) || !state.isVoting() || !state.isEstablished()) {
+      budget.withdraw(shard);
       return;
     }
     measureLatency(now);
     while (hasRoom(now)) {
+      state.blocks().charge(budget, state.committee());
+      if (!budget.mayPropose(shard, state.self())) {
+        return;
+      }
       ChainHead tip = state.blocks().tip();
       Timestamp time = timeAfter(tip.header(), now);
       boolean isDue = now.monotonicMicros() - proposedAtMicros >= IDLE_MICROS;
@@ -69,6 +78,7 @@ final class Proposer {
       state.blocks().push(block);
       voter.propose(block, List.of(), now);
     }
+    budget.withdraw(shard);
   }
 
   private void measureLatency(Now now) {

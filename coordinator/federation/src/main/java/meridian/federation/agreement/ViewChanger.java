@@ -30,7 +30,8 @@ final class ViewChanger {
   /// Each replica's latest valid view change for a view that this replica leads.
   private final Map<NodeId, ViewChange> received = new TreeMap<>();
 
-  /// A justified proposal that waits for missing blocks or for the clock.
+  /// A justified proposal that waits for missing blocks or for the clock. Its block has only the
+  /// header, since this replica derives the contents.
   private Optional<PrePrepare> waiting = Optional.empty();
 
   private Optional<View> announced = Optional.empty();
@@ -81,7 +82,10 @@ final class ViewChanger {
       }
       state.enter(view);
       if (voter.acceptLeaderVote(from, proposal.vote(), now)) {
-        waiting = Optional.of(proposal);
+        waiting =
+            Optional.of(
+                withBlock(
+                    proposal, new Block(proposal.block().header(), List.of(), Optional.empty())));
       }
     } else if (view.equals(state.view())) {
       voter.acceptLeaderVote(from, proposal.vote(), now);
@@ -158,9 +162,10 @@ final class ViewChanger {
     }
     waiting = Optional.empty();
     Timestamp time = Timestamp.max(block.header().time(), state.blocks().tip().header().time());
-    if (derive(proposal.viewChanges(), time).header().equals(block.header())) {
-      pushIfNew(block);
-      voter.prepare(proposal, now);
+    Block derived = derive(proposal.viewChanges(), time);
+    if (derived.header().equals(block.header())) {
+      pushIfNew(derived);
+      voter.prepare(withBlock(proposal, derived), now);
     } else {
       state.blocks().rewind();
       pacemaker.rejectLeader(now);
@@ -199,5 +204,13 @@ final class ViewChanger {
     if (block.header().view().equals(state.view())) {
       state.blocks().push(block);
     }
+    // A view change cannot wait for the budget, so large results are computed again at the commit.
+    if (state.blocks().speculativeBytes() > ShardUsage.RESERVED_BYTES) {
+      state.blocks().rewind();
+    }
+  }
+
+  private static PrePrepare withBlock(PrePrepare proposal, Block block) {
+    return new PrePrepare(proposal.view(), block, proposal.signature(), proposal.viewChanges());
   }
 }

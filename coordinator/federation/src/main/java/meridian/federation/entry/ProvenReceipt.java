@@ -18,6 +18,7 @@ import meridian.model.Value;
 public record ProvenReceipt(Receipt receipt, int index, List<Hash> path, CommitProof proof) {
   private static final int OVERHEAD_BYTES = 2_048;
   private static final long INPUT_OVERHEAD_BYTES = 128;
+  private static final long PARTICIPANT_BYTES = 24;
 
   /// All receipts of a block.
   public static List<ProvenReceipt> allIn(CommittedBlock committed) {
@@ -50,10 +51,12 @@ public record ProvenReceipt(Receipt receipt, int index, List<Hash> path, CommitP
   /// About how much memory it takes.
   public long sizeBytes() {
     return OVERHEAD_BYTES
+        + PARTICIPANT_BYTES * receipt.participants().size()
         + switch (receipt.vote()) {
           case Decision.Commit yes ->
               yes.inputs().sizeBytes() + INPUT_OVERHEAD_BYTES * yes.inputs().values().size();
-          case Decision.Abort no -> no.reason().key().map(Key::size).orElse(0);
+          case Decision.Abort no ->
+              no.reason().key().map(Key::size).orElse(0) + 2L * no.reason().detail().length();
         };
   }
 

@@ -97,6 +97,8 @@ public final class FastVoter {
     }
     // Only an applied block of this view ensures that the next view starts from one (rule Y4).
     if (!agreement.isVoting() || !applied.view().equals(agreement.view())) {
+      // No budget counts the decoded entries of an earlier view.
+      hasNewCandidates |= entries.update(List.of());
       return;
     }
     if (entries.update(agreement.prepared()) || hasNewCandidates) {

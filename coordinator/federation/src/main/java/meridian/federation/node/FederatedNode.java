@@ -24,7 +24,7 @@ import meridian.federation.proxy.HeightMessage;
 import meridian.federation.proxy.RequestProxy;
 import meridian.federation.replica.ConfigurationLog;
 import meridian.federation.replica.FederatedReplica;
-import meridian.federation.replica.QueueBudget;
+import meridian.federation.replica.MemoryBudget;
 import meridian.federation.replica.ReplicaMessage;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -93,7 +93,7 @@ public final class FederatedNode implements Node {
     this.random = random;
     this.sync = new ConfigurationSync(identity, seed, configurations());
     this.policy = new ClientPolicy(identity.first(), identity.member().number());
-    var budget = new QueueBudget();
+    var budget = new MemoryBudget();
     for (ShardId shard : identity.shards()) {
       var replica =
           new FederatedReplica(

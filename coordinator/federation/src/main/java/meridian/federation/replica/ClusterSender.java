@@ -55,12 +55,17 @@ final class ClusterSender {
   /// For each member, the last of its transactions that was asked about.
   private final Map<Integer, TxnId> askedThrough = new TreeMap<>();
 
-  ClusterSender(Validator validator, SubmissionPool pool, HeaderTree headers, ReplicaHost host) {
+  ClusterSender(
+      Validator validator,
+      SubmissionPool pool,
+      HeaderTree headers,
+      ReplicaHost host,
+      MemoryBudget budget) {
     this.headers = headers;
     this.validator = validator;
     this.pool = pool;
     this.host = host;
-    this.inbox = new ReceiptInbox(validator, pool);
+    this.inbox = new ReceiptInbox(validator, pool, budget);
   }
 
   void applied(CommittedBlock committed, BlockEffects effects) {

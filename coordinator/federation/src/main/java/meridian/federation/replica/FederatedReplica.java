@@ -50,7 +50,7 @@ public final class FederatedReplica {
   private final Configuration first;
   private final Records records;
   private final StateReader reader;
-  private final QueueBudget budget;
+  private final MemoryBudget budget;
   private final Listener listener;
   private final ReplicaHost host;
   private final ManifestStore manifests;
@@ -74,7 +74,7 @@ public final class FederatedReplica {
       Signer signer,
       Records records,
       StateReader reader,
-      QueueBudget budget,
+      MemoryBudget budget,
       Listener listener) {
     this.domain = domain;
     this.first = first;
@@ -82,7 +82,7 @@ public final class FederatedReplica {
     this.reader = reader;
     this.budget = budget;
     this.listener = listener;
-    this.host = new ReplicaHost(shard, self, signer, records);
+    this.host = new ReplicaHost(shard, self, signer, records, budget);
     this.manifests = new ManifestStore(records, reader, shard);
     this.running = load();
     this.isNew = appliedHeight() == 0 && !first.hasVoter(self, signer.publicKey());
@@ -158,6 +158,9 @@ public final class FederatedReplica {
         host.discard();
         damaged(damage);
       }
+    }
+    if (isRecovering()) {
+      budget.release(host.shard());
     }
     host.release();
   }

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import meridian.federation.agreement.ShardUsage;
 import meridian.federation.entry.MemberIds;
 import meridian.federation.entry.ProvenReceipt;
 import meridian.federation.entry.Submission;
@@ -19,17 +20,22 @@ import meridian.storage.Tables;
 /// Turns the receipts of other shards into decisions and fences (rules Z1, Z4). It may drop any,
 /// because a prepared shard asks again.
 final class ReceiptInbox {
-  private static final long MEMBER_BYTES_MAX = 8L * 1024 * 1024;
+  /// In all shards of the server. Receipts that precede this shard's vote get only half, so that
+  /// they cannot keep a prepared transaction from its decision.
+  static final long MEMBER_BYTES_MAX = 16L * 1024 * 1024;
+
   private static final long KEEP_MICROS = 3_000_000;
 
   private record Gathered(long sinceMicros, SortedMap<ShardId, ProvenReceipt> receipts) {}
 
   private final Validator validator;
   private final SubmissionPool pool;
+  private final MemoryBudget budget;
   private final SequencedMap<TxnId, Gathered> gathered = new LinkedHashMap<>();
   private final Map<Integer, Long> bytesByMember = new TreeMap<>();
 
-  ReceiptInbox(Validator validator, SubmissionPool pool) {
+  ReceiptInbox(Validator validator, SubmissionPool pool, MemoryBudget budget) {
+    this.budget = budget;
     this.validator = validator;
     this.pool = pool;
   }
@@ -37,7 +43,8 @@ final class ReceiptInbox {
   void receive(ProvenReceipt proven, Now now) {
     TxnId txn = proven.receipt().txn();
     int member = MemberIds.memberOf(txn);
-    if (!validator.state().prepared().containsKey(txn)) {
+    boolean isPrepared = validator.state().prepared().containsKey(txn);
+    if (!isPrepared) {
       var fence = new Submission.Fence(proven);
       if (validator.eligibility(fence) == Eligibility.READY) {
         pool.addProof(member, fence, now);
@@ -50,10 +57,12 @@ final class ReceiptInbox {
     Gathered known =
         gathered.computeIfAbsent(txn, _ -> new Gathered(now.monotonicMicros(), new TreeMap<>()));
     if (known.receipts.putIfAbsent(proven.shard(), proven) == null) {
-      bytesByMember.merge(member, proven.sizeBytes(), Long::sum);
+      charge(member, proven.sizeBytes());
     }
     decideIfPossible(txn, now);
-    if (bytesByMember.getOrDefault(member, 0L) > MEMBER_BYTES_MAX) {
+    long limit = isPrepared ? MEMBER_BYTES_MAX : MEMBER_BYTES_MAX / 2;
+    if (bytesByMember.getOrDefault(member, 0L) > ShardUsage.RESERVED_BYTES
+        && budget.receipts(member).total() > limit) {
       drop(txn);
     }
   }
@@ -77,9 +86,7 @@ final class ReceiptInbox {
       known
           .receipts
           .values()
-          .forEach(
-              proven ->
-                  bytesByMember.merge(MemberIds.memberOf(txn), -proven.sizeBytes(), Long::sum));
+          .forEach(proven -> charge(MemberIds.memberOf(txn), -proven.sizeBytes()));
     }
   }
 
@@ -88,5 +95,11 @@ final class ReceiptInbox {
         && now.monotonicMicros() - gathered.firstEntry().getValue().sinceMicros > KEEP_MICROS) {
       drop(gathered.firstEntry().getKey());
     }
+  }
+
+  private void charge(int member, long bytes) {
+    budget
+        .receipts(member)
+        .set(validator.state().shard(), bytesByMember.merge(member, bytes, Long::sum));
   }
 }

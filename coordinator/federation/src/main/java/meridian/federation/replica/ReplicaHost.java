@@ -12,6 +12,7 @@ import meridian.federation.agreement.AgreementMessage;
 import meridian.federation.agreement.AgreementRecord;
 import meridian.federation.agreement.BlockStore;
 import meridian.federation.agreement.Host;
+import meridian.federation.archive.ArchiveMessage;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.block.Evidence;
 import meridian.federation.entry.Request;
@@ -41,6 +42,7 @@ final class ReplicaHost implements Host, FastHost, Recovery.Environment {
   private final Signer signer;
   private final BlockStore blocks;
   private final Table evidence;
+  private final MemoryBudget budget;
   private final List<AgreementRecord> heldRecords = new ArrayList<>();
   private final List<Effects.Send> heldSends = new ArrayList<>();
   private final SortedMap<NodeId, Long> wrongShares = new TreeMap<>();
@@ -48,7 +50,8 @@ final class ReplicaHost implements Host, FastHost, Recovery.Environment {
   private Effects out = new Effects();
   private boolean isFlushing;
 
-  ReplicaHost(ShardId shard, NodeId self, Signer signer, Records records) {
+  ReplicaHost(ShardId shard, NodeId self, Signer signer, Records records, MemoryBudget budget) {
+    this.budget = budget;
     this.shard = shard;
     this.self = self;
     this.signer = signer;
@@ -84,7 +87,25 @@ final class ReplicaHost implements Host, FastHost, Recovery.Environment {
   }
 
   void send(NodeId to, ReplicaMessage message) {
+    if (isFetched(message)) {
+      if (!mayServe(to)) {
+        return;
+      }
+      budget.replied(to, ReplicaCodec.encode(message).length);
+    }
     heldSends.add(new Effects.Send(to, message));
+  }
+
+  boolean mayServe(NodeId peer) {
+    return budget.allowsReply(peer, now);
+  }
+
+  /// Whether a small request can cause this message, and the message can be large.
+  private static boolean isFetched(ReplicaMessage message) {
+    return message instanceof ReplicaMessage.Consensus(_, AgreementMessage.ChainReply _)
+        || message instanceof ReplicaMessage.Consensus(_, AgreementMessage.BlockReply _)
+        || message instanceof ReplicaMessage.Archival(_, ArchiveMessage.Reply _)
+        || (message instanceof ReplicaMessage.StateReply state && state.reply().body().isPresent());
   }
 
   /// Sends submissions to some replicas, except to this one.

@@ -5,6 +5,7 @@ import meridian.federation.agreement.Agreement;
 import meridian.federation.agreement.AgreementMessage;
 import meridian.federation.agreement.PbftReplica;
 import meridian.federation.archive.Archive;
+import meridian.federation.archive.ArchiveMessage;
 import meridian.federation.block.ChainHead;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.entry.Approval;
@@ -44,7 +45,7 @@ final class RunningReplica {
       Records records,
       ManifestStore manifests,
       ReplicaHost host,
-      QueueBudget budget,
+      MemoryBudget budget,
       FederatedReplica.Listener listener) {
     this.validator = validator;
     this.host = host;
@@ -54,8 +55,8 @@ final class RunningReplica {
     this.own = new OwnRequests(validator, pool, host);
     this.headers = new HeaderTree(records, host.shard());
     this.configurations = new ConfigurationLog(records);
-    this.relays = new ClusterSender(validator, pool, headers, host);
-    this.keeper = new StateKeeper(validator, manifests, host);
+    this.relays = new ClusterSender(validator, pool, headers, host, budget);
+    this.keeper = new StateKeeper(validator, manifests, host, budget.unflushed());
     this.server = new StateServer(validator, records);
     this.fastPath = new FastPath(validator, records, host);
     this.archive =
@@ -69,8 +70,9 @@ final class RunningReplica {
             host.self(),
             host.signer(),
             validator.applied().head(),
-            new ShardApplication(validator, pool, own, fastPath.voter(), host, this::apply),
-            host);
+            new ShardApplication(validator, pool, own, fastPath.voter(), keeper, host, this::apply),
+            host,
+            budget.blocks());
   }
 
   void start(Now now) {
@@ -80,6 +82,9 @@ final class RunningReplica {
 
   void receive(NodeId from, ReplicaMessage message, Now now) {
     switch (message) {
+      case ReplicaMessage.Consensus(_, AgreementMessage.FetchChain _),
+          ReplicaMessage.Archival(_, ArchiveMessage.Fetch _)
+          when !host.mayServe(from) -> {}
       case ReplicaMessage.Archival archival -> archive.receive(from, archival.message(), now);
       case ReplicaMessage.Consensus(_, AgreementMessage.FetchChain(long height))
           when !host.blocks().has(height) ->

@@ -32,6 +32,7 @@ final class ShardApplication implements Application {
   private final SubmissionPool pool;
   private final OwnRequests own;
   private final FastVoter fastVoter;
+  private final StateKeeper keeper;
   private final ReplicaHost host;
   private final BiConsumer<CommittedBlock, ChainHead> applier;
   private long retryAtMicros;
@@ -42,12 +43,14 @@ final class ShardApplication implements Application {
       SubmissionPool pool,
       OwnRequests own,
       FastVoter fastVoter,
+      StateKeeper keeper,
       ReplicaHost host,
       BiConsumer<CommittedBlock, ChainHead> applier) {
     this.validator = validator;
     this.pool = pool;
     this.own = own;
     this.fastVoter = fastVoter;
+    this.keeper = keeper;
     this.host = host;
     this.applier = applier;
   }
@@ -89,6 +92,11 @@ final class ShardApplication implements Application {
   @Override
   public long computedBytes() {
     return validator.computedBytes();
+  }
+
+  @Override
+  public boolean isFull() {
+    return keeper.isFull();
   }
 
   @Override

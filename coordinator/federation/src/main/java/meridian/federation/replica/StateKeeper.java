@@ -1,5 +1,6 @@
 package meridian.federation.replica;
 
+import meridian.federation.agreement.ShardUsage;
 import meridian.federation.block.Header;
 import meridian.federation.transfer.Manifest;
 import meridian.federation.transfer.ManifestStore;
@@ -15,6 +16,8 @@ final class StateKeeper {
   private static final long FLUSH_MICROS = 5_000_000;
   private static final long FLUSH_BYTES = 8L * 1024 * 1024;
   private static final long BUFFER_BYTES_MAX = 4 * FLUSH_BYTES;
+  private static final long SERVER_FLUSH_BYTES = 4 * FLUSH_BYTES;
+  private static final long SERVER_BYTES_MAX = 3 * SERVER_FLUSH_BYTES;
   private static final long FORGET_MICROS = 50_000;
 
   private final Validator validator;
@@ -22,12 +25,16 @@ final class StateKeeper {
   private final ManifestStore manifests;
   private final ReplicaHost host;
   private final Forgetting forgetting;
+  private final ShardUsage serverUsage;
+  private long flushingBytes;
   private long flushedSlot;
   private long computedBytes;
   private long flushAtMicros;
   private long forgetAtMicros;
 
-  StateKeeper(Validator validator, ManifestStore manifests, ReplicaHost host) {
+  StateKeeper(
+      Validator validator, ManifestStore manifests, ReplicaHost host, ShardUsage serverUsage) {
+    this.serverUsage = serverUsage;
     this.validator = validator;
     this.state = validator.state();
     this.manifests = manifests;
@@ -38,6 +45,7 @@ final class StateKeeper {
 
   void applied(Header header, BlockEffects effects) {
     computedBytes += effects.computedBytes();
+    reportUsage();
     if (effects.collects()) {
       forgetting.risen();
     }
@@ -48,7 +56,11 @@ final class StateKeeper {
 
   /// Whether the state store is so far behind that the replica must take no more blocks.
   boolean isFull() {
-    return unflushedBytes() > BUFFER_BYTES_MAX;
+    return unflushedBytes() > BUFFER_BYTES_MAX || serverUsage.total() > SERVER_BYTES_MAX;
+  }
+
+  private void reportUsage() {
+    serverUsage.set(host.shard(), unflushedBytes() + (host.isFlushing() ? flushingBytes : 0));
   }
 
   /// The store's own estimate misses the overhead of many small results.
@@ -62,8 +74,12 @@ final class StateKeeper {
       forgetting.tick(now);
       validator.index().forget(validator.settlement());
     }
-    boolean isDue = now.monotonicMicros() >= flushAtMicros || unflushedBytes() >= FLUSH_BYTES;
+    reportUsage();
+    long flushBytes =
+        serverUsage.total() < SERVER_FLUSH_BYTES ? FLUSH_BYTES : ShardUsage.RESERVED_BYTES;
+    boolean isDue = now.monotonicMicros() >= flushAtMicros || unflushedBytes() >= flushBytes;
     if (isDue && state.slot() > flushedSlot && !host.isFlushing()) {
+      flushingBytes = unflushedBytes();
       Tables tables = state.tables();
       manifests.save(new Manifest(tables, validator.applied()), flushedSlot);
       host.flush(state.versions().flush(tables));

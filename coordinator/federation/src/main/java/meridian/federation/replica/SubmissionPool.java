@@ -36,7 +36,7 @@ final class SubmissionPool {
   private static final long PENALTY_MICROS = 100_000;
 
   private final Validator validator;
-  private final QueueBudget budget;
+  private final MemoryBudget budget;
   private final Map<NodeId, SubmissionQueue> direct = new TreeMap<>();
   private final Map<NodeId, SubmissionQueue> forwarded = new TreeMap<>();
 
@@ -46,7 +46,7 @@ final class SubmissionPool {
   private final Map<NodeId, Long> ignoredUntilMicros = new TreeMap<>();
   private boolean hasChanged;
 
-  SubmissionPool(Validator validator, QueueBudget budget) {
+  SubmissionPool(Validator validator, MemoryBudget budget) {
     this.budget = budget;
     this.validator = validator;
   }
@@ -90,7 +90,10 @@ final class SubmissionPool {
   void addProof(int member, Submission submission, Now now) {
     SubmissionQueue queue = queue(proofs, member);
     if (queue.hasRoom(0) && validator.admission().admits(submission)) {
-      add(submission, Encoder.encode(submission::write).length, queue, now);
+      long bytes = Encoder.encode(submission::write).length;
+      if (budget.allowsProofs(member, queue.heapBytes() + SubmissionQueue.EXPANSION_MAX * bytes)) {
+        add(submission, bytes, queue, now);
+      }
     }
   }
 
@@ -101,6 +104,11 @@ final class SubmissionPool {
 
   long heapBytes(NodeId peer, boolean isForwarded) {
     SubmissionQueue queue = (isForwarded ? forwarded : direct).get(peer);
+    return queue == null ? 0 : queue.heapBytes();
+  }
+
+  long proofBytes(int member) {
+    SubmissionQueue queue = proofs.get(member);
     return queue == null ? 0 : queue.heapBytes();
   }
 

@@ -7,14 +7,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import meridian.chain.Hash;
+import meridian.federation.entry.ProvenReceipt;
 import meridian.federation.entry.Request;
 import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.Submission;
 import meridian.federation.validate.Eligibility;
+import meridian.federation.validate.HeapCost;
 import meridian.federation.validate.Validator;
 import meridian.model.TxnPart;
 import meridian.node.Now;
-import meridian.storage.Tables;
 
 /// The admitted submissions from one source, in order of arrival and within a memory limit.
 final class SubmissionQueue {
@@ -23,8 +24,6 @@ final class SubmissionQueue {
 
   /// About how many times its encoded size a submission with tiny keys takes in memory.
   static final long EXPANSION_MAX = 16;
-
-  private static final long KEY_OVERHEAD_BYTES = 160;
 
   /// A submission stays queued until the block that makes it obsolete is applied, since a view
   /// change may discard that block.
@@ -48,10 +47,10 @@ final class SubmissionQueue {
     private long heapBytes() {
       if (submission instanceof SignedRequest signed
           && signed.request() instanceof Request.Vote(TxnPart part)) {
-        return OVERHEAD_BYTES
-            + bytes
-            + Tables.sizeBytes(part)
-            + KEY_OVERHEAD_BYTES * (part.reads().size() + part.writes().size());
+        return OVERHEAD_BYTES + bytes + HeapCost.of(part);
+      }
+      if (submission instanceof Submission.Decide decide) {
+        return OVERHEAD_BYTES + decide.votes().stream().mapToLong(ProvenReceipt::sizeBytes).sum();
       }
       return EXPANSION_MAX * bytes;
     }

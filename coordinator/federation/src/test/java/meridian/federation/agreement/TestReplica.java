@@ -86,7 +86,8 @@ final class TestReplica implements Host {
             signer,
             ChainHead.genesis(first, SHARD),
             application,
-            this);
+            this,
+            new BlockBudget());
     replica.start(
         log.stream()
             .filter(

@@ -37,7 +37,7 @@ import meridian.federation.membership.Committee;
 import meridian.federation.membership.TestFederation;
 import meridian.federation.membership.View;
 import meridian.federation.replica.FederatedReplica;
-import meridian.federation.replica.QueueBudget;
+import meridian.federation.replica.MemoryBudget;
 import meridian.federation.replica.ReplicaCodec;
 import meridian.federation.replica.ReplicaMessage;
 import meridian.federation.validate.BlockBuilder;
@@ -81,7 +81,7 @@ final class ScriptedShard {
         TestFederation.signer(1),
         records,
         new MemoryDisk(new StoredRecords()).openState(),
-        new QueueBudget(),
+        new MemoryBudget(),
         (_, _) -> {});
   }
 

@@ -77,7 +77,7 @@ final class TestReplicas {
               TestFederation.signer(member),
               records,
               stateStore,
-              new QueueBudget(),
+              new MemoryBudget(),
               (_, _) -> {});
     }
 

@@ -1,7 +1,6 @@
 package meridian.federation.validate;
 
 import static meridian.federation.validate.TestParts.CONFIGURATION;
-import static meridian.federation.validate.TestParts.DOMAIN;
 import static meridian.federation.validate.TestParts.START_MILLIS;
 import static meridian.federation.validate.TestParts.committee;
 import static meridian.federation.validate.TestParts.signed;
@@ -21,6 +20,7 @@ import meridian.federation.entry.Entry;
 import meridian.federation.entry.MemberIds;
 import meridian.federation.entry.ProvenReceipt;
 import meridian.federation.entry.Submission;
+import meridian.federation.membership.Configuration;
 import meridian.federation.membership.TestFederation;
 import meridian.federation.membership.View;
 import meridian.log.Decision;
@@ -52,12 +52,16 @@ public final class TestChain {
   }
 
   public static Validator validator(ShardId shard) {
+    return validator(CONFIGURATION, shard);
+  }
+
+  public static Validator validator(Configuration first, ShardId shard) {
     var versions = new VersionStore(shard, new MemoryDisk(new StoredRecords()).openState());
     return new Validator(
-        DOMAIN,
+        TestFederation.domain(first),
         new ShardState(shard, versions, Tables.empty()),
         new ChainIndex(new Records(new MemoryRecords().open()), shard),
-        ValidatorState.genesis(CONFIGURATION, shard));
+        ValidatorState.genesis(first, shard));
   }
 
   TxnId id(int member) {

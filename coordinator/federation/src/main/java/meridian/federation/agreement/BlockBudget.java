@@ -1,0 +1,68 @@
+package meridian.federation.agreement;
+
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.TreeMap;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+
+/// Limits the memory of each leader's uncommitted blocks in all shards of a server together (rule
+/// J8). It only delays proposals and votes, so the validity of a block does not depend on it.
+public final class BlockBudget {
+  static final long ACCEPTED_BYTES_MAX = 32L * 1024 * 1024;
+  private static final long WAITING_BYTES_MAX = 16L * 1024 * 1024;
+
+  private final Map<NodeId, ShardUsage> accepted = new TreeMap<>();
+  private final Map<NodeId, ShardUsage> waiting = new TreeMap<>();
+
+  /// The shards that this server leads and that wait for room, in order of arrival.
+  private final SequencedSet<ShardId> proposers = new LinkedHashSet<>();
+
+  void setAccepted(ShardId shard, Map<NodeId, Long> bytesByLeader) {
+    clear(accepted, shard);
+    bytesByLeader.forEach((leader, bytes) -> usage(accepted, leader).set(shard, bytes));
+  }
+
+  /// Records the size of a shard's unvalidated proposals, and returns whether it may keep them.
+  boolean keepsWaiting(ShardId shard, NodeId leader, long bytes) {
+    clear(waiting, shard);
+    ShardUsage usage = usage(waiting, leader);
+    usage.set(shard, bytes);
+    return bytes <= ShardUsage.RESERVED_BYTES || usage.totalWithoutLargest() < WAITING_BYTES_MAX;
+  }
+
+  /// Admits every subset of what [#mayPropose] does. Otherwise followers could fill their budgets
+  /// with different blocks of an honest leader, none of which has a quorum.
+  boolean mayValidate(NodeId leader) {
+    return usage(accepted, leader).totalWithoutLargest() < ACCEPTED_BYTES_MAX;
+  }
+
+  /// A shard that is refused must ask again or [#withdraw], since others may wait behind it.
+  boolean mayPropose(ShardId shard, NodeId self) {
+    if (usage(accepted, self).total() >= ACCEPTED_BYTES_MAX) {
+      proposers.add(shard);
+      return false;
+    }
+    return proposers.isEmpty() || (proposers.getFirst().equals(shard) && proposers.remove(shard));
+  }
+
+  void withdraw(ShardId shard) {
+    proposers.remove(shard);
+  }
+
+  /// Forgets a replica that has stopped.
+  public void release(ShardId shard) {
+    clear(accepted, shard);
+    clear(waiting, shard);
+    withdraw(shard);
+  }
+
+  private static void clear(Map<NodeId, ShardUsage> byLeader, ShardId shard) {
+    byLeader.values().forEach(usage -> usage.set(shard, 0));
+  }
+
+  private static ShardUsage usage(Map<NodeId, ShardUsage> byLeader, NodeId leader) {
+    return byLeader.computeIfAbsent(leader, _ -> new ShardUsage());
+  }
+}

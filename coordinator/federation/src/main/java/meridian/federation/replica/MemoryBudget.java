@@ -1,0 +1,85 @@
+package meridian.federation.replica;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import meridian.federation.agreement.BlockBudget;
+import meridian.federation.agreement.ShardUsage;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.node.Now;
+
+/// Limits what each peer or member makes all shards of a server hold together (rule J8). Whatever
+/// does not fit is dropped or delayed, so no verdict depends on it.
+public final class MemoryBudget {
+  private static final long SHARED_BYTES_MAX = 32L * 1024 * 1024;
+  private static final long PROOF_BYTES_MAX = 16L * 1024 * 1024;
+
+  /// A connection would drop more than this anyway.
+  private static final long REPLY_BYTES_MAX = 16L * 1024 * 1024;
+
+  private final Map<ShardId, SubmissionPool> pools = new TreeMap<>();
+  private final BlockBudget blocks = new BlockBudget();
+  private final ShardUsage unflushed = new ShardUsage();
+  private final Map<Integer, ShardUsage> receipts = new TreeMap<>();
+  private final Map<NodeId, Long> repliedBytes = new TreeMap<>();
+  private long turnMicros;
+
+  /// Replaces the shard's previous pool, and so frees what that has held.
+  void register(ShardId shard, SubmissionPool pool) {
+    pools.put(shard, pool);
+  }
+
+  /// Forgets a replica that has stopped, which would otherwise hold up the others.
+  void release(ShardId shard) {
+    blocks.release(shard);
+    unflushed.set(shard, 0);
+    receipts.values().forEach(usage -> usage.set(shard, 0));
+  }
+
+  BlockBudget blocks() {
+    return blocks;
+  }
+
+  /// Applied state that is not stored yet.
+  ShardUsage unflushed() {
+    return unflushed;
+  }
+
+  /// The gathered receipts of a member's transactions.
+  ShardUsage receipts(int member) {
+    return receipts.computeIfAbsent(member, _ -> new ShardUsage());
+  }
+
+  /// Whether one of a peer's queues may grow to a size. The last item may exceed the limit.
+  /// Forwarded submissions have a limit of their own, since a faulty member can make an honest one
+  /// forward its requests.
+  boolean allows(NodeId peer, boolean isForwarded, long queueBytes) {
+    return queueBytes <= ShardUsage.RESERVED_BYTES
+        || heldBytes(pool -> pool.heapBytes(peer, isForwarded)) < SHARED_BYTES_MAX;
+  }
+
+  /// The same for the queue of a member's decisions and fences.
+  boolean allowsProofs(int member, long queueBytes) {
+    return queueBytes <= ShardUsage.RESERVED_BYTES
+        || heldBytes(pool -> pool.proofBytes(member)) < PROOF_BYTES_MAX;
+  }
+
+  private long heldBytes(ToLongFunction<SubmissionPool> bytes) {
+    return pools.values().stream().mapToLong(bytes).sum();
+  }
+
+  /// Whether a peer may get more blocks, state or segments. All replies of a turn stay in memory
+  /// until it ends.
+  boolean allowsReply(NodeId peer, Now now) {
+    if (now.monotonicMicros() != turnMicros) {
+      turnMicros = now.monotonicMicros();
+      repliedBytes.clear();
+    }
+    return repliedBytes.getOrDefault(peer, 0L) < REPLY_BYTES_MAX;
+  }
+
+  void replied(NodeId peer, long bytes) {
+    repliedBytes.merge(peer, bytes, Long::sum);
+  }
+}
