@@ -22,10 +22,10 @@ final class MeasuredCommand implements AutoCloseable {
 
   MeasuredCommand(Path log, String cluster, List<String> arguments) throws IOException {
     List<String> command = new ArrayList<>(ServerProcesses.thisRelease());
-    // The launcher gives commands that end another collector than servers and `bench`.
+    // The launcher gives short-lived commands another collector and heap than servers and `bench`.
     command.removeIf(
         option -> option.matches("-XX:(\\+Use\\w+GC|G1.*|MaxGCPause.*|MaxTenuring.*)"));
-    command.add(1, "-XX:+UseSerialGC");
+    command.addAll(1, List.of("-XX:+UseSerialGC", "-Xmx512m"));
     command.addAll(arguments);
     command.add("--connect=" + cluster);
     child = Child.start(command, log, false);
