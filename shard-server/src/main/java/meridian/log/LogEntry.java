@@ -1,7 +1,6 @@
 package meridian.log;
 
 import meridian.model.Loops;
-import meridian.model.TxnPart;
 
 /// What stands in one slot of a log.
 ///
@@ -18,7 +17,6 @@ public record LogEntry(long slot, Ballot origin, Command command) {
       return OVERHEAD_BYTES + yes.part().sizeBytes() + yes.inputs().sizeBytes();
     }
     return OVERHEAD_BYTES
-        + command.content().map(TxnPart::sizeBytes).orElse(0L)
         + command.inputs().sizeBytes()
         + (command instanceof Command.BaseRows page ? page.sizeBytes() : 0)
         + (command instanceof Command.Sweep sweep ? sweep.sizeBytes() : 0)

@@ -1,7 +1,6 @@
 package meridian.participant;
 
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import meridian.model.TxnId;
@@ -41,10 +40,12 @@ final class LongValidations {
 
   /// The transaction whose turn it is to take a step.
   Optional<TxnId> next() {
-    return kept.entrySet().stream()
-        .filter(entry -> !entry.getValue().isDone())
-        .map(Map.Entry::getKey)
-        .findFirst();
+    for (var entry : kept.entrySet()) {
+      if (!entry.getValue().isDone()) {
+        return Optional.of(entry.getKey());
+      }
+    }
+    return Optional.empty();
   }
 
   /// A range deletion has just been appended to the log.

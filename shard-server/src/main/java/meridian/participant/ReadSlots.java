@@ -25,13 +25,15 @@ final class ReadSlots {
   /// Whether a part has read another history than that of this replica's log.
   static boolean areLost(TxnPart part, Group group) {
     long present = rebuilds(group.logBallot());
-    return Loops.any(part.reads(), read -> SlotMarks.of(read.slot()) != present)
-        && part.reads().stream()
-            .filter(read -> !read.isAtVote())
-            .mapToLong(read -> SlotMarks.of(read.slot()))
-            // Servers of an earlier release mark nothing.
-            .anyMatch(
-                mark -> mark != present && (mark > 0 || group.isInUse(Feature.REBUILD_MARKS)));
+    return Loops.any(
+        part.reads(),
+        read -> {
+          long mark = SlotMarks.of(read.slot());
+          // Servers of an earlier release mark nothing.
+          return !read.isAtVote()
+              && mark != present
+              && (mark > 0 || group.isInUse(Feature.REBUILD_MARKS));
+        });
   }
 
   private static long rebuilds(Ballot ballot) {

@@ -42,7 +42,7 @@ final class RangeDeletionChecks {
               "deleted ranges must precede other writes, in key order, and be neither empty nor overlapping"));
     }
     // A shard would have to scan each range for writes since the snapshot.
-    if (!ranges.isEmpty() && commit.isolation().isSnapshot()) {
+    if (commit.isolation().isSnapshot()) {
       return Optional.of(
           Complaint.invalid(
               "a transaction that reads at a snapshot isolation level cannot delete a range: use serializable"));

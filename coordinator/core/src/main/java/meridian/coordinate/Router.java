@@ -224,8 +224,9 @@ public final class Router {
   /// leader is far, and there are too few replicas near by that could report in no time what the
   /// leader has sent them.
   boolean isFarFrom(ShardId shard) {
-    long near = replicas(shard).stream().filter(node -> !isFar(node)).count();
-    return isFar(leader(shard)) && near < replicas(shard).size() / 2;
+    return isFar(leader(shard))
+        && replicas(shard).stream().filter(node -> !isFar(node)).count()
+            < replicas(shard).size() / 2;
   }
 
   /// How long a message takes to a node.

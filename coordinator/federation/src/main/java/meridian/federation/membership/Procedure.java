@@ -9,7 +9,7 @@ import meridian.model.Value;
 /// A procedure that the members have agreed on, and that each of them may call.
 ///
 /// @param source its text in UTF-8
-/// @param writable the prefixes of the keys that it may write, whoever calls it
+/// @param writable the prefixes of the keys that it may write, for any caller
 public record Procedure(String name, Value source, List<Key> writable) {
   public Procedure {
     writable = List.copyOf(writable);
