@@ -60,6 +60,12 @@ public interface Authenticator {
       return false;
     }
 
+    /// Whether its credentials were ignored, and the node has learned of users since. The node then
+    /// ends the stream, and the client connects again.
+    default boolean predatesUsers() {
+      return false;
+    }
+
     /// The stream is over.
     void ends(NodeId client);
   }

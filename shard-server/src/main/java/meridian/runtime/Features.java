@@ -58,13 +58,24 @@ public final class Features {
     return obstacle;
   }
 
+  /// Records a feature that the cluster is known to use. Only before the node's loop starts.
+  public void useAtStart(Feature feature) {
+    var _ =
+        apply(
+            gate -> {
+              gate.useWithoutAsking(feature);
+              return true;
+            });
+  }
+
   /// Calls the gatekeeper, and publishes its state. Only for the node's event loop.
   public <T> T apply(Function<Gatekeeper, T> call) {
     try {
       return call.apply(gatekeeper);
     } finally {
+      // A thread that finds the node confirmed must also find its features.
+      inUse = inUse(gatekeeper.greeting());
       greeting = gatekeeper.greeting();
-      inUse = inUse(greeting);
       obstacle = gatekeeper.obstacle();
     }
   }

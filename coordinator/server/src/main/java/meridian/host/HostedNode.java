@@ -223,6 +223,10 @@ public final class HostedNode {
     boolean hasTakenPart =
         !log.recovered().isEmpty() || bound.isAfter(Timestamp.ZERO) || data.isReplacement();
     Features features = Identities.ofServer(config, self, data, hasTakenPart);
+    if (!first.equals(self) && group.first().server().features().isInUse(Feature.USERS)) {
+      // A sibling gets its share of the server's connections before any peer has greeted it.
+      features.useAtStart(Feature.USERS);
+    }
     shards.useOnly(features::isInUse);
     shards.signWith(LedgerKey.in(where));
     shards.allowIdleShards(IdleShards.Policy.DEFAULT);

@@ -13,6 +13,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import meridian.admin.Access;
 import meridian.admin.AdminException;
@@ -35,14 +36,21 @@ public final class ApiRouter {
 
   private final Handlers handlers;
   private final Gate gate;
+  private final Supplier<Future<Void>> firstContact;
   private final Dispatcher dispatcher;
   private final List<Entry> table;
 
   ApiRouter(Vertx vertx, HostedNode node, Gate.Port port) {
-    this(handlers(vertx, node), ApiHost.of(node), port);
+    this(handlers(vertx, node), ApiHost.of(node), port, new FirstContact(node)::await);
   }
 
   ApiRouter(Handlers handlers, ApiHost node, Gate.Port port) {
+    this(handlers, node, port, Future::succeededFuture);
+  }
+
+  private ApiRouter(
+      Handlers handlers, ApiHost node, Gate.Port port, Supplier<Future<Void>> firstContact) {
+    this.firstContact = firstContact;
     this.handlers = handlers;
     this.gate = new Gate(node, port);
     this.dispatcher = new Dispatcher(node.audit());
@@ -126,7 +134,10 @@ public final class ApiRouter {
               "web pages cannot change the cluster: send no Origin header"));
       return;
     }
-    Future<Caller> admitted = gate.admit(route.access(), http);
+    Future<Caller> admitted =
+        route.isAudited()
+            ? firstContact.get().compose(_ -> gate.admit(route.access(), http))
+            : gate.admit(route.access(), http);
     Future<String> body =
         admitted.failed() || route.access().isMonitoring()
             ? Future.succeededFuture("")

@@ -125,6 +125,11 @@ public final class Logins implements Authenticator, Gate {
     if (stream != null && stream.needsNewCertificate()) {
       return Optional.of(new Complaint(ErrorReason.UNAVAILABLE, stream.caller.expiry().orElse("")));
     }
+    if (stream != null && stream.predatesUsers()) {
+      return Optional.of(
+          new Complaint(
+              ErrorReason.UNAVAILABLE, "this node has not checked the login yet: try again"));
+    }
     return stream == null ? Rights.refusal(User.NOBODY, request) : stream.complaint(request);
   }
 
@@ -163,7 +168,11 @@ public final class Logins implements Authenticator, Gate {
   @Override
   public Future<Login> authenticate(
       Optional<String> authorization, Optional<X509Certificate> certificate, String address) {
-    return caller(authorization, certificate, address).map(caller -> new Stream(caller, address));
+    return caller(authorization, certificate, address)
+        .map(
+            caller ->
+                new Stream(
+                    caller, address, namesUser(authorization, certificate.flatMap(Identity::of))));
   }
 
   /// Only a gateway's certificate makes the report count. Any other client could use it to evade
@@ -185,7 +194,12 @@ public final class Logins implements Authenticator, Gate {
     }
     return caller(
             authorization, certificate, shown.filter(_ -> gateway.vouches()), forwarded.address())
-        .map(caller -> new Stream(caller, forwarded.address()));
+        .map(caller -> new Stream(caller, forwarded.address(), namesUser(authorization, shown)));
+  }
+
+  private static boolean namesUser(Optional<String> authorization, Optional<Identity> identity) {
+    return authorization.isPresent()
+        || identity.filter(Identity.OfUser.class::isInstance).isPresent();
   }
 
   /// Who somebody is. A name with a password or token wins over a certificate.
@@ -353,8 +367,10 @@ public final class Logins implements Authenticator, Gate {
   private final class Stream implements Login {
     private final Caller caller;
     private final String address;
+    private final boolean isUnchecked;
 
-    Stream(Caller caller, String address) {
+    Stream(Caller caller, String address, boolean namesUser) {
+      this.isUnchecked = namesUser && caller.user().equals(User.ANYBODY);
       this.caller = caller;
       this.address = address;
     }
@@ -385,6 +401,11 @@ public final class Logins implements Authenticator, Gate {
     @Override
     public boolean needsNewCertificate() {
       return caller.token().isEmpty() && caller.expiry().isPresent();
+    }
+
+    @Override
+    public boolean predatesUsers() {
+      return isUnchecked && store.areThereUsers();
     }
 
     @Override

@@ -370,6 +370,8 @@ final class ClientSessions {
         giveUp();
       } else if (login.needsNewCertificate()) {
         stream.giveUp("its certificate has expired");
+      } else if (login.predatesUsers()) {
+        stream.giveUp("its login has not been checked");
       }
     }
 

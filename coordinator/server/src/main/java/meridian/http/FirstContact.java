@@ -1,0 +1,37 @@
+package meridian.http;
+
+import io.vertx.core.Future;
+import java.util.Optional;
+import meridian.admin.AdminException;
+import meridian.host.HostedNode;
+import meridian.identity.Greeting;
+import meridian.model.ErrorReason;
+import meridian.storage.Feature;
+
+/// A coordinator, or a server with a new disk, learns from its first peer whether the cluster has
+/// users. A change that it admitted earlier would wait for that peer, and then run without a login.
+record FirstContact(HostedNode node) {
+  /// Waits a few seconds for that peer, and otherwise fails with an [AdminException].
+  Future<Void> await() {
+    if (complaint(node.server().features().greeting()).isEmpty()) {
+      return Future.succeededFuture();
+    }
+    return node.server()
+        .askWithAll(gatekeeper -> complaint(gatekeeper.greeting()))
+        .compose(
+            why ->
+                why.isEmpty()
+                    ? Future.succeededFuture()
+                    : Future.failedFuture(new AdminException(ErrorReason.UNAVAILABLE, why.get())));
+  }
+
+  /// A server that has joined is confirmed from the start, but its join was a membership change.
+  private Optional<String> complaint(Greeting own) {
+    boolean hasJoined =
+        node.config().node().filter(id -> node.config().cluster().node(id).isEmpty()).isPresent();
+    return own.identity().isConfirmed() && (!hasJoined || own.uses(Feature.CONFIGURATIONS))
+        ? Optional.empty()
+        : Optional.of(
+            node.server().self() + " is not confirmed yet: start the other servers, and try again");
+  }
+}

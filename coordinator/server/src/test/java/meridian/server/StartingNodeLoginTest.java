@@ -1,0 +1,140 @@
+package meridian.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.vertx.core.Vertx;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.admin.Routes;
+import meridian.config.Joined;
+import meridian.config.NodeConfig;
+import meridian.config.Overlay;
+import meridian.host.HostedNode;
+import meridian.host.Identities;
+import meridian.host.NodeGroup;
+import meridian.http.ApiRouter;
+import meridian.http.HttpApi;
+import meridian.model.ErrorReason;
+import meridian.model.NodeId;
+import meridian.net.HostPort;
+import meridian.runtime.Wan;
+import meridian.runtime.grpc.NodeServer;
+import meridian.storage.Feature;
+import meridian.txn.ClientMessage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A node listens before any peer has told it that the cluster has users.
+@Tag("slow")
+@Timeout(60)
+class StartingNodeLoginTest {
+  @TempDir private Path folder;
+  private final Vertx vertx = NodeServer.vertx(2);
+  private final List<HostedNode> nodes = new ArrayList<>();
+  private final NodeGroup group = new NodeGroup(2);
+  private int port;
+
+  @BeforeEach
+  void startServerWithUsers() throws Exception {
+    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = socket.getLocalPort();
+    }
+    start(NodeConfig.server(config("node: 1, data: data")), group)
+        .addUser("ada", "first-secret", true, List.of());
+  }
+
+  @AfterEach
+  void stop() {
+    nodes.reversed().stream().filter(node -> !node.isStopped()).forEach(HostedNode::crash);
+    vertx.close().await();
+  }
+
+  private Overlay config(String own) throws Exception {
+    String text =
+        "{%s, cluster: {cluster: shop, nodes: [{id: 1, region: oregon, host: 127.0.0.1, port: %d}]}}"
+            .formatted(own, port);
+    return new Overlay(
+        Optional.of(Files.writeString(folder.resolve("node.yaml"), text)), Map.of(), Map.of());
+  }
+
+  private HostedNode start(NodeConfig config, NodeGroup in) throws Exception {
+    nodes.add(Nodes.start(vertx, config, in, new Wan(), List.of(), _ -> {}));
+    return nodes.getLast();
+  }
+
+  private HostedNode startCoordinator() throws Exception {
+    return start(
+        NodeConfig.coordinator(config("region: oregon, listen: '127.0.0.1:0'")), new NodeGroup(1));
+  }
+
+  @Test
+  void aNewSiblingRequiresALoginAtOnce() throws Exception {
+    HostedNode first = group.first();
+    Path data = folder.resolve("data/siblings/1");
+    Identities.enrollSibling(data, first);
+    first.crash(); // so that no peer greets the sibling
+    HostedNode sibling =
+        start(first.config().ofSibling(Joined.of(data).orElseThrow().self().id(), data), group);
+    assertTrue(
+        sibling.directory().logins().caller(Optional.empty(), Optional.empty(), "here").failed());
+  }
+
+  @Test
+  void aClientThatConnectsEarlyIsToldToRetry() throws Exception {
+    HostedNode node = startCoordinator();
+    var logins = node.directory().logins();
+    var client = new NodeId(-7);
+    var login =
+        logins
+            .authenticate(Optional.of("Basic YWRhOmZpcnN0LXNlY3JldA=="), Optional.empty(), "here")
+            .await();
+    login.begins(client);
+    node.server().useWithoutAsking(Feature.USERS).await();
+    assertEquals(
+        ErrorReason.UNAVAILABLE,
+        logins.refusal(client, new ClientMessage.Hello(1)).orElseThrow().reason());
+    assertTrue(login.predatesUsers());
+  }
+
+  @Test
+  void anEarlyAdminCommandNeedsALogin() throws Exception {
+    HostedNode node = startCoordinator();
+    ApiRouter router = ApiRouter.ofHealthAddress(vertx, node);
+    // The coordinator dials only when the request has arrived.
+    HttpApi api =
+        HttpApi.start(
+            vertx,
+            new HostPort("127.0.0.1", 0),
+            node,
+            http -> {
+              router.serve(Routes.STATE, http);
+              var _ = node.server().join(node.config().cluster().cluster());
+              return true;
+            });
+    var uri = URI.create("http://127.0.0.1:" + api.port() + "/map/state?node=n1&state=DRAINING");
+    try (var client = HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build()) {
+      var response =
+          client.send(
+              HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.noBody()).build(),
+              HttpResponse.BodyHandlers.ofString());
+      assertTrue(
+          response.headers().firstValue("www-authenticate").isPresent(),
+          response + response.body());
+    }
+  }
+}
