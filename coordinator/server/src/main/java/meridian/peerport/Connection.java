@@ -4,12 +4,14 @@ import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
-import io.vertx.core.parsetools.RecordParser;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import meridian.chain.Decoder;
 import meridian.chain.InvalidChain;
 import meridian.federation.membership.Formats;
 import meridian.model.Limits;
@@ -40,13 +42,22 @@ final class Connection {
 
   private final NetSocket socket;
   private final ChannelHandlerContext channel;
-  private final RecordParser parser;
+
   private final BiConsumer<Kind, byte[]> receiver;
   private final Consumer<String> whenClosed;
 
   /// Present between a frame's header and its content.
   private Optional<Kind> arriving = Optional.empty();
 
+  /// The header or content that is arriving. A growing buffer would take several times its size.
+  private byte[] piece = new byte[HEADER_BYTES];
+
+  private int filled;
+
+  /// What the socket has delivered beyond the end of a turn.
+  private final Deque<Buffer> unread = new ArrayDeque<>();
+
+  private int readOffset;
   private Buffer unsent = Buffer.buffer();
   private long backlogBytes;
   private int framesThisTurn;
@@ -61,14 +72,15 @@ final class Connection {
     this.channel = ((NetSocketInternal) socket).channelHandlerContext();
     this.receiver = receiver;
     this.whenClosed = whenClosed;
-    this.parser = RecordParser.newFixed(HEADER_BYTES, this::parsed);
+
     socket.handler(
         bytes -> {
           if (acceptsEnvelopes) {
             heardNanos = System.nanoTime();
           }
           if (!isClosed) {
-            parser.handle(bytes);
+            unread.add(bytes);
+            read();
           }
         });
     socket.exceptionHandler(failure -> close(NetworkErrors.describe(failure)));
@@ -83,17 +95,35 @@ final class Connection {
     acceptsEnvelopes = true;
   }
 
-  private void parsed(Buffer bytes) {
+  private void read() {
+    while (!isClosed && framesThisTurn < FRAMES_PER_TURN && !unread.isEmpty()) {
+      Buffer bytes = unread.getFirst();
+      int count = Math.min(piece.length - filled, bytes.length() - readOffset);
+      bytes.getBytes(readOffset, readOffset + count, piece, filled);
+      filled += count;
+      readOffset += count;
+      if (readOffset == bytes.length()) {
+        unread.removeFirst();
+        readOffset = 0;
+      }
+      if (filled == piece.length) {
+        filled = 0;
+        parsed(piece);
+      }
+    }
+  }
+
+  private void parsed(byte[] bytes) {
     try {
       if (arriving.isEmpty()) {
-        readHeader(bytes);
+        readHeader(new Decoder(bytes));
         return;
       }
       Kind kind = arriving.orElseThrow();
       arriving = Optional.empty();
-      parser.fixedSizeMode(HEADER_BYTES);
+      piece = new byte[HEADER_BYTES];
       heardNanos = System.nanoTime();
-      receiver.accept(kind, bytes.getBytes());
+      receiver.accept(kind, bytes);
       if (++framesThisTurn == FRAMES_PER_TURN) {
         endTurn();
       }
@@ -102,20 +132,19 @@ final class Connection {
     }
   }
 
-  private void readHeader(Buffer header) {
-    int ordinal = header.getUnsignedByte(0);
+  private void readHeader(Decoder header) {
+    int ordinal = header.u8();
     Formats.require(
         ordinal < KINDS.size(), "check the peer port, and that both sides use TLS or neither");
     Kind kind = KINDS.get(ordinal);
-    int length = header.getInt(1);
+    int length = header.i32();
     int limit = kind == Kind.ENVELOPE && acceptsEnvelopes ? ENVELOPE_BYTES_MAX : CONTROL_BYTES_MAX;
     Formats.require(length > 0 && length <= limit, "its length is out of range");
     arriving = Optional.of(kind);
-    parser.fixedSizeMode(length);
+    piece = new byte[length];
   }
 
   private void endTurn() {
-    parser.pause();
     socket.pause();
     var _ = channel.executor().schedule(this::beginTurn, 1, TimeUnit.MILLISECONDS);
   }
@@ -123,7 +152,7 @@ final class Connection {
   private void beginTurn() {
     if (!isClosed) {
       framesThisTurn = 0;
-      parser.resume();
+      read();
       if (framesThisTurn < FRAMES_PER_TURN) {
         socket.resume();
       }
@@ -171,7 +200,7 @@ final class Connection {
   void close(String why) {
     if (!isClosed) {
       isClosed = true;
-      parser.pause();
+      piece = new byte[0];
       // The socket's own close would keep the backlog until the peer has read it.
       channel.flush();
       var _ = channel.close();

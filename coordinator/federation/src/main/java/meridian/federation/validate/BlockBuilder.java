@@ -61,6 +61,7 @@ public final class BlockBuilder {
     entries++;
     addLeaf(encoded);
     tip.execute(entry).map(Receipt::encode).ifPresent(this::addLeaf);
+    HeapCost.charge(entry, tip);
   }
 
   private void addLeaf(Value leaf) {

@@ -1,11 +1,19 @@
 package meridian.federation.validate;
 
+import meridian.federation.entry.Entry;
+import meridian.federation.entry.Request;
+import meridian.federation.entry.SignedRequest;
+import meridian.federation.membership.Configuration;
+import meridian.log.Decision;
 import meridian.model.TxnPart;
+import meridian.program.Inputs;
 import meridian.storage.Tables;
 
 /// Estimates the memory of decoded parts, in the same way on all replicas.
 public final class HeapCost {
   private static final long KEY_OVERHEAD_BYTES = 160;
+  private static final long RECEIPT_BYTES = 512;
+  private static final long SERVER_UNDECIDED_BYTES_MAX = 64L * 1024 * 1024;
 
   private HeapCost() {}
 
@@ -14,7 +22,35 @@ public final class HeapCost {
   }
 
   /// What a part takes beyond the bytes of its keys and values.
-  static long overhead(TxnPart part) {
+  private static long overhead(TxnPart part) {
     return KEY_OVERHEAD_BYTES * (part.reads().size() + part.writes().size());
+  }
+
+  /// An undecided part, with the receipts that it sends to the other participants.
+  static long undecided(TxnPart part, Inputs inputs) {
+    return of(part) + (RECEIPT_BYTES + inputs.sizeBytes()) * (part.participants().size() - 1);
+  }
+
+  /// The limit for one member in one shard. A vote cannot depend on the state of other shards, so
+  /// each gets a fixed share of the server with the most (rule J7).
+  static long undecidedMax(Configuration configuration) {
+    int servers =
+        configuration.members().stream()
+            .mapToInt(member -> member.servers().size())
+            .min()
+            .orElseThrow();
+    return SERVER_UNDECIDED_BYTES_MAX / Math.ceilDiv(configuration.splits().size() + 1, servers);
+  }
+
+  /// Accounts for an entry that the tip has just executed.
+  static void charge(Entry entry, Speculation tip) {
+    if (entry.submission() instanceof SignedRequest signed
+        && signed.request() instanceof Request.Vote(TxnPart part)) {
+      tip.work().decoded(overhead(part));
+      if (!part.isOnlyParticipant()
+          && entry.verdict().orElseThrow() instanceof Decision.Commit yes) {
+        tip.locks().charge(part.txn(), undecided(part, yes.inputs()));
+      }
+    }
   }
 }

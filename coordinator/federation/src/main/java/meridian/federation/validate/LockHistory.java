@@ -24,20 +24,29 @@ public final class LockHistory {
   private static final long SLOW_MILLIS = 1_000;
   private static final long COOLING_MILLIS_MAX = 10_000;
   private static final int BARRED_RANGES_MAX = 256;
+  private static final int BARRED_BYTES_MAX = 64 * 1024;
 
   /// @param time when the locks were taken or, after their release, when the member may lock again
-  private record Hold(TxnId txn, Timestamp time, long bytes, List<KeyRange> keys) {
+  private record Hold(TxnId txn, Timestamp time, long bytes, long heapBytes, List<KeyRange> keys) {
     int member() {
       return MemberIds.memberOf(txn);
     }
 
     static Hold read(Decoder in) {
       return new Hold(
-          in.txn(), in.timestamp(), in.u63(), in.list(Limits.TXN_KEYS_MAX, Decoder::range));
+          in.txn(),
+          in.timestamp(),
+          in.u63(),
+          in.u63(),
+          in.list(Limits.TXN_KEYS_MAX, Decoder::range));
     }
 
     void write(Encoder out) {
-      out.txn(txn).timestamp(time).i64(bytes).list(keys, (range, to) -> to.range(range));
+      out.txn(txn)
+          .timestamp(time)
+          .i64(bytes)
+          .i64(heapBytes)
+          .list(keys, (range, to) -> to.range(range));
     }
   }
 
@@ -47,6 +56,7 @@ public final class LockHistory {
   private final List<Hold> cooling = new ArrayList<>();
   private final Map<Integer, Long> bytesByMember = new TreeMap<>();
 
+  private final Map<Integer, Long> heapBytesByMember = new TreeMap<>();
   private Starvation starvation = new Starvation();
 
   LockHistory copy() {
@@ -54,6 +64,7 @@ public final class LockHistory {
     copy.held.putAll(held);
     copy.cooling.addAll(cooling);
     copy.bytesByMember.putAll(bytesByMember);
+    copy.heapBytesByMember.putAll(heapBytesByMember);
     copy.starvation = starvation.copy();
     return copy;
   }
@@ -64,20 +75,30 @@ public final class LockHistory {
             part.txn(),
             time,
             Tables.sizeBytes(part),
+            0,
             part.keys().filter(keys -> !keys.isEmpty()).toList()));
   }
 
   private void add(Hold hold) {
     held.put(hold.txn, hold);
     bytesByMember.merge(hold.member(), hold.bytes, Long::sum);
+    heapBytesByMember.merge(hold.member(), hold.heapBytes, Long::sum);
+  }
+
+  /// Records the memory of a part that has just taken its locks.
+  void charge(TxnId txn, long heapBytes) {
+    Hold hold = Objects.requireNonNull(held.get(txn));
+    held.put(txn, new Hold(txn, hold.time, hold.bytes, heapBytes, hold.keys));
+    heapBytesByMember.merge(hold.member(), heapBytes, Long::sum);
   }
 
   void released(TxnId txn, Timestamp time) {
     Hold hold = Objects.requireNonNull(held.remove(txn));
     bytesByMember.merge(hold.member(), -hold.bytes, Long::sum);
+    heapBytesByMember.merge(hold.member(), -hold.heapBytes, Long::sum);
     if (isSlow(hold, time)) {
       long millis = Math.min(time.millis() - hold.time.millis(), COOLING_MILLIS_MAX);
-      cooling.add(new Hold(txn, time.plusMillis(millis), hold.bytes, hold.keys));
+      cooling.add(new Hold(txn, time.plusMillis(millis), hold.bytes, 0, hold.keys));
     }
   }
 
@@ -93,8 +114,17 @@ public final class LockHistory {
               .filter(keys -> !keys.isEmpty())
               .limit(BARRED_RANGES_MAX)
               .toList();
-      cooling.add(new Hold(holder, time.plusMillis(Starvation.BAR_MILLIS), 0, wanted));
+      cooling.add(new Hold(holder, time.plusMillis(Starvation.BAR_MILLIS), 0, 0, firstOf(wanted)));
     }
+  }
+
+  /// No share counts a refused part, so little of it may stay in memory.
+  private static List<KeyRange> firstOf(List<KeyRange> ranges) {
+    int count = 0;
+    for (long bytes = 0; count < ranges.size() && bytes < BARRED_BYTES_MAX; count++) {
+      bytes += ranges.get(count).start().size() + ranges.get(count).end().map(Key::size).orElse(0);
+    }
+    return List.copyOf(ranges.subList(0, count));
   }
 
   /// Records a YES.
@@ -110,6 +140,10 @@ public final class LockHistory {
   /// The size of a member's undecided parts.
   long bytesOf(int member) {
     return bytesByMember.getOrDefault(member, 0L);
+  }
+
+  long heapBytesOf(int member) {
+    return heapBytesByMember.getOrDefault(member, 0L);
   }
 
   /// The keys that a member may not lock at present.

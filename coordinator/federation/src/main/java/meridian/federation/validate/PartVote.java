@@ -70,6 +70,10 @@ final class PartVote {
               "its programs read more than %d bytes of %s: read less in one program"
                   .formatted(inputBytesMax(part), part.shard())));
     }
+    refusal = exceededHeap(inputs.get());
+    if (refusal.isPresent()) {
+      return new Decision.Abort(refusal.get());
+    }
     Timestamp above =
         part.reads().stream().anyMatch(PartVote::isScanAtVote) ? tail.tsMax() : newest;
     return new Decision.Commit(VoteTimestamps.of(part, above, tip.floors(), tail), inputs.get());
@@ -138,9 +142,13 @@ final class PartVote {
 
   private Optional<AbortReason> lockingLimits() {
     int member = MemberIds.memberOf(part.txn());
-    return part.isOnlyParticipant() || tip.opensView()
+    return isExemptFromShares()
         ? Optional.empty()
         : exceededShare(member).or(() -> coolingOff(member));
+  }
+
+  private boolean isExemptFromShares() {
+    return part.isOnlyParticipant() || tip.opensView();
   }
 
   private Optional<AbortReason> exceededShare(int member) {
@@ -152,6 +160,26 @@ final class PartVote {
                 AbortReason.Kind.OVERLOADED,
                 "the member's undecided transactions exceed %d bytes: retry later"
                     .formatted(share)))
+        : Optional.empty();
+  }
+
+  private Optional<AbortReason> exceededHeap(Inputs inputs) {
+    if (isExemptFromShares()) {
+      return Optional.empty();
+    }
+    long limit = HeapCost.undecidedMax(tip.admission().committee().configuration());
+    long bytes = HeapCost.undecided(part, inputs);
+    if (bytes > limit) {
+      return WriteRights.invalid(
+          "it takes %d bytes of memory in %s, where a transaction of several shards may take %d: split it"
+              .formatted(bytes, part.shard(), limit));
+    }
+    return tip.locks().heapBytesOf(MemberIds.memberOf(part.txn())) + bytes > limit
+        ? Optional.of(
+            AbortReason.of(
+                AbortReason.Kind.OVERLOADED,
+                "the member's undecided transactions exceed %d bytes of memory: retry later"
+                    .formatted(limit)))
         : Optional.empty();
   }
 

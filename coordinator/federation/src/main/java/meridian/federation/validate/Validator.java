@@ -91,7 +91,9 @@ public final class Validator {
     tip.begin(block.header().time(), block.header().opensView());
     for (Value leaf : block.entries()) {
       if (!Receipt.isReceipt(leaf)) {
-        tip.execute(Entry.decode(leaf));
+        Entry entry = Entry.decode(leaf);
+        tip.execute(entry);
+        HeapCost.charge(entry, tip);
       }
     }
     tip.end();
@@ -126,7 +128,8 @@ public final class Validator {
     return tip.tail().locks();
   }
 
-  /// The memory taken by what the programs of unapplied blocks have written and returned.
+  /// The memory taken by the decoded keys of unapplied blocks, and by the effects of their
+  /// programs.
   public long computedBytes() {
     return tip.computedBytes();
   }

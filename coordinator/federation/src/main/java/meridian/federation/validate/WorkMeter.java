@@ -34,6 +34,11 @@ final class WorkMeter {
     }
   }
 
+  /// Counts the memory that decoding adds to the size of an entry.
+  void decoded(long bytes) {
+    computedBytes += bytes;
+  }
+
   private void computed(long bytes) {
     computedBytes += bytes;
     add(bytes / COMPUTED_BYTES_PER_UNIT);

@@ -46,6 +46,7 @@ final class TestReplicas {
   final class Site {
     final MemoryDisk disk = new MemoryDisk(new StoredRecords());
     final MemoryRecords log = new MemoryRecords();
+    final MemoryBudget budget = new MemoryBudget();
     final int member;
     final ShardId shard;
     FederatedReplica replica;
@@ -77,7 +78,7 @@ final class TestReplicas {
               TestFederation.signer(member),
               records,
               stateStore,
-              new MemoryBudget(),
+              budget,
               (_, _) -> {});
     }
 
