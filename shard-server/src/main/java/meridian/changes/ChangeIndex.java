@@ -34,19 +34,21 @@ final class ChangeIndex {
   /// The memory that the indexes of a replica share.
   static final class Budget {
     private final LongSupplier bytesMax;
+    private final IndexMemory node;
     private long limit;
     private long bytes;
 
     /// How many indexes are not empty.
     private int indexes;
 
-    Budget(LongSupplier bytesMax) {
+    Budget(LongSupplier bytesMax, IndexMemory node) {
+      this.node = node;
       this.bytesMax = bytesMax;
     }
 
     /// An index within its fair share may grow even if a stalled reader holds all the rest.
     private boolean isExceededBy(long ownBytes) {
-      return bytes > limit && ownBytes > limit / indexes;
+      return node.isFull() && bytes > limit && ownBytes > limit / indexes;
     }
   }
 
@@ -190,6 +192,7 @@ final class ChangeIndex {
   private void resize(long newBytes) {
     budget.indexes += Long.signum(newBytes) - Long.signum(bytes);
     budget.bytes += newBytes - bytes;
+    budget.node.add(newBytes - bytes);
     bytes = newBytes;
   }
 

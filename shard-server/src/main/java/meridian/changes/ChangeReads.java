@@ -41,8 +41,6 @@ public final class ChangeReads {
   /// The keys and versions that one step of a catch-up scan visits. Scans take turns.
   private static final int VISITS_PER_STEP = 128;
 
-  private static final int STEPS_PER_TICK = 16;
-
   /// A replica whose closed timestamp is older than this is probably cut off.
   private static final long STALE_MILLIS = 3_000;
 
@@ -65,11 +63,12 @@ public final class ChangeReads {
   private long wholeFromSlot;
   private Optional<KeyRange> keys = Optional.empty();
 
-  /// @param indexBytesMax the memory for the indexes of all subscriptions
-  public ChangeReads(Group group, ShardState state, LongSupplier indexBytesMax) {
+  /// @param indexBytesMax this replica's share of the node's memory
+  public ChangeReads(
+      Group group, ShardState state, IndexMemory memory, LongSupplier indexBytesMax) {
     this.group = group;
     this.state = state;
-    this.budget = new ChangeIndex.Budget(indexBytesMax);
+    this.budget = new ChangeIndex.Budget(indexBytesMax, memory);
     this.hints = new ClosingHints(group);
     state.versions().observe(this::written);
   }
@@ -96,14 +95,31 @@ public final class ChangeReads {
     serve(subscription, false, now, out);
   }
 
+  /// Whether a subscription is catching up.
+  public boolean isScanning() {
+    return !scanning.isEmpty();
+  }
+
+  /// Takes one step of the scan whose turn it is.
+  ///
   /// @throws CorruptRecord if a version is damaged
-  public void tick(Now now, Effects out) {
+  public void scanNext(Now now, Effects out) {
     dropInvalid(out);
-    for (int step = 0; step < STEPS_PER_TICK && !scanning.isEmpty(); step++) {
+    if (isScanning()) {
       Subscription subscription = scanning.removeFirst();
       scan(subscription, out);
       serve(subscription, false, now, out);
     }
+  }
+
+  /// Returns the memory of all indexes to the node. This object must not be used afterwards.
+  public void close() {
+    subscriptions.values().forEach(subscription -> subscription.index.close());
+  }
+
+  /// @throws CorruptRecord if a version is damaged
+  public void tick(Now now, Effects out) {
+    dropInvalid(out);
     deadlines.expire(
         now,
         subscription -> {

@@ -80,12 +80,17 @@ final class Deadlines {
     missingFrom = Timestamp.ZERO;
   }
 
+  /// Whether a scan is under way or due.
+  boolean needsScan(Timestamp clock) {
+    return !unscanned.isEmpty() || !missingFrom.minusMillis(scanMillis).isAfter(clock);
+  }
+
   /// Continues the scan, or begins one if it is time.
   ///
   /// @throws meridian.storage.CorruptRecord if a version on the way is stored damaged
   void scan(KeyRange owned, ScanBudget budget, Timestamp clock) {
     if (unscanned.isEmpty()) {
-      if (missingFrom.minusMillis(scanMillis).isAfter(clock)) {
+      if (!needsScan(clock)) {
         return;
       }
       unscanned = owned;

@@ -49,6 +49,7 @@ final class Expirer {
   private final Map<Key, TxnId> reserved = new TreeMap<>();
 
   private long nextStepMicros;
+  private long nextScanMicros;
   private long deletions;
 
   Expirer(
@@ -104,6 +105,26 @@ final class Expirer {
       expired.forEach(key -> note(key, Lifetime.none(), clock));
       deletions += expired.size();
     }
+  }
+
+  /// Whether a key or a scan is due by a time.
+  boolean hasWorkBy(Timestamp time) {
+    return shardState.hasLifetimes()
+        && (deadlines.firstDue(time).isPresent() || deadlines.needsScan(time));
+  }
+
+  boolean isScanning(Timestamp clock) {
+    return shardState.hasLifetimes() && deadlines.needsScan(clock) && mayDelete(clock);
+  }
+
+  /// Takes one step of the scan for deadlines, if one is due.
+  ///
+  /// @throws CorruptRecord if a version that it reads is stored damaged
+  void scan(Timestamp clock, Now now) {
+    if (now.monotonicMicros() < nextScanMicros || !isScanning(clock)) {
+      return;
+    }
+    nextScanMicros = now.monotonicMicros() + STEP_MILLIS * 1_000;
     deadlines.scan(
         shardState.ownership().keys().orElse(KeyRange.ALL), budget(SCANNED_PER_STEP), clock);
   }

@@ -493,6 +493,20 @@ public final class Participant {
     expirer.filter(leading -> !isInDoubt()).ifPresent(leading -> leading.tick(clock, now, out));
   }
 
+  /// Whether this replica leads, and has to expire keys or scan for them by a time.
+  public boolean hasExpiryWorkBy(Timestamp time) {
+    return expirer.isPresent() && expirer.get().hasWorkBy(time);
+  }
+
+  public boolean isScanningDeadlines(Now now) {
+    return expirer.isPresent() && expirer.get().isScanning(Timestamp.ofMicros(now.wallMicros()));
+  }
+
+  /// @throws CorruptRecord if a version on the way is stored damaged
+  public void scanDeadlines(Now now) {
+    expirer.ifPresent(leading -> leading.scan(Timestamp.ofMicros(now.wallMicros()), now));
+  }
+
   /// Drops some of the outcomes that nobody will ask about any more.
   ///
   /// @throws CorruptRecord if one of them is stored damaged

@@ -4,6 +4,7 @@ import meridian.commit.ParticipantMessage;
 import meridian.log.Command;
 import meridian.model.Message;
 import meridian.model.ShardMap;
+import meridian.model.Timestamp;
 import meridian.node.Now;
 import meridian.node.Room;
 import meridian.paxos.PaxosMessage;
@@ -53,8 +54,10 @@ final class Idleness {
   /// The replica gets a full tick.
   void tick(ShardReplica replica, LiveLayout layout, Now now) {
     tickedInterval = interval(layout, now);
+    Timestamp nextFullTick = Timestamp.ofMicros(now.wallMicros() + layout.closing().closeMicros());
     if (hasWorked
         || !layout.idleShards().isEnabled()
+        || replica.participant().hasExpiryWorkBy(nextFullTick)
         || hasPendingWork(replica, layout.present().map())) {
       hasWorked = false;
       workedMicros = now.monotonicMicros();

@@ -13,6 +13,7 @@ import java.util.random.RandomGenerator;
 import meridian.chain.ChainExtent;
 import meridian.chain.LedgerArchive;
 import meridian.chain.Signer;
+import meridian.changes.IndexMemory;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.ledger.Archives;
@@ -54,6 +55,9 @@ public final class ShardNode implements Node {
 
   private static final long CLOCK_MARGIN_MILLIS = 500;
 
+  /// The indexes of watches on one node share as much memory as this many flushes (rule W11).
+  private static final long CHANGE_INDEX_FLUSHES = 8;
+
   private final NodeId self;
   private final Hlc hlc;
   private final ClusterClock clusterClock;
@@ -65,6 +69,8 @@ public final class ShardNode implements Node {
   private final NavigableMap<ShardId, ShardReplica> replicas = new TreeMap<>();
   private final Attention<ShardReplica> attention = new Attention<>();
   private final WriteBuffer buffer;
+  private final IndexMemory indexMemory;
+  private final BackgroundScans scans = new BackgroundScans();
   private final Archives chains;
 
   /// Present once the cluster keeps a ledger.
@@ -135,6 +141,7 @@ public final class ShardNode implements Node {
     this.tuning = tuning;
 
     this.buffer = new WriteBuffer(tuning);
+    this.indexMemory = new IndexMemory(CHANGE_INDEX_FLUSHES * tuning.flushBytes());
     this.state = state;
     this.chains = new Archives(state.chains());
     this.random = random;
@@ -171,7 +178,19 @@ public final class ShardNode implements Node {
   private ShardReplica open(ShardMap.Shard shard, RecoveredLog log, Now now, Effects out) {
     ShardReplica replica =
         new ShardReplica(
-            shard, self, layout, tuning, buffer, log, archive, chains, state, random, now, out);
+            shard,
+            self,
+            layout,
+            tuning,
+            buffer,
+            indexMemory,
+            log,
+            archive,
+            chains,
+            state,
+            random,
+            now,
+            out);
     replicas.put(shard.id(), replica);
     return attention.stepped(replica);
   }
@@ -249,6 +268,7 @@ public final class ShardNode implements Node {
     out.write(new LogWrite.Left(shard, promised));
     replicas.remove(shard);
     attention.closed(replica);
+    scans.closed(replica);
     left.put(shard, RecoveredLog.left(promised, without));
     if (replica.isFlushing()) {
       erasures.put(shard, Erasure.WAITS);
@@ -460,7 +480,9 @@ public final class ShardNode implements Node {
             replicas.values(), roundMicrosMax, now, one -> one.tickIfIdle(now, out))) {
       replica.tick(now, out);
       clusterClock.logged(replica.shardState().closedTimestamp().minusMillis(leadMillis));
+      scans.offer(replica, now);
     }
+    scans.tick(now, out);
     if (gathering.isPresent() && layout.isInUse(Feature.LEADER_GATHERING)) {
       gathering.get().tick(replicas.values(), now, out);
     }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.random.RandomGenerator;
 import meridian.changes.ChangeReads;
+import meridian.changes.IndexMemory;
 import meridian.commit.ParticipantMessage;
 import meridian.ledger.Archives;
 import meridian.log.Ballot;
@@ -62,9 +63,6 @@ public final class ShardReplica implements StateMachine {
   /// The same for the longer logs, since one slow server lags in all its shards at once (rule M7).
   private static final long WANTED_LOGS = 4;
 
-  /// The indexes of watches on one node share as much memory as this many flushes (rule W11).
-  private static final long CHANGE_INDEX_FLUSHES = 8;
-
   /// What a flush brings to disk.
   private enum Cargo {
     /// What gathered in memory.
@@ -86,6 +84,7 @@ public final class ShardReplica implements StateMachine {
   private final LiveLayout layout;
   private final Tuning tuning;
   private final WriteBuffer buffer;
+  private final IndexMemory indexMemory;
   private final LogArchive archive;
   private final Archives chains;
   private final StateReader state;
@@ -130,6 +129,7 @@ public final class ShardReplica implements StateMachine {
       LiveLayout layout,
       Tuning tuning,
       WriteBuffer buffer,
+      IndexMemory indexMemory,
       RecoveredLog recovered,
       LogArchive archive,
       Archives chains,
@@ -141,6 +141,7 @@ public final class ShardReplica implements StateMachine {
     this.layout = layout;
     this.tuning = tuning;
     this.buffer = buffer;
+    this.indexMemory = indexMemory;
     this.archive = archive;
     this.chains = chains;
     this.state = state;
@@ -204,10 +205,8 @@ public final class ShardReplica implements StateMachine {
     return new ChangeReads(
         group,
         shardState(),
-        () ->
-            CHANGE_INDEX_FLUSHES
-                * tuning.flushBytes()
-                / Math.max(1, layout.replicasOn(group.self())));
+        indexMemory,
+        () -> indexMemory.bytesMax() / Math.max(1, layout.replicasOn(group.self())));
   }
 
   /// With the keys that it has by the applied log.
@@ -235,6 +234,10 @@ public final class ShardReplica implements StateMachine {
 
   long idleMicros() {
     return idleness.idleMicros();
+  }
+
+  ChangeReads changes() {
+    return changes;
   }
 
   LeaderMover mover() {
@@ -426,6 +429,18 @@ public final class ShardReplica implements StateMachine {
     orRepair(() -> changes.tick(now, out), now, out);
     damage.scrub(now, out);
     mover.tick(participant.electorate(), now, out);
+  }
+
+  /// Takes one step of a scan for watches, and returns whether more remains.
+  boolean scanChanges(Now now, Effects out) {
+    orRepair(() -> changes.scanNext(now, out), now, out);
+    return changes.isScanning();
+  }
+
+  /// The same for expiry.
+  boolean scanDeadlines(Now now, Effects out) {
+    orRepair(() -> participant.scanDeadlines(now), now, out);
+    return participant.isScanningDeadlines(now);
   }
 
   /// How many slots that are chosen this replica has not applied, as far as it has heard.
@@ -646,6 +661,7 @@ public final class ShardReplica implements StateMachine {
     }
     freshEntryBytes = 0;
     participant = newParticipant(tables);
+    changes.close();
     changes = newChangeReads();
     shareMap();
     replica.wholeFrom(tables.wholeFromSlot());

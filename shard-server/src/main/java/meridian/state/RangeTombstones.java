@@ -65,6 +65,11 @@ public final class RangeTombstones {
     return !isEmpty() && !newest.at(key).isBefore(ts);
   }
 
+  /// Whether a tombstone from this timestamp or later overlaps a range.
+  boolean overlapsSince(KeyRange range, Timestamp ts) {
+    return stream().anyMatch(one -> !one.ts().isBefore(ts) && one.range().overlaps(range));
+  }
+
   /// What a reader sees at a timestamp, given the newest version that is stored up to it.
   public Version mask(Key key, Version stored, Timestamp at) {
     return deletionOf(key, stored).filter(deletion -> !deletion.ts().isAfter(at)).orElse(stored);

@@ -373,7 +373,7 @@ public final class VersionStore {
   /// Like [#scan] in key order, but may skip keys without a version at or after a timestamp. For a
   /// recent timestamp it reads only memory.
   public void scanSince(KeyRange range, Timestamp ts, Visitor visitor) {
-    if (!flushedTsMax.isBefore(ts) || !tombstones.isEmpty() || range.isPoint()) {
+    if (!flushedTsMax.isBefore(ts) || range.isPoint() || tombstones.overlapsSince(range, ts)) {
       scan(range, false, visitor);
     } else if (!range.isEmpty()) {
       // What is being flushed counts towards flushedTsMax.

@@ -75,7 +75,7 @@ class ChangeIndexTest {
         KeyRange.ALL,
         ChangeCursor.after(ts),
         versions,
-        new ChangeIndex.Budget(() -> 170L * positions));
+        new ChangeIndex.Budget(() -> 170L * positions, new IndexMemory(0)));
   }
 
   private static Key key(int number) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import meridian.commit.ParticipantMessage;
 import meridian.model.Complaint;
 import meridian.model.Hlc;
 import meridian.model.NodeId;
@@ -39,6 +40,12 @@ record WatchServices(
   @Override
   public Timestamp clock(Now now) {
     return hlc.peek(now.wallMicros());
+  }
+
+  @Override
+  public void retain(Timestamp from, Effects out) {
+    var claim = new ParticipantMessage.KeepPast(ShardId.DIRECTORY, from);
+    router.servers().forEach(server -> out.send(server, claim));
   }
 
   @Override

@@ -29,6 +29,9 @@ public interface WatchHost {
   /// Why a client may not make a request, if it may not.
   Optional<Complaint> refusal(NodeId client, ClientMessage.Request request);
 
+  /// Asks all servers to retain the versions from a timestamp on, as for a snapshot (rule G5).
+  void retain(Timestamp from, Effects out);
+
   /// Sends a reply after the commit wait for the newest timestamp that it reveals (rule K5).
   void answer(NodeId client, ClientMessage.Reply reply, Timestamp revealed, Now now, Effects out);
 }

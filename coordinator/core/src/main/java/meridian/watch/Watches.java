@@ -31,6 +31,7 @@ public final class Watches {
   private final WatchHost host;
   private final SpanReads reads;
   private final Streams streams;
+  private final Retention retention;
   private final Map<WaitingPoll, ChangeStream> waiting = new LinkedHashMap<>();
   private final Deadlines<WaitingPoll> deadlines = new Deadlines<>();
 
@@ -38,6 +39,7 @@ public final class Watches {
     this.host = host;
     this.reads = new SpanReads(host);
     this.streams = new Streams(reads);
+    this.retention = new Retention(host);
   }
 
   public int waitingCount() {
@@ -74,6 +76,9 @@ public final class Watches {
     ChangeStream stream = span.get().stream;
     reads.answered(span.get(), from, now);
     streams.merge(span.get(), reply.page());
+    if (!reply.page().advances()) {
+      retention.waitsAt(stream.buffer.end().timestamp(), now);
+    }
     Map<ChangeCursor, ChangePage> pages = new TreeMap<>();
     for (WaitingPoll poll : stream.polls.stream().filter(stream::canAnswer).toList()) {
       answer(poll, pages.computeIfAbsent(poll.after(), stream.buffer::page), now, out);
@@ -112,6 +117,7 @@ public final class Watches {
     deadlines.expire(now, poll -> answer(poll, streamOf(poll).buffer.page(poll.after()), now, out));
     reads.tick(now, out);
     streams.tick(now);
+    retention.tick(now, out);
   }
 
   private Optional<Complaint> complaintAboutRequest(WaitingPoll poll) {

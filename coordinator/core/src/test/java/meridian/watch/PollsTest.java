@@ -3,6 +3,7 @@ package meridian.watch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +45,8 @@ class PollsTest implements WatchHost {
 
   private final Watches watches = new Watches(this);
   private final Effects out = new Effects();
+  private final List<Timestamp> retained = new ArrayList<>();
+  private Timestamp clock = ts(100);
   private long ids;
   private long identity = 7;
   private boolean isEnabled = true;
@@ -62,6 +65,18 @@ class PollsTest implements WatchHost {
         new ChangePage(at(1), List.of(change("z", 4), change("a", 5), change("z", 5)), at(6)),
         take(Changes.class).getFirst().page());
     assertEquals(ts(5), waitedFor);
+  }
+
+  @Test
+  void aLongScanRetainsTheHistoryForALimitedTime() {
+    poll(LOW, Poll.Stage.CONTINUE, 50);
+    for (long millis : List.of(1_000L, 1_000_000L, 80_000L)) {
+      clock = ts(millis);
+      reply(take(ChangesRequest.class).getFirst(), 50);
+      watches.tick(NOW, out);
+      assertEquals(millis == 80_000 ? List.of(ts(49)) : List.of(), retained);
+      retained.clear();
+    }
   }
 
   @Test
@@ -247,7 +262,12 @@ class PollsTest implements WatchHost {
 
   @Override
   public Timestamp clock(Now now) {
-    return ts(100);
+    return clock;
+  }
+
+  @Override
+  public void retain(Timestamp from, Effects effects) {
+    retained.add(from);
   }
 
   @Override

@@ -1,0 +1,41 @@
+package meridian.watch;
+
+import meridian.model.Timestamp;
+import meridian.node.Effects;
+import meridian.node.Now;
+
+/// Retains the history of streams that wait for a replica's scan, which may take longer than
+/// versions are normally kept (rule W18).
+final class Retention {
+  private static final long LAG_MILLIS_MIN = 20_000;
+
+  /// Bounds the disk space of a stream that cannot keep up.
+  private static final long LAG_MILLIS_MAX = 900_000;
+
+  private static final long CLAIM_MICROS = 1_000_000;
+
+  private final WatchHost host;
+  private Timestamp unclaimed = Timestamp.MAX;
+  private long nextClaimMicros;
+
+  Retention(WatchHost host) {
+    this.host = host;
+  }
+
+  /// A replica has answered a stream without progress.
+  void waitsAt(Timestamp position, Now now) {
+    long lagMillis = host.clock(now).millis() - position.millis();
+    if (lagMillis >= LAG_MILLIS_MIN && lagMillis <= LAG_MILLIS_MAX) {
+      // The cursor may lie within a revision (rule W7).
+      unclaimed = Timestamp.min(unclaimed, position.minusMillis(1));
+    }
+  }
+
+  void tick(Now now, Effects out) {
+    if (unclaimed.isBefore(Timestamp.MAX) && now.monotonicMicros() >= nextClaimMicros) {
+      host.retain(unclaimed, out);
+      unclaimed = Timestamp.MAX;
+      nextClaimMicros = now.monotonicMicros() + CLAIM_MICROS;
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package meridian.shard;
+
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.function.Predicate;
+import meridian.node.Effects;
+import meridian.node.Now;
+
+/// Runs the scans of watches and of expiry for all replicas of a node, in turns (rule W18). A
+/// budget for each replica would stall a node on which hundreds scan, and a single scan would crawl
+/// where ticks of replicas are rare.
+final class BackgroundScans {
+  private static final int CHANGE_STEPS_PER_TICK = 16;
+  private static final int DEADLINE_STEPS_PER_TICK = 4;
+
+  private final SequencedSet<ShardReplica> forChanges = new LinkedHashSet<>();
+  private final SequencedSet<ShardReplica> forDeadlines = new LinkedHashSet<>();
+
+  /// Queues a replica if it has something to scan.
+  void offer(ShardReplica replica, Now now) {
+    if (replica.changes().isScanning()) {
+      forChanges.add(replica);
+    }
+    if (replica.participant().isScanningDeadlines(now)) {
+      forDeadlines.add(replica);
+    }
+  }
+
+  void closed(ShardReplica replica) {
+    forChanges.remove(replica);
+    forDeadlines.remove(replica);
+    replica.changes().close();
+  }
+
+  void tick(Now now, Effects out) {
+    takeTurns(forChanges, CHANGE_STEPS_PER_TICK, replica -> replica.scanChanges(now, out));
+    takeTurns(forDeadlines, DEADLINE_STEPS_PER_TICK, replica -> replica.scanDeadlines(now, out));
+  }
+
+  /// @param step returns whether more remains
+  private static void takeTurns(
+      SequencedSet<ShardReplica> queue, int steps, Predicate<ShardReplica> step) {
+    for (int i = 0; i < steps && !queue.isEmpty(); i++) {
+      ShardReplica replica = queue.removeFirst();
+      if (step.test(replica)) {
+        queue.add(replica);
+      }
+    }
+  }
+}
