@@ -56,6 +56,7 @@ public final class Gatekeeper {
   private final boolean isNew;
   private final Store store;
   private final FeatureUse features;
+  private final EarlierCoordinators earlier = new EarlierCoordinators();
   private final Set<Feature> requested = EnumSet.noneOf(Feature.class);
   private Memory memory;
   private Greeting greeting;
@@ -160,7 +161,7 @@ public final class Gatekeeper {
         && roster().excludes(peer, identity.disk())) {
       return Optional.of(peer + " runs on a disk that another one has replaced: stop it");
     }
-    return features.complaintAbout(peer, theirs);
+    return features.complaintAbout(peer, theirs).or(() -> earlier.complaintAbout(peer, theirs));
   }
 
   /// Rule I4. A coordinator of an earlier release cannot say; see [FeatureUse#complaintAbout].
@@ -176,6 +177,9 @@ public final class Gatekeeper {
   ///
   /// @throws StoreUnusable if the store fails; the caller closes the stream then
   public void heard(NodeId peer, Greeting theirs) {
+    if (!peer.isServer() && complaintAbout(peer, theirs).isEmpty()) {
+      earlier.heard(peer, theirs);
+    }
     if (!peer.isServer() || dismissal.isPresent()) {
       return;
     }
@@ -212,6 +216,7 @@ public final class Gatekeeper {
 
   /// The last stream to a peer has closed.
   public void lost(NodeId peer) {
+    earlier.lost(peer);
     if (peers.remove(peer) != null) {
       settle();
     }
@@ -394,6 +399,16 @@ public final class Gatekeeper {
 
   // ---- features
 
+  /// This node or one of its peers is a sibling.
+  public void siblingExists() {
+    earlier.siblingExists();
+  }
+
+  /// Why a new sibling would lock out a connected coordinator, if it would.
+  public Optional<String> complaintAboutSiblings() {
+    return earlier.obstacle();
+  }
+
   /// Why a feature cannot be used yet, if it cannot.
   public Optional<String> complaintAboutBeginning(Feature feature) {
     return complaintAboutBeginning(feature, List.of());
@@ -467,6 +482,9 @@ public final class Gatekeeper {
             ? wanted.stream().flatMap(one -> complaintAboutBeginning(one).stream()).findFirst()
             : Optional.of(FeatureUse.unheard(absent));
     wanted.removeAll(features.inUse());
+    if (wanted.contains(Feature.SIBLINGS)) {
+      complaint = complaint.or(earlier::obstacle);
+    }
     return new UpgradeState(memory.known(), absent, List.copyOf(wanted), complaint);
   }
 }

@@ -76,6 +76,10 @@ public record Greeting(
     return new Greeting(known, rest, isNew, identity);
   }
 
+  public boolean knows(Feature feature) {
+    return known.contains(feature.label());
+  }
+
   public boolean uses(Feature feature) {
     return inUse.contains(feature.label());
   }

@@ -78,6 +78,26 @@ class FeaturesTest {
   }
 
   @Test
+  void anEarlierCoordinatorHoldsUpTheUpgradeAndNeverMeetsASibling() {
+    Run first = world.start(1, Volume.released());
+    world.meet(first, world.start(2, Volume.released()), world.start(3, Volume.released()));
+    Gatekeeper gate = first.gate();
+    first.greetedBy(COORDINATOR, KNOWS_NOTHING);
+    assertTrue(gate.finishUpgrade().orElseThrow().contains(COORDINATOR.toString()));
+    gate.lost(COORDINATOR);
+    assertEquals(Optional.empty(), gate.finishUpgrade());
+
+    assertEquals(Verdict.ADMIT, first.greetedBy(COORDINATOR, KNOWS_NOTHING));
+    assertEquals(Optional.empty(), gate.finishUpgrade(), "it is finished already");
+    assertTrue(gate.complaintAboutSiblings().isPresent());
+    gate.lost(COORDINATOR);
+    gate.siblingExists();
+    assertInstanceOf(Verdict.Refuse.class, first.greetedBy(COORDINATOR, KNOWS_NOTHING));
+    assertEquals(Optional.empty(), gate.complaintAboutSiblings());
+    assertEquals(Verdict.ADMIT, first.greetedBy(COORDINATOR, gate.greeting()));
+  }
+
+  @Test
   void whatPeersKnowSurvivesARestart() {
     List<Run> all = world.found();
     world.stop(all.get(2));

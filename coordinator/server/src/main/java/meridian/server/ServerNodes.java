@@ -26,6 +26,7 @@ import meridian.host.HostedNode;
 import meridian.host.Identities;
 import meridian.host.NodeGroup;
 import meridian.identity.Dismissal;
+import meridian.identity.Gatekeeper;
 import meridian.model.NodeId;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.Wan;
@@ -134,6 +135,11 @@ final class ServerNodes implements AutoCloseable {
             .findFirst()
             .orElseThrow();
     if (Joined.of(directory).isEmpty()) {
+      Optional<String> obstacle =
+          group.first().server().ask(Gatekeeper::complaintAboutSiblings).await();
+      if (obstacle.isPresent()) {
+        throw Refused.temporary(obstacle.get());
+      }
       Identities.enrollSibling(directory, group.first());
     }
     Optional<HostedNode> node = startSibling(directory);

@@ -23,6 +23,7 @@ import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.node.Stamp;
 import meridian.runtime.Authenticator;
+import meridian.runtime.LifetimeGuard;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
 import meridian.tls.Certificates;
@@ -170,7 +171,7 @@ final class ClientSessions {
     if (session == null) {
       return false;
     }
-    session.add(message, notes);
+    session.add(session.knowsExpiry ? message : LifetimeGuard.forEarlierClient(message), notes);
     return true;
   }
 
@@ -215,6 +216,7 @@ final class ClientSessions {
     private final Authenticator.Login login;
     private final WireWriter frame = new WireWriter();
     private int messages;
+    private boolean knowsExpiry;
     private Optional<NodeId> client = Optional.empty();
 
     /// How many frames it had taken at the last look, and since how many looks that is so.
@@ -281,6 +283,7 @@ final class ClientSessions {
             "a client's number must be random and above " + NodeId.REAPER_CLIENT.number());
       }
       client = Optional.of(hello.client());
+      knowsExpiry = hello.knowsExpiry();
       login.begins(hello.client());
       Session before = sessions.put(hello.client(), this);
       if (before != null) {

@@ -1,6 +1,7 @@
 package meridian.runtime.grpc;
 
 import io.netty.channel.EventLoop;
+import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import meridian.identity.Greeting;
@@ -8,9 +9,12 @@ import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.node.Stamp;
+import meridian.runtime.LifetimeGuard;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
 import meridian.runtime.Wan;
+import meridian.storage.Feature;
+import meridian.wire.Traced;
 import meridian.wire.WireWriter;
 
 /// The sending half of an open stream to another node: messages become frames, and frames leave in
@@ -21,6 +25,8 @@ final class PeerLink {
   private static final long WAITING_BYTES_MAX = 32L * 1024 * 1024;
 
   private record Delayed(byte[] frame, int messages, long dueNanos) {}
+
+  private static final System.Logger LOG = System.getLogger("meridian.peers");
 
   private final NodeId self;
   private final NodeId peer;
@@ -47,6 +53,7 @@ final class PeerLink {
   private Greeting greeting;
   private Greeting told;
   private boolean isAdmitted;
+  private final RecentWarnings warnings = new RecentWarnings();
 
   private long heardNanos = System.nanoTime();
 
@@ -119,7 +126,8 @@ final class PeerLink {
   /// then.
   boolean add(Stamp now, Message message) {
     int before = frame.size();
-    PeerFrame.add(frame, message);
+    PeerFrame.add(
+        frame, peer.isServer() || greeting.knows(Feature.EXPIRY) ? message : guarded(message));
     int size = frame.size() - before;
     boolean isTooLarge = size > PeerFrame.MESSAGE_BYTES_MAX;
     if (isTooLarge || !stream.hasRoomFor(size)) {
@@ -134,6 +142,24 @@ final class PeerLink {
       return false;
     }
     return messages == 1;
+  }
+
+  /// A released coordinator shows no reason for a refusal, so this node logs it.
+  private Message guarded(Message message) {
+    var refusal = LifetimeGuard.forEarlierCoordinator(Traced.unwrap(message));
+    if (refusal.isEmpty()) {
+      return message;
+    }
+    if (warnings.isNews(refusal.get().why(), System.nanoTime())) {
+      LOG.log(
+          Level.WARNING,
+          "{0} refused a read of {1} in {2}: {3}",
+          self,
+          peer,
+          there,
+          refusal.get().why());
+    }
+    return refusal.get();
   }
 
   void flush() {

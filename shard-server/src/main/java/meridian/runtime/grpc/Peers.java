@@ -114,6 +114,9 @@ final class Peers {
 
   void start() {
     pingTimer = loop.owner().setPeriodic(PING_MILLIS, id -> ping());
+    if (us.siblingOf().isServer()) {
+      tell(Gatekeeper::siblingExists);
+    }
     review();
   }
 
@@ -377,6 +380,7 @@ final class Peers {
       Map<NodeId, PeerLink> links, PeerFrame.Hello ours, PeerFrame.Hello them, FrameStream stream) {
     if (them.node().isServer() && them.siblingOf().isServer()) {
       features.addSibling(them.node(), them.siblingOf());
+      tell(Gatekeeper::siblingExists);
     }
     PeerLink link = new PeerLink(ours, them, stream, wan, loop.nettyEventLoop(), meters);
     PeerLink before = links.put(them.node(), link);
@@ -398,10 +402,10 @@ final class Peers {
     if (link.peer().isServer()) {
       status.put(
           link.peer(), new PeerStatus(link.peer(), link.region(), false, Optional.empty(), why));
-      tell(gatekeeper -> gatekeeper.lost(link.peer()));
     } else {
       status.remove(link.peer()); // a coordinator never returns under the same number
     }
+    tell(gatekeeper -> gatekeeper.lost(link.peer()));
   }
 
   /// A node's new greeting, if a frame has one. An earlier release sends only the features in use.

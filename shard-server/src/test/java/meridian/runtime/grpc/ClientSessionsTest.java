@@ -13,8 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPOutputStream;
+import meridian.model.Lifetime;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
+import meridian.runtime.LifetimeGuardTest;
 import meridian.runtime.Meter;
 import meridian.runtime.NodeDriver;
 import meridian.txn.ClientMessage;
@@ -54,6 +56,33 @@ class ClientSessionsTest {
       answers.addAll(ClientFrame.decode(client.nextFrame()).messages());
     }
     assertEquals(List.of(refused(1), refused(2)), answers);
+  }
+
+  @Test
+  void onlyAClientThatAnnouncesExpiryReadsAKeyWithADeadline() throws Exception {
+    var server = nodes.start(SERVER, probe);
+    ClientMessage done = LifetimeGuardTest.done(new Lifetime.Deadline(new Timestamp(9)));
+    assertEquals(done, received(RawStream.session(nodes.vertx, server.port(), CLIENT), done));
+
+    var released = RawStream.open(nodes.vertx, server.port(), RawStream.STORE);
+    var hello = new WireWriter();
+    hello.message(
+        1,
+        CLIENT,
+        (out, client) -> {
+          out.number(1, ClientFrame.PROTOCOL);
+          out.number(2, client.number());
+          out.text(3, "here");
+        });
+    released.send(hello.toByteArray());
+    assertEquals(Refused.class, received(released, done).getClass());
+  }
+
+  private ClientMessage received(RawStream client, ClientMessage answer) throws Exception {
+    client.send(new Hello(1));
+    probe.hears(CLIENT, new Hello(1));
+    probe.say(CLIENT, answer);
+    return ClientFrame.decode(client.nextFrame()).messages().getFirst();
   }
 
   @Test

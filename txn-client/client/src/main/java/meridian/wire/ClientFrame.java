@@ -40,7 +40,12 @@ public record ClientFrame(
   ///
   /// @param protocol the version that it speaks
   /// @param client drawn at random when it started
-  public record Hello(int protocol, NodeId client, RegionId region) {}
+  /// @param knowsExpiry whether it understands the lifetimes of rows
+  public record Hello(int protocol, NodeId client, RegionId region, boolean knowsExpiry) {
+    public Hello(int protocol, NodeId client, RegionId region) {
+      this(protocol, client, region, true);
+    }
+  }
 
   public ClientFrame {
     messages = List.copyOf(messages);
@@ -110,9 +115,11 @@ public record ClientFrame(
     out.number(1, hello.protocol());
     out.number(2, hello.client().number());
     out.text(3, hello.region().name());
+    out.flag(4, hello.knowsExpiry());
   }
 
   private static Hello hello(WireReader in) throws BadMessage {
-    return new Hello(in.smallNatural(1), ModelCodec.node(in, 2), new RegionId(in.text(3)));
+    return new Hello(
+        in.smallNatural(1), ModelCodec.node(in, 2), new RegionId(in.text(3)), in.flag(4));
   }
 }

@@ -1,0 +1,49 @@
+package meridian.identity;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import meridian.model.NodeId;
+import meridian.storage.Feature;
+
+/// Keeps standalone coordinators that predate siblings apart from them. Such a coordinator counts a
+/// server's clock once per node, so one wrong clock could form a majority (rule N25).
+final class EarlierCoordinators {
+  private final SortedSet<NodeId> connected = new TreeSet<>();
+  private boolean hasSiblings;
+
+  /// A peer has greeted, and is not refused.
+  void heard(NodeId peer, Greeting theirs) {
+    if (isEarlier(peer, theirs)) {
+      connected.add(peer);
+    }
+  }
+
+  void lost(NodeId peer) {
+    connected.remove(peer);
+  }
+
+  void siblingExists() {
+    hasSiblings = true;
+  }
+
+  Optional<String> complaintAbout(NodeId peer, Greeting theirs) {
+    return hasSiblings && isEarlier(peer, theirs)
+        ? Optional.of(FeatureUse.outdated(peer.toString(), List.of(Feature.SIBLINGS.label())))
+        : Optional.empty();
+  }
+
+  /// Names those that are connected, if any.
+  Optional<String> obstacle() {
+    return connected.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "the standalone coordinators %s run a release before 0.3.0: upgrade or stop them first"
+                .formatted(connected));
+  }
+
+  private static boolean isEarlier(NodeId peer, Greeting theirs) {
+    return !peer.isServer() && !theirs.knows(Feature.SIBLINGS);
+  }
+}
