@@ -321,7 +321,8 @@ public final class Coordinator implements Node {
                   true,
                   gate.userName(client),
                   false,
-                  hints.map(source -> source.hints(router.map(), gate.mayReadAll(client)))));
+                  hints.map(source -> source.hints(router.map(), gate.mayReadAll(client))),
+                  gate.organization()));
       case ClientMessage.Read m -> {
         if (client.equals(NodeId.DIRECTORY_CLIENT)) {
           search.began(now);

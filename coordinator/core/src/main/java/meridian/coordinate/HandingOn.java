@@ -12,6 +12,7 @@ import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.sequence.Sequencers;
 import meridian.txn.ClientMessage;
+import meridian.txn.OrganizationIds;
 
 /// Hands programs on to the server whose batches have their keys (rule Q13). The coordinator that
 /// was asked stays responsible: it puts in order itself what is not answered in time. That is safe
@@ -48,6 +49,7 @@ final class HandingOn {
         reason
             .holder()
             .filter(holder -> holder.sequence() > CLIENT_SEQUENCE_MAX)
+            .filter(holder -> OrganizationIds.organizationOf(holder) == 0)
             .map(holder -> new NodeId(~holder.incarnation()))
             .filter(node -> !node.equals(self));
     if (other.isEmpty()) {

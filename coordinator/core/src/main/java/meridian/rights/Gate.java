@@ -22,4 +22,9 @@ public interface Gate {
   default String userName(NodeId client) {
     return "";
   }
+
+  /// The organization that transaction ids must name (rule U3); 0 outside a federation.
+  default int organization() {
+    return 0;
+  }
 }

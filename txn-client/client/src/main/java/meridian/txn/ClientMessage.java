@@ -304,6 +304,7 @@ public sealed interface ClientMessage extends Message {
   ///   keys
   /// @param user whom the stream is logged in as; empty in a cluster without users
   /// @param isLearner whether it serves only snapshot reads
+  /// @param organization in a federation, what transaction ids must name; otherwise 0
   record Welcome(
       long id,
       Timestamp clock,
@@ -318,7 +319,8 @@ public sealed interface ClientMessage extends Message {
       boolean knowsExpiry,
       String user,
       boolean isLearner,
-      Optional<LeaderHints> hints)
+      Optional<LeaderHints> hints,
+      int organization)
       implements Reply {
     /// What a learner reports instead of a region.
     public static final RegionId LEARNER_REGION = new RegionId("(learner)");
@@ -352,7 +354,8 @@ public sealed interface ClientMessage extends Message {
           knowsExpiry,
           user,
           isLearner,
-          Optional.empty());
+          Optional.empty(),
+          0);
     }
 
     /// A learner decodes every request, so that it can say why it refuses one.

@@ -62,6 +62,9 @@ public final class Session {
   /// Of everybody who has none of his own.
   private final Memory memory = new Memory();
 
+  /// The first organization of a federation that has answered, or 0.
+  private int organization;
+
   /// Counts the transactions of this incarnation.
   private long sequence;
 
@@ -134,6 +137,9 @@ public final class Session {
     switch (reply) {
       case ClientMessage.Welcome welcome -> {
         learn(welcome, welcome.clock());
+        if (organization == 0) {
+          organization = welcome.organization();
+        }
         // Learners, and releases without leases, name no user.
         if (welcome.knowsExpiry() && !welcome.isLearner()) {
           user = welcome.user();
@@ -162,7 +168,7 @@ public final class Session {
   /// long as its time and its attempts allow. A commit whose fate is open at the deadline is asked
   /// about a little longer (see SessionConfig), and is unknown then.
   public void transact(TxnOptions options, Body body, Consumer<TxnResult> done) {
-    var unused = transact(memory, options, body, done);
+    transact(memory, options, body, done);
   }
 
   /// Does the same for somebody with a memory of his own.
@@ -177,7 +183,7 @@ public final class Session {
   ///
   /// @param options how long that may take, and how often it may be tried
   public void execute(TxnOptions options, ProgramCall call, Consumer<ProgramResult> done) {
-    var unused = execute(memory, options, call, done);
+    execute(memory, options, call, done);
   }
 
   /// Does the same for somebody with a memory of his own.
@@ -440,7 +446,11 @@ public final class Session {
   /// A new transaction, which begins now by the coordinators' clock.
   TxnId mint() {
     sequence++;
-    return new TxnId(clock.at(timers.nowMicros()), incarnation, sequence, 0);
+    return new TxnId(
+        clock.at(timers.nowMicros()),
+        incarnation,
+        OrganizationIds.sequence(organization, sequence),
+        0);
   }
 
   /// The same attempt under an id that fits the clock last learned.

@@ -223,6 +223,7 @@ public final class ClientCodec {
     out.text(14, welcome.user());
     out.flag(15, welcome.isLearner());
     out.optional(20, welcome.hints(), HintsCodec::write);
+    out.number(21, welcome.organization());
   }
 
   private static Welcome welcome(WireReader in) throws BadMessage {
@@ -240,7 +241,8 @@ public final class ClientCodec {
         in.flag(13),
         in.text(14),
         in.flag(15),
-        in.optional(20, HintsCodec::read));
+        in.optional(20, HintsCodec::read),
+        in.smallNatural(21));
   }
 
   private static void readDone(WireWriter out, ReadDone done) {

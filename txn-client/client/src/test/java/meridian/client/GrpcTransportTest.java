@@ -245,4 +245,41 @@ class GrpcTransportTest {
       netty.setFilter(null);
     }
   }
+
+  @Test
+  void deliversNoReplyOfASecondOrganization() throws InterruptedException {
+    try (var server = new FakeServer(store, "oregon", 0);
+        var other = new FakeServer(store, "oregon", 0);
+        var transport =
+            new GrpcTransport(
+                Endpoint.parseAll("127.0.0.1:" + server.port() + ",127.0.0.1:" + other.port()),
+                new RegionId(""))) {
+      var events = new LinkedBlockingQueue<String>();
+      transport.start(
+          -1,
+          new Transport.Events() {
+            @Override
+            public void onUp(int endpoint) {
+              transport.send(endpoint, new ClientMessage.Hello(1));
+            }
+
+            @Override
+            public void onDown(int endpoint, String why) {
+              events.add(why);
+            }
+
+            @Override
+            public void onReplies(int endpoint, List<Reply> replies) {
+              events.add("welcome");
+            }
+          });
+      server.belongTo("acme");
+      transport.open(0);
+      assertEquals("welcome", events.take());
+      other.belongTo("newco");
+      transport.open(1);
+      String event = events.take();
+      assertTrue(event.contains("one organization only"), event);
+    }
+  }
 }

@@ -137,7 +137,8 @@ class LeaderRoutingTest {
         true,
         "ann",
         false,
-        hints);
+        hints,
+        0);
   }
 
   private int endpointFor(String key) {

@@ -70,7 +70,11 @@ final class ArchiveReader {
     NodeId requester = wanted.firstEntry().getKey();
     long height = wanted.firstEntry().getValue();
     if (current.isEmpty()) {
-      current = Optional.of(store.containing(height));
+      current = store.containing(height);
+      if (current.isEmpty()) {
+        wanted.remove(requester); // It asks again, and the segment is repaired meanwhile.
+        return;
+      }
       giveUpAtMicros = now.monotonicMicros() + PATIENCE_MICROS;
       charge(requester, current.get(), now);
     }

@@ -10,7 +10,8 @@ import meridian.model.NodeId;
 import meridian.node.Now;
 
 /// Replaces old segments by this replica's shares (rule T4). After a change of members it makes
-/// each segment whole again, and keeps it so until all members have it.
+/// each segment whole again, and keeps it so until all members have it. It also replaces damaged
+/// segments.
 final class Disperser {
   private static final long AGE_MILLIS = 24 * 60 * 60 * 1_000L;
   private static final long REPORT_MICROS = 1_000_000;
@@ -40,7 +41,9 @@ final class Disperser {
     Committee committee = host.committee();
     Hash layout = StoredSegment.layoutOf(committee.configuration());
     store.useLayout(layout);
-    store.after(Cursor.STORED).ifPresent(next -> adapt(next, layout, now));
+    store
+        .after(Cursor.STORED)
+        .ifPresentOrElse(next -> adapt(next, layout, now), () -> repairNext(now));
     if (!committee.configuration().dispersed()) {
       return;
     }
@@ -55,10 +58,19 @@ final class Disperser {
       Optional<StoredSegment> due = store.after(Cursor.DISPERSED).filter(this::isDue);
       due.ifPresent(
           next -> {
-            store.put(next.shareOf(host.self(), committee));
+            if (next.content() instanceof StoredSegment.Whole) {
+              store.put(next.shareOf(host.self(), committee));
+            }
             store.set(Cursor.DISPERSED, next.through());
           });
       isWaiting = due.isEmpty();
+    }
+  }
+
+  private void repairNext(Now now) {
+    long from = store.get(Cursor.STORED) + 1;
+    if (store.exists(from)) {
+      fetcher.fetch(from, Optional.empty(), now).map(StoredSegment::of).ifPresent(store::put);
     }
   }
 

@@ -6,6 +6,7 @@ import meridian.chain.Encoder;
 import meridian.chain.Frontier;
 import meridian.chain.Hash;
 import meridian.model.ShardId;
+import meridian.storage.StoreUnusable;
 import meridian.storage.records.Records;
 import meridian.storage.records.Table;
 
@@ -40,17 +41,33 @@ final class SegmentStore {
     progress = records.table(shard, 'P');
   }
 
+  /// Returns nothing for a damaged segment, and moves the cursors back so that it is fetched and
+  /// dispersed again (rule T4).
   Optional<StoredSegment> startingAt(long from) {
-    return segments.get(from).map(bytes -> Decoder.decode(bytes, StoredSegment::read));
+    try {
+      return segments.get(from).map(bytes -> Decoder.decode(bytes, StoredSegment::read));
+    } catch (StoreUnusable damaged) {
+      rewind(Cursor.STORED, from - 1);
+      rewind(Cursor.DISPERSED, from - 1);
+      return Optional.empty();
+    }
+  }
+
+  private void rewind(Cursor cursor, long height) {
+    if (get(cursor) > height) {
+      set(cursor, height);
+    }
+  }
+
+  /// Whether a segment starts at a height, even a damaged one.
+  boolean exists(long from) {
+    return segments.ceiling(Table.name(from)).equals(Optional.of(Table.name(from)));
   }
 
   /// @param height of a sealed block
-  StoredSegment containing(long height) {
-    return segments
-        .lower(Table.name(height + 1))
-        .map(Table::number)
-        .flatMap(this::startingAt)
-        .orElseThrow();
+  /// @return nothing if the segment is damaged
+  Optional<StoredSegment> containing(long height) {
+    return segments.lower(Table.name(height + 1)).map(Table::number).flatMap(this::startingAt);
   }
 
   Optional<StoredSegment> after(Cursor cursor) {

@@ -120,7 +120,8 @@ public final class FederatedNode implements Node {
             limits,
             ClockRule.UNCHANGED,
             FEATURES::contains,
-            (client, request) -> policy.refusal(client, request),
+            new OrganizationGate(
+                identity.member(), (client, request) -> policy.refusal(client, request)),
             (request, _) -> Optional.of(policy.answer(request)));
     followConfiguration();
   }

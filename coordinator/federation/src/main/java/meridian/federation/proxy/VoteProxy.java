@@ -193,30 +193,10 @@ final class VoteProxy {
       return new TxnStatus.Settled(outcome.decision());
     }
     AbortReason reason = refusals.getOrDefault(outcome.txn(), logged);
-    boolean isCancelled =
-        reason.kind() == AbortReason.Kind.RECOVERED || reason.kind() == AbortReason.Kind.CANCELLED;
-    if (isCancelled && mayBeOfAnotherMember(outcome.txn())) {
-      return new TxnStatus.Forgotten();
-    }
     Optional<TxnId> holder =
         reason.holder().map(id -> MemberIds.memberOf(id) == member ? MemberIds.untag(id) : id);
     return new TxnStatus.Settled(
         new Decision.Abort(new AbortReason(reason.kind(), reason.key(), holder, reason.detail())));
-  }
-
-  /// A client that takes a token to the wrong organization must not hear that it has aborted.
-  private boolean mayBeOfAnotherMember(TxnId txn) {
-    ShardState state = replica.state();
-    return replica.agreement().committee().configuration().members().stream()
-        .map(other -> MemberIds.tag(MemberIds.untag(txn), other.number()))
-        .anyMatch(
-            id ->
-                state.prepared().containsKey(id)
-                    || state
-                        .versions()
-                        .outcome(id)
-                        .filter(known -> known.decision() instanceof Decision.Commit)
-                        .isPresent());
   }
 
   /// Locks keep what a prepared part has read, so the present state shows it.

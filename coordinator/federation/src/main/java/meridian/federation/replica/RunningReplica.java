@@ -109,7 +109,7 @@ final class RunningReplica {
     relays.tick(agreement.leader(), now);
     server.tick(
         now, (peer, reply) -> host.send(peer, new ReplicaMessage.StateReply(host.shard(), reply)));
-    keeper.tick(now);
+    keeper.tick(server.collectionLimit(), now);
   }
 
   void submit(ConfigurationChange change, Now now) {
@@ -141,7 +141,7 @@ final class RunningReplica {
     pool.applied(head.header());
     fastPath.applied();
     relays.applied(committed, effects);
-    server.applied(effects);
+    server.applied(effects, host.now());
     keeper.applied(head.header(), effects);
   }
 

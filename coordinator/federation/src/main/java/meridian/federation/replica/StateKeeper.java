@@ -1,13 +1,15 @@
 package meridian.federation.replica;
 
+import java.util.Optional;
 import meridian.federation.agreement.ShardUsage;
 import meridian.federation.block.Header;
+import meridian.federation.transfer.CollectionLimit;
 import meridian.federation.transfer.Manifest;
 import meridian.federation.transfer.ManifestStore;
 import meridian.federation.validate.BlockEffects;
+import meridian.federation.validate.Settlement;
 import meridian.federation.validate.Validator;
 import meridian.node.Now;
-import meridian.state.Forgetting;
 import meridian.state.ShardState;
 import meridian.storage.Tables;
 
@@ -24,7 +26,7 @@ final class StateKeeper {
   private final ShardState state;
   private final ManifestStore manifests;
   private final ReplicaHost host;
-  private final Forgetting forgetting;
+  private final SettledOutcomes outcomes;
   private final ShardUsage serverUsage;
   private long flushingBytes;
   private long flushedSlot;
@@ -39,16 +41,13 @@ final class StateKeeper {
     this.state = validator.state();
     this.manifests = manifests;
     this.host = host;
-    this.forgetting = new Forgetting(state, _ -> false);
+    this.outcomes = new SettledOutcomes(state.versions());
     this.flushedSlot = state.slot();
   }
 
   void applied(Header header, BlockEffects effects) {
     computedBytes += effects.computedBytes();
     reportUsage();
-    if (effects.collects()) {
-      forgetting.risen();
-    }
     if (header.endsConfiguration()) {
       flushAtMicros = 0; // A state transfer finds its peers in the last manifest.
     }
@@ -68,11 +67,13 @@ final class StateKeeper {
     return Math.max(state.versions().unflushedBytes(), computedBytes);
   }
 
-  void tick(Now now) {
+  /// @param limit keeps the rows of the checkpoints that peers read (rule D8)
+  void tick(Optional<CollectionLimit> limit, Now now) {
     if (now.monotonicMicros() >= forgetAtMicros) {
       forgetAtMicros = now.monotonicMicros() + FORGET_MICROS;
-      forgetting.tick(now);
-      validator.index().forget(validator.settlement());
+      Settlement settlement = limit.map(CollectionLimit::settlement).orElse(validator.settlement());
+      outcomes.forget(settlement);
+      validator.index().forget(settlement);
     }
     reportUsage();
     long flushBytes =
@@ -82,7 +83,8 @@ final class StateKeeper {
       flushingBytes = unflushedBytes();
       Tables tables = state.tables();
       manifests.save(new Manifest(tables, validator.applied()), flushedSlot);
-      host.flush(state.versions().flush(tables));
+      long horizonSlot = limit.map(CollectionLimit::horizonSlot).orElse(tables.horizonSlot());
+      host.flush(state.versions().flush(ManifestStore.withHorizonSlot(tables, horizonSlot)));
       flushedSlot = tables.slot();
       computedBytes = 0;
       flushAtMicros = now.monotonicMicros() + FLUSH_MICROS;

@@ -19,9 +19,8 @@ import meridian.storage.TxnRecord;
 import meridian.storage.Version;
 import meridian.validation.ScanBudget;
 
-/// Reads the state after an earlier block, provided that the chain has logged no collection since.
-/// It leaves out whatever any replica may have collected, so all honest replicas produce the same
-/// pieces.
+/// Reads the state after an earlier block, provided that this replica respects [#limit]. It leaves
+/// out whatever any replica may have collected, so all honest replicas produce the same pieces.
 final class CheckpointReader {
   private static final int ROWS_PER_STEP = 2_000;
 
@@ -56,6 +55,10 @@ final class CheckpointReader {
   /// checkpoint.
   static Timestamp unloggedId(long height) {
     return new Timestamp(height);
+  }
+
+  CollectionLimit limit() {
+    return new CollectionLimit(height, tables.horizonSlot(), settlement);
   }
 
   Timestamp id() {

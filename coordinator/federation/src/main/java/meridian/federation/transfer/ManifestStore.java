@@ -16,6 +16,18 @@ import meridian.storage.records.Table;
 /// Stores the validator's state beside each flush. Records become durable before flushes, so a
 /// restart finds the one for whichever flush finished last.
 public final class ManifestStore {
+  /// @param horizonSlot the chain's; the flushed tables may have an earlier one (rule D8)
+  private record Saved(ValidatorState validator, long horizonSlot) {
+    static Saved read(Decoder in) {
+      return new Saved(ValidatorState.read(in), in.u63());
+    }
+
+    void write(Encoder out) {
+      validator.write(out);
+      out.i64(horizonSlot);
+    }
+  }
+
   private final ShardId shard;
   private final StateReader reader;
   private final Table bySlot;
@@ -30,22 +42,24 @@ public final class ManifestStore {
   public Optional<Manifest> load(Configuration first) {
     try {
       Tables tables = reader.tables(shard).orElse(Tables.empty());
-      Optional<ValidatorState> validator =
+      Optional<Saved> saved =
           tables.slot() == 0
-              ? Optional.of(ValidatorState.genesis(first, shard))
+              ? Optional.of(new Saved(ValidatorState.genesis(first, shard), 0))
               : get(Table.name(tables.slot()));
-      return validator.filter(_ -> tables.isWhole()).map(found -> new Manifest(tables, found));
+      return saved
+          .filter(_ -> tables.isWhole())
+          .map(found -> new Manifest(withHorizonSlot(tables, found.horizonSlot), found.validator));
     } catch (CorruptRecord damaged) {
       return Optional.empty();
     }
   }
 
   public Optional<Configuration> latestConfiguration() {
-    return bySlot.last().flatMap(this::get).map(state -> state.head().configuration());
+    return bySlot.last().flatMap(this::get).map(saved -> saved.validator.head().configuration());
   }
 
-  private Optional<ValidatorState> get(Key name) {
-    return bySlot.get(name).map(bytes -> Decoder.decode(bytes, ValidatorState::read));
+  private Optional<Saved> get(Key name) {
+    return bySlot.get(name).map(bytes -> Decoder.decode(bytes, Saved::read));
   }
 
   /// Prepares for a flush that replaces the state of an earlier slot.
@@ -53,6 +67,27 @@ public final class ManifestStore {
     bySlot.names().stream()
         .filter(name -> Table.number(name) != flushedSlot)
         .forEach(bySlot::delete);
-    bySlot.put(next.tables().slot(), Encoder.encode(next.validator()::write));
+    bySlot.put(
+        next.tables().slot(),
+        Encoder.encode(new Saved(next.validator(), next.tables().horizonSlot())::write));
+  }
+
+  /// The state store collects versions up to the horizon slot of the tables that it is given.
+  public static Tables withHorizonSlot(Tables tables, long horizonSlot) {
+    return new Tables(
+        tables.slot(),
+        tables.origin(),
+        tables.barrier(),
+        tables.electorate(),
+        tables.prepared(),
+        tables.floors(),
+        tables.closedTimestamp(),
+        tables.ctsMax(),
+        tables.watermark(),
+        tables.resolved(),
+        horizonSlot,
+        tables.horizon(),
+        tables.wholeFromSlot(),
+        tables.map());
   }
 }

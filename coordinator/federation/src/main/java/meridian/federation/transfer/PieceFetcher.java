@@ -4,7 +4,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import meridian.chain.Decoder;
 import meridian.chain.Hash;
 import meridian.federation.membership.Committee;
@@ -22,6 +24,7 @@ final class PieceFetcher {
   private final Recovery.Environment environment;
   private final Map<NodeId, Hash> hashes = new TreeMap<>();
   private final Map<NodeId, Value> bodies = new TreeMap<>();
+  private final Set<NodeId> refusers = new TreeSet<>();
   private Optional<Query> current = Optional.empty();
   private long sinceMicros;
   private long retryAtMicros;
@@ -39,6 +42,7 @@ final class PieceFetcher {
       current = Optional.of(query);
       sinceMicros = now.monotonicMicros();
       hashes.clear();
+      refusers.clear();
       bodies.clear();
       ask(query, now);
     }
@@ -63,6 +67,11 @@ final class PieceFetcher {
 
   void receive(NodeId from, PieceReply reply) {
     if (peers.contains(from) && current.equals(Optional.of(reply.query()))) {
+      if (reply.isRefusal()) {
+        refusers.add(from);
+        return;
+      }
+      refusers.remove(from);
       // The first hash stands, so that a peer cannot attach its body to the hash of others.
       Hash named = hashes.computeIfAbsent(from, _ -> reply.hash());
       reply
@@ -72,9 +81,11 @@ final class PieceFetcher {
     }
   }
 
-  /// Whether the current query has been open for too long.
+  /// Whether the current query has been open for too long. If f + 1 peers refuse it, an honest one
+  /// lacks the checkpoint, and the wait only paces the restarts (rule D9).
   Recovery.Progress progress(Now now) {
-    return now.monotonicMicros() - sinceMicros > STALL_MICROS
+    boolean isRefused = refusers.size() >= weakQuorum;
+    return now.monotonicMicros() - sinceMicros > (isRefused ? RETRY_MICROS : STALL_MICROS)
         ? Recovery.Progress.STALLED
         : Recovery.Progress.RUNNING;
   }

@@ -12,6 +12,15 @@ import meridian.model.Value;
 public record PieceReply(Query query, Hash hash, Optional<Value> body) {
   private static final int BODY_BYTES_MAX = 8 * 1024 * 1024;
 
+  /// Says that the sender lacks the checkpoint, and does not expect the chain to log it.
+  static PieceReply refusal(Query query) {
+    return new PieceReply(query, Hash.ZERO, Optional.empty());
+  }
+
+  boolean isRefusal() {
+    return hash.equals(Hash.ZERO);
+  }
+
   public static PieceReply read(Decoder in) {
     return new PieceReply(
         Query.read(in), Hash.read(in), in.optional(from -> Value.wrap(from.bytes(BODY_BYTES_MAX))));

@@ -7,72 +7,44 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
-import meridian.chain.Decoder;
 import meridian.chain.Encoder;
 import meridian.chain.Hash;
-import meridian.federation.block.Header;
 import meridian.federation.validate.BlockEffects;
 import meridian.federation.validate.Validator;
-import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
-import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.node.Now;
 import meridian.state.ShardState;
 import meridian.state.VersionStore;
 import meridian.storage.Version;
 import meridian.storage.records.Records;
-import meridian.storage.records.Table;
 
-/// Answers peers that transfer or repair their state. Each has one checkpoint and one waiting query
-/// at most.
+/// Answers peers that transfer or repair their state. Each has one waiting query at most.
 public final class StateServer {
   private static final long SERVE_MICROS = 20_000;
-  private static final long HALTED_MILLIS = 1_000;
-  private static final int DELETIONS_PER_STEP = 200;
   private static final int VERSIONS_SKIPPED_MAX = 1_000;
 
   private record Asked(Query query, boolean wantsBody) {}
 
   private final Validator validator;
-  private final Map<NodeId, CheckpointReader> checkpoints = new TreeMap<>();
+  private final Checkpoints checkpoints;
   private final Map<NodeId, Asked> waiting = new TreeMap<>();
 
-  /// Outcomes have no slots, so this holds the heights of those that came while a checkpoint
-  /// existed.
-  private final Table lateOutcomes;
-
-  private boolean hasLateOutcomes = true;
   private long serveAtMicros;
 
   public StateServer(Validator validator, Records records) {
     this.validator = validator;
-    this.lateOutcomes = records.table(validator.state().shard(), 'L');
+    this.checkpoints = new Checkpoints(validator, records);
   }
 
-  public void applied(BlockEffects block) {
-    if (block.collects()) {
-      checkpoints.clear();
-    }
-    if (!checkpoints.isEmpty()) {
-      byte[] height = new Encoder().i64(validator.applied().head().height()).toBytes();
-      block.ended().forEach(txn -> lateOutcomes.put(name(txn), height));
-      hasLateOutcomes = true;
-    }
-    block
-        .checkpoints()
-        .forEach(
-            (server, id) ->
-                checkpoints.put(server, new CheckpointReader(id, validator, this::endedAt)));
+  public void applied(BlockEffects block, Now now) {
+    checkpoints.applied(block, now);
   }
 
-  private long endedAt(TxnId txn) {
-    return lateOutcomes.get(name(txn)).map(bytes -> Decoder.decode(bytes, Decoder::u63)).orElse(0L);
-  }
-
-  private static Key name(TxnId txn) {
-    return Key.wrap(new Encoder().txn(txn).toBytes());
+  /// Present while a peer may read a checkpoint.
+  public Optional<CollectionLimit> collectionLimit() {
+    return checkpoints.limit();
   }
 
   public void ask(NodeId peer, Query query, boolean wantsBody) {
@@ -86,9 +58,14 @@ public final class StateServer {
       return;
     }
     serveAtMicros = now.monotonicMicros() + SERVE_MICROS;
+    checkpoints.tick(now);
     for (NodeId peer : List.copyOf(waiting.keySet())) {
       Asked asked = Objects.requireNonNull(waiting.get(peer));
-      openIfHalted(peer, asked.query, now);
+      if (asked.query instanceof Query.OfCheckpoint query && isLost(peer, query.checkpoint())) {
+        replies.accept(peer, PieceReply.refusal(query));
+        waiting.remove(peer);
+        continue;
+      }
       Optional<Piece> piece = read(peer, asked.query);
       piece.ifPresent(whole -> replies.accept(peer, reply(asked, whole)));
       // A checkpoint may take more steps, or its block may be about to be applied.
@@ -96,32 +73,10 @@ public final class StateServer {
         waiting.remove(peer);
       }
     }
-    deleteLateOutcomes();
   }
 
-  /// Offers the applied state while the shard commits nothing, and so cannot log a checkpoint.
-  private void openIfHalted(NodeId peer, Query query, Now now) {
-    Header head = validator.applied().head().header();
-    Timestamp id = CheckpointReader.unloggedId(head.height());
-    if (query.equals(new Query.ManifestBytes(id, 0))
-        && head.time().plusMillis(HALTED_MILLIS).isBefore(Timestamp.ofMicros(now.wallMicros()))) {
-      checkpoints.compute(
-          peer,
-          (_, open) ->
-              open != null && open.id().equals(id)
-                  ? open
-                  : new CheckpointReader(id, validator, this::endedAt));
-    }
-  }
-
-  private void deleteLateOutcomes() {
-    Key from = Key.EMPTY;
-    for (int i = 0; i < DELETIONS_PER_STEP && hasLateOutcomes && checkpoints.isEmpty(); i++) {
-      Optional<Key> next = lateOutcomes.ceiling(from);
-      next.ifPresent(lateOutcomes::delete);
-      hasLateOutcomes = next.isPresent();
-      from = next.orElse(from);
-    }
+  private boolean isLost(NodeId peer, Timestamp checkpoint) {
+    return checkpoints.use(peer, checkpoint).isEmpty() && !checkpoints.expects(peer, checkpoint);
   }
 
   private static PieceReply reply(Asked asked, Piece piece) {
@@ -136,9 +91,7 @@ public final class StateServer {
     ShardState state = validator.state();
     return switch (query) {
       case Query.OfCheckpoint piece ->
-          Optional.ofNullable(checkpoints.get(peer))
-              .filter(reader -> reader.id().equals(piece.checkpoint()))
-              .flatMap(reader -> reader.step(piece));
+          checkpoints.use(peer, piece.checkpoint()).flatMap(reader -> reader.step(piece));
       case Query.OneVersion one when one.slot() <= state.slot() ->
           version(one).map(found -> new Piece().add(one.key(), StateFormats.encode(found)));
       case Query.OneOutcome one when one.slot() <= state.slot() ->

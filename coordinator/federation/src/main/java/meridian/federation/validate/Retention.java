@@ -51,7 +51,7 @@ public final class Retention {
   }
 
   /// Whether a request is neither a replay nor too soon after the previous one.
-  boolean accepts(NodeId server, Request.Retain request, Timestamp time) {
+  public boolean accepts(NodeId server, Request.Retain request, Timestamp time) {
     Claim last = claims.get(server);
     return !isExpired(request.issued(), time)
         && (last == null || !request.issued().isBefore(last.issued.plusMillis(CLAIM_GAP_MILLIS)));

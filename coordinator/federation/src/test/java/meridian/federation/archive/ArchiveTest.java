@@ -94,7 +94,7 @@ class ArchiveTest {
       net.run();
       assertEquals(
           truth.shareOf(fresh.self, SIGNERS),
-          new SegmentStore(fresh.records, TestArchives.SHARD).containing(1));
+          new SegmentStore(fresh.records, TestArchives.SHARD).containing(1).orElseThrow());
     }
   }
 
@@ -172,5 +172,26 @@ class ArchiveTest {
       assertEquals(Optional.of(segment), fetcher.fetch(1, Optional.empty(), net.now));
     }
     assertEquals(Set.of(new NodeId(1)), net.site(4).liars);
+  }
+
+  @Test
+  void aDamagedShareIsRebuiltFromPeers() {
+    net.run();
+    net.stop(2);
+    net.site(1).damageFirstSegment();
+    assertEquals(TRUE_BLOCK, net.site(3).read());
+    assertFalse(net.site(1).isWhole());
+    assertEquals(0, net.site(1).archive.backlog());
+    net.stop(4);
+    assertEquals(TRUE_BLOCK, net.site(3).read());
+  }
+
+  @Test
+  void aDamagedWholeSegmentIsFetchedAgain() {
+    net.stop(4);
+    net.run();
+    net.site(1).damageFirstSegment();
+    assertEquals(Optional.empty(), net.site(1).read());
+    assertEquals(TRUE_BLOCK, net.site(1).read());
   }
 }

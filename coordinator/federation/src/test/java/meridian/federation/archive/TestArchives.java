@@ -1,5 +1,8 @@
 package meridian.federation.archive;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -33,7 +36,7 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.node.Now;
-import meridian.storage.memory.MemoryRecords;
+import meridian.storage.StoreUnusable;
 import meridian.storage.records.Records;
 
 /// The archives of one shard over a given chain. Every message passes through its codec.
@@ -47,7 +50,8 @@ final class TestArchives {
   static final List<CommittedBlock> CHAIN = chain("true");
 
   final class Site implements ArchiveHost {
-    final Records records = new Records(new MemoryRecords().open());
+    final DamageableStore disk = new DamageableStore();
+    final Records records = new Records(disk);
     final SortedMap<Long, CommittedBlock> blocks = new TreeMap<>();
     final Set<NodeId> liars = new TreeSet<>();
     final List<CommittedBlock> served = new ArrayList<>();
@@ -59,8 +63,15 @@ final class TestArchives {
       self = new NodeId(number);
     }
 
+    void damageFirstSegment() {
+      disk.commit(records.drain());
+      assertEquals(List.of(), records.drain());
+      disk.damageNextRead();
+      assertThrows(StoreUnusable.class, () -> records.table(SHARD, 'S').get(1));
+    }
+
     boolean isWhole() {
-      return new SegmentStore(records, SHARD).containing(1).whole().isPresent();
+      return new SegmentStore(records, SHARD).containing(1).orElseThrow().whole().isPresent();
     }
 
     Optional<Block> read() {

@@ -13,6 +13,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import meridian.chain.InvalidChain;
 import meridian.commit.ParticipantMessage;
+import meridian.federation.agreement.AgreementMessage;
 import meridian.federation.block.Evidence;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
@@ -119,20 +120,20 @@ class FederatedNodeTest {
   }
 
   @Test
-  void aTokenResolvesAfterARestartAndNeverAsAbortedElsewhere() {
-    ClientMessage.Ended ended = federation.put(1, "kept", "a");
+  void aTokenResolvesAfterARestart() {
+    ClientMessage.Ended ended =
+        (ClientMessage.Ended) commit(1, federation.newTxn(1), Timestamp.ZERO);
     federation.world().machines().forEach(Machine::crash);
     federation.world().machines().forEach(Machine::boot);
     assertEquals(ended.outcome(), resolve(1, ended.txn()));
-    assertInstanceOf(Outcome.Unknown.class, resolve(2, ended.txn()));
-    assertInstanceOf(Outcome.Aborted.class, resolve(1, federation.newTxn()));
+    assertInstanceOf(Outcome.Aborted.class, resolve(1, federation.newTxn(1)));
     assertEquals(List.of("kept"), federation.get(3, "a"));
   }
 
   @Test
   void anUnloggedRequestIsNeverReportedAsAborted() {
     federation.drop((_, _) -> true);
-    TxnId txn = federation.newTxn();
+    TxnId txn = federation.newTxn(1);
     var ended =
         (ClientMessage.Ended)
             federation.ask(
@@ -162,14 +163,56 @@ class FederatedNodeTest {
     federation.put(1, "unrelated", "y");
   }
 
+  @Test
+  void anotherOrganizationReportsNoAbortForACommitInTransit() {
+    for (TxnId txn : List.of(federation.newTxn(1), federation.newTxn())) {
+      assertInstanceOf(ClientMessage.Refused.class, askOutcome(2, txn));
+      committed(commit(1, txn, Timestamp.ZERO));
+    }
+  }
+
+  @Test
+  void anotherOrganizationRefusesAResentCommit() {
+    TxnId txn = federation.newTxn(1);
+    committed(commit(1, txn, Timestamp.ZERO));
+    assertInstanceOf(ClientMessage.Refused.class, commit(2, txn, Timestamp.ZERO));
+  }
+
+  @Test
+  void aTimestampAtTheLimitNeitherStallsNorReordersHonestClients() {
+    federation.machine(2).clock().step(490_000);
+    federation.machine(3).clock().step(-490_000);
+    Timestamp ahead =
+        committed(commit(2, federation.newTxn(2), federation.now().plusMillis(1_480)));
+    assertTrue(ahead.isAfter(federation.now().plusMillis(1_400)));
+    assertEquals(List.of("kept"), federation.get(4, "a"));
+    assertTrue(committed(federation.put(1, "later", "a")).isAfter(ahead));
+    assertEquals(List.of("later"), federation.get(3, "a", "z"));
+    var slow = (ClientMessage.Welcome) federation.ask(3, ClientMessage.Hello::new);
+    committed(commit(3, new TxnId(slow.clock(), 2, 1, 0), ahead));
+    assertTrue(federation.now().isBefore(ahead));
+  }
+
+  private static Timestamp committed(ClientMessage.Reply reply) {
+    return assertInstanceOf(
+            Outcome.Committed.class,
+            assertInstanceOf(ClientMessage.Ended.class, reply, reply::toString).outcome())
+        .ts();
+  }
+
+  private ClientMessage.Reply commit(int server, TxnId txn, Timestamp after) {
+    List<Write> writes = List.of(new Write.Put(Key.utf8("a"), Value.utf8("kept")));
+    return federation.ask(
+        server, id -> new ClientMessage.Commit(id, txn, List.of(), writes, after, 9_000_000));
+  }
+
+  private ClientMessage.Reply askOutcome(int server, TxnId txn) {
+    var token = new Outcome.Token(txn, List.of(SHARD), Key.utf8("a"));
+    return federation.ask(server, id -> new ClientMessage.Resolve(id, token, 9_000_000));
+  }
+
   private Outcome resolve(int server, TxnId txn) {
-    return ((ClientMessage.Ended)
-            federation.ask(
-                server,
-                id ->
-                    new ClientMessage.Resolve(
-                        id, new Outcome.Token(txn, List.of(SHARD), Key.utf8("a")), 9_000_000)))
-        .outcome();
+    return ((ClientMessage.Ended) askOutcome(server, txn)).outcome();
   }
 
   @ParameterizedTest
@@ -218,5 +261,18 @@ class FederatedNodeTest {
         assertFalse(Arrays.equals(valid, body));
       }
     }
+  }
+
+  @Test
+  void aStrictReadSeesABlockThatOnlyOneReplicaHasApplied() {
+    federation.drop(
+        (to, message) ->
+            to.number() != 1
+                && message instanceof ReplicaMessage.Consensus(_, AgreementMessage inner)
+                && (inner instanceof AgreementMessage.Commit
+                    || inner instanceof AgreementMessage.ChainReply));
+    federation.put(1, "new", "a");
+    federation.world().after(300_000, () -> federation.drop((_, _) -> false));
+    assertEquals(List.of("new"), federation.get(4, "a"));
   }
 }

@@ -39,6 +39,7 @@ import meridian.storage.records.RecordStore;
 import meridian.testbed.FederatedDisk;
 import meridian.testbed.FederatedWire;
 import meridian.txn.ClientMessage;
+import meridian.txn.OrganizationIds;
 import meridian.txn.Reading;
 
 /// Whole federated servers in the simulation kernel, with the keys of [TestFederation] and a client
@@ -143,6 +144,12 @@ public final class SimulatedFederation {
 
   public TxnId newTxn() {
     return new TxnId(now(), 1, ++lastId, 0);
+  }
+
+  /// An id of a client that a server has welcomed.
+  public TxnId newTxn(int server) {
+    var welcome = (ClientMessage.Welcome) ask(server, ClientMessage.Hello::new);
+    return new TxnId(now(), 1, OrganizationIds.sequence(welcome.organization(), ++lastId), 0);
   }
 
   /// Sends a request, and runs until it is answered.

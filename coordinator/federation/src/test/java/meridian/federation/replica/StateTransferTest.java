@@ -13,7 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.chain.Hash;
 import meridian.federation.agreement.BlockStore;
 import meridian.federation.replica.TestReplicas.Packet;
@@ -102,8 +104,10 @@ class StateTransferTest {
   void piecesStayTheSameWhileTheChainGrows() {
     site.replica.transferState(CONFIGURATION);
     countFor(3_000);
+    Timestamp watermark = net.replica(1, S1).state().watermark();
     List<Packet> before = List.copyOf(net.delivered);
     net.skip(11_000);
+    assertEquals(watermark, net.replica(1, S1).state().watermark());
     net.submit(
         local(
             net.id(1),
@@ -196,5 +200,158 @@ class StateTransferTest {
     countFor(2_000);
     assertRestored();
     assertFalse(hasTransferred());
+  }
+
+  private static boolean asksForVersions(Packet packet) {
+    return packet.message() instanceof ReplicaMessage.FetchState fetch
+        && fetch.query() instanceof Query.VersionRows;
+  }
+
+  /// The checkpoints of which the receiver has asked for rows.
+  private long checkpointsRead() {
+    return net.delivered.stream()
+        .flatMap(
+            packet ->
+                packet.message() instanceof ReplicaMessage.FetchState(_, Query.VersionRows rows, _)
+                    ? Stream.of(rows.checkpoint())
+                    : Stream.empty())
+        .distinct()
+        .count();
+  }
+
+  /// Member 2 halts the shard until the receiver reads the applied state, and then resumes.
+  private void interruptHalt(boolean censors) {
+    Predicate<Packet> slow =
+        packet ->
+            packet.message() instanceof ReplicaMessage.StateReply(_, PieceReply reply)
+                && (packet.from() == 2 || reply.query() instanceof Query.VersionRows);
+    Predicate<Packet> lost =
+        slow.or(packet -> censors && packet.message() instanceof ReplicaMessage.Submit);
+    net.drops = lost.or(packet -> packet.from() == 2);
+    site.replica.transferState(CONFIGURATION);
+    net.run(4_500);
+    assertEquals(1, checkpointsRead());
+    long height = net.replica(1, S1).appliedHeight();
+    net.drops = lost;
+    net.run(6_000);
+    assertTrue(net.replica(1, S1).appliedHeight() > height);
+    net.drops = _ -> false;
+    net.run(4_000);
+    assertRestored();
+    assertEquals(1, checkpointsRead());
+  }
+
+  @Test
+  void aCollectionAfterAHaltDoesNotRestartATransfer() {
+    interruptHalt(true);
+  }
+
+  @Test
+  void aCheckpointThatIsLoggedLateDoesNotRestartATransfer() {
+    interruptHalt(false);
+  }
+
+  /// Completes a transfer, and returns member 1's replies.
+  private List<PieceReply> transferredPieces() {
+    site.replica.transferState(CONFIGURATION);
+    net.run(1_000);
+    assertRestored();
+    return net.delivered.stream()
+        .flatMap(
+            packet ->
+                packet.from() == 1
+                        && packet.message()
+                            instanceof ReplicaMessage.StateReply(_, PieceReply reply)
+                    ? Stream.of(reply)
+                    : Stream.empty())
+        .toList();
+  }
+
+  private boolean isServed(PieceReply piece) {
+    net.delivered.clear();
+    net.send(
+        new Packet(
+            4, 1, new ReplicaMessage.FetchState(S1, piece.query(), piece.body().isPresent())));
+    net.run(100);
+    return net.delivered.contains(new Packet(1, 4, new ReplicaMessage.StateReply(S1, piece)));
+  }
+
+  private void skipWhileReading(long millis, PieceReply piece) {
+    net.send(new Packet(4, 1, new ReplicaMessage.FetchState(S1, piece.query(), false)));
+    net.skip(millis);
+  }
+
+  @Test
+  void aCheckpointInUseKeepsItsRowsWithoutAClaim() {
+    List<PieceReply> pieces = transferredPieces();
+    for (int i = 0; i < 3; i++) {
+      countFor(100);
+      skipWhileReading(400_000, pieces.getFirst());
+    }
+    assertTrue(net.replica(1, S1).state().watermark().isAfter(first.begin()));
+    pieces.forEach(piece -> assertTrue(isServed(piece), piece.query().toString()));
+    net.skip(5_000); // Flushes the last collection, so that the restart does not replay it.
+    net.site(1, S1).restart();
+    net.run(500);
+    assertEquals(net.replica(3, S1).state().tables(), net.replica(1, S1).state().tables());
+  }
+
+  @Test
+  void aCheckpointInUseEndsAfterADay() {
+    PieceReply piece = transferredPieces().getFirst();
+    skipWhileReading(25 * 3_600_000L, piece);
+    assertFalse(isServed(piece));
+    assertEquals(List.of(), outcomes(net.replica(1, S1)));
+  }
+
+  @Test
+  void anUnusedCheckpointEnds() {
+    PieceReply piece = transferredPieces().getFirst();
+    net.skip(70_000);
+    assertFalse(isServed(piece));
+  }
+
+  @Test
+  void aTransferRestartsSoonAfterPeersHaveLostItsCheckpoint() {
+    net.drops = StateTransferTest::asksForVersions;
+    site.replica.transferState(CONFIGURATION);
+    net.run(6_000);
+    net.site(1, S1).restart();
+    net.site(3, S1).restart();
+    net.drops = _ -> false;
+    net.run(3_000);
+    assertRestored();
+  }
+
+  @Test
+  void aReceiverThatRestartsWaitsOnlyForTheGapBetweenClaims() {
+    net.drops = StateTransferTest::asksForVersions;
+    site.replica.transferState(CONFIGURATION);
+    net.run(1_000);
+    site.restart();
+    net.drops = _ -> false;
+    net.run(6_000);
+    assertRestored();
+  }
+
+  @Test
+  void oneRefusalDoesNotRestartATransfer() {
+    net.drops = packet -> packet.to() != 2 && asksForVersions(packet);
+    net.forges =
+        packet ->
+            packet.from() == 2
+                    && packet.message() instanceof ReplicaMessage.StateReply(_, PieceReply reply)
+                ? new Packet(
+                    2,
+                    4,
+                    new ReplicaMessage.StateReply(
+                        S1, new PieceReply(reply.query(), Hash.ZERO, Optional.empty())))
+                : packet;
+    site.replica.transferState(CONFIGURATION);
+    net.run(6_000);
+    net.drops = _ -> false;
+    net.run(3_000);
+    assertRestored();
+    assertEquals(1, checkpointsRead());
   }
 }

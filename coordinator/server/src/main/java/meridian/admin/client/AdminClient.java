@@ -76,8 +76,7 @@ public final class AdminClient implements AutoCloseable {
   public static AdminClient of(String at, String tls) {
     HostPort address = address(at);
     boolean isSecure =
-        at.startsWith(HTTPS)
-            || (!tls.isBlank() && !at.contains("://") && refusesPlainText(address));
+        at.startsWith(HTTPS) || (!tls.isBlank() && !at.contains("://") && usesTls(address, tls));
     return new AdminClient(
         address,
         isSecure ? Optional.of(credentials(tls)) : Optional.empty(),
@@ -94,17 +93,44 @@ public final class AdminClient implements AutoCloseable {
     }
   }
 
-  /// The probe carries no credentials.
+  /// Tries TLS first, because a TLS port logs a warning for a connection in plain text.
+  private static boolean usesTls(HostPort address, String tls) {
+    return answersTls(address, tls) || refusesPlainText(address);
+  }
+
+  private static boolean answersTls(HostPort address, String tls) {
+    Credentials ours;
+    try {
+      ours = credentials(tls);
+    } catch (IllegalArgumentException unusable) {
+      return false; // Reported later, if the port needs certificates.
+    }
+    try {
+      probe(address, Optional.of(ours));
+      return true;
+    } catch (IOException failure) {
+      return Handshakes.explain(failure, ours).isPresent();
+    }
+  }
+
   private static boolean refusesPlainText(HostPort address) {
-    try (var probe = new AdminClient(address, Optional.empty(), Optional.empty(), TIMEOUT)) {
-      probe.http.send(
-          probe.request(Routes.HEALTH.path()).build(), HttpResponse.BodyHandlers.discarding());
+    try {
+      probe(address, Optional.empty());
       return false;
     } catch (IOException unanswered) {
       return true;
+    }
+  }
+
+  /// Sends a request without a login.
+  private static void probe(HostPort address, Optional<Credentials> certificates)
+      throws IOException {
+    try (var probe = new AdminClient(address, certificates, Optional.empty(), TIMEOUT)) {
+      probe.http.send(
+          probe.request(Routes.HEALTH.path()).build(), HttpResponse.BodyHandlers.discarding());
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
-      return true;
+      throw new IOException(stopped);
     }
   }
 

@@ -10,6 +10,7 @@ import io.vertx.grpc.common.ServiceName;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerOptions;
 import io.vertx.grpc.server.GrpcServerRequest;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
@@ -35,6 +36,7 @@ public final class FakeServer implements AutoCloseable {
   private final Vertx vertx = Vertx.vertx();
   private final HttpServer server;
   private final int port;
+  private volatile Optional<String> member = Optional.empty();
 
   /// Listens before it returns.
   ///
@@ -47,6 +49,11 @@ public final class FakeServer implements AutoCloseable {
     this.port = await(server.listen(port, "127.0.0.1")).actualPort();
   }
 
+  /// Answers later streams as a server of a federation.
+  public void belongTo(String organization) {
+    member = Optional.of(organization);
+  }
+
   public int port() {
     return port;
   }
@@ -57,6 +64,7 @@ public final class FakeServer implements AutoCloseable {
   }
 
   private void serve(GrpcServerRequest<Buffer, Buffer> request) {
+    member.ifPresent(name -> request.response().headers().set(ClientFrame.MEMBER_HEADER, name));
     request.handler(
         frame -> {
           var out = new WireWriter();

@@ -1,0 +1,55 @@
+package meridian.federation.node;
+
+import java.util.Optional;
+import meridian.federation.membership.Member;
+import meridian.model.Complaint;
+import meridian.model.NodeId;
+import meridian.model.TxnId;
+import meridian.rights.Gate;
+import meridian.txn.ClientMessage;
+import meridian.txn.OrganizationIds;
+
+/// Refuses the transaction ids of other organizations (rule U3). This one cannot cancel their
+/// requests, so it could report an abort for a transaction that commits later.
+final class OrganizationGate implements Gate {
+  private final Member member;
+  private final Gate next;
+
+  OrganizationGate(Member member, Gate next) {
+    this.member = member;
+    this.next = next;
+  }
+
+  /// The id of the member's first server never changes. Its member number does, when it joins.
+  @Override
+  public int organization() {
+    return Math.toIntExact(member.servers().getFirst().id().number());
+  }
+
+  @Override
+  public Optional<Complaint> refusal(NodeId client, ClientMessage.Request request) {
+    boolean isRefused =
+        switch (request) {
+          case ClientMessage.Resolve resolve -> !isOwn(resolve.token().txn());
+          case ClientMessage.Commit commit -> isForeign(commit.txn());
+          case ClientMessage.Execute execute -> isForeign(execute.txn());
+          default -> false;
+        };
+    return isRefused
+        ? Optional.of(
+            Complaint.invalid(
+                "the transaction id does not name the organization "
+                    + member.name()
+                    + ": ask the organization that ran the transaction, and use clients newer than 0.2.0"))
+        : next.refusal(client, request);
+  }
+
+  private boolean isOwn(TxnId txn) {
+    return OrganizationIds.organizationOf(txn) == organization();
+  }
+
+  /// Clients of release 0.2.0 name no organization, and may still commit.
+  private boolean isForeign(TxnId txn) {
+    return OrganizationIds.organizationOf(txn) != 0 && !isOwn(txn);
+  }
+}

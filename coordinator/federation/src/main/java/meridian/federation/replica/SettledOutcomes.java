@@ -1,0 +1,36 @@
+package meridian.federation.replica;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.federation.validate.Settlement;
+import meridian.model.TxnId;
+import meridian.state.VersionStore;
+import meridian.storage.TxnRecord;
+
+/// Deletes the outcomes that a given settlement covers, which may be older than the applied one.
+final class SettledOutcomes {
+  private static final int ROWS_PER_STEP = 2_000;
+
+  private final VersionStore versions;
+  private Optional<Settlement> lastPass = Optional.empty();
+  private Optional<TxnId> cursor = Optional.empty();
+
+  SettledOutcomes(VersionStore versions) {
+    this.versions = versions;
+  }
+
+  /// Takes one step. Each new settlement starts one pass.
+  void forget(Settlement settlement) {
+    if (cursor.isEmpty()) {
+      if (lastPass.equals(Optional.of(settlement))) {
+        return;
+      }
+      lastPass = Optional.of(settlement);
+    }
+    List<TxnRecord> outcomes = versions.outcomes(cursor, settlement.watermark(), ROWS_PER_STEP);
+    outcomes.stream()
+        .filter(outcome -> settlement.covers(outcome.txn(), outcome.participants()))
+        .forEach(outcome -> versions.forget(outcome.txn()));
+    cursor = outcomes.isEmpty() ? Optional.empty() : Optional.of(outcomes.getLast().txn());
+  }
+}

@@ -1,0 +1,114 @@
+package meridian.federation.transfer;
+
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import meridian.federation.entry.Request;
+import meridian.federation.validate.BlockEffects;
+import meridian.federation.validate.Retention;
+import meridian.federation.validate.Validator;
+import meridian.federation.validate.ValidatorState;
+import meridian.model.Limits;
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.node.Now;
+import meridian.storage.records.Records;
+
+/// The checkpoints that a replica offers: for each peer, the last logged one and the state at the
+/// last halt. One that is in use outlasts the chain's collections, because a faulty member can keep
+/// the receiver's claims out of the chain (rule D8).
+final class Checkpoints {
+  private static final long HALTED_MICROS = 1_000_000;
+  private static final long IDLE_MICROS = 1_000 * Retention.CLAIM_MILLIS;
+  private static final long AGE_MICROS_MAX = 1_000 * Limits.SNAPSHOT_KEPT_MILLIS_MAX;
+
+  private final class Offer {
+    final CheckpointReader reader;
+    final long openedMicros = nowMicros;
+    long usedMicros = nowMicros;
+
+    Offer(Timestamp id) {
+      reader = new CheckpointReader(id, validator, lateOutcomes::endedAt);
+    }
+
+    boolean isExpired() {
+      return nowMicros - usedMicros > IDLE_MICROS || nowMicros - openedMicros > AGE_MICROS_MAX;
+    }
+  }
+
+  private final Validator validator;
+  private final LateOutcomes lateOutcomes;
+  private final Map<NodeId, Offer> logged = new TreeMap<>();
+  private final Map<NodeId, Offer> halted = new TreeMap<>();
+  private long nowMicros;
+  private long appliedMicros;
+
+  Checkpoints(Validator validator, Records records) {
+    this.validator = validator;
+    this.lateOutcomes = new LateOutcomes(records, validator.state().shard());
+  }
+
+  void applied(BlockEffects block, Now now) {
+    nowMicros = now.monotonicMicros();
+    appliedMicros = nowMicros;
+    if (block.collects()) {
+      logged.values().removeIf(Offer::isExpired);
+      halted.values().removeIf(Offer::isExpired);
+    }
+    if (limit().isPresent()) {
+      lateOutcomes.add(block.ended(), validator.applied().head().height());
+    }
+    block.checkpoints().forEach((peer, id) -> logged.put(peer, new Offer(id)));
+  }
+
+  void tick(Now now) {
+    nowMicros = now.monotonicMicros();
+    lateOutcomes.deleteThrough(limit().map(CollectionLimit::height).orElse(Long.MAX_VALUE));
+  }
+
+  /// That of the oldest checkpoint.
+  Optional<CollectionLimit> limit() {
+    if (logged.isEmpty() && halted.isEmpty()) {
+      return Optional.empty();
+    }
+    return Stream.concat(logged.values().stream(), halted.values().stream())
+        .map(offer -> offer.reader.limit())
+        .min(Comparator.comparingLong(CollectionLimit::height));
+  }
+
+  /// A halted shard cannot log a checkpoint, so it offers its applied state (rule D7). It does so
+  /// before the peer names that state: a block in between would leave too few replicas with it.
+  Optional<CheckpointReader> use(NodeId peer, Timestamp id) {
+    if (find(peer, id).isEmpty()
+        && nowMicros - appliedMicros > HALTED_MICROS
+        && find(peer, appliedId()).isEmpty()) {
+      halted.put(peer, new Offer(appliedId()));
+    }
+    Optional<Offer> found = find(peer, id);
+    found.ifPresent(offer -> offer.usedMicros = nowMicros);
+    return found.map(offer -> offer.reader);
+  }
+
+  /// Whether a checkpoint that is not on offer may still come.
+  boolean expects(NodeId peer, Timestamp id) {
+    ValidatorState applied = validator.applied();
+    return id.equals(appliedId())
+        || applied
+            .retention()
+            .accepts(
+                peer, new Request.Retain(id, Timestamp.ZERO, true), applied.head().header().time());
+  }
+
+  private Timestamp appliedId() {
+    return CheckpointReader.unloggedId(validator.applied().head().height());
+  }
+
+  private Optional<Offer> find(NodeId peer, Timestamp id) {
+    return Stream.of(logged, halted)
+        .flatMap(offers -> Stream.ofNullable(offers.get(peer)))
+        .filter(offer -> offer.reader.id().equals(id))
+        .findFirst();
+  }
+}

@@ -1,0 +1,55 @@
+package meridian.federation.transfer;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.model.Key;
+import meridian.model.ShardId;
+import meridian.model.TxnId;
+import meridian.storage.records.Records;
+import meridian.storage.records.Table;
+
+/// Outcomes have no slots, so this holds the heights of those that came while a checkpoint existed.
+final class LateOutcomes {
+  private static final int ROWS_PER_STEP = 200;
+
+  private final Table heights;
+  private long lastPass;
+  private Optional<Key> cursor = Optional.empty();
+
+  LateOutcomes(Records records, ShardId shard) {
+    this.heights = records.table(shard, 'L');
+  }
+
+  void add(List<TxnId> ended, long height) {
+    byte[] bytes = new Encoder().i64(height).toBytes();
+    ended.forEach(txn -> heights.put(name(txn), bytes));
+  }
+
+  /// Returns 0 if the outcome precedes all checkpoints.
+  long endedAt(TxnId txn) {
+    return heightOf(name(txn));
+  }
+
+  /// Deletes some rows. Each new height starts one pass.
+  void deleteThrough(long height) {
+    if (cursor.isEmpty() && height != lastPass) {
+      lastPass = height;
+      cursor = Optional.of(Key.EMPTY);
+    }
+    for (int i = 0; i < ROWS_PER_STEP && cursor.isPresent(); i++) {
+      Optional<Key> next = heights.ceiling(cursor.get());
+      next.filter(name -> heightOf(name) <= height).ifPresent(heights::delete);
+      cursor = next.map(Key::next);
+    }
+  }
+
+  private long heightOf(Key name) {
+    return heights.get(name).map(bytes -> Decoder.decode(bytes, Decoder::u63)).orElse(0L);
+  }
+
+  private static Key name(TxnId txn) {
+    return Key.wrap(new Encoder().txn(txn).toBytes());
+  }
+}

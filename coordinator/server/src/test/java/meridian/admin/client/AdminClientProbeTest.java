@@ -1,0 +1,76 @@
+package meridian.admin.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.http.ClientAuth;
+import io.vertx.core.http.HttpServerOptions;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import meridian.cert.Authority;
+import meridian.cert.Authority.Validity;
+import meridian.runtime.grpc.NodeServer;
+import meridian.runtime.grpc.TlsPort;
+import meridian.tls.Certificates;
+import meridian.tls.TlsFiles;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class AdminClientProbeTest {
+  private final Vertx vertx = NodeServer.vertx(1);
+  private final List<Boolean> requestsOverTls = new CopyOnWriteArrayList<>();
+  @TempDir private Path folder;
+
+  @BeforeEach
+  void certify() throws Exception {
+    Authority.create(folder, "shop", Validity.ofDays(1))
+        .signNode("node", "oregon", Optional.of(1L), List.of(), Validity.ofDays(1));
+  }
+
+  @AfterEach
+  void stop() {
+    vertx.close().await();
+  }
+
+  private void probe(HttpServerOptions options) {
+    int port =
+        vertx
+            .createHttpServer(options)
+            .requestHandler(
+                request -> {
+                  requestsOverTls.add(request.isSSL());
+                  request.response().end();
+                })
+            .listen(0, "127.0.0.1")
+            .await()
+            .actualPort();
+    AdminClient.of("127.0.0.1:" + port, folder.resolve("node").toString()).close();
+  }
+
+  @Test
+  void aTlsPortGetsNoPlainText() {
+    var refusals = new AtomicInteger();
+    var port =
+        new TlsPort(
+            Certificates.open(TlsFiles.parse("node", folder)),
+            ClientAuth.REQUIRED,
+            "n1",
+            refusals::incrementAndGet);
+    probe(port.secured(new HttpServerOptions()));
+    assertEquals(0, refusals.get());
+    assertEquals(List.of(true), requestsOverTls);
+  }
+
+  @Test
+  void aPlainPortIsStillRecognized() {
+    probe(new HttpServerOptions());
+    assertEquals(List.of(false), requestsOverTls);
+  }
+}
