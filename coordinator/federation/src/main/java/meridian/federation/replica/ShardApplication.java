@@ -28,6 +28,10 @@ final class ShardApplication implements Application {
   /// How often a leader looks again at requests that it has left out.
   private static final long RETRY_MICROS = 10_000;
 
+  /// An honest leader takes requests up to 1 s ahead, coordinators refuse a client that has seen a
+  /// timestamp over 2 s ahead, and clocks differ by up to 0.5 s (rule J9).
+  private static final long AHEAD_MILLIS_MAX = 1_500;
+
   private final Validator validator;
   private final SubmissionPool pool;
   private final OwnRequests own;
@@ -77,7 +81,7 @@ final class ShardApplication implements Application {
   @Override
   public boolean validate(Block block) {
     try {
-      validator.validate(block);
+      validator.validate(block, host.clock().plusMillis(AHEAD_MILLIS_MAX));
       return true;
     } catch (InvalidChain invalid) {
       return false;

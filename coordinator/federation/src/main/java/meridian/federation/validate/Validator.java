@@ -7,6 +7,7 @@ import meridian.federation.block.Block;
 import meridian.federation.block.ChainHead;
 import meridian.federation.entry.Entry;
 import meridian.federation.entry.Receipt;
+import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.Submission;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.Formats;
@@ -57,13 +58,20 @@ public final class Validator {
   ///
   /// @throws InvalidChain naming the block and its fault; call [#rewind] before anything else
   public void validate(Block block) {
+    validate(block, Timestamp.MAX);
+  }
+
+  /// Like [#validate(Block)], for a replica that is about to vote.
+  ///
+  /// @param latest the latest time that a request may have (rule J9)
+  public void validate(Block block, Timestamp latest) {
     try {
       BlockBuilder rebuilt =
           new BlockBuilder(tip, block.header().time(), block.header().opensView());
       for (Value leaf : block.entries()) {
         if (!Receipt.isReceipt(leaf)) {
           Formats.require(tip.opensView() || !rebuilt.isFull(), "it exceeds the limits of a block");
-          rebuilt.add(checked(Entry.decode(leaf)), leaf);
+          rebuilt.add(checked(Entry.decode(leaf), latest), leaf);
         }
       }
       boolean isSame = rebuilt.finish().equals(block.contents());
@@ -73,7 +81,7 @@ public final class Validator {
     }
   }
 
-  private Entry checked(Entry entry) {
+  private Entry checked(Entry entry, Timestamp latest) {
     Submission submission = entry.submission();
     Formats.require(
         tip.admission().admits(submission),
@@ -81,6 +89,9 @@ public final class Validator {
     Formats.require(
         eligibility(submission) == Eligibility.READY,
         "an entry is repeated, premature or unfounded");
+    Formats.require(
+        !(submission instanceof SignedRequest signed && signed.request().time().isAfter(latest)),
+        "a request is too far ahead of this server's clock");
     Optional<Decision> verdict = Verdicts.of(submission, tip);
     Formats.require(Verdicts.agree(entry.verdict(), verdict), "an entry has the wrong verdict");
     return entry;

@@ -195,9 +195,13 @@ final class ScriptedShard {
   }
 
   void propose(Submission... submissions) {
+    assertTrue(accepts(submissions));
+  }
+
+  boolean accepts(Submission... submissions) {
     BlockBuilder block = leader.begin(time());
     List.of(submissions).forEach(block::add);
-    assertTrue(prepares(block.finish(), List.of()));
+    return prepares(block.finish(), List.of());
   }
 
   /// Opens the second view on the genesis header, and returns whether the replica accepts that.
