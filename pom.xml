@@ -418,8 +418,10 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <!-- Unit tests want throughput, and do not mind pauses. -->
-            <argLine>${meridian.jvm} ${meridian.test.heap} -XX:+UseParallelGC -XX:TieredStopAtLevel=${meridian.test.tier}</argLine>
+            <!-- Unit tests want throughput, and do not mind pauses. With the default sizes, loading and compiling
+                 classes triggers full collections. -->
+            <argLine>${meridian.jvm} ${meridian.test.heap} -XX:+UseParallelGC -XX:TieredStopAtLevel=${meridian.test.tier}
+              -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m</argLine>
           </configuration>
         </plugin>
         <plugin>
@@ -564,6 +566,8 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <groups>slow</groups>
+              <!-- A class can have quick tests too, whose report must not be overwritten. -->
+              <reportNameSuffix>slow</reportNameSuffix>
             </configuration>
           </plugin>
           <plugin>
@@ -749,6 +753,7 @@
                   <arguments>
                     <argument>-XX:TieredStopAtLevel=1</argument>
                     <argument>-XX:+UseParallelGC</argument>
+                    <argument>${meridian.pages}</argument>
                     <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
                     <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
                     <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
@@ -780,6 +785,22 @@
       <properties>
         <target.folder>target/quick</target.folder>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <!-- For a toolchain's compiler, as in the profile lint. -->
+              <compilerArgs>
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseParallelGC</arg>
+                <arg>-J${meridian.pages}</arg>
+              </compilerArgs>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
 
     <!-- mvn -q -N -Pformat validate: lays every source out. -->

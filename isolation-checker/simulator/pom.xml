@@ -44,20 +44,11 @@
   </dependencies>
 
   <profiles>
-    <!-- A separate build with the profile simulations runs these tests. -->
+    <!-- Only the tests that need normal priority. A separate build with the profile simulations runs the others. -->
     <profile>
       <id>ci</id>
       <properties>
-        <skipTests>true</skipTests>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>simulations</id>
-      <properties>
-        <skipTests>false</skipTests>
-        <groups>slow</groups>
-        <failIfNoTests>true</failIfNoTests>
+        <meridian.test.tier>1</meridian.test.tier>
       </properties>
       <build>
         <plugins>
@@ -65,9 +56,27 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <!-- A class can have quick tests too, whose report must not be overwritten. -->
-              <reportNameSuffix>slow</reportNameSuffix>
+              <groups>real-time</groups>
+              <failIfNoTests>true</failIfNoTests>
             </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <profile>
+      <id>simulations</id>
+      <properties>
+        <skipTests>false</skipTests>
+        <groups>slow</groups>
+        <excludedGroups>real-time</excludedGroups>
+        <failIfNoTests>true</failIfNoTests>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
             <executions>
               <execution>
                 <id>default-test</id>
@@ -77,7 +86,8 @@
                   </excludes>
                 </configuration>
               </execution>
-              <!-- Each mutant discards compiled code before the optimizing compiler would pay. -->
+              <!-- Each mutant discards compiled code before the optimizing compiler would pay. The agent is loaded
+                   at the start, because attaching it later has a timeout. -->
               <execution>
                 <id>mutants</id>
                 <goals>
@@ -86,7 +96,8 @@
                 <configuration>
                   <test>MutantHuntTest</test>
                   <argLine>${meridian.jvm} ${meridian.test.heap} -XX:+UseParallelGC -XX:TieredStopAtLevel=1
-                    -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=400m -XX:+EnableDynamicAgentLoading</argLine>
+                    -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=400m
+                    "-javaagent:${settings.localRepository}/net/bytebuddy/byte-buddy-agent/${bytebuddy.version}/byte-buddy-agent-${bytebuddy.version}.jar"</argLine>
                 </configuration>
               </execution>
             </executions>

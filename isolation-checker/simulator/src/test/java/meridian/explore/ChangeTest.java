@@ -1,5 +1,6 @@
 package meridian.explore;
 
+import static meridian.explore.ProcessorBudget.NO_DEADLINE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,7 +18,6 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ChangeTest {
   private static final int THREADS = 2;
-  private static final long MINUTES = 10;
 
   @Test
   void aProgramThatIsSentTwiceDuringASplitRunsOnce() {
@@ -83,7 +83,7 @@ class ChangeTest {
   }
 
   private static Exploration.Result explored(Scenario scenario) {
-    return Exploration.run(scenario, THREADS, MINUTES, line -> {});
+    return Exploration.run(scenario, THREADS, NO_DEADLINE, new ProcessorBudget());
   }
 
   /// Empty if nothing is wrong. It is called in the class loader of a mutant.

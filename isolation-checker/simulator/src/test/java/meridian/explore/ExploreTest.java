@@ -1,5 +1,6 @@
 package meridian.explore;
 
+import static meridian.explore.ProcessorBudget.NO_DEADLINE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,7 +19,6 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ExploreTest {
   private static final int THREADS = 2;
-  private static final long MINUTES = 10;
 
   /// Every order of messages, every moment of a crash of any server, whatever it had not synced.
   @Test
@@ -56,8 +56,10 @@ class ExploreTest {
   @Test
   void anExplorationIsAFunctionOfItsScenario() {
     Scenario scenario = Scenario.of("one-shard", Optional.empty()).with(0, 0);
-    Explorer.Result alone = Exploration.run(scenario, 1, MINUTES, line -> {}).counts();
-    Explorer.Result together = Exploration.run(scenario, THREADS, MINUTES, line -> {}).counts();
+    Explorer.Result alone =
+        Exploration.run(scenario, 1, NO_DEADLINE, new ProcessorBudget()).counts();
+    Explorer.Result together =
+        Exploration.run(scenario, THREADS, NO_DEADLINE, new ProcessorBudget()).counts();
     assertEquals(alone, together);
     assertTrue(alone.states() > 1_000, alone::toString);
   }
@@ -102,7 +104,10 @@ class ExploreTest {
   private static Exploration.Result explored(
       String name, Optional<Integer> preemptions, int leaderChanges, int crashes) {
     return Exploration.run(
-        Scenario.of(name, preemptions).with(leaderChanges, crashes), THREADS, MINUTES, line -> {});
+        Scenario.of(name, preemptions).with(leaderChanges, crashes),
+        THREADS,
+        NO_DEADLINE,
+        new ProcessorBudget());
   }
 
   /// What an exploration of one shard tells of a mutant.
@@ -113,7 +118,7 @@ class ExploreTest {
             .findFirst()
             .orElseThrow();
     List<String> told = new ArrayList<>();
-    Consumer<String> listener = told::add;
+    Consumer<String> listener = new ProcessorBudget().andThen(told::add);
     Object end =
         MutantLoader.of(chosen)
             .loadClass(Exploration.class.getName())
@@ -127,7 +132,7 @@ class ExploreTest {
                 Integer.class,
                 Long.class,
                 Consumer.class)
-            .invoke(null, "one-shard", -1, 1, 0, false, THREADS, MINUTES, listener);
+            .invoke(null, "one-shard", -1, 1, 0, false, THREADS, NO_DEADLINE, listener);
     assertEquals("WRONG", end, told::toString);
     return told;
   }

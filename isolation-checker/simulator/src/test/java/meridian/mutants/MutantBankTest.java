@@ -1,6 +1,7 @@
 package meridian.mutants;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,6 +24,14 @@ class MutantBankTest {
     var names = new TreeSet<String>();
     mutants().forEach(mutant -> assertTrue(names.add(mutant.name()), mutant.name()));
     assertTrue(names.size() >= MUTANTS_MIN, names.size() + " mutants");
+  }
+
+  @Test
+  void aTestRunsInRealTimeUnlessItsPackageAndItsCodeAreDeterministic() {
+    assertTrue(VirtualTime.covers("meridian.paxos.LeaderTest#any"));
+    assertFalse(VirtualTime.covers("meridian.cli.admin.ServersComeAndGoTest#any"));
+    assertFalse(VirtualTime.covers("meridian.unlisted.NewTest#any"));
+    assertFalse(VirtualTime.covers("meridian.directory.WatchTest#any"), "it starts a real client");
   }
 
   @ParameterizedTest

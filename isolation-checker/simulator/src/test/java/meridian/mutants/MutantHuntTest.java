@@ -17,8 +17,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
 
 /// Every mutant is caught: a suite that lets one live does not test the rule that it breaks.
 ///
@@ -77,15 +80,31 @@ class MutantHuntTest {
   }
 
   @Test
-  void everyMutantIsCaughtByTheTestThatItNames() throws Exception {
-    Map<String, List<Mutant>> byTest =
-        MutantBank.all().stream()
-            .filter(mutant -> mutant.test().isPresent())
-            .collect(groupingBy(mutant -> mutant.test().orElseThrow(), TreeMap::new, toList()));
+  void everyMutantIsCaughtByTheVirtualTimeTestThatItNames() throws Exception {
+    Map<String, List<Mutant>> byTest = byTest(VirtualTime::covers);
     assertTrue(byTest.size() >= 25, () -> "only " + byTest.size() + " tests are named");
     List<List<Mutant>> survivors =
         sideBySide(selected(byTest.keySet()), test -> survivors(test, byTest.get(test)));
     assertEquals(List.of(), survivors.stream().flatMap(List::stream).toList(), "survivors");
+  }
+
+  /// One at a time and alone, because a timeout under load would also pass for a catch.
+  @Test
+  @Tag("real-time")
+  @ResourceLock(Resources.GLOBAL)
+  void everyMutantIsCaughtByTheRealTimeTestThatItNames() {
+    Map<String, List<Mutant>> byTest = byTest(test -> !VirtualTime.covers(test));
+    List<Mutant> survivors = new ArrayList<>();
+    for (String test : selected(byTest.keySet())) {
+      survivors.addAll(survivors(test, byTest.get(test)));
+    }
+    assertEquals(List.of(), survivors, "survivors");
+  }
+
+  private static Map<String, List<Mutant>> byTest(Predicate<String> isWanted) {
+    return MutantBank.all().stream()
+        .filter(mutant -> mutant.test().filter(isWanted).isPresent())
+        .collect(groupingBy(mutant -> mutant.test().orElseThrow(), TreeMap::new, toList()));
   }
 
   /// All tests, or with `-Dmeridian.mutants.third=N` one third of them.
