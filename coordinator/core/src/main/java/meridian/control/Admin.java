@@ -361,11 +361,15 @@ public final class Admin {
     List<NodeId> down =
         Rebuilds.awaitedServers(map).stream().filter(any -> !host.isUp(any)).toList();
     for (NodeId server : down) {
+      // The nodes of a server are lost together, whichever of them is the member.
+      Predicate<NodeId> isDownWithIt =
+          member -> !host.isUp(member) && map.serverOf(member).equals(map.serverOf(server));
       boolean isLost =
           known(server, map).state() != State.IN
               || map.shards().values().stream()
                   .map(ClusterMap.Shard::members)
-                  .anyMatch(members -> members.contains(server) && !hasMajority(members));
+                  .anyMatch(
+                      members -> members.stream().anyMatch(isDownWithIt) && !hasMajority(members));
       if (!isLost) {
         throw Refused.temporary(
             ("%1$s is down, and may know of a split or merge of %2$s that the directory has lost:"
