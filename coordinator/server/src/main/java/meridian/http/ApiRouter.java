@@ -135,7 +135,7 @@ public final class ApiRouter {
       return;
     }
     Future<Caller> admitted =
-        route.isAudited()
+        FirstContact.mustPrecede(route)
             ? firstContact.get().compose(_ -> gate.admit(route.access(), http))
             : gate.admit(route.access(), http);
     Future<String> body =

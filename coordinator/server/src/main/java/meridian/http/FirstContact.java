@@ -1,16 +1,27 @@
 package meridian.http;
 
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.Optional;
 import meridian.admin.AdminException;
+import meridian.admin.Route;
+import meridian.admin.Routes;
 import meridian.host.HostedNode;
 import meridian.identity.Greeting;
 import meridian.model.ErrorReason;
 import meridian.storage.Feature;
 
 /// A coordinator, or a server with a new disk, learns from its first peer whether the cluster has
-/// users. A change that it admitted earlier would wait for that peer, and then run without a login.
+/// users. A request that it admitted earlier would wait for that peer, then run without a login.
 record FirstContact(HostedNode node) {
+  private static final List<Route<?, ?>> DIRECTORY_READS =
+      List.of(Routes.USERS, Routes.ROLES, Routes.TOKENS, Routes.FEEDS, Routes.EVENTS);
+
+  /// Other reads stay available, so that an operator can diagnose a node that finds no peer.
+  static boolean mustPrecede(Route<?, ?> route) {
+    return route.isAudited() || DIRECTORY_READS.contains(route);
+  }
+
   /// Waits a few seconds for that peer, and otherwise fails with an [AdminException].
   Future<Void> await() {
     if (complaint(node.server().features().greeting()).isEmpty()) {
