@@ -125,12 +125,14 @@ public final class ChangesCommand implements Callable<Integer> {
       KeyRange keys = keys(feed, err);
       try (var out = new EventOutput(file);
           Watch watch =
-              watch(
+              FeedReader.open(
                   database,
                   keys,
-                  start
-                      .or(() -> feed.map(named -> WatchToken.after(named.position())))
-                      .or(() -> out.earlierToken().map(ChangesCommand::position)))) {
+                  from(start
+                          .or(() -> feed.map(named -> WatchToken.after(named.position())))
+                          .or(() -> out.earlierToken().map(ChangesCommand::position)))
+                      .withOldValues(),
+                  err)) {
         copy(database, watch, feed, out, err);
         err.println("continue with --after " + watch.token());
         err.flush();
@@ -160,11 +162,6 @@ public final class ChangesCommand implements Callable<Integer> {
       new FeedReader(database, watch, feed.filter(_ -> !skipsConfirm), Timestamp.ZERO, err)
           .copy(lines, SYNC_INTERVAL, end);
     }
-  }
-
-  /// Resuming scans the range, which may take longer than one attempt.
-  private Watch watch(Database database, KeyRange keys, Optional<WatchToken> start) {
-    return new Patience().retry(() -> database.watch(keys, from(start).withOldValues()));
   }
 
   private From from(Optional<WatchToken> start) {

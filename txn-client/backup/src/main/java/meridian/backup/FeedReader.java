@@ -5,7 +5,9 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
 import meridian.client.Database;
+import meridian.client.From;
 import meridian.client.PermanentException;
+import meridian.client.ReadOptions;
 import meridian.client.RetriableException;
 import meridian.client.Revision;
 import meridian.client.UnknownOutcomeException;
@@ -13,6 +15,7 @@ import meridian.client.Watch;
 import meridian.exit.ExitCode;
 import meridian.model.ChangeFeed;
 import meridian.model.ErrorReason;
+import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 
 /// Reads a watch for a command, and advances a feed behind the command's durable output.
@@ -57,6 +60,19 @@ final class FeedReader {
     this.feed = feed;
     this.through = through;
     this.err = err;
+  }
+
+  /// Starts a watch. Resuming scans the range, which takes minutes on a large cluster (rule W18).
+  static Watch open(Database database, KeyRange keys, From from, PrintWriter err) {
+    var progress = new Progress(err, "read");
+    return new Patience()
+        .retryWhileAnswered(
+            () -> database.watch(keys, from),
+            () -> {
+              var _ = database.scan(keys, ReadOptions.NEAREST).limit(1).list();
+              progress.warnOnce(
+                  "still waiting for changes: the servers are scanning the keys, or a shard is unavailable");
+            });
   }
 
   /// Returns once all changes up to `end` are durable.

@@ -69,7 +69,7 @@ final class FollowRun implements FeedReader.Sink {
       // keys. So the feed comes first.
       var _ = feed(keep, through);
     }
-    try (Watch watch = new Patience().retry(() -> database.watch(keys, from.batched()))) {
+    try (Watch watch = FeedReader.open(database, keys, from.batched(), err)) {
       ChangeFeed feed = feed(keep, through);
       sync(through, watch.token());
       out.printf(

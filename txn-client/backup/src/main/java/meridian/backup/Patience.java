@@ -31,6 +31,20 @@ final class Patience {
     progressNanos = nanos.getAsLong();
   }
 
+  /// Repeats a request that reports no progress, for as long as the cluster answers a probe.
+  <T> T retryWhileAnswered(Request<T> request, Runnable probe) {
+    return retry(
+        () -> {
+          try {
+            return request.send();
+          } catch (RetriableException notYet) {
+            probe.run();
+            progressed();
+            throw notYet;
+          }
+        });
+  }
+
   <T> T retry(Request<T> request) {
     progressed();
     try {

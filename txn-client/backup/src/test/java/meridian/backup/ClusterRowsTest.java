@@ -71,6 +71,28 @@ class ClusterRowsTest {
   }
 
   @Test
+  void aRequestWithoutProgressIsRetriedOnlyWhileTheClusterAnswers() {
+    var transport = InMemoryTransport.ofTwoRegions();
+    try (Database database = Meridian.connect(transport, Options.defaults())) {
+      transport.lose(0, request -> request instanceof ClientMessage.Read, reply -> false);
+      transport.lose(1, request -> request instanceof ClientMessage.Read, reply -> false);
+      Database hasty = database.withTimeout(Duration.ofMillis(1));
+      var patience = new Patience(() -> Duration.ofHours(reads.get()).toNanos());
+      assertThrows(
+          RetriableException.class,
+          () ->
+              patience.retryWhileAnswered(
+                  () -> hasty.get(LIVE),
+                  () -> {
+                    if (reads.incrementAndGet() > 1) {
+                      var _ = hasty.get(LIVE);
+                    }
+                  }));
+      assertEquals(2, reads.get());
+    }
+  }
+
+  @Test
   void onlyTheRowsOfLeasesAreOmittedUnderTheirPrefix() {
     var lease = new LeaseId("ada", -7);
     for (Key key :
