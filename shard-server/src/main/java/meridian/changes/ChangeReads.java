@@ -77,6 +77,12 @@ public final class ChangeReads {
   public void on(ChangesRequest request, NodeId from, Now now, Effects out) {
     dropInvalid(out);
     var id = new Id(from, request.id());
+    if (request.isKeepAlive()) {
+      Optional.ofNullable(subscriptions.get(id))
+          .filter(paused -> !paused.isWaiting)
+          .ifPresent(paused -> linger(paused, now));
+      return;
+    }
     boolean isFull = subscriptions.size() >= SUBSCRIPTIONS_MAX && !subscriptions.containsKey(id);
     if (isFull || !canServe(request.spec().range())) {
       refuse(request, from, Timestamp.ZERO, out);
@@ -238,7 +244,7 @@ public final class ChangeReads {
     } else if (isDue || isStale || subscription.isAnsweredBy(page)) {
       subscription.isWaiting = false;
       active.remove(subscription);
-      deadlines.set(subscription, now.monotonicMicros() + lingerMicros(subscription));
+      linger(subscription, now);
       out.send(
           subscription.coordinator,
           new CoordinatorMessage.ChangesReply(state.shard(), request.id(), page));
@@ -247,8 +253,11 @@ public final class ChangeReads {
     }
   }
 
-  /// A coordinator asks again only when its other shards have finished their scans. If the index
-  /// expired meanwhile, large shards would take turns to scan all their keys for each page.
+  private void linger(Subscription subscription, Now now) {
+    deadlines.set(subscription, now.monotonicMicros() + lingerMicros(subscription));
+  }
+
+  /// A costly index stays longer, since its coordinator may return from another replica.
   private static long lingerMicros(Subscription subscription) {
     return Math.min(
         LINGER_MICROS + subscription.scanSteps * LINGER_MICROS_PER_STEP, LINGER_MICROS_MAX);

@@ -171,7 +171,17 @@ public sealed interface ParticipantMessage extends Message {
       Timestamp until,
       long waitMicros,
       int bytesMax)
-      implements ParticipantMessage {}
+      implements ParticipantMessage {
+    /// A request for no bytes only keeps an existing subscription alive, and gets no page.
+    public static ChangesRequest keepAlive(
+        ShardId shard, long id, WatchSpec spec, ChangeCursor after) {
+      return new ChangesRequest(shard, id, spec, after, Timestamp.MAX, 0, 0);
+    }
+
+    public boolean isKeepAlive() {
+      return bytesMax == 0;
+    }
+  }
 
   /// A replica tells its leader that a range is watched (rule W8).
   ///

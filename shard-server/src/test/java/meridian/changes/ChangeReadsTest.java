@@ -186,6 +186,26 @@ class ChangeReadsTest {
     assertEquals(List.of("a39999"), keys());
   }
 
+  @Test
+  void aKeepAliveSparesTheNextRequestAScan() {
+    VersionStore versions = bench.shardState().versions();
+    for (int i = 0; i < 500; i++) {
+      versions.put(Key.utf8("a" + i), new Version(new Timestamp(1 + i), 1, Optional.empty()));
+    }
+    ChangeCursor cursor = ChangeCursor.after(new Timestamp(499));
+    request(cursor, false);
+    bench.tick();
+    assertEquals(List.of("a499"), keys());
+    var spec = new WatchSpec(RANGE, false, false);
+    for (long micros = 0; micros < 2 * ChangeReads.LINGER_MICROS; micros += 1_000_000) {
+      bench.ask(ParticipantMessage.ChangesRequest.keepAlive(SHARD, 1, spec, cursor));
+      close();
+    }
+    assertEquals(List.of(), keys());
+    request(cursor, false);
+    assertEquals(List.of("a499"), keys());
+  }
+
   private void request(ChangeCursor after, boolean isPrompt) {
     bench.ask(
         new ParticipantMessage.ChangesRequest(

@@ -18,7 +18,7 @@ final class Congestion {
   private long changedMicros;
 
   int pageBytes(int bytesMax) {
-    return bytesMax >> pageHalvings;
+    return Math.max(1, bytesMax >> pageHalvings);
   }
 
   /// How long a reply may take to arrive.

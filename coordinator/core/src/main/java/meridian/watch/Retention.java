@@ -22,10 +22,16 @@ final class Retention {
     this.host = host;
   }
 
-  /// A replica has answered a stream without progress.
-  void waitsAt(Timestamp position, Now now) {
+  /// A replica has answered a stream. The claims continue after a scan, until the reader has
+  /// received the backlog that has built up meanwhile.
+  void answered(ChangeStream stream, boolean hasProgress, Now now) {
+    if (hasProgress && !stream.isCatchingUp) {
+      return;
+    }
+    Timestamp position = stream.buffer.end().timestamp();
     long lagMillis = host.clock(now).millis() - position.millis();
-    if (lagMillis >= LAG_MILLIS_MIN && lagMillis <= LAG_MILLIS_MAX) {
+    stream.isCatchingUp = lagMillis >= LAG_MILLIS_MIN && lagMillis <= LAG_MILLIS_MAX;
+    if (stream.isCatchingUp) {
       // The cursor may lie within a revision (rule W7).
       unclaimed = Timestamp.min(unclaimed, position.minusMillis(1));
     }

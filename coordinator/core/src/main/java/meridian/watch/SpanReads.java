@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import meridian.changes.ChangeReads;
 import meridian.changes.Deadlines;
 import meridian.commit.ParticipantMessage;
 import meridian.model.ChangeCursor;
@@ -29,6 +30,8 @@ final class SpanReads {
   private static final int DOUBLINGS_MAX = 5;
   private static final long RESELECT_MICROS = 60_000_000;
 
+  private static final long KEEP_ALIVE_MICROS = ChangeReads.LINGER_MICROS / 3;
+
   /// A wider stream gets smaller pages, and no quick closing: each commit would cost a log entry in
   /// every shard.
   private static final int PROMPT_SPANS_MAX = 16;
@@ -39,6 +42,10 @@ final class SpanReads {
   private final WatchHost host;
   private final Map<Long, Span> spans = new LinkedHashMap<>();
   private final Deadlines<Span> retries = new Deadlines<>();
+
+  /// The spans that have no request under way, and may have to wait for other spans.
+  private final Deadlines<Span> paused = new Deadlines<>();
+
   private long lastId;
 
   SpanReads(WatchHost host) {
@@ -78,6 +85,9 @@ final class SpanReads {
     span.requested = Optional.empty();
     span.failures = 0;
     retries.remove(span);
+    if (span.stream.spans.size() > 1) {
+      paused.set(span, now.monotonicMicros() + KEEP_ALIVE_MICROS);
+    }
   }
 
   void refused(Span span, NodeId replica, Now now) {
@@ -97,6 +107,17 @@ final class SpanReads {
           reroute(span, now);
           request(span.stream, now, out);
         });
+    paused.expire(now, span -> keepAlive(span, now, out));
+  }
+
+  /// If indexes expired while their spans wait, the shards would take turns to scan all their keys
+  /// for each page, and those scans would keep the waits long (rule W18).
+  private void keepAlive(Span span, Now now, Effects out) {
+    paused.set(span, now.monotonicMicros() + KEEP_ALIVE_MICROS);
+    var spec = new WatchSpec(span.range, span.stream.spec.hasOldValues(), false);
+    out.send(
+        span.replica,
+        ParticipantMessage.ChangesRequest.keepAlive(span.shard, span.id, spec, span.cursor));
   }
 
   private void reroute(Span span, Now now) {
@@ -140,6 +161,7 @@ final class SpanReads {
         new WatchSpec(
             span.range, whole.hasOldValues(), whole.isPrompt() && width == PROMPT_SPANS_MAX);
     span.requested = Optional.of(until);
+    paused.remove(span);
     retries.set(span, now.monotonicMicros() + waitMicros + span.congestion.replyMicros());
     out.send(
         span.replica,
@@ -159,6 +181,7 @@ final class SpanReads {
 
   private void forget(Span span) {
     spans.remove(span.id);
+    paused.remove(span);
     retries.remove(span);
   }
 

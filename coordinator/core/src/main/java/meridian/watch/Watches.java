@@ -76,9 +76,7 @@ public final class Watches {
     ChangeStream stream = span.get().stream;
     reads.answered(span.get(), from, now);
     streams.merge(span.get(), reply.page());
-    if (!reply.page().advances()) {
-      retention.waitsAt(stream.buffer.end().timestamp(), now);
-    }
+    retention.answered(stream, reply.page().advances(), now);
     Map<ChangeCursor, ChangePage> pages = new TreeMap<>();
     for (WaitingPoll poll : stream.polls.stream().filter(stream::canAnswer).toList()) {
       answer(poll, pages.computeIfAbsent(poll.after(), stream.buffer::page), now, out);

@@ -80,6 +80,34 @@ class PollsTest implements WatchHost {
   }
 
   @Test
+  void theHistoryIsRetainedUntilTheBacklogOfAScanIsDelivered() {
+    poll(LOW, Poll.Stage.CONTINUE, 50);
+    clock = ts(200_000);
+    int second = 0;
+    for (long through : List.of(50L, 60_000L, 199_000L, 200_000L)) {
+      reply(take(ChangesRequest.class).getLast(), through);
+      tick(second++);
+      clock = through == 199_000 ? ts(300_000) : clock;
+      poll(LOW, Poll.Stage.CONTINUE, through);
+    }
+    assertEquals(List.of(ts(49), ts(59_999)), retained);
+  }
+
+  @Test
+  void aShardThatWaitsForAnotherKeepsItsIndexUntilTheWatchEnds() {
+    poll(KeyRange.ALL, Poll.Stage.CONTINUE, 1);
+    ChangesRequest first = take(ChangesRequest.class).getFirst();
+    reply(first, 9, change("a", 5));
+    IntStream.range(0, 60).forEach(this::tick);
+    assertEquals(
+        Collections.nCopies(3, first.id()),
+        take(ChangesRequest.class).stream()
+            .filter(ChangesRequest::isKeepAlive)
+            .map(ChangesRequest::id)
+            .toList());
+  }
+
+  @Test
   void aRepeatedReplyIsIgnored() {
     poll(LOW, Poll.Stage.CONTINUE, 1);
     ChangesRequest request = take(ChangesRequest.class).getFirst();
@@ -199,6 +227,10 @@ class PollsTest implements WatchHost {
       }
     }
     assertTrue(usefulBytes > 18_000_000, usefulBytes + " of 30 MB");
+  }
+
+  private void tick(int second) {
+    watches.tick(new Now(second * 1_000_000L, second * 1_000_000L), out);
   }
 
   private void poll(KeyRange range, Poll.Stage stage, long after) {
