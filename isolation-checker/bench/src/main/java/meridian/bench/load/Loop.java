@@ -52,6 +52,7 @@ public final class Loop {
 
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final long LOOK_MILLIS = 500;
+  private static final Duration LAST_REPLY_TIMEOUT = Duration.ofMinutes(2);
 
   private enum Phase {
     WARMING,
@@ -114,12 +115,23 @@ public final class Loop {
       phase = Phase.OVER;
       long measuredTo = System.nanoTime();
       watcher.ends();
-      for (Thread client : clients) {
-        client.join();
-      }
+      awaitLastReplies(clients, LAST_REPLY_TIMEOUT);
       return tally(measuredTo - measuredFrom);
     } finally {
       phase = Phase.OVER;
+    }
+  }
+
+  /// A peer's client library may wait without a timeout of its own.
+  static void awaitLastReplies(List<Thread> clients, Duration timeout) throws InterruptedException {
+    long end = System.nanoTime() + timeout.toNanos();
+    for (Thread client : clients) {
+      if (!client.join(Duration.ofNanos(end - System.nanoTime()))) {
+        clients.forEach(Thread::interrupt);
+        throw new IllegalStateException(
+            "%s had no reply %d s after the run ended: try fewer --clients"
+                .formatted(client.getName(), timeout.toSeconds()));
+      }
     }
   }
 

@@ -13,11 +13,13 @@ import org.apache.ignite.client.IgniteClient;
 import org.apache.ignite.lang.IgniteException;
 import org.apache.ignite.table.KeyValueView;
 import org.apache.ignite.tx.Transaction;
+import org.apache.ignite.tx.TransactionOptions;
 
 /// Ignite through its thin client, which sends each key to its primary replica. Single keys use
 /// implicit transactions, and all else serializable read-write transactions.
 final class IgniteStore implements Store {
-  private static final int ATTEMPTS_MAX = 1_000;
+  /// For all attempts of a transaction. Without it, one lock wait can outlast the benchmark.
+  private static final long TIMEOUT_MILLIS = 10_000;
 
   private final IgniteClient client;
   private final KeyValueView<String, String> table;
@@ -27,6 +29,7 @@ final class IgniteStore implements Store {
         IgniteClient.builder()
             .addresses(endpoints.toArray(String[]::new))
             .connectTimeout(60_000)
+            .operationTimeout(2 * TIMEOUT_MILLIS)
             .build();
     table = client.tables().table("records").keyValueView(String.class, String.class);
     // Waits for primary replicas, whose leases expire during a suspension.
@@ -60,8 +63,12 @@ final class IgniteStore implements Store {
   }
 
   private Done transact(Consumer<Transaction> work) {
-    for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
-      Transaction tx = client.transactions().begin();
+    long end = System.nanoTime() + TIMEOUT_MILLIS * 1_000_000;
+    int attempt = 0;
+    while (System.nanoTime() < end) {
+      attempt++;
+      Transaction tx =
+          client.transactions().begin(new TransactionOptions().timeoutMillis(TIMEOUT_MILLIS));
       try {
         work.accept(tx);
       } catch (IgniteException conflict) {
@@ -71,7 +78,7 @@ final class IgniteStore implements Store {
       tx.commit();
       return new Done(Ending.COMMITTED, attempt);
     }
-    return new Done(Ending.ABORTED, ATTEMPTS_MAX);
+    return new Done(Ending.ABORTED, attempt);
   }
 
   private void transfer(Transaction tx, Op.Transfer transfer) {
