@@ -45,12 +45,12 @@ final class CostBudgetTest {
 
   private static final List<Budget> BUDGETS =
       List.of(
-          new Budget(Cost.FRAMES, 1.2, 2, 1, 200),
-          new Budget(Cost.MESSAGES, 4.5, 10, 4, 400),
-          new Budget(Cost.SYNCS_PER_NODE, 0.08, 0.12, 0, 30),
-          new Budget(Cost.WAITS, 3, 5, 1.5, 1_500),
-          new Budget(Cost.WRITTEN_BYTES, 10_000, 20_000, 0, 2_000_000),
-          new Budget(Cost.ALLOCATED_BYTES, 60_000, 140_000, 30_000, 5_000_000));
+          new Budget(Cost.FRAMES, 0.3, 0.6, 0.4, 200),
+          new Budget(Cost.MESSAGES, 2, 4, 1.8, 400),
+          new Budget(Cost.SYNCS_PER_NODE, 0.03, 0.06, 0, 30),
+          new Budget(Cost.WAITS, 0.7, 1.5, 0.5, 1_500),
+          new Budget(Cost.WRITTEN_BYTES, 3_000, 12_000, 0, 2_000_000),
+          new Budget(Cost.ALLOCATED_BYTES, 42_000, 110_000, 26_000, 5_000_000));
 
   @Test
   void transactionsStayWithinTheirBudgets(@TempDir Path folder) throws Exception {
