@@ -294,6 +294,8 @@ final class ReplicaCommands {
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   static final class Replicas extends Change {
+    private static final int PLANS_MAX = 5;
+
     @Parameters(index = "0", paramLabel = "SHARD", description = "For example, s3.")
     private String shard = "";
 
@@ -303,6 +305,33 @@ final class ReplicaCommands {
     @Override
     ClusterRequest.Plan plan() {
       return ClusterRequest.Plan.replicas(MapFile.shard(shard), count);
+    }
+
+    /// Rebalancing may move the shard first, as it does when servers join after a rebuild. The
+    /// count is still wanted then, unlike after `admin cancel` or another change of the count.
+    @Override
+    void run() throws AdminException, InterruptedException {
+      for (int plans = 1; ; plans++) {
+        List<String> before = members();
+        try {
+          super.run();
+          return;
+        } catch (AdminException failure) {
+          if (failure.reason() != ErrorReason.CONFLICT || plans == PLANS_MAX || !hasMoved(before)) {
+            throw failure;
+          }
+        }
+      }
+    }
+
+    private boolean hasMoved(List<String> before) throws AdminException, InterruptedException {
+      List<String> now = members();
+      return now.size() == before.size() && !now.containsAll(before);
+    }
+
+    private List<String> members() throws AdminException, InterruptedException {
+      String name = MapFile.shard(shard).toString();
+      return map().shard(name).map(MapView.Shard::members).orElse(List.of());
     }
   }
 
