@@ -58,6 +58,8 @@ final class LockClient implements FeatureClient {
       try (Database doomed = connect.get()) {
         orphan = doomed.tryLock(key, doomed.leases().grant(TTL), WAIT);
         orphanWrites = 0;
+      } catch (PermanentException failure) {
+        rethrowUnlessLost(failure); // A fault may outlast the new lease.
       }
     }
     boolean hasWritten = orphan.map(this::writeAsOrphan).orElseGet(this::compete);
