@@ -25,9 +25,6 @@ final class ChangeStream {
   final List<Span> spans = new ArrayList<>(1);
   final Set<WaitingPoll> polls = LinkedHashSet.newLinkedHashSet(1);
 
-  /// Whether it lags because it has had to wait for a replica; see [Retention].
-  boolean isCatchingUp;
-
   /// Changes that wait for the slowest span.
   private final NavigableMap<ChangeCursor, Change> unmerged = new TreeMap<>();
 

@@ -1,11 +1,12 @@
 package meridian.watch;
 
+import meridian.model.ChangeCursor;
 import meridian.model.Timestamp;
 import meridian.node.Effects;
 import meridian.node.Now;
 
-/// Retains the history of streams that wait for a replica's scan, which may take longer than
-/// versions are normally kept (rule W18).
+/// Retains the history of watches that lag while their clients poll. Scans, failovers and the
+/// backlog that they leave may take longer than versions are normally kept (rule W18).
 final class Retention {
   private static final long LAG_MILLIS_MIN = 20_000;
 
@@ -22,16 +23,11 @@ final class Retention {
     this.host = host;
   }
 
-  /// A replica has answered a stream. The claims continue after a scan, until the reader has
-  /// received the backlog that has built up meanwhile.
-  void answered(ChangeStream stream, boolean hasProgress, Now now) {
-    if (hasProgress && !stream.isCatchingUp) {
-      return;
-    }
-    Timestamp position = stream.buffer.end().timestamp();
+  /// A watch still needs the changes after a cursor.
+  void needs(ChangeCursor cursor, Now now) {
+    Timestamp position = cursor.timestamp();
     long lagMillis = host.clock(now).millis() - position.millis();
-    stream.isCatchingUp = lagMillis >= LAG_MILLIS_MIN && lagMillis <= LAG_MILLIS_MAX;
-    if (stream.isCatchingUp) {
+    if (lagMillis >= LAG_MILLIS_MIN && lagMillis <= LAG_MILLIS_MAX) {
       // The cursor may lie within a revision (rule W7).
       unclaimed = Timestamp.min(unclaimed, position.minusMillis(1));
     }

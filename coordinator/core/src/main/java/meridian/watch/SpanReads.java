@@ -46,6 +46,7 @@ final class SpanReads {
   /// The spans that have no request under way, and may have to wait for other spans.
   private final Deadlines<Span> paused = new Deadlines<>();
 
+  private final SilentNodes silent = new SilentNodes();
   private long lastId;
 
   SpanReads(WatchHost host) {
@@ -81,6 +82,7 @@ final class SpanReads {
 
   void answered(Span span, NodeId replica, Now now) {
     span.congestion.answered(now);
+    silent.answered(replica);
     span.replica = replica;
     span.requested = Optional.empty();
     span.failures = 0;
@@ -103,6 +105,7 @@ final class SpanReads {
         span -> {
           if (!span.requested.equals(REFUSED)) {
             span.congestion.timedOut(now);
+            silent.timedOut(span.replica, now);
           }
           reroute(span, now);
           request(span.stream, now, out);
@@ -142,7 +145,7 @@ final class SpanReads {
     }
   }
 
-  private void send(Span span, Timestamp until, Now now, Effects out) {
+  private void selectReplica(Span span, Now now) {
     if (span.replica.equals(NodeId.NONE) || now.monotonicMicros() >= span.reselectMicros) {
       // The shard may have been dissolved since. The timeout then finds the new owner.
       span.replica =
@@ -151,6 +154,19 @@ final class SpanReads {
               .orElseGet(() -> host.map().owner(span.range.start()).replicas().getFirst());
       span.reselectMicros = now.monotonicMicros() + RESELECT_MICROS;
     }
+    // After a failure the span tries every replica in turn, since a silent one may have recovered.
+    if (span.failures == 0 && silent.contains(span.replica, now)) {
+      span.replica =
+          host.nearest(span.shard, now).stream()
+              .filter(node -> !silent.contains(node, now))
+              .findFirst()
+              .orElse(span.replica);
+      span.reselectMicros = now.monotonicMicros() + RESELECT_MICROS;
+    }
+  }
+
+  private void send(Span span, Timestamp until, Now now, Effects out) {
+    selectReplica(span, now);
     long waitMicros =
         until.equals(Timestamp.MAX)
             ? Math.clamp(WAIT_MICROS_PER_SPAN * spans.size(), WAIT_MICROS_MIN, WAIT_MICROS_MAX)

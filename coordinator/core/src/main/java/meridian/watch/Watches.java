@@ -76,7 +76,7 @@ public final class Watches {
     ChangeStream stream = span.get().stream;
     reads.answered(span.get(), from, now);
     streams.merge(span.get(), reply.page());
-    retention.answered(stream, reply.page().advances(), now);
+    retention.needs(stream.buffer.end(), now);
     Map<ChangeCursor, ChangePage> pages = new TreeMap<>();
     for (WaitingPoll poll : stream.polls.stream().filter(stream::canAnswer).toList()) {
       answer(poll, pages.computeIfAbsent(poll.after(), stream.buffer::page), now, out);
@@ -186,6 +186,8 @@ public final class Watches {
       refuse(poll, denial.get(), now, out);
       return;
     }
+    // Also when no replica answers, or the client is behind its stream.
+    retention.needs(poll.after(), now);
     Timestamp revealed =
         page.changes().isEmpty() ? Timestamp.ZERO : page.changes().getLast().timestamp();
     host.answer(

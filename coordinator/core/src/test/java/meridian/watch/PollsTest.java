@@ -87,10 +87,9 @@ class PollsTest implements WatchHost {
     for (long through : List.of(50L, 60_000L, 199_000L, 200_000L)) {
       reply(take(ChangesRequest.class).getLast(), through);
       tick(second++);
-      clock = through == 199_000 ? ts(300_000) : clock;
       poll(LOW, Poll.Stage.CONTINUE, through);
     }
-    assertEquals(List.of(ts(49), ts(59_999)), retained);
+    assertEquals(List.of(ts(49), ts(49), ts(59_999)), retained);
   }
 
   @Test
