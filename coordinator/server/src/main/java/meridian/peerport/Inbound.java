@@ -1,5 +1,7 @@
 package meridian.peerport;
 
+import io.netty.handler.ssl.SslHandler;
+import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -16,7 +18,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import meridian.chain.Decoder;
+import meridian.client.grpc.Dial;
 import meridian.federation.entry.Rekey;
 import meridian.federation.membership.Formats;
 import meridian.model.NodeId;
@@ -28,7 +33,7 @@ import meridian.runtime.Meters;
 final class Inbound {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final int CHALLENGE_BYTES = 32;
-  private static final int HANDSHAKES_MAX = 256;
+  static final int HANDSHAKES_MAX = 256;
   private static final int REASON_CHARS_MAX = 500;
 
   private final PeerAuthenticator authenticator;
@@ -55,8 +60,10 @@ final class Inbound {
     this.meters = meters;
   }
 
-  void accept(NetSocket socket) {
-    handshakes.add(new Session(socket));
+  /// TLS starts here, because Vert.x would report a connection only after its TLS handshake, and
+  /// does not limit those.
+  void accept(NetSocket socket, Optional<SSLContext> tls) {
+    handshakes.add(new Session(socket, tls));
     if (handshakes.size() > HANDSHAKES_MAX) {
       // The busiest host gives way, so that it cannot keep the others out.
       handshakes.stream().collect(Collectors.groupingBy(session -> session.host)).values().stream()
@@ -94,11 +101,39 @@ final class Inbound {
     private final String host;
     private final Connection connection;
     private Optional<Peer> peer = Optional.empty();
+    private boolean isRefused;
 
-    Session(NetSocket socket) {
+    Session(NetSocket socket, Optional<SSLContext> tls) {
       RANDOM.nextBytes(challenge);
       host = String.valueOf(socket.remoteAddress().hostAddress());
       connection = new Connection(socket, this::receive, _ -> forget());
+      tls.ifPresentOrElse(this::startTls, this::sendChallenge);
+    }
+
+    private void startTls(SSLContext context) {
+      SSLEngine engine = context.createSSLEngine();
+      engine.setUseClientMode(false);
+      engine.setNeedClientAuth(true);
+      engine.setEnabledProtocols(new String[] {Dial.TLS});
+      var handler = new SslHandler(engine);
+      var _ =
+          handler
+              .handshakeFuture()
+              .addListener(
+                  handshake -> {
+                    if (handshake.isSuccess()) {
+                      sendChallenge();
+                    } else {
+                      countRefusal();
+                    }
+                  });
+      ((NetSocketInternal) connection.socket())
+          .channelHandlerContext()
+          .pipeline()
+          .addFirst("ssl", handler);
+    }
+
+    private void sendChallenge() {
       connection.send(Kind.CHALLENGE, challenge);
     }
 
@@ -149,8 +184,15 @@ final class Inbound {
       }
     }
 
+    private void countRefusal() {
+      if (!isRefused) {
+        isRefused = true;
+        meters.add(Meter.CONNECTIONS_REFUSED, 1);
+      }
+    }
+
     private void refuse(String why) {
-      meters.add(Meter.CONNECTIONS_REFUSED, 1);
+      countRefusal();
       connection.send(
           Kind.REFUSAL,
           why.substring(0, Math.min(why.length(), REASON_CHARS_MAX))

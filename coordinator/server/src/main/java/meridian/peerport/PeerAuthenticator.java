@@ -1,8 +1,8 @@
 package meridian.peerport;
 
+import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.NetSocket;
-import io.vertx.core.net.SSLOptions;
 import io.vertx.core.net.TrustOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -111,12 +112,31 @@ public record PeerAuthenticator(
   }
 
   /// Sets this server's current certificate, and trusts the authorities of some peers.
-  <T extends SSLOptions> T secure(T options, Collection<Peer> peers) {
+  ClientSSLOptions secure(ClientSSLOptions options, Collection<Peer> peers) {
     options.setKeyCertOptions(
         KeyCertOptions.wrap(certificates.orElseThrow().current().own().orElseThrow().managers()));
     options.setTrustOptions(TrustOptions.wrap(trust(peers)));
     options.setEnabledSecureTransportProtocols(Set.of(Dial.TLS));
     return options;
+  }
+
+  /// The same for accepted connections. Empty without TLS.
+  Optional<SSLContext> serverContext(Collection<Peer> peers) {
+    if (certificates.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      SSLContext context = SSLContext.getInstance(Dial.TLS);
+      context.init(
+          certificates.get().current().own().orElseThrow().managers().getKeyManagers(),
+          trust(peers).getTrustManagers(),
+          null);
+      // A cached session holds a certificate chain of the peer's choice.
+      context.getServerSessionContext().setSessionCacheSize(1);
+      return Optional.of(context);
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("every JDK supports " + Dial.TLS, impossible);
+    }
   }
 
   private static TrustManagerFactory trust(Collection<Peer> peers) {

@@ -2,17 +2,15 @@ package meridian.peerport;
 
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.ClientAuth;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetServer;
-import io.vertx.core.net.NetServerOptions;
-import io.vertx.core.net.ServerSSLOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
+import javax.net.ssl.SSLContext;
 import meridian.federation.entry.Rekey;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -44,6 +42,7 @@ public final class PeerPort implements Outbox {
   private final List<Long> timers = new ArrayList<>();
   private Optional<NetServer> server = Optional.empty();
   private Optional<Credentials> presented = Optional.empty();
+  private Optional<SSLContext> tls = Optional.empty();
 
   /// @param receiver gets the body of each envelope, with its authenticated sender
   public PeerPort(
@@ -74,15 +73,9 @@ public final class PeerPort implements Outbox {
   /// Listens, and dials the peers.
   public Future<Void> start(HostPort address, List<Peer> peers) {
     setPeers(peers);
-    var options = new NetServerOptions();
-    if (authenticator.certificates().isPresent()) {
-      authenticator.secure(
-          options.setSsl(true).setClientAuth(ClientAuth.REQUIRED).getSslOptions(), peers);
-    }
     return vertx
-        .createNetServer(options)
-        .connectHandler(inbound::accept)
-        .exceptionHandler(_ -> meters.add(Meter.CONNECTIONS_REFUSED, 1))
+        .createNetServer()
+        .connectHandler(socket -> inbound.accept(socket, tls))
         .listen(address.port(), address.host())
         .onSuccess(
             listening -> {
@@ -128,15 +121,7 @@ public final class PeerPort implements Outbox {
 
   private void updateTls() {
     presented = authenticator.certificates().map(Certificates::current);
-    if (presented.isPresent() && server.isPresent()) {
-      List<Peer> peers = outbound.values().stream().map(Outbound::peer).toList();
-      server
-          .orElseThrow()
-          .updateSSLOptions(
-              authenticator.secure(
-                  new ServerSSLOptions().setClientAuth(ClientAuth.REQUIRED), peers),
-              true);
-    }
+    tls = authenticator.serverContext(outbound.values().stream().map(Outbound::peer).toList());
   }
 
   /// The stamp stays here: no organization can move another's clock.

@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -143,7 +144,23 @@ class PeerPortTest {
         new Peer(CALLER, REGION, address, signer(9).publicKey(), peer(2, true).authorities());
     onLoop().onSuccess(_ -> listener.setPeers(List.of(rekeyed)));
     await(caller, status -> status.trouble().contains("lacks the key"));
-    await(call(Hash.ZERO, signer(9), genuine), PeerStatus::connected);
+    connectBesideTooManyHandshakes(genuine);
+  }
+
+  private void connectBesideTooManyHandshakes(Optional<Certificates> genuine) throws IOException {
+    List<Socket> silent = new ArrayList<>();
+    try {
+      while (silent.size() <= Inbound.HANDSHAKES_MAX) {
+        silent.add(new Socket(address.host(), address.port()));
+      }
+      silent.getFirst().setSoTimeout(5_000); // before the timeout for a handshake
+      silent.getFirst().getInputStream().readAllBytes();
+      await(call(Hash.ZERO, signer(9), genuine), PeerStatus::connected);
+    } finally {
+      for (Socket socket : silent) {
+        socket.close();
+      }
+    }
   }
 
   @Test

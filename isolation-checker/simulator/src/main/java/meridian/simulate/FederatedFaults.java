@@ -14,12 +14,13 @@ import meridian.sim.FaultPlan;
 import meridian.sim.Nemesis;
 import meridian.sim.SimNetwork;
 import meridian.sim.World;
-// ends.
 import meridian.simulate.byzantine.AttackKind;
 import meridian.storage.memory.MemoryDisk;
 import meridian.storage.records.RecordStore;
 import meridian.storage.records.Records;
 import meridian.testbed.FederatedDisk;
+
+// ends.
 
 /// Injects the ordinary faults on all machines until the run heals, and the Byzantine ones until it
 final class FederatedFaults {
@@ -200,7 +201,7 @@ final class FederatedFaults {
     var records = new Records(store);
     for (ShardId shard : plan.first().shards()) {
       var blocks = new BlockStore(records, shard);
-      for (AgreementRecord record : blocks.recover()) {
+      for (AgreementRecord record : blocks.recover().toList()) {
         if (record instanceof AgreementRecord.VotingState state) {
           blocks.persist(
               new AgreementRecord.VotingState(

@@ -1,6 +1,7 @@
 package meridian.federation.agreement;
 
 import java.util.List;
+import java.util.stream.Stream;
 import meridian.federation.block.Block;
 import meridian.federation.block.ChainHead;
 import meridian.federation.membership.Committee;
@@ -14,7 +15,7 @@ public interface Agreement {
   /// once, before any other input.
   ///
   /// @param records the last `VotingState` and the `Accepted` records that are not superseded
-  void start(List<AgreementRecord> records, Now now);
+  void start(Stream<AgreementRecord> records, Now now);
 
   /// Handles a decoded message of an authenticated, but possibly Byzantine, server.
   void receive(NodeId from, AgreementMessage message, Now now);

@@ -58,7 +58,15 @@ public sealed interface AgreementMessage {
       View view, Optional<QuorumCertificate> highest, Value attachment, Signature signature)
       implements AgreementMessage {
     public static final int ATTACHMENT_BYTES_MAX = 384 * 1024;
+    private static final int SERVER_ATTACHMENT_BYTES_MAX = 32 * ATTACHMENT_BYTES_MAX;
     private static final String PURPOSE = "view-change";
+
+    /// A view change cannot wait for a budget, so each shard has a fixed share (rule J7).
+    public static int attachmentBytesMax(Committee committee) {
+      return Math.min(
+          ATTACHMENT_BYTES_MAX,
+          SERVER_ATTACHMENT_BYTES_MAX / committee.configuration().shardsPerServer());
+    }
 
     public static ViewChange sign(
         Committee committee,

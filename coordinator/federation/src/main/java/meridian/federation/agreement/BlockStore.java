@@ -1,6 +1,5 @@
 package meridian.federation.agreement;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.chain.Decoder;
@@ -10,6 +9,7 @@ import meridian.federation.agreement.AgreementRecord.Committed;
 import meridian.federation.agreement.AgreementRecord.VotingState;
 import meridian.federation.block.Block;
 import meridian.federation.block.CommittedBlock;
+import meridian.federation.block.Header;
 import meridian.model.Key;
 import meridian.model.ShardId;
 import meridian.storage.records.Records;
@@ -35,10 +35,7 @@ public final class BlockStore {
     byte[] bytes = Encoder.encode(record::write);
     switch (record) {
       case VotingState _ -> voting.put(Key.EMPTY, bytes);
-      case Accepted(Block block) ->
-          accepted.put(
-              Key.wrap(new Encoder().i64(block.height()).hash(block.header().hash()).toBytes()),
-              bytes);
+      case Accepted(Block block) -> accepted.put(nameOf(block.header()), bytes);
       case Committed(CommittedBlock committed) -> {
         long height = committed.block().height();
         chain.put(height, bytes);
@@ -53,6 +50,14 @@ public final class BlockStore {
     return chain.get(height).map(bytes -> ((Committed) decode(bytes)).committed());
   }
 
+  public Block accepted(Header header) {
+    return ((Accepted) decode(accepted.get(nameOf(header)).orElseThrow())).block();
+  }
+
+  private static Key nameOf(Header header) {
+    return Key.wrap(new Encoder().i64(header.height()).hash(header.hash()).toBytes());
+  }
+
   public boolean has(long height) {
     return chain.ceiling(Table.name(height)).equals(Optional.of(Table.name(height)));
   }
@@ -62,13 +67,13 @@ public final class BlockStore {
     chain.delete(height);
   }
 
-  /// The records that [Agreement#start] needs.
-  public List<AgreementRecord> recover() {
+  /// The records that [Agreement#start] needs. They are read one by one, since each failed view may
+  /// have left a block.
+  public Stream<AgreementRecord> recover() {
     return Stream.concat(
             voting.get(Key.EMPTY).stream(),
             accepted.names().stream().flatMap(name -> accepted.get(name).stream()))
-        .map(BlockStore::decode)
-        .toList();
+        .map(BlockStore::decode);
   }
 
   private static AgreementRecord decode(byte[] bytes) {

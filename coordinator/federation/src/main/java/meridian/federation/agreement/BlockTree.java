@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import meridian.chain.Hash;
@@ -33,7 +34,12 @@ final class BlockTree {
 
   private final Application application;
   private final Host host;
-  private final Map<Hash, Block> uncommitted = new LinkedHashMap<>();
+  private final Map<Hash, Header> uncommitted = new LinkedHashMap<>();
+
+  /// The uncommitted blocks except for new-view blocks. Those are read from the disk, because each
+  /// failed view leaves one behind and no budget can refuse it (rule J8).
+  private final Map<Hash, Block> inMemory = new LinkedHashMap<>();
+
   private final Deque<Link> speculative = new ArrayDeque<>();
   private ChainHead applied;
   private boolean hasChanged;
@@ -67,13 +73,13 @@ final class BlockTree {
         + (block.header().endsConfiguration() ? CONFIGURATION_HEAP_BYTES : 0);
   }
 
-  /// Charges each uncommitted block to its leader, and the speculative state to that of the tip.
+  /// Charges each block in memory to its leader, and the speculative state to that of the tip.
   void charge(BlockBudget budget, Committee committee) {
     if (hasChanged) {
       hasChanged = false;
       Map<NodeId, Long> bytes = new TreeMap<>();
       bytes.put(committee.leader(tip().header().view()), speculativeBytes());
-      for (Block block : uncommitted.values()) {
+      for (Block block : inMemory.values()) {
         bytes.merge(committee.leader(block.header().view()), block.sizeBytes(), Long::sum);
       }
       budget.setAccepted(committee.shard(), bytes);
@@ -85,8 +91,16 @@ final class BlockTree {
     return application.isFull();
   }
 
-  Optional<Block> find(Hash hash) {
+  Optional<Header> header(Hash hash) {
     return Optional.ofNullable(uncommitted.get(hash));
+  }
+
+  Optional<Block> find(Hash hash) {
+    return header(hash).map(this::load);
+  }
+
+  private Block load(Header header) {
+    return Objects.requireNonNullElseGet(inMemory.get(header.hash()), () -> host.accepted(header));
   }
 
   /// Keeps a block until its height is applied, since a later view may build on it (rule A4).
@@ -99,34 +113,42 @@ final class BlockTree {
   /// Adds a block without writing it, and returns whether it is new.
   boolean restore(Block block) {
     hasChanged = true;
-    return block.height() > applied.height()
-        && uncommitted.putIfAbsent(block.header().hash(), block) == null;
+    Header header = block.header();
+    Hash hash = header.hash();
+    boolean isNew =
+        block.height() > applied.height() && uncommitted.putIfAbsent(hash, header) == null;
+    if (isNew && !header.opensView()) {
+      inMemory.put(hash, block);
+    }
+    return isNew;
   }
 
   /// The blocks after the applied one up to a header, if all are here and extend the applied chain.
   Optional<List<Block>> branch(Header last) {
-    List<Block> blocks = knownSuffix(last);
-    Hash root = blocks.isEmpty() ? last.hash() : blocks.getFirst().header().parent();
-    return root.equals(applied.header().hash()) ? Optional.of(blocks) : Optional.empty();
+    List<Header> headers = knownSuffix(last);
+    Hash root = headers.isEmpty() ? last.hash() : headers.getFirst().parent();
+    return root.equals(applied.header().hash())
+        ? Optional.of(headers.stream().map(this::load).toList())
+        : Optional.empty();
   }
 
   /// The highest block that the branch up to a header lacks.
   Optional<Hash> missing(Header last) {
-    List<Block> blocks = knownSuffix(last);
-    if (last.height() - blocks.size() <= applied.height()) {
+    List<Header> headers = knownSuffix(last);
+    if (last.height() - headers.size() <= applied.height()) {
       return Optional.empty();
     }
-    return Optional.of(blocks.isEmpty() ? last.hash() : blocks.getFirst().header().parent());
+    return Optional.of(headers.isEmpty() ? last.hash() : headers.getFirst().parent());
   }
 
-  private List<Block> knownSuffix(Header last) {
-    List<Block> blocks = new ArrayList<>();
-    for (Block block = uncommitted.get(last.hash());
-        block != null;
-        block = uncommitted.get(block.header().parent())) {
-      blocks.add(block);
+  private List<Header> knownSuffix(Header last) {
+    List<Header> headers = new ArrayList<>();
+    for (Header header = uncommitted.get(last.hash());
+        header != null;
+        header = uncommitted.get(header.parent())) {
+      headers.add(header);
     }
-    return blocks.reversed();
+    return headers.reversed();
   }
 
   /// Makes a validated block the tip, and returns whether its branch is complete.
@@ -171,6 +193,7 @@ final class BlockTree {
       applied = speculative.removeFirst().head();
     }
     uncommitted.values().removeIf(other -> other.height() <= block.height());
+    inMemory.keySet().retainAll(uncommitted.keySet());
     application.apply(committed, applied);
   }
 

@@ -1,8 +1,10 @@
 package meridian.federation.agreement;
 
 import java.util.Optional;
+import meridian.federation.block.Block;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.block.Evidence;
+import meridian.federation.block.Header;
 import meridian.model.NodeId;
 
 /// The network and the disk of one replica.
@@ -16,6 +18,9 @@ public interface Host {
 
   /// The committed block at a height, if it is stored.
   Optional<CommittedBlock> committed(long height);
+
+  /// A block that was persisted as accepted, and whose height is not committed.
+  Block accepted(Header header);
 
   /// Reports valid evidence, once per culprit and configuration unless the replica restarts.
   void report(Evidence evidence);

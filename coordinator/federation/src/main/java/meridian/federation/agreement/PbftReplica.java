@@ -1,6 +1,7 @@
 package meridian.federation.agreement;
 
 import java.util.List;
+import java.util.stream.Stream;
 import meridian.chain.Hash;
 import meridian.chain.Signer;
 import meridian.federation.agreement.AgreementMessage.Accusation;
@@ -58,7 +59,7 @@ public final class PbftReplica implements Agreement {
   }
 
   @Override
-  public void start(List<AgreementRecord> records, Now now) {
+  public void start(Stream<AgreementRecord> records, Now now) {
     state.recover(records);
     pacemaker.restartTimers(now);
     voter.resume(now);

@@ -2,6 +2,7 @@ package meridian.federation.agreement;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.chain.Signature;
 import meridian.chain.Signer;
 import meridian.federation.agreement.AgreementMessage.ViewChange;
@@ -53,17 +54,19 @@ final class ReplicaState {
     this.view = View.first(applied.configuration());
   }
 
-  void recover(List<AgreementRecord> records) {
-    for (AgreementRecord record : records) {
-      if (record instanceof Accepted(Block block)) {
-        blocks.restore(block);
-      } else if (record instanceof VotingState stored) {
-        view = stored.view();
-        lastPrepared = stored.lastPrepared();
-        highest = stored.highest();
-        hasLostLog = stored.hasLostLog();
-      }
+  private void restore(AgreementRecord record) {
+    if (record instanceof Accepted(Block block)) {
+      blocks.restore(block);
+    } else if (record instanceof VotingState stored) {
+      view = stored.view();
+      lastPrepared = stored.lastPrepared();
+      highest = stored.highest();
+      hasLostLog = stored.hasLostLog();
     }
+  }
+
+  void recover(Stream<AgreementRecord> records) {
+    records.forEachOrdered(this::restore);
     for (var next = host.committed(height() + 1);
         next.isPresent();
         next = host.committed(height() + 1)) {

@@ -114,8 +114,13 @@ final class ViewChanger {
   /// Only the highest certificate is verified, since the others have no effect.
   private boolean isValid(List<ViewChange> changes, View view) {
     Committee committee = state.committee();
+    int bytesMax = ViewChange.attachmentBytesMax(committee);
     return changes.stream()
-            .allMatch(change -> change.view().equals(view) && change.isSigned(committee))
+            .allMatch(
+                change ->
+                    change.view().equals(view)
+                        && change.attachment().size() <= bytesMax
+                        && change.isSigned(committee))
         && highest(changes)
             .map(base -> view.isAfter(base.view()) && base.isValid(committee))
             .orElse(true);

@@ -202,7 +202,7 @@ final class Voter {
 
   private void applyIfCommitted(BlockVote vote, Now now) {
     BlockTree blocks = state.blocks();
-    Optional<Header> header = blocks.find(vote.block()).map(Block::header);
+    Optional<Header> header = blocks.header(vote.block());
     if (header.isEmpty() || !state.committee().governs(vote.view())) {
       return;
     }

@@ -30,7 +30,7 @@ public final class Archive {
   public Archive(ChainHead genesis, Records records, ArchiveHost host) {
     this.host = host;
     this.store = new SegmentStore(records, genesis.header().shard());
-    this.fetcher = new SegmentFetcher(host);
+    this.fetcher = new SegmentFetcher(store, host);
     this.reader = new ArchiveReader(store, host);
     this.disperser = new Disperser(store, host);
     this.open = new OpenSegment(store.history().orElse(genesis.history()));
@@ -44,9 +44,9 @@ public final class Archive {
       case ArchiveMessage.Stored report -> disperser.receive(from, report);
       case ArchiveMessage.Fetch fetch -> reader.serveStored(from, fetch.from(), now);
       case ArchiveMessage.Reply(StoredSegment reply) -> {
-        fetcher.receive(from, reply);
-        reader.receive(from, reply);
-        disperser.receive(from, reply);
+        fetcher.receive(from, reply, now);
+        reader.receive(from, reply, now);
+        disperser.receive(from, reply, now);
       }
     }
   }
@@ -64,7 +64,7 @@ public final class Archive {
       return reader.read(height);
     }
     return open.from() <= height && height < open.nextHeight()
-        ? Optional.of(open.toSegment())
+        ? Optional.of(open.toSegment(host))
         : Optional.empty();
   }
 
@@ -92,17 +92,16 @@ public final class Archive {
   }
 
   private Optional<Segment> nextSegment(Now now) {
-    while (open.nextHeight() <= host.applied().height()) {
+    while (!open.isComplete() && open.nextHeight() <= host.applied().height()) {
       Optional<CommittedBlock> next = host.committed(open.nextHeight());
       if (next.isEmpty()) {
-        return fetcher.fetch(open.from(), Optional.empty(), now);
+        return fetcher.fetch(open.from(), now);
       }
       open.add(next.get());
-      if (open.isComplete()) {
-        return Optional.of(open.toSegment());
-      }
     }
-    return Optional.empty();
+    return open.isComplete() && host.budget().tryWrite(open.sizeBytes(), now)
+        ? Optional.of(open.toSegment(host))
+        : Optional.empty();
   }
 
   private boolean compactNext() {

@@ -12,6 +12,9 @@ import meridian.model.NodeId;
 public interface ArchiveHost {
   NodeId self();
 
+  /// Shared by all shards of the server.
+  ArchiveBudget budget();
+
   /// As of the applied block.
   Committee committee();
 

@@ -3,6 +3,7 @@ package meridian.federation.archive;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import meridian.model.NodeId;
@@ -21,18 +22,21 @@ final class ArchiveReader {
   private final SegmentFetcher fetcher;
   private final SequencedMap<NodeId, Long> wanted = new LinkedHashMap<>();
   private final Map<NodeId, Long> servedUntilMicros = new TreeMap<>();
-  private Optional<StoredSegment> current = Optional.empty();
+
+  /// The first height of the segment that is being restored.
+  private OptionalLong restoring = OptionalLong.empty();
+
   private long giveUpAtMicros;
   private Optional<Segment> forClient = Optional.empty();
 
   ArchiveReader(SegmentStore store, ArchiveHost host) {
     this.store = store;
     this.host = host;
-    this.fetcher = new SegmentFetcher(host);
+    this.fetcher = new SegmentFetcher(store, host);
   }
 
-  void receive(NodeId from, StoredSegment reply) {
-    fetcher.receive(from, reply);
+  void receive(NodeId from, StoredSegment reply, Now now) {
+    fetcher.receive(from, reply, now);
   }
 
   void serveStored(NodeId peer, long from, Now now) {
@@ -69,22 +73,26 @@ final class ArchiveReader {
     }
     NodeId requester = wanted.firstEntry().getKey();
     long height = wanted.firstEntry().getValue();
-    if (current.isEmpty()) {
-      current = store.containing(height);
-      if (current.isEmpty()) {
+    Optional<Segment> segment = Optional.empty();
+    if (restoring.isEmpty()) {
+      Optional<StoredSegment> stored = store.containing(height);
+      if (stored.isEmpty()) {
         wanted.remove(requester); // It asks again, and the segment is repaired meanwhile.
         return;
       }
       giveUpAtMicros = now.monotonicMicros() + PATIENCE_MICROS;
-      charge(requester, current.get(), now);
+      charge(requester, stored.get(), now);
+      restoring = OptionalLong.of(stored.get().summary().from());
+      segment = stored.get().whole();
+    } else if (fetcher.awaitsPermit()) {
+      giveUpAtMicros = now.monotonicMicros() + PATIENCE_MICROS;
     }
-    StoredSegment stored = current.get();
-    Optional<Segment> segment =
-        stored.whole().or(() -> fetcher.fetch(stored.summary().from(), current, now));
+    segment = segment.or(() -> fetcher.fetch(restoring.orElseThrow(), now));
     segment.ifPresent(found -> answer(requester, height, found));
     if (segment.isPresent() || now.monotonicMicros() >= giveUpAtMicros) {
       wanted.remove(requester);
-      current = Optional.empty();
+      restoring = OptionalLong.empty();
+      fetcher.cancel();
     }
   }
 

@@ -26,15 +26,15 @@ final class Disperser {
   Disperser(SegmentStore store, ArchiveHost host) {
     this.store = store;
     this.host = host;
-    this.fetcher = new SegmentFetcher(host);
+    this.fetcher = new SegmentFetcher(store, host);
   }
 
   void receive(NodeId from, ArchiveMessage.Stored report) {
     reports.put(from, report);
   }
 
-  void receive(NodeId from, StoredSegment reply) {
-    fetcher.receive(from, reply);
+  void receive(NodeId from, StoredSegment reply, Now now) {
+    fetcher.receive(from, reply, now);
   }
 
   void tick(Now now) {
@@ -56,13 +56,14 @@ final class Disperser {
     }
     if (!isWaiting) {
       Optional<StoredSegment> due = store.after(Cursor.DISPERSED).filter(this::isDue);
-      due.ifPresent(
-          next -> {
-            if (next.content() instanceof StoredSegment.Whole) {
-              store.put(next.shareOf(host.self(), committee));
-            }
-            store.set(Cursor.DISPERSED, next.through());
-          });
+      due.filter(next -> host.budget().tryWrite(next.sizeBytes(), now))
+          .ifPresent(
+              next -> {
+                if (next.content() instanceof StoredSegment.Whole) {
+                  store.put(next.shareOf(host.self(), committee));
+                }
+                store.set(Cursor.DISPERSED, next.through());
+              });
       isWaiting = due.isEmpty();
     }
   }
@@ -70,7 +71,7 @@ final class Disperser {
   private void repairNext(Now now) {
     long from = store.get(Cursor.STORED) + 1;
     if (store.exists(from)) {
-      fetcher.fetch(from, Optional.empty(), now).map(StoredSegment::of).ifPresent(store::put);
+      fetcher.fetch(from, now).map(StoredSegment::of).ifPresent(store::put);
     }
   }
 
@@ -78,10 +79,7 @@ final class Disperser {
     if (stored.suits(layout)) {
       store.set(Cursor.STORED, stored.through());
     } else {
-      fetcher
-          .fetch(stored.summary().from(), Optional.of(stored), now)
-          .map(StoredSegment::of)
-          .ifPresent(store::put);
+      fetcher.fetch(stored.summary().from(), now).map(StoredSegment::of).ifPresent(store::put);
     }
   }
 

@@ -1,7 +1,7 @@
 package meridian.federation.archive;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import meridian.chain.Frontier;
 import meridian.federation.block.Block;
 import meridian.federation.block.CommittedBlock;
@@ -13,10 +13,10 @@ import meridian.federation.entry.SignedRequest;
 import meridian.model.Value;
 
 /// The blocks after the last sealed segment. Only the chain decides where a segment ends, so all
-/// replicas cut the same ones.
+/// replicas cut the same ones. The blocks stay on disk.
 final class OpenSegment {
   private final Frontier before;
-  private final List<CommittedBlock> blocks = new ArrayList<>();
+  private int count;
   private long bytes;
   private boolean isComplete;
 
@@ -29,7 +29,11 @@ final class OpenSegment {
   }
 
   long nextHeight() {
-    return from() + blocks.size();
+    return from() + count;
+  }
+
+  long sizeBytes() {
+    return bytes;
   }
 
   boolean isComplete() {
@@ -38,10 +42,10 @@ final class OpenSegment {
 
   void add(CommittedBlock committed) {
     Block block = committed.block();
-    blocks.add(committed);
+    count++;
     bytes += block.sizeBytes();
     isComplete =
-        blocks.size() == Segment.BLOCKS_MAX
+        count == Segment.BLOCKS_MAX
             || bytes >= Contents.BYTES_TARGET
             || block.header().endsConfiguration()
             || block.entries().stream().anyMatch(OpenSegment::isCheckpoint);
@@ -55,7 +59,11 @@ final class OpenSegment {
         && retain.checkpoint();
   }
 
-  Segment toSegment() {
+  Segment toSegment(ArchiveHost host) {
+    List<CommittedBlock> blocks =
+        LongStream.range(from(), nextHeight())
+            .mapToObj(height -> host.committed(height).orElseThrow())
+            .toList();
     return new Segment(
         before, blocks.stream().map(CommittedBlock::block).toList(), blocks.getLast().proof());
   }

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import meridian.chain.Hash;
 import meridian.dispersal.ReedSolomon;
 import meridian.dispersal.Share;
+import meridian.federation.agreement.ShardUsage;
 import meridian.federation.archive.StoredSegment.Dispersed;
 import meridian.federation.archive.StoredSegment.Summary;
 import meridian.federation.archive.StoredSegment.Whole;
@@ -25,6 +26,7 @@ import meridian.node.Now;
 final class SegmentFetcher {
   private static final long RETRY_MICROS = 500_000;
 
+  private final SegmentStore store;
   private final ArchiveHost host;
   private final SortedMap<NodeId, StoredSegment> replies = new TreeMap<>();
 
@@ -37,47 +39,77 @@ final class SegmentFetcher {
   /// Those who have not answered the last request. Nobody else can cause decoding work.
   private final Set<NodeId> asked = new TreeSet<>();
 
-  SegmentFetcher(ArchiveHost host) {
+  /// Those whose replies were dropped for lack of a permit.
+  private final Set<NodeId> postponed = new TreeSet<>();
+
+  SegmentFetcher(SegmentStore store, ArchiveHost host) {
+    this.store = store;
     this.host = host;
   }
 
-  void receive(NodeId from, StoredSegment reply) {
-    if (reply.summary().from() == wanted && asked.remove(from)) {
+  void receive(NodeId from, StoredSegment reply, Now now) {
+    if (reply.summary().from() != wanted || !asked.remove(from)) {
+      return;
+    }
+    if (reply.sizeBytes() <= ShardUsage.RESERVED_BYTES || host.budget().acquire(this, now)) {
       replies.put(from, reply);
       hasNews = true;
+    } else {
+      postponed.add(from);
     }
   }
 
   /// Call repeatedly until it returns the segment.
-  Optional<Segment> fetch(long from, Optional<StoredSegment> own, Now now) {
+  Optional<Segment> fetch(long from, Now now) {
     if (from != wanted) {
-      startOver(from);
+      cancel();
+      wanted = from;
     }
     List<NodeId> replicas = host.committee().replicas();
     replies.keySet().retainAll(replicas);
-    own.ifPresent(share -> replies.put(host.self(), share));
-    Optional<Segment> restored =
-        hasNews
-            ? own.map(StoredSegment::summary).or(this::confirmedSummary).flatMap(this::restore)
-            : Optional.empty();
+    Optional<Segment> restored = hasNews ? restoreWithOwnShare() : Optional.empty();
     hasNews = false;
     if (restored.isPresent()) {
-      startOver(0);
-    } else if (now.monotonicMicros() >= askAtMicros) {
+      cancel();
+      return restored;
+    }
+    if (awaitsPermit() && host.budget().acquire(this, now)) {
+      postponed.clear();
+      askAtMicros = 0;
+    }
+    if (now.monotonicMicros() >= askAtMicros) {
       askAtMicros = now.monotonicMicros() + RETRY_MICROS;
       asked.clear();
       asked.addAll(replicas);
       asked.remove(host.self());
+      asked.removeAll(postponed);
       asked.forEach(peer -> host.send(peer, new ArchiveMessage.Fetch(from)));
     }
-    return restored;
+    return Optional.empty();
   }
 
-  private void startOver(long from) {
-    wanted = from;
+  boolean awaitsPermit() {
+    return !postponed.isEmpty();
+  }
+
+  /// Frees the replies and the permit.
+  void cancel() {
+    wanted = 0;
     askAtMicros = 0;
     replies.clear();
     asked.clear();
+    postponed.clear();
+    host.budget().release(this);
+  }
+
+  /// The share is read for each attempt, since no budget counts it.
+  private Optional<Segment> restoreWithOwnShare() {
+    Optional<StoredSegment> own = store.startingAt(wanted);
+    own.ifPresent(share -> replies.put(host.self(), share));
+    Optional<Segment> restored =
+        own.map(StoredSegment::summary).or(this::confirmedSummary).flatMap(this::restore);
+    replies.remove(host.self());
+    return restored;
   }
 
   private Optional<Summary> confirmedSummary() {

@@ -43,6 +43,14 @@ public record StoredSegment(Summary summary, CommitProof proof, Content content)
         : Hash.ZERO;
   }
 
+  /// Of the content. A peer's summary may claim any length.
+  int sizeBytes() {
+    return switch (content) {
+      case Whole(Value body) -> body.size();
+      case Dispersed one -> one.share().data().size();
+    };
+  }
+
   long through() {
     return proof.header().height();
   }

@@ -67,7 +67,7 @@ final class Candidates {
             .mapToInt(Candidate::weightBytes)
             .sum();
     return used + candidate.weightBytes()
-        <= ViewChange.ATTACHMENT_BYTES_MAX / committee.replicas().size();
+        <= ViewChange.attachmentBytesMax(committee) / committee.replicas().size();
   }
 
   void put(Candidate candidate) {

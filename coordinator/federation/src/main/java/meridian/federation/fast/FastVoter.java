@@ -75,7 +75,7 @@ public final class FastVoter {
 
   public void onTentativeVote(NodeId from, TentativeVote vote) {
     if (from.equals(vote.signature().server())) {
-      tally.add(vote);
+      tally.add(vote, validator.admission().committee());
       hasNewVotes = true;
     }
   }

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import meridian.chain.Hash;
 import meridian.chain.Signature;
+import meridian.federation.agreement.AgreementMessage.ViewChange;
 import meridian.federation.fast.FastMessage.TentativeVote;
 import meridian.federation.membership.Committee;
 import meridian.model.NodeId;
@@ -17,7 +18,8 @@ import meridian.model.NodeId;
 /// The latest tentative votes of each replica. They may arrive before their request, and are
 /// verified only when they complete a quorum.
 final class TentativeTally {
-  private static final int VOTES_PER_REPLICA_MAX = 512;
+  /// No request takes less room in a view change, which limits the votes of an honest replica.
+  private static final int REQUEST_BYTES_MIN = 768;
 
   private final Map<NodeId, SequencedMap<Hash, TentativeVote>> byReplica = new TreeMap<>();
   private final NodeId self;
@@ -27,10 +29,10 @@ final class TentativeTally {
   }
 
   /// Adds a vote that came directly from its signer.
-  void add(TentativeVote vote) {
+  void add(TentativeVote vote, Committee committee) {
     var votes = byReplica.computeIfAbsent(vote.signature().server(), _ -> new LinkedHashMap<>());
     votes.putLast(vote.request(), vote);
-    if (votes.size() > VOTES_PER_REPLICA_MAX) {
+    while (votes.size() > ViewChange.attachmentBytesMax(committee) / REQUEST_BYTES_MIN) {
       votes.pollFirstEntry();
     }
   }

@@ -75,6 +75,16 @@ public record Configuration(
     return (members.size() - 1) / 3;
   }
 
+  /// The most shards that one server holds. Limits that all replicas must agree on are divided by
+  /// it (rule J7).
+  public int shardsPerServer() {
+    int servers = Integer.MAX_VALUE;
+    for (Member member : members) {
+      servers = Math.min(servers, member.servers().size());
+    }
+    return Math.ceilDiv(splits.size() + 1, servers);
+  }
+
   /// Any two quorums share an honest member.
   public int quorum() {
     return (members.size() + faultsMax()) / 2 + 1;

@@ -182,6 +182,7 @@ public final class FederatedReplica {
       if (progress == Recovery.Progress.FINISHED && current instanceof StateTransfer) {
         transferFrom = Optional.empty();
       }
+      budget.receivedPieces().release(host.shard());
       recovery = Optional.empty();
       running = load();
     }

@@ -1,10 +1,13 @@
 package meridian.federation.replica;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import meridian.federation.agreement.BlockBudget;
 import meridian.federation.agreement.ShardUsage;
+import meridian.federation.archive.ArchiveBudget;
+import meridian.federation.transfer.PieceBudget;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.node.Now;
@@ -20,6 +23,9 @@ public final class MemoryBudget {
 
   private final Map<ShardId, SubmissionPool> pools = new TreeMap<>();
   private final BlockBudget blocks = new BlockBudget();
+  private final ArchiveBudget archives = new ArchiveBudget();
+  private final PieceBudget receivedPieces = new PieceBudget();
+  private final PieceBudget servedPieces = new PieceBudget();
   private final ShardUsage unflushed = new ShardUsage();
   private final Map<Integer, ShardUsage> receipts = new TreeMap<>();
   private final Map<NodeId, Long> repliedBytes = new TreeMap<>();
@@ -32,6 +38,8 @@ public final class MemoryBudget {
 
   /// Forgets a replica that has stopped, which would otherwise hold up the others.
   void release(ShardId shard) {
+    Optional.ofNullable(pools.get(shard)).ifPresent(SubmissionPool::clear);
+    servedPieces.release(shard);
     blocks.release(shard);
     unflushed.set(shard, 0);
     receipts.values().forEach(usage -> usage.set(shard, 0));
@@ -39,6 +47,18 @@ public final class MemoryBudget {
 
   BlockBudget blocks() {
     return blocks;
+  }
+
+  ArchiveBudget archives() {
+    return archives;
+  }
+
+  PieceBudget receivedPieces() {
+    return receivedPieces;
+  }
+
+  PieceBudget servedPieces() {
+    return servedPieces;
   }
 
   /// Applied state that is not stored yet.

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.chain.Decoder;
 import meridian.federation.agreement.AgreementMessage;
+import meridian.federation.archive.ArchiveBudget;
 import meridian.federation.archive.ArchiveHost;
 import meridian.federation.archive.ArchiveMessage;
 import meridian.federation.archive.Segment;
@@ -25,7 +26,8 @@ record ReplicaArchiveHost(
     Validator validator,
     Records records,
     ManifestStore manifests,
-    ReplicaHost host)
+    ReplicaHost host,
+    ArchiveBudget budget)
     implements ArchiveHost {
   @Override
   public NodeId self() {

@@ -13,14 +13,17 @@ import meridian.federation.agreement.AgreementRecord;
 import meridian.federation.agreement.BlockStore;
 import meridian.federation.agreement.Host;
 import meridian.federation.archive.ArchiveMessage;
+import meridian.federation.block.Block;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.block.Evidence;
+import meridian.federation.block.Header;
 import meridian.federation.entry.Request;
 import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.Submission;
 import meridian.federation.fast.FastHost;
 import meridian.federation.fast.FastMessage;
 import meridian.federation.membership.Committee;
+import meridian.federation.transfer.PieceBudget;
 import meridian.federation.transfer.Query;
 import meridian.federation.transfer.Recovery;
 import meridian.model.Key;
@@ -132,6 +135,17 @@ final class ReplicaHost implements Host, FastHost, Recovery.Environment {
     return blocks.committed(height);
   }
 
+  @Override
+  public Block accepted(Header header) {
+    for (AgreementRecord record : heldRecords) {
+      if (record instanceof AgreementRecord.Accepted(Block block)
+          && block.header().equals(header)) {
+        return block;
+      }
+    }
+    return blocks.accepted(header);
+  }
+
   /// Keeps one proof per culprit and configuration.
   @Override
   public void report(Evidence proof) {
@@ -161,6 +175,11 @@ final class ReplicaHost implements Host, FastHost, Recovery.Environment {
   public void flush(StateFlush flush) {
     isFlushing = true;
     out.flush(flush);
+  }
+
+  @Override
+  public PieceBudget receivedPieces() {
+    return budget.receivedPieces();
   }
 
   void flushed() {

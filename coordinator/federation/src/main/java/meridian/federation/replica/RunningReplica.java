@@ -57,13 +57,13 @@ final class RunningReplica {
     this.configurations = new ConfigurationLog(records);
     this.relays = new ClusterSender(validator, pool, headers, host, budget);
     this.keeper = new StateKeeper(validator, manifests, host, budget.unflushed());
-    this.server = new StateServer(validator, records);
+    this.server = new StateServer(validator, records, budget.servedPieces());
     this.fastPath = new FastPath(validator, records, host);
     this.archive =
         new Archive(
             ChainHead.genesis(first, host.shard()),
             records,
-            new ReplicaArchiveHost(first, validator, records, manifests, host));
+            new ReplicaArchiveHost(first, validator, records, manifests, host, budget.archives()));
     this.agreement =
         new PbftReplica(
             validator.admission().committee().domain(),

@@ -165,6 +165,12 @@ final class SubmissionPool {
     queues().forEach(queue -> queue.sweep(validator));
   }
 
+  void clear() {
+    direct.clear();
+    forwarded.clear();
+    proofs.clear();
+  }
+
   void reopen() {
     queues().forEach(SubmissionQueue::reopen);
     hasChanged = true;

@@ -1,7 +1,6 @@
 package meridian.federation.transfer;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -24,29 +23,50 @@ import meridian.validation.ScanBudget;
 final class CheckpointReader {
   private static final int ROWS_PER_STEP = 2_000;
 
-  private record Scan(Query query, Query.OfCheckpoint position, Piece piece) {}
+  /// The progress of one query.
+  static final class Scan {
+    private final Piece piece = new Piece();
+    private Query.OfCheckpoint position;
+
+    Scan(Query.OfCheckpoint query) {
+      position = query;
+    }
+  }
 
   private final Timestamp id;
   private final VersionStore versions;
   private final ChainIndex index;
-  private final Tables tables;
+  private final long slot;
+  private final long horizonSlot;
+  private final Timestamp ctsMax;
   private final Settlement settlement;
   private final long height;
   private final Timestamp beginMax;
-  private final byte[] manifest;
+  private final OfferedManifests manifests;
+  private final long manifestNumber;
+  private final int manifestLength;
   private final ToLongFunction<TxnId> endedAt;
-  private Optional<Scan> unfinished = Optional.empty();
 
   /// @param endedAt the height at which a transaction ended; it may be 0 unless that was after the
   ///   checkpoint
-  CheckpointReader(Timestamp id, Validator validator, ToLongFunction<TxnId> endedAt) {
+  CheckpointReader(
+      Timestamp id,
+      Validator validator,
+      OfferedManifests manifests,
+      ToLongFunction<TxnId> endedAt) {
     this.id = id;
     this.versions = validator.state().versions();
     this.index = validator.index();
-    this.tables = validator.state().tables();
+    Tables tables = validator.state().tables();
+    this.slot = tables.slot();
+    this.horizonSlot = tables.horizonSlot();
+    this.ctsMax = tables.ctsMax();
     this.settlement = validator.settlement();
     this.height = validator.applied().head().height();
-    this.manifest = Encoder.encode(new Manifest(tables, validator.applied())::write);
+    byte[] manifest = Encoder.encode(new Manifest(tables, validator.applied())::write);
+    this.manifests = manifests;
+    this.manifestNumber = manifests.add(manifest);
+    this.manifestLength = manifest.length;
     this.beginMax = versions.youngest().map(TxnId::begin).orElse(Timestamp.ZERO);
     this.endedAt = endedAt;
   }
@@ -58,7 +78,11 @@ final class CheckpointReader {
   }
 
   CollectionLimit limit() {
-    return new CollectionLimit(height, tables.horizonSlot(), settlement);
+    return new CollectionLimit(height, horizonSlot, settlement);
+  }
+
+  long manifestNumber() {
+    return manifestNumber;
   }
 
   Timestamp id() {
@@ -68,12 +92,8 @@ final class CheckpointReader {
   /// Takes one step of bounded work, since any number of later rows may lie between those of a
   /// piece.
   ///
-  /// @return nothing if the same query needs another step
-  Optional<Piece> step(Query.OfCheckpoint query) {
-    Scan scan =
-        unfinished
-            .filter(begun -> begun.query.equals(query))
-            .orElseGet(() -> new Scan(query, query, new Piece()));
+  /// @return nothing if the scan needs another step
+  Optional<Piece> step(Scan scan) {
     var budget = new ScanBudget(ROWS_PER_STEP);
     Optional<Query.OfCheckpoint> rest =
         switch (scan.position) {
@@ -82,10 +102,10 @@ final class CheckpointReader {
           case Query.OutcomeRows rows -> Optional.of(readOutcomes(rows, scan.piece));
           case Query.IndexRows rows -> readIndex(rows, scan.piece);
         };
-    unfinished =
-        rest.filter(next -> !scan.piece.isFull() && next.getClass() == query.getClass())
-            .map(next -> new Scan(query, next, scan.piece));
-    if (unfinished.isPresent()) {
+    if (!scan.piece.isFull()
+        && rest.isPresent()
+        && rest.get().getClass() == scan.position.getClass()) {
+      scan.position = rest.get();
       return Optional.empty();
     }
     rest.ifPresent(scan.piece::followedBy);
@@ -93,10 +113,10 @@ final class CheckpointReader {
   }
 
   private Query.OfCheckpoint readManifest(int offset, Piece piece) {
-    int start = Math.min(offset, manifest.length);
-    int end = Math.min(manifest.length, start + Piece.BYTES_TARGET);
-    piece.add(Arrays.copyOfRange(manifest, start, end));
-    return end < manifest.length
+    byte[] bytes = manifests.piece(manifestNumber, offset);
+    piece.add(bytes);
+    int end = offset + bytes.length;
+    return end < manifestLength
         ? new Query.ManifestBytes(id, end)
         : new Query.VersionRows(id, Key.EMPTY, Timestamp.MAX);
   }
@@ -123,12 +143,12 @@ final class CheckpointReader {
   /// Returns where to go on, if the piece is full or the budget is spent.
   private Optional<Query.VersionRows> readKey(
       Key key, Timestamp atMost, Piece piece, ScanBudget budget) {
-    Optional<Version> next = versions.asOf(key, Timestamp.min(atMost, tables.ctsMax()));
+    Optional<Version> next = versions.asOf(key, Timestamp.min(atMost, ctsMax));
     while (next.isPresent()) {
       Version version = next.get();
       budget.visited(key, version);
-      boolean isOldest = version.slot() <= tables.horizonSlot();
-      if (version.slot() <= tables.slot() && !(isOldest && version.value().isEmpty())) {
+      boolean isOldest = version.slot() <= horizonSlot;
+      if (version.slot() <= slot && !(isOldest && version.value().isEmpty())) {
         piece.add(key, StateFormats.encode(version));
       }
       if (!isOldest && (piece.isFull() || budget.isSpent())) {

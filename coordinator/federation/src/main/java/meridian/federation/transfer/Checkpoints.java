@@ -30,7 +30,7 @@ final class Checkpoints {
     long usedMicros = nowMicros;
 
     Offer(Timestamp id) {
-      reader = new CheckpointReader(id, validator, lateOutcomes::endedAt);
+      reader = new CheckpointReader(id, validator, manifests, lateOutcomes::endedAt);
     }
 
     boolean isExpired() {
@@ -40,6 +40,7 @@ final class Checkpoints {
 
   private final Validator validator;
   private final LateOutcomes lateOutcomes;
+  private final OfferedManifests manifests;
   private final Map<NodeId, Offer> logged = new TreeMap<>();
   private final Map<NodeId, Offer> halted = new TreeMap<>();
   private long nowMicros;
@@ -47,6 +48,7 @@ final class Checkpoints {
 
   Checkpoints(Validator validator, Records records) {
     this.validator = validator;
+    this.manifests = new OfferedManifests(records, validator.state().shard());
     this.lateOutcomes = new LateOutcomes(records, validator.state().shard());
   }
 
@@ -61,6 +63,13 @@ final class Checkpoints {
       lateOutcomes.add(block.ended(), validator.applied().head().height());
     }
     block.checkpoints().forEach((peer, id) -> logged.put(peer, new Offer(id)));
+    if (block.collects() || !block.checkpoints().isEmpty()) {
+      deleteUnusedManifests();
+    }
+  }
+
+  private void deleteUnusedManifests() {
+    manifests.retain(number -> offers().anyMatch(offer -> offer.reader.manifestNumber() == number));
   }
 
   void tick(Now now) {
@@ -73,7 +82,7 @@ final class Checkpoints {
     if (logged.isEmpty() && halted.isEmpty()) {
       return Optional.empty();
     }
-    return Stream.concat(logged.values().stream(), halted.values().stream())
+    return offers()
         .map(offer -> offer.reader.limit())
         .min(Comparator.comparingLong(CollectionLimit::height));
   }
@@ -85,6 +94,7 @@ final class Checkpoints {
         && nowMicros - appliedMicros > HALTED_MICROS
         && find(peer, appliedId()).isEmpty()) {
       halted.put(peer, new Offer(appliedId()));
+      deleteUnusedManifests();
     }
     Optional<Offer> found = find(peer, id);
     found.ifPresent(offer -> offer.usedMicros = nowMicros);
@@ -99,6 +109,10 @@ final class Checkpoints {
             .retention()
             .accepts(
                 peer, new Request.Retain(id, Timestamp.ZERO, true), applied.head().header().time());
+  }
+
+  private Stream<Offer> offers() {
+    return Stream.concat(logged.values().stream(), halted.values().stream());
   }
 
   private Timestamp appliedId() {

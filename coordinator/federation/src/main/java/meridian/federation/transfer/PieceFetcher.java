@@ -11,6 +11,7 @@ import meridian.chain.Decoder;
 import meridian.chain.Hash;
 import meridian.federation.membership.Committee;
 import meridian.model.NodeId;
+import meridian.model.ShardId;
 import meridian.model.Value;
 import meridian.node.Now;
 
@@ -19,6 +20,7 @@ final class PieceFetcher {
   private static final long RETRY_MICROS = 1_000_000;
   private static final long STALL_MICROS = 20_000_000;
 
+  private final ShardId shard;
   private final List<NodeId> peers;
   private final int weakQuorum;
   private final Recovery.Environment environment;
@@ -31,6 +33,7 @@ final class PieceFetcher {
   private int source;
 
   PieceFetcher(Committee committee, NodeId self, Recovery.Environment environment) {
+    this.shard = committee.shard();
     this.peers = committee.replicas().stream().filter(replica -> !replica.equals(self)).toList();
     this.weakQuorum = committee.weakQuorum();
     this.environment = environment;
@@ -43,13 +46,13 @@ final class PieceFetcher {
       sinceMicros = now.monotonicMicros();
       hashes.clear();
       refusers.clear();
-      bodies.clear();
+      dropBodies();
       ask(query, now);
     }
     for (var body : bodies.entrySet()) {
       if (Collections.frequency(hashes.values(), hashes.get(body.getKey())) >= weakQuorum) {
         Piece piece = Decoder.decode(body.getValue().unsafeBytes(), Piece::read);
-        bodies.clear();
+        dropBodies();
         return Optional.of(piece);
       }
     }
@@ -58,6 +61,11 @@ final class PieceFetcher {
       ask(query, now);
     }
     return Optional.empty();
+  }
+
+  private void dropBodies() {
+    bodies.clear();
+    environment.receivedPieces().release(shard);
   }
 
   private void ask(Query query, Now now) {
@@ -77,6 +85,7 @@ final class PieceFetcher {
       reply
           .body()
           .filter(body -> Hash.of(body.unsafeBytes()).equals(named))
+          .filter(body -> environment.receivedPieces().tryHold(shard, from, body.size()))
           .ifPresent(body -> bodies.put(from, body));
     }
   }

@@ -16,6 +16,9 @@ public sealed interface Recovery permits StateTransfer, Repair {
     void submit(Committee committee, Request request);
 
     void flush(StateFlush flush);
+
+    /// For the pieces that peers have sent and too few have confirmed.
+    PieceBudget receivedPieces();
   }
 
   enum Progress {

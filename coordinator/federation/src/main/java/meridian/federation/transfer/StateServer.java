@@ -31,9 +31,15 @@ public final class StateServer {
   private final Checkpoints checkpoints;
   private final Map<NodeId, Asked> waiting = new TreeMap<>();
 
+  private final PieceBudget budget;
+
+  /// Of the waiting queries that take several steps.
+  private final Map<NodeId, CheckpointReader.Scan> scans = new TreeMap<>();
+
   private long serveAtMicros;
 
-  public StateServer(Validator validator, Records records) {
+  public StateServer(Validator validator, Records records, PieceBudget budget) {
+    this.budget = budget;
     this.validator = validator;
     this.checkpoints = new Checkpoints(validator, records);
   }
@@ -49,7 +55,10 @@ public final class StateServer {
 
   public void ask(NodeId peer, Query query, boolean wantsBody) {
     if (validator.admission().committee().contains(peer)) {
-      waiting.put(peer, new Asked(query, wantsBody));
+      Asked previous = waiting.put(peer, new Asked(query, wantsBody));
+      if (previous != null && !previous.query.equals(query)) {
+        endScan(peer);
+      }
     }
   }
 
@@ -63,6 +72,7 @@ public final class StateServer {
       Asked asked = Objects.requireNonNull(waiting.get(peer));
       if (asked.query instanceof Query.OfCheckpoint query && isLost(peer, query.checkpoint())) {
         replies.accept(peer, PieceReply.refusal(query));
+        endScan(peer);
         waiting.remove(peer);
         continue;
       }
@@ -90,8 +100,7 @@ public final class StateServer {
   private Optional<Piece> read(NodeId peer, Query query) {
     ShardState state = validator.state();
     return switch (query) {
-      case Query.OfCheckpoint piece ->
-          checkpoints.use(peer, piece.checkpoint()).flatMap(reader -> reader.step(piece));
+      case Query.OfCheckpoint piece -> scan(peer, piece);
       case Query.OneVersion one when one.slot() <= state.slot() ->
           version(one).map(found -> new Piece().add(one.key(), StateFormats.encode(found)));
       case Query.OneOutcome one when one.slot() <= state.slot() ->
@@ -103,6 +112,26 @@ public final class StateServer {
                   .orElseGet(Piece::new));
       case Query.OneVersion _, Query.OneOutcome _ -> Optional.empty();
     };
+  }
+
+  /// A scan reserves a whole piece at its start, so each one that starts can finish.
+  private Optional<Piece> scan(NodeId peer, Query.OfCheckpoint query) {
+    Optional<CheckpointReader> reader = checkpoints.use(peer, query.checkpoint());
+    if (reader.isEmpty() || !budget.tryHold(validator.state().shard(), peer, Piece.BYTES_TARGET)) {
+      endScan(peer);
+      return Optional.empty();
+    }
+    Optional<Piece> piece =
+        reader.get().step(scans.computeIfAbsent(peer, _ -> new CheckpointReader.Scan(query)));
+    if (piece.isPresent()) {
+      endScan(peer);
+    }
+    return piece;
+  }
+
+  private void endScan(NodeId peer) {
+    scans.remove(peer);
+    budget.release(validator.state().shard(), peer);
   }
 
   private Optional<Version> version(Query.OneVersion query) {

@@ -21,10 +21,13 @@ import meridian.model.ShardId;
 /// so a replica does this before it queues anything.
 public final class Admission {
   private static final int VERIFIED_MAX = 1_024;
+  private static final int VERIFIED_MIN = 16;
+  private static final int SERVER_VERIFIED_MAX = 8 * VERIFIED_MAX;
 
   private final Committee committee;
   private final Configuration previous;
   private final RequestChecks checks;
+  private final int verifiedMax;
 
   /// Recently verified batches and certificates. Many submissions share each.
   private final SequencedSet<Record> verified = new LinkedHashSet<>();
@@ -32,6 +35,11 @@ public final class Admission {
   Admission(Committee committee, Configuration previous) {
     this.committee = committee;
     this.previous = previous;
+    this.verifiedMax =
+        Math.clamp(
+            SERVER_VERIFIED_MAX / committee.configuration().shardsPerServer(),
+            VERIFIED_MIN,
+            VERIFIED_MAX);
     this.checks = new RequestChecks(committee.configuration(), committee.shard());
   }
 
@@ -94,7 +102,7 @@ public final class Admission {
       return false;
     }
     verified.addLast(signed);
-    if (verified.size() > VERIFIED_MAX) {
+    if (verified.size() > verifiedMax) {
       verified.removeFirst();
     }
     return true;

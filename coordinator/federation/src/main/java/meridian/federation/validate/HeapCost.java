@@ -34,12 +34,7 @@ public final class HeapCost {
   /// The limit for one member in one shard. A vote cannot depend on the state of other shards, so
   /// each gets a fixed share of the server with the most (rule J7).
   static long undecidedMax(Configuration configuration) {
-    int servers =
-        configuration.members().stream()
-            .mapToInt(member -> member.servers().size())
-            .min()
-            .orElseThrow();
-    return SERVER_UNDECIDED_BYTES_MAX / Math.ceilDiv(configuration.splits().size() + 1, servers);
+    return SERVER_UNDECIDED_BYTES_MAX / configuration.shardsPerServer();
   }
 
   /// Accounts for an entry that the tip has just executed.

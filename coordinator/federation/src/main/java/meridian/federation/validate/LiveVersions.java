@@ -16,6 +16,9 @@ import meridian.validation.Tail;
 /// once per block, however many ranges cover them.
 final class LiveVersions {
   private static final int RUN_LENGTH_MIN = 8;
+  private static final long GAP_OVERHEAD_BYTES = 128;
+  static final long GAP_BYTES_MAX = 4L * 1024 * 1024;
+  static final long KEPT_BYTES_MAX = 64L * 1024;
 
   private final ShardState state;
   private final Tail tail;
@@ -23,13 +26,50 @@ final class LiveVersions {
   /// The starts and ends of disjoint ranges in which the applied state has only such deletions.
   private final NavigableMap<Key, Key> gaps = new TreeMap<>();
 
+  private long gapBytes;
+
+  /// Doubles whenever the gaps outgrow their memory, so that short runs cannot displace long ones.
+  private long runLengthMin = RUN_LENGTH_MIN;
+
   LiveVersions(ShardState state, Tail tail) {
     this.state = state;
     this.tail = tail;
   }
 
   void stateChanged() {
+    forgetGaps(RUN_LENGTH_MIN);
+  }
+
+  /// Only the shard that is executing a block may hold many gaps.
+  void blockEnded() {
+    if (gapBytes > KEPT_BYTES_MAX) {
+      forgetGaps(RUN_LENGTH_MIN);
+    }
+  }
+
+  long gapBytes() {
+    return gapBytes;
+  }
+
+  private void forgetGaps(long nextRunLengthMin) {
     gaps.clear();
+    gapBytes = 0;
+    runLengthMin = nextRunLengthMin;
+  }
+
+  private void addGap(Key start, Key end) {
+    Map<Key, Key> covered = gaps.subMap(start, end);
+    covered.forEach((from, to) -> gapBytes -= heapBytes(from, to));
+    covered.clear();
+    gaps.put(start, end);
+    gapBytes += heapBytes(start, end);
+    if (gapBytes > GAP_BYTES_MAX) {
+      forgetGaps(2 * runLengthMin);
+    }
+  }
+
+  private static long heapBytes(Key start, Key end) {
+    return GAP_OVERHEAD_BYTES + start.size() + end.size();
   }
 
   /// Visits the unapplied versions, and then the applied ones.
@@ -73,7 +113,7 @@ final class LiveVersions {
         Key from = next.orElseThrow();
         Map.Entry<Key, Key> gap = gaps.floorEntry(from);
         if (gap != null && from.compareTo(gap.getValue()) < 0) {
-          extendRun(gap.getKey(), gap.getValue(), RUN_LENGTH_MIN);
+          extendRun(gap.getKey(), gap.getValue(), runLengthMin);
           next = Optional.of(gap.getValue());
         } else {
           next = Optional.ofNullable(gaps.higherKey(from));
@@ -92,16 +132,15 @@ final class LiveVersions {
       return tail.unapplied(key).isPresent() || offer(key, version);
     }
 
-    private void extendRun(Key start, Key end, int length) {
+    private void extendRun(Key start, Key end, long length) {
       runStart = runLength == 0 ? start : runStart;
       runEnd = end;
       runLength += length;
     }
 
     private void endRun() {
-      if (runLength >= RUN_LENGTH_MIN) {
-        gaps.subMap(runStart, runEnd).clear();
-        gaps.put(runStart, runEnd);
+      if (runLength >= runLengthMin) {
+        addGap(runStart, runEnd);
       }
       runLength = 0;
     }

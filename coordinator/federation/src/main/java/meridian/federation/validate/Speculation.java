@@ -52,7 +52,7 @@ final class Speculation {
   private final ChainIndex index;
   private final Tail tail;
   private final LiveVersions live;
-  private final Floors floors = new Floors();
+  private final ReadFloors reads = new ReadFloors();
   private final Retention retention;
   private final LockHistory locks;
   private final Governance governance;
@@ -71,7 +71,7 @@ final class Speculation {
 
   Speculation(ShardState state, ChainIndex index, ValidatorState applied, Admission admission) {
     Tables tables = state.tables();
-    tables.floors().forEach(floor -> floors.raise(floor.range(), floor.ts()));
+    tables.floors().forEach(floor -> reads.raise(floor.range(), floor.ts()));
     this.state = state;
     this.index = index;
     this.tail = new Tail(state);
@@ -178,7 +178,7 @@ final class Speculation {
   }
 
   private void committed(TxnPart part, Timestamp ts) {
-    part.reads().forEach(read -> floors.raise(read.range(), ts));
+    part.reads().forEach(read -> reads.raise(read.range(), ts));
     for (BatchedProgram program : part.programs()) {
       if (program.participants().contains(state.shard())) {
         markEnded(program.txn());
@@ -213,11 +213,12 @@ final class Speculation {
       close(closed);
     }
     // Floors at future timestamps would otherwise fill the memory for seconds.
-    if (floors.areMany()) {
-      close(Timestamp.max(floors.max(), tail.closedTimestamp()));
+    if (reads.areTooMany(admission.committee().configuration())) {
+      close(Timestamp.max(floors().max(), tail.closedTimestamp()));
     }
     retention.collect(time, slot, tail.tsMax()).ifPresent(this::collect);
     locks.expire(time);
+    live.blockEnded();
     admission = next.map(admission::succeededBy).orElse(admission);
     next = Optional.empty();
     unapplied.add(
@@ -236,7 +237,7 @@ final class Speculation {
 
   private void close(Timestamp limit) {
     log(new Command.ClosedTimestamp(limit));
-    floors.dropThrough(limit);
+    floors().dropThrough(limit);
   }
 
   private void collect(Command.Collect collect) {
@@ -316,7 +317,7 @@ final class Speculation {
   }
 
   Floors floors() {
-    return floors;
+    return reads.floors();
   }
 
   Admission admission() {

@@ -120,9 +120,9 @@ class FormatsTest {
     var child = new Accepted(Script.block(Script.GENESIS.append(BLOCK), "child"));
     List.of(VOTING, new Accepted(BLOCK), new Accepted(Script.block(Script.GENESIS, "fork")), child)
         .forEach(store::persist);
-    assertEquals(4, store.recover().size());
+    assertEquals(4, store.recover().count());
     store.persist(COMMITTED);
-    assertEquals(List.of(VOTING, child), store.recover());
+    assertEquals(List.of(VOTING, child), store.recover().toList());
     assertEquals(Optional.of(COMMITTED.committed()), store.committed(1));
   }
 

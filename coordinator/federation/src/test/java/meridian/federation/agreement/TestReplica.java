@@ -1,8 +1,11 @@
 package meridian.federation.agreement;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.chain.Signer;
 import meridian.federation.agreement.AgreementRecord.Accepted;
 import meridian.federation.agreement.AgreementRecord.Committed;
@@ -11,6 +14,7 @@ import meridian.federation.block.Block;
 import meridian.federation.block.ChainHead;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.block.Evidence;
+import meridian.federation.block.Header;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.TestFederation;
 import meridian.model.NodeId;
@@ -29,6 +33,7 @@ final class TestReplica implements Host {
   final List<CommittedBlock> chain = new ArrayList<>();
   ListApplication application = new ListApplication();
   Agreement agreement;
+
   private final Configuration first;
   private final Signer signer;
   private final List<Sent> held = new ArrayList<>();
@@ -92,8 +97,7 @@ final class TestReplica implements Host {
         log.stream()
             .filter(
                 record ->
-                    !(record instanceof Accepted(Block block) && block.height() <= chain.size()))
-            .toList(),
+                    !(record instanceof Accepted(Block block) && block.height() <= chain.size())),
         now);
     return replica;
   }
@@ -120,6 +124,18 @@ final class TestReplica implements Host {
     return height >= 1 && height <= chain.size()
         ? Optional.of(chain.get((int) height - 1))
         : Optional.empty();
+  }
+
+  @Override
+  public Block accepted(Header header) {
+    assertTrue(header.height() > chain.size());
+    return log.reversed().stream()
+        .flatMap(
+            record ->
+                record instanceof Accepted(Block block) ? Stream.of(block) : Stream.<Block>empty())
+        .filter(block -> block.header().equals(header))
+        .findFirst()
+        .orElseThrow();
   }
 
   @Override

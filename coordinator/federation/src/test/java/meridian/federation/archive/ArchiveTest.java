@@ -162,14 +162,16 @@ class ArchiveTest {
       } catch (InvalidChain _) {
         continue;
       }
-      var fetcher = new SegmentFetcher(net.site(4));
-      assertEquals(Optional.empty(), fetcher.fetch(1, Optional.empty(), net.now));
-      fetcher.receive(new NodeId(1), ((ArchiveMessage.Reply) damaged).segment());
+      var fetcher =
+          new SegmentFetcher(
+              new SegmentStore(net.site(4).records, TestArchives.SHARD), net.site(4));
+      assertEquals(Optional.empty(), fetcher.fetch(1, net.now));
+      fetcher.receive(new NodeId(1), ((ArchiveMessage.Reply) damaged).segment(), net.now);
       SIGNERS
           .replicas()
           .subList(1, 3)
-          .forEach(peer -> fetcher.receive(peer, whole.shareOf(peer, SIGNERS)));
-      assertEquals(Optional.of(segment), fetcher.fetch(1, Optional.empty(), net.now));
+          .forEach(peer -> fetcher.receive(peer, whole.shareOf(peer, SIGNERS), net.now));
+      assertEquals(Optional.of(segment), fetcher.fetch(1, net.now));
     }
     assertEquals(Set.of(new NodeId(1)), net.site(4).liars);
   }

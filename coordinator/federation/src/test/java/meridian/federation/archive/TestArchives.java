@@ -56,6 +56,7 @@ final class TestArchives {
     final Set<NodeId> liars = new TreeSet<>();
     final List<CommittedBlock> served = new ArrayList<>();
     final NodeId self;
+    final ArchiveBudget budget = new ArchiveBudget();
     Archive archive = new Archive(GENESIS, records, this);
     UnaryOperator<StoredSegment> forges = reply -> reply;
 
@@ -83,6 +84,11 @@ final class TestArchives {
     @Override
     public NodeId self() {
       return self;
+    }
+
+    @Override
+    public ArchiveBudget budget() {
+      return budget;
     }
 
     @Override
@@ -147,9 +153,13 @@ final class TestArchives {
   private final Deque<Runnable> network = new ArrayDeque<>();
 
   TestArchives() {
+    this(CHAIN);
+  }
+
+  TestArchives(List<CommittedBlock> chain) {
     for (int number = 1; number <= 4; number++) {
       Site site = join(number);
-      CHAIN.forEach(block -> site.blocks.put(block.block().height(), block));
+      chain.forEach(block -> site.blocks.put(block.block().height(), block));
     }
   }
 
@@ -168,10 +178,14 @@ final class TestArchives {
   static List<CommittedBlock> chain(String variant) {
     var checkpoint = new Request.Retain(Timestamp.ofMillis(variant.length()), Timestamp.ZERO, true);
     Value entry = new Entry(TestParts.signed(1, SHARD, checkpoint), Optional.empty()).encode();
+    return chain(List.of(entry));
+  }
+
+  static List<CommittedBlock> chain(List<Value> entries) {
     List<CommittedBlock> chain = new ArrayList<>();
     ChainHead head = GENESIS;
     for (int hour : new int[] {1, 2, 50}) {
-      Block block = child(head, hour * 3_600_000L, hour < 50 ? List.of(entry) : List.of());
+      Block block = child(head, hour * 3_600_000L, hour < 50 ? entries : List.of());
       chain.add(new CommittedBlock(block, certify(block.header())));
       head = head.append(block);
     }

@@ -10,12 +10,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import meridian.log.Decision;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Observed;
 import meridian.model.Write;
+import meridian.validation.Tail;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -27,13 +29,13 @@ class LiveVersionsTest {
   }
 
   /// The chain never flushes, so nothing is collected.
-  private void deleteBelowTheHorizon(int keys) {
+  private void deleteBelowTheHorizon(int keys, IntFunction<Key> key) {
     chain.vote(
         local(
             chain.id(4),
             List.of(),
             IntStream.range(0, keys)
-                .mapToObj(i -> new Write.Delete(key(i)))
+                .mapToObj(i -> new Write.Delete(key.apply(i)))
                 .toArray(Write[]::new)));
     chain.after(100_000);
     assertTrue(chain.follower.state().horizonSlot() > 0);
@@ -43,15 +45,34 @@ class LiveVersionsTest {
   @Test
   @Timeout(30)
   void overlappingRangesReadOldDeletionsOnce() {
-    deleteBelowTheHorizon(20_000);
+    deleteBelowTheHorizon(20_000, LiveVersionsTest::key);
     var read = new Observed(KeyRange.of(key(0), key(20_000)), chain.leader.state().slot());
     assertInstanceOf(
         Decision.Commit.class, chain.vote(local(chain.id(4), Collections.nCopies(20_000, read))));
   }
 
   @Test
+  void gapsBetweenLongKeysStayWithinTheirLimit() {
+    // Only the first and the last key of a run are kept.
+    deleteBelowTheHorizon(
+        5_000,
+        i -> i % 8 == 0 || i % 8 == 7 ? Key.utf8("a" + (100_000 + i) + "x".repeat(4_000)) : key(i));
+    var live = new LiveVersions(chain.leader.state(), new Tail(chain.leader.state()));
+    for (int i = 0; i < 5_000; i += 8) {
+      live.scan(KeyRange.of(key(i), key(i + 8)), (_, _) -> true);
+      assertTrue(live.gapBytes() <= LiveVersions.GAP_BYTES_MAX);
+    }
+    for (int i = 0; i < 5_000; i += 16) {
+      live.scan(KeyRange.of(key(i), key(i + 16)), (_, _) -> true);
+    }
+    assertTrue(live.gapBytes() > LiveVersions.KEPT_BYTES_MAX);
+    live.blockEnded();
+    assertEquals(0, live.gapBytes());
+  }
+
+  @Test
   void skippingDeletionsHidesNoWrite() {
-    deleteBelowTheHorizon(1_000);
+    deleteBelowTheHorizon(1_000, LiveVersionsTest::key);
     long slot = chain.leader.state().slot();
     var random = new Random(1);
     var written = new TreeSet<Key>();

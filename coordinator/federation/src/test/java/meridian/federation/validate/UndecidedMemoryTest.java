@@ -17,6 +17,8 @@ import meridian.federation.membership.View;
 import meridian.log.Decision;
 import meridian.model.AbortReason;
 import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Observed;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
@@ -57,6 +59,23 @@ class UndecidedMemoryTest {
     assertEquals(
         AbortReason.Kind.INVALID,
         refusal(TestParts.running(id(4), TestParts.S1, TestParts.payment("org4", 1))));
+  }
+
+  @Test
+  void readFloorsHaveAFixedShareToo() {
+    vote(reading(0, 2_000));
+    vote(reading(0, 2_000));
+    assertEquals(2_000, validator.state().tables().floors().size());
+    vote(reading(2_000, 4_000));
+    assertEquals(0, validator.state().tables().floors().size());
+  }
+
+  private TxnPart reading(int from, int to) {
+    return TestParts.local(
+        id(4),
+        IntStream.range(from, to)
+            .mapToObj(i -> new Observed(KeyRange.point(Key.utf8("a" + i)), 0))
+            .toList());
   }
 
   private TxnId id(int member) {

@@ -1,0 +1,49 @@
+package meridian.federation.transfer;
+
+import java.util.Arrays;
+import java.util.function.LongPredicate;
+import meridian.chain.Encoder;
+import meridian.model.Key;
+import meridian.model.ShardId;
+import meridian.storage.records.Records;
+import meridian.storage.records.Table;
+
+/// Keeps the manifests of checkpoints on disk, in pieces. Each includes the shard's undecided parts
+/// and read floors, and any peer can ask for two.
+final class OfferedManifests {
+  /// By number and offset.
+  private final Table pieces;
+
+  private long lastNumber;
+
+  /// No checkpoint survives a restart.
+  OfferedManifests(Records records, ShardId shard) {
+    pieces = records.table(shard, 'M');
+    pieces.names().forEach(pieces::delete);
+  }
+
+  /// Stores a manifest, and returns its number.
+  long add(byte[] manifest) {
+    lastNumber++;
+    for (int offset = 0; offset < manifest.length; offset += Piece.BYTES_TARGET) {
+      int end = Math.min(manifest.length, offset + Piece.BYTES_TARGET);
+      pieces.put(name(lastNumber, offset), Arrays.copyOfRange(manifest, offset, end));
+    }
+    return lastNumber;
+  }
+
+  /// Empty unless a piece starts at the offset.
+  byte[] piece(long number, int offset) {
+    return pieces.get(name(number, offset)).orElse(new byte[0]);
+  }
+
+  void retain(LongPredicate isOffered) {
+    pieces.names().stream()
+        .filter(name -> !isOffered.test(Table.number(name)))
+        .forEach(pieces::delete);
+  }
+
+  private static Key name(long number, int offset) {
+    return Key.wrap(new Encoder().i64(number).i32(offset).toBytes());
+  }
+}

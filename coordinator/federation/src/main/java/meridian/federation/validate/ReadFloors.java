@@ -1,0 +1,42 @@
+package meridian.federation.validate;
+
+import meridian.federation.membership.Configuration;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Timestamp;
+import meridian.state.Floors;
+
+/// A shard's read floors, with a fixed share of the server's memory (rule J7).
+final class ReadFloors {
+  private static final long SERVER_BYTES_MAX = 32L * 1024 * 1024;
+  private static final long POINT_BYTES = 160;
+  private static final long RANGE_BYTES = 4 * POINT_BYTES;
+
+  private final Floors floors = new Floors();
+
+  /// At least the size of the floors. It differs between replicas, so it only decides when to
+  /// count.
+  private long bytesBound;
+
+  Floors floors() {
+    return floors;
+  }
+
+  void raise(KeyRange range, Timestamp ts) {
+    floors.raise(range, ts);
+    bytesBound += heapBytes(range);
+  }
+
+  boolean areTooMany(Configuration configuration) {
+    long share = SERVER_BYTES_MAX / configuration.shardsPerServer();
+    if (bytesBound > share) {
+      bytesBound = floors.toList().stream().mapToLong(floor -> heapBytes(floor.range())).sum();
+    }
+    return floors.areMany() || bytesBound > share;
+  }
+
+  private static long heapBytes(KeyRange range) {
+    return range.start().size()
+        + (range.isPoint() ? POINT_BYTES : RANGE_BYTES + range.end().map(Key::size).orElse(0));
+  }
+}
