@@ -163,6 +163,10 @@ public final class LockHistory {
     return held.values().stream().takeWhile(hold -> isSlow(hold, time));
   }
 
+  List<TxnId> undecided() {
+    return List.copyOf(held.keySet());
+  }
+
   /// No undecided transaction began at or before the result.
   Timestamp decidedThrough() {
     long through = Long.MAX_VALUE;

@@ -1,22 +1,37 @@
 package meridian.federation.validate;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
-import meridian.storage.Tables;
 
 /// How far transactions are settled in this shard and the others (rule Z5).
+///
+/// @param undecided what is still prepared here, although the watermark has passed it
 public record Settlement(
-    ShardId shard, Timestamp watermark, SortedMap<ShardId, Timestamp> elsewhere) {
-  public static Settlement of(ShardId shard, Tables tables) {
-    return new Settlement(shard, tables.watermark(), tables.resolved());
+    ShardId shard,
+    Timestamp watermark,
+    SortedMap<ShardId, Timestamp> elsewhere,
+    SortedSet<TxnId> undecided) {
+  static Settlement of(
+      ShardId shard,
+      Timestamp watermark,
+      SortedMap<ShardId, Timestamp> elsewhere,
+      Collection<TxnId> prepared) {
+    SortedSet<TxnId> undecided = new TreeSet<>();
+    prepared.stream().filter(id -> !id.begin().isAfter(watermark)).forEach(undecided::add);
+    return new Settlement(shard, watermark, elsewhere, undecided);
   }
 
-  /// Whether no participant can still vote on a transaction or wait for this shard's vote.
+  /// Whether no participant can still vote on a transaction or wait for this shard's vote. While it
+  /// is undecided here, only this shard's YES can fence a participant that has never seen it.
   public boolean covers(TxnId txn, List<ShardId> participants) {
     return !txn.begin().isAfter(watermark)
+        && !undecided.contains(txn)
         && participants.stream().allMatch(other -> other.equals(shard) || isSettledAt(other, txn));
   }
 

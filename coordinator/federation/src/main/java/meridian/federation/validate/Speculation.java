@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import meridian.chain.Hash;
 import meridian.federation.entry.ConfigurationChange;
@@ -80,7 +81,8 @@ final class Speculation {
     this.locks = applied.locks().copy();
     this.governance = applied.governance().copy();
     this.admission = admission;
-    this.settlement = Settlement.of(state.shard(), tables);
+    this.settlement =
+        Settlement.of(state.shard(), tables.watermark(), tables.resolved(), locks.undecided());
     this.time = applied.head().header().time();
     this.height = applied.head().height();
     this.slot = state.slot();
@@ -217,6 +219,10 @@ final class Speculation {
       close(Timestamp.max(floors().max(), tail.closedTimestamp()));
     }
     retention.collect(time, slot, tail.tsMax()).ifPresent(this::collect);
+    // A replica that restarts after this block must derive the same settlement (rule J1).
+    if (open.ended().stream().anyMatch(settlement.undecided()::contains)) {
+      settle(settlement.elsewhere());
+    }
     locks.expire(time);
     live.blockEnded();
     admission = next.map(admission::succeededBy).orElse(admission);
@@ -242,7 +248,11 @@ final class Speculation {
 
   private void collect(Command.Collect collect) {
     log(collect);
-    settlement = new Settlement(state.shard(), tail.watermark(), collect.resolved());
+    settle(collect.resolved());
+  }
+
+  private void settle(SortedMap<ShardId, Timestamp> elsewhere) {
+    settlement = Settlement.of(state.shard(), tail.watermark(), elsewhere, locks.undecided());
   }
 
   /// Moves the oldest block into the shard's state.

@@ -137,6 +137,23 @@ class CrossShardTest {
     one.assertRejected(new Submission.Fence(other));
   }
 
+  @Test
+  void anUndecidedYesOutlivesTheWatermark() {
+    ProvenReceipt own = one.receipt(signed(across(txn, S1)));
+    learnWhatIsSettled();
+    assertTrue(one.follower.index().get(ChainIndex.receipt(txn)).isPresent());
+
+    // Like a restart, this derives the settlement from the applied state.
+    one.follower.rewind();
+    one.commit();
+    assertEquals(one.leader.settlement(), one.follower.settlement());
+
+    one.commit(decide(two.receipt(new Submission.Fence(own))));
+    assertTrue(one.follower.locks().isEmpty());
+    one.follower.index().forget(one.follower.settlement());
+    assertEquals(Optional.empty(), one.follower.index().get(ChainIndex.receipt(txn)));
+  }
+
   private void learnWhatIsSettled() {
     one.commit(new Submission.Settled(two.after(700_000).proof()));
     one.after(700_000);
