@@ -48,6 +48,10 @@ final class WatchClient implements FeatureClient {
   @Override
   public Ended<?> step() {
     Watch watch = watch();
+    // Also while commits fail: the cluster retains no history for a watch that is not read.
+    for (var next = watch.poll(); next.isPresent(); next = watch.poll()) {
+      receive(next.get());
+    }
     List<Key> pair = random.ints(0, COUNTERS).distinct().limit(2).mapToObj(keys::get).toList();
     var commit = db.execute(tx -> increment(tx, pair));
     check.expect(commit.commitTimestamp().orElseThrow(), commit.value());
