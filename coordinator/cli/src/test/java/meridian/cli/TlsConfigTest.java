@@ -175,6 +175,7 @@ class TlsConfigTest {
         double hours = (seconds - System.currentTimeMillis() / 1e3) / 3_600;
         assertEquals(23, Math.round(hours)); // it has begun an hour ago
       }
+      Greetings.fromFirstServer(node);
       assertEquals(403, ask(stranger, "POST", port, "/leaders/s1?pin=none").statusCode());
       TlsFiles ana = TlsFiles.parse("certs/ana", folder);
       assertEquals(200, ask(ana, "POST", port, "/leaders/s1?pin=none").statusCode());

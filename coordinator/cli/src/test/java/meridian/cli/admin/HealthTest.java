@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import meridian.cli.Greetings;
 import meridian.config.NodeConfig;
 import meridian.config.Overlay;
 import meridian.exit.ExitCode;
@@ -175,6 +176,7 @@ class HealthTest {
 
   @Test
   void refusesToPinAndToUnpinWhatIsNotThere() throws Exception {
+    Greetings.fromFirstServer(node);
     String known = "there is no s99: expected one of [s0, s1, s2]\n";
     for (String to : List.of("n1", "none")) {
       assertEquals(200, ask("POST", "/leaders/s1?pin=" + to).statusCode());
