@@ -85,11 +85,7 @@
             </goals>
             <configuration>
               <includes>
-                <include>meridian/client/DatabaseTest*</include>
-                <include>meridian/client/DriverTest*</include>
-                <include>meridian/client/PagesTest*</include>
-                <include>meridian/client/StreamHostTest*</include>
-                <include>meridian/client/fake/**</include>
+                <include>meridian/client/**</include>
                 <include>meridian/fuzz/**</include>
                 <include>meridian/program/**</include>
                 <include>meridian/txn/**</include>
