@@ -12,13 +12,18 @@ import meridian.model.Timestamp;
 import meridian.model.TxnPart;
 import meridian.model.Write;
 import meridian.paxos.PaxosMessage;
+import meridian.storage.SnapshotRow;
 import meridian.storage.StateReader;
 import meridian.txn.Reading;
+import meridian.validation.ScanBudget;
 
 /// What a message will make a replica read from the state store.
 ///
 /// @param bytes about how much memory the message takes
-record Prefetch(ShardId shard, List<Reading.Range> ranges, Timestamp at, long bytes) {
+/// @param isPaged whether the replica answers a part, and is asked again for the rest. Otherwise it
+///   reads all single keys in one step.
+record Prefetch(
+    ShardId shard, List<Reading.Range> ranges, Timestamp at, long bytes, boolean isPaged) {
   private static final int SCAN_KEYS_MAX = 1_000;
   private static final long SCAN_BYTES_MAX = 1 << 20;
   private static final long OVERHEAD_BYTES = 256;
@@ -42,14 +47,20 @@ record Prefetch(ShardId shard, List<Reading.Range> ranges, Timestamp at, long by
               + range.keys().end().map(Key::size).orElse(0);
     }
     return new Prefetch(
-        read.shard(), read.ranges(), read.isSnapshot() ? read.at() : Timestamp.MAX, bytes);
+        read.shard(), read.ranges(), read.isSnapshot() ? read.at() : Timestamp.MAX, bytes, true);
   }
 
   private static Prefetch ofPart(TxnPart part) {
     List<Reading.Range> ranges = new ArrayList<>();
     part.reads().forEach(read -> ranges.add(new Reading.Range(read.range(), SCAN_KEYS_MAX, false)));
-    addUpdates(part, ranges);
-    return new Prefetch(part.shard(), ranges, Timestamp.MAX, OVERHEAD_BYTES + part.sizeBytes());
+    if (part.isolation().isSnapshot()) {
+      // Validation looks for a newer version of each written key (rule S4).
+      part.writes().forEach(write -> ranges.add(Reading.Range.point(write.key())));
+    } else {
+      addUpdates(part, ranges);
+    }
+    return new Prefetch(
+        part.shard(), ranges, Timestamp.MAX, OVERHEAD_BYTES + part.sizeBytes(), false);
   }
 
   private static Prefetch ofAccept(PaxosMessage.Accept accept) {
@@ -59,7 +70,7 @@ record Prefetch(ShardId shard, List<Reading.Range> ranges, Timestamp at, long by
       entry.command().content().ifPresent(part -> addUpdates(part, ranges));
       bytes += entry.sizeBytes();
     }
-    return new Prefetch(accept.shard(), ranges, Timestamp.MAX, bytes);
+    return new Prefetch(accept.shard(), ranges, Timestamp.MAX, bytes, false);
   }
 
   /// Other writes do not depend on the stored value.
@@ -71,19 +82,31 @@ record Prefetch(ShardId shard, List<Reading.Range> ranges, Timestamp at, long by
     }
   }
 
-  /// Brings the pages into memory, and discards what it reads.
+  /// Brings the pages into memory, and discards what it reads. The shard's later messages wait for
+  /// this, so it has the budget of one step of the replica (rules S11, S12).
   void run(StateReader store) {
+    ScanBudget budget = new ScanBudget(ScanBudget.KEYS_MAX);
     try {
       for (Reading.Range range : ranges) {
-        if (range.keys().isPoint()) {
-          var _ = store.version(shard, range.keys().start(), at);
-        } else {
-          int keys = range.limit() > 0 ? Math.min(range.limit(), SCAN_KEYS_MAX) : SCAN_KEYS_MAX;
-          var _ = store.page(shard, range.keys(), range.reverse(), at, keys, SCAN_BYTES_MAX);
+        if (!budget.isSpent() || (!isPaged && range.keys().isPoint())) {
+          read(store, range, budget);
         }
       }
     } catch (RuntimeException unreadable) {
       // The replica meets the same damage, and repairs or reports it.
+    }
+  }
+
+  private void read(StateReader store, Reading.Range range, ScanBudget budget) {
+    if (range.keys().isPoint()) {
+      Key key = range.keys().start();
+      store.version(shard, key, at).ifPresent(version -> budget.visited(key, version));
+      return;
+    }
+    int keys = range.limit() > 0 ? Math.min(range.limit(), SCAN_KEYS_MAX) : SCAN_KEYS_MAX;
+    for (SnapshotRow row :
+        store.page(shard, range.keys(), range.reverse(), at, keys, SCAN_BYTES_MAX).rows()) {
+      row.versions().forEach(version -> budget.visited(row.key(), version));
     }
   }
 }
