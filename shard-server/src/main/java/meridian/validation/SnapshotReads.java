@@ -43,6 +43,14 @@ public final class SnapshotReads {
 
     /// The slot that a page of the applied state names.
     long pageSlot();
+
+    /// Whether another reply may be built now. If not, call [SnapshotReads#changed] once it may.
+    default boolean hasRoom() {
+      return true;
+    }
+
+    /// Reports the pages of a reply.
+    default void served(List<Reading.Page> pages) {}
   }
 
   private record Waiting(ParticipantMessage.ReadRequest request, NodeId from, long sinceMicros) {}
@@ -88,6 +96,12 @@ public final class SnapshotReads {
     } else {
       waiting.add(new Waiting(request, from, now.monotonicMicros()));
     }
+  }
+
+  /// Whether a copy of this request is waiting.
+  public boolean isWaiting(ParticipantMessage.ReadRequest request, NodeId from) {
+    return waiting.stream()
+        .anyMatch(read -> read.request().id() == request.id() && read.from().equals(from));
   }
 
   private void refuse(
@@ -148,6 +162,9 @@ public final class SnapshotReads {
       out.send(from, new CoordinatorMessage.ReadTooOld(shard, request.id(), shardState.horizon()));
       return true;
     }
+    if (!host.hasRoom()) {
+      return false;
+    }
     // A snapshot that is being received shows some of what comes later.
     if (!shardState.isWhole() || !isClosed(request) || isAnyUndecided(request)) {
       return false;
@@ -194,6 +211,7 @@ public final class SnapshotReads {
       refuse(request, from, "a stored copy is damaged and is being fetched from a peer", out);
       return;
     }
+    host.served(pages);
     out.send(
         from,
         new CoordinatorMessage.ReadReply(shard, request.id(), pages, false, Ballot.ZERO, deletion));

@@ -50,6 +50,8 @@ final class HandingOn {
             .holder()
             .filter(holder -> holder.sequence() > CLIENT_SEQUENCE_MAX)
             .filter(holder -> OrganizationIds.organizationOf(holder) == 0)
+            // A batch has one attempt. Any other number marks another member of a federation.
+            .filter(holder -> holder.attempt() == 0)
             .map(holder -> new NodeId(~holder.incarnation()))
             .filter(node -> !node.equals(self));
     if (other.isEmpty()) {

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.SequencerMessage;
@@ -65,6 +68,10 @@ public final class FederatedNode implements Node {
   private final SortedMap<ShardId, FederatedReplica> replicas = new TreeMap<>();
   private final SortedMap<ShardId, RequestProxy> proxies = new TreeMap<>();
   private final Map<NodeId, Long> mutedUntilMicros = new TreeMap<>();
+
+  /// The member numbers that its organization had in earlier configurations.
+  private final Set<Integer> numbers = new TreeSet<>();
+
   private ClientPolicy policy;
   private int memberNumber;
   private long rejected;
@@ -207,8 +214,20 @@ public final class FederatedNode implements Node {
           .map(Member::number)
           .filter(number -> number != memberNumber)
           .ifPresent(this::actAs);
+      recallNumbers(configuration(), latest);
       policy = new ClientPolicy(latest, memberNumber);
     }
+  }
+
+  private void recallNumbers(Configuration known, Configuration latest) {
+    Stream.concat(
+            Stream.of(known),
+            IntStream.range(known.number() + 1, latest.number())
+                .mapToObj(number -> configurations().get(number).orElseThrow().configuration()))
+        .flatMap(earlier -> earlier.memberOf(identity.member().servers().getFirst().id()).stream())
+        .forEach(member -> numbers.add(member.number()));
+    List<Integer> former = numbers.stream().filter(number -> number != memberNumber).toList();
+    proxies.values().forEach(proxy -> proxy.setFormerNumbers(former));
   }
 
   private void actAs(int member) {

@@ -1,7 +1,8 @@
 package meridian.federation.proxy;
 
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
@@ -10,9 +11,12 @@ import meridian.federation.agreement.Agreement;
 import meridian.federation.fast.KeyFilter;
 import meridian.federation.replica.FederatedReplica;
 import meridian.log.Ballot;
+import meridian.log.Command;
+import meridian.log.LogEntry;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
+import meridian.model.TxnId;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.state.RangeMaxima;
@@ -32,6 +36,16 @@ final class ReadProxy implements SnapshotReads.Host {
 
   private static final long QUORUM_WAIT_MICROS = 5_000_000;
 
+  /// After this long a strict read of several keys asks for a vote (rule U4).
+  private static final long VOTE_WAIT_MICROS = 200_000;
+
+  /// All replies of a turn stay in memory until it ends. Each shard has a fixed share.
+  private static final long SERVER_TURN_BYTES_MAX = 16L * 1024 * 1024;
+
+  private static final long ROW_OVERHEAD_BYTES = 128;
+
+  private record ReadId(NodeId from, long id) {}
+
   private static final class Waiting {
     final ReadRequest request;
     final NodeId from;
@@ -45,6 +59,8 @@ final class ReadProxy implements SnapshotReads.Host {
 
     /// The timestamp that must be closed, once that is known.
     Timestamp newest = Timestamp.ZERO;
+
+    Optional<TxnId> vote = Optional.empty();
 
     Waiting(ReadRequest request, NodeId from, long round, Now now) {
       this.request = request;
@@ -66,11 +82,18 @@ final class ReadProxy implements SnapshotReads.Host {
   private final ShardState state;
   private final HeightQuorum quorum;
   private final SnapshotReads snapshots;
-  private final List<Waiting> waiting = new ArrayList<>();
+  private final ReadVotes votes;
+  private final Map<ReadId, Waiting> waiting = new LinkedHashMap<>();
+  private final Map<TxnId, Waiting> voting = new LinkedHashMap<>();
+  private final long turnBytesMax;
+  private long turnBytes;
   private long awaitedRound;
   private boolean hasChanged;
 
-  ReadProxy(FederatedReplica replica, HeightQuorum quorum) {
+  ReadProxy(FederatedReplica replica, HeightQuorum quorum, ReadVotes votes) {
+    this.votes = votes;
+    this.turnBytesMax =
+        SERVER_TURN_BYTES_MAX / replica.agreement().committee().configuration().shardsPerServer();
     this.replica = replica;
     this.state = replica.state();
     this.quorum = quorum;
@@ -92,7 +115,26 @@ final class ReadProxy implements SnapshotReads.Host {
     return state.slot();
   }
 
+  @Override
+  public boolean hasRoom() {
+    return turnBytes < turnBytesMax;
+  }
+
+  @Override
+  public void served(List<Reading.Page> pages) {
+    for (Reading.Page page : pages) {
+      for (Reading.Row row : page.rows()) {
+        turnBytes += ROW_OVERHEAD_BYTES + row.key().size() + row.value().size();
+      }
+    }
+  }
+
   void on(ReadRequest request, NodeId from, Now now, Effects out) {
+    // A coordinator repeats a late read, and has no other replica to ask.
+    var id = new ReadId(from, request.id());
+    if (request.isSnapshot() ? snapshots.isWaiting(request, from) : waiting.containsKey(id)) {
+      return;
+    }
     if (request.isSnapshot()) {
       snapshots.on(request, from, now, out);
       return;
@@ -103,8 +145,20 @@ final class ReadProxy implements SnapshotReads.Host {
     if (waiting.size() >= WAITING_MAX) {
       refuse(read, "too many reads are waiting here", out);
     } else if (!answer(read, now, out)) {
-      waiting.add(read);
+      waiting.put(id, read);
       awaitedRound = Math.max(awaitedRound, read.round);
+    }
+  }
+
+  /// Serves the read whose vote the state has just applied, if that was a YES.
+  void applied(LogEntry entry, Effects out) {
+    changed();
+    if (entry.command() instanceof Command.OfTxn step && !isObsolete()) {
+      Waiting read = voting.remove(step.txn());
+      if (read != null && step instanceof Command.OnePhase && hasRoom()) {
+        reply(read, latest(read), true, out);
+        waiting.remove(new ReadId(read.from, read.request.id()));
+      }
     }
   }
 
@@ -115,25 +169,53 @@ final class ReadProxy implements SnapshotReads.Host {
   }
 
   void endTurn(Now now, Effects out) {
+    if (!hasRoom()) {
+      changed();
+    }
+    turnBytes = 0;
+    serveWaiting(now, out);
     snapshots.serveWaiting(now, out);
     snapshots
         .takeDamagedKey()
         .map(key -> new CorruptRecord(state.shard(), key, "met by a snapshot read"))
         .ifPresent(replica::damaged);
+  }
+
+  private void serveWaiting(Now now, Effects out) {
     if (waiting.isEmpty()) {
       return;
     }
     Agreement agreement = replica.agreement();
     if (quorum.advance(agreement.committee(), replica.appliedHeight()) || hasChanged) {
       hasChanged = false;
-      waiting.removeIf(read -> answer(read, now, out));
+      waiting.values().removeIf(read -> review(read, now, out));
     }
     quorum.ask(awaitedRound, this::unconfirmedKeys, agreement, now, out);
   }
 
+  /// Returns whether a waiting read has ended.
+  private boolean review(Waiting read, Now now, Effects out) {
+    if (answer(read, now, out)) {
+      read.vote.ifPresent(voting::remove);
+      return true;
+    }
+    if (read.round > 0
+        && !read.isOfOneKey()
+        && read.vote.isEmpty()
+        && quorum.hasConfirmed(read.round)
+        && hasRoom()
+        && now.monotonicMicros() - read.sinceMicros > VOTE_WAIT_MICROS) {
+      read.vote = Optional.of(votes.request(read.keys(), now));
+      voting.put(read.vote.get(), read);
+    }
+    return false;
+  }
+
   private KeyFilter unconfirmedKeys() {
     return KeyFilter.of(
-        waiting.stream().filter(read -> !quorum.hasConfirmed(read.round)).flatMap(Waiting::keys));
+        waiting.values().stream()
+            .filter(read -> !quorum.hasConfirmed(read.round))
+            .flatMap(Waiting::keys));
   }
 
   /// Answers a read if it need not wait, and returns whether it did.
@@ -148,6 +230,9 @@ final class ReadProxy implements SnapshotReads.Host {
       return isLate;
     }
     read.slot = Math.min(read.slot, state.slot());
+    if (!hasRoom()) {
+      return false;
+    }
     boolean isLate = waitedMicros > UNDECIDED_WAIT_MICROS;
     // Even a weak read should see what this server has acknowledged by a fast vote.
     if (!isLate && read.keys().anyMatch(replica.fastPath().learner()::hasUnappliedWrite)) {
@@ -165,21 +250,30 @@ final class ReadProxy implements SnapshotReads.Host {
   }
 
   private boolean serve(Waiting read, boolean isStrict, boolean isLate, Effects out) {
-    LatestPages found = LatestPages.read(state, read.request, Budgets.DEFAULT, state.slot());
+    LatestPages found = latest(read);
     read.newest = found.newest();
     if (isStrict && !isClosed(read) && !isLate) {
       return false;
     }
+    reply(read, found, isStrict && isClosed(read), out);
+    return true;
+  }
+
+  private LatestPages latest(Waiting read) {
+    return LatestPages.read(state, read.request, Budgets.DEFAULT, state.slot());
+  }
+
+  private void reply(Waiting read, LatestPages found, boolean isStrict, Effects out) {
+    served(found.pages());
     out.send(
         read.from,
         new CoordinatorMessage.ReadReply(
             state.shard(),
             read.request.id(),
             found.pages(),
-            isStrict && isClosed(read),
+            isStrict,
             Ballot.ZERO,
             found.deletion()));
-    return true;
   }
 
   /// No later write to one of several keys may get a timestamp below what was read (rule S5).

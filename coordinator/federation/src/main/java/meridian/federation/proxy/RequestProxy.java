@@ -32,6 +32,7 @@ public final class RequestProxy {
   private final VoteProxy votes;
   private final HeightQuorum quorum;
   private final HeightResponder heights;
+  private final ReadVotes readVotes;
   private ReadProxy reads;
   private long reviewedMicros;
 
@@ -39,9 +40,11 @@ public final class RequestProxy {
     this.replica = replica;
     this.ballot = new Ballot(1, self);
     this.votes = new VoteProxy(replica, member, ballot);
-    this.quorum = new HeightQuorum(random.nextLong(Long.MAX_VALUE / 2));
+    long incarnation = random.nextLong(Long.MAX_VALUE / 2);
+    this.quorum = new HeightQuorum(incarnation);
+    this.readVotes = new ReadVotes(replica, member, incarnation);
     this.heights = new HeightResponder(replica);
-    this.reads = new ReadProxy(replica, quorum);
+    this.reads = new ReadProxy(replica, quorum, readVotes);
   }
 
   /// The shards as a member's coordinators see them.
@@ -58,6 +61,11 @@ public final class RequestProxy {
                         List.of(member.serverOf(shard).id())))
             .toList();
     return new Layout(new ShardMap(1, shards), List.of(member.serverOf(ShardId.DIRECTORY).id()));
+  }
+
+  /// Sets the member numbers that the organization had before its present one (rule U5).
+  public void setFormerNumbers(List<Integer> numbers) {
+    votes.setFormerIds(new FormerIds(numbers));
   }
 
   /// Handles a message of a trusted coordinator, which repeats it while the replica is unavailable.
@@ -92,8 +100,8 @@ public final class RequestProxy {
 
   /// Call it right after an entry has reached the replica's state.
   public void applied(LogEntry entry, Effects out) {
-    reads.changed();
     try {
+      reads.applied(entry, out);
       votes.applied(entry, out);
     } catch (CorruptRecord damaged) {
       replica.damaged(damaged);
@@ -119,7 +127,7 @@ public final class RequestProxy {
   /// Coordinators repeat the reads that a state transfer drops.
   private ReadProxy reads() {
     if (reads.isObsolete()) {
-      reads = new ReadProxy(replica, quorum);
+      reads = new ReadProxy(replica, quorum, readVotes);
     }
     return reads;
   }

@@ -55,6 +55,8 @@ final class VoteProxy {
   /// Why awaited transactions were cancelled. Their clients would otherwise retry in vain.
   private final Map<TxnId, AbortReason> refusals = new TreeMap<>();
 
+  private FormerIds formerIds = new FormerIds(List.of());
+
   VoteProxy(FederatedReplica replica, int member, Ballot ballot) {
     this.replica = replica;
     this.shard = replica.state().shard();
@@ -62,9 +64,15 @@ final class VoteProxy {
     this.ballot = ballot;
   }
 
+  void setFormerIds(FormerIds ids) {
+    formerIds = ids;
+  }
+
   void prepare(TxnPart untagged, NodeId from, Now now, Effects out) {
     TxnPart part = tagged(untagged);
-    if (!await(part.txn(), OptionalLong.of(part.hash()), from, now, out)) {
+    if (formerIds.overlap(part, replica.state())) {
+      tellUnknown(untagged.txn(), from, out);
+    } else if (!await(part.txn(), OptionalLong.of(part.hash()), from, now, out)) {
       replica
           .submit(new Request.Vote(part), now)
           .ifPresent(refusal -> refused(part, refusal, from, now, out));
@@ -87,9 +95,16 @@ final class VoteProxy {
 
   void resolve(ParticipantMessage.QueryOrFence query, NodeId from, Now now, Effects out) {
     TxnId txn = MemberIds.tag(query.txn(), member);
-    if (!await(txn, OptionalLong.empty(), from, now, out)) {
+    if (formerIds.contain(txn, replica.state())) {
+      tellUnknown(query.txn(), from, out);
+    } else if (!await(txn, OptionalLong.empty(), from, now, out)) {
       cancel(txn, query.participants(), now);
     }
+  }
+
+  private void tellUnknown(TxnId untagged, NodeId coordinator, Effects out) {
+    out.send(
+        coordinator, new CoordinatorMessage.Status(shard, untagged, new TxnStatus.Forgotten()));
   }
 
   private void cancel(TxnId txn, List<ShardId> participants, Now now) {

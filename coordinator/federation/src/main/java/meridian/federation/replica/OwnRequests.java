@@ -123,6 +123,12 @@ final class OwnRequests {
 
   private void resend(NodeId leader, Now now) {
     if (hasNewLeader || now.monotonicMicros() >= resendAtMicros) {
+      // After a correction of the clock, these would fill the queue until their time has come.
+      queue()
+          .removeIf(
+              item ->
+                  item.submission instanceof SignedRequest signed
+                      && SubmissionPool.isEarly(signed.request(), now));
       long cutoff = now.monotonicMicros() - RESEND_MICROS;
       host.send(
           List.of(leader),

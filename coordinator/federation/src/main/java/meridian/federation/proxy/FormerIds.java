@@ -1,0 +1,35 @@
+package meridian.federation.proxy;
+
+import java.util.List;
+import java.util.stream.Stream;
+import meridian.federation.entry.MemberIds;
+import meridian.model.BatchedProgram;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.state.ShardState;
+
+/// Recognizes the ids that an organization used before it was removed and admitted again under
+/// another member number (rule U5). A replica accepts requests under the new number only once its
+/// chain can take none under a former one, so the applied state is conclusive.
+record FormerIds(List<Integer> numbers) {
+  boolean overlap(TxnPart part, ShardState state) {
+    return !numbers.isEmpty() && idsOf(part).anyMatch(id -> contain(id, state));
+  }
+
+  boolean contain(TxnId txn, ShardState state) {
+    return numbers.stream().anyMatch(number -> isUsed(MemberIds.tag(txn, number), state));
+  }
+
+  private static boolean isUsed(TxnId txn, ShardState state) {
+    return state.versions().outcome(txn).isPresent()
+        || state.prepared().values().stream()
+            .filter(
+                prepared -> MemberIds.memberOf(prepared.part().txn()) == MemberIds.memberOf(txn))
+            .flatMap(prepared -> idsOf(prepared.part()))
+            .anyMatch(txn::equals);
+  }
+
+  private static Stream<TxnId> idsOf(TxnPart part) {
+    return Stream.concat(Stream.of(part.txn()), part.programs().stream().map(BatchedProgram::txn));
+  }
+}

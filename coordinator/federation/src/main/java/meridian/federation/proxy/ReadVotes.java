@@ -1,0 +1,43 @@
+package meridian.federation.proxy;
+
+import java.util.List;
+import java.util.stream.Stream;
+import meridian.federation.entry.MemberIds;
+import meridian.federation.entry.Request;
+import meridian.federation.replica.FederatedReplica;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.model.Observed;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.node.Now;
+
+/// Has the shard vote on a strict read of several keys. A YES raises the read floors of the keys,
+/// so the state right after it can be read without a closed timestamp (rule U4).
+final class ReadVotes {
+  private final FederatedReplica replica;
+  private final int member;
+  private final long incarnation;
+  private long sequence;
+
+  /// @param incarnation random, so that no vote for an earlier process counts
+  ReadVotes(FederatedReplica replica, int member, long incarnation) {
+    this.replica = replica;
+    this.member = member;
+    this.incarnation = incarnation;
+  }
+
+  /// Returns the id under which the chain may vote. The read does not depend on that vote.
+  TxnId request(Stream<KeyRange> keys, Now now) {
+    Timestamp time = Timestamp.ofMicros(now.wallMicros());
+    TxnId txn = MemberIds.tag(new TxnId(time, incarnation, sequence++, 0), member);
+    ShardId shard = replica.state().shard();
+    List<Observed> reads = keys.map(range -> new Observed(range, Observed.AT_VOTE)).toList();
+    TxnPart part =
+        TxnPart.of(txn, shard, time, time, NodeId.NONE, List.of(shard), reads, List.of());
+    var _ = replica.submit(new Request.Vote(part), now);
+    return txn;
+  }
+}
