@@ -31,6 +31,7 @@ final class Pacemaker {
   private Map<Hash, Wait> waits = new LinkedHashMap<>();
   private long timeoutMicros = TIMEOUT_MICROS;
   private View timedView;
+  private boolean hasStalledEarly;
   private long enteredAtMicros;
   private long statusDueMicros;
   private long checkDueMicros;
@@ -45,6 +46,7 @@ final class Pacemaker {
 
   void restartTimers(Now now) {
     timedView = state.view();
+    hasStalledEarly = false;
     enteredAtMicros = now.monotonicMicros();
     waits.clear();
   }
@@ -82,10 +84,13 @@ final class Pacemaker {
   }
 
   /// A view that ends with its first timeout suggests that the timeout is too short. The margin
-  /// covers replicas whose own timeouts expired a little earlier or later.
+  /// covers replicas whose own timeouts expired a little earlier or later. On a slow network the
+  /// requests take longer than that, so a new-view block that was late also counts.
   private void backOff(Now now) {
     long age = now.monotonicMicros() - enteredAtMicros;
-    if (timedView.round() > 0 && age > timeoutMicros / 2 && age < 2 * timeoutMicros) {
+    if (timedView.round() > 0
+        && age > timeoutMicros / 2
+        && (age < 2 * timeoutMicros || hasStalledEarly)) {
       timeoutMicros = Math.min(2 * timeoutMicros, TIMEOUT_MICROS_MAX);
     }
   }
@@ -99,6 +104,7 @@ final class Pacemaker {
     long age = now.monotonicMicros() - enteredAtMicros;
     long lagMillis = now.wallMicros() / 1_000 - state.blocks().applied().header().time().millis();
     boolean isStalled = age > timeoutMicros && lagMillis > timeoutMicros / 1_000;
+    hasStalledEarly = isStalled && (hasStalledEarly || !state.isEstablished());
     boolean isCensoring = longestWaitMicros(now) > timeoutMicros;
     if (isStalled || isCensoring || peers.hasLeaderEquivocated()) {
       requestNextView(now);

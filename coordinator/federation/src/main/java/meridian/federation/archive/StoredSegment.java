@@ -90,7 +90,10 @@ public record StoredSegment(Summary summary, CommitProof proof, Content content)
   private static Dispersed readShare(Decoder in) {
     int total = in.count(Configuration.MEMBERS_MAX);
     int required = in.count(total);
-    Formats.require(required > 1, "a segment needs at least two shares");
+    // Checking a share encodes the segment, so another code could take eight times its size.
+    Formats.require(
+        total >= Configuration.MEMBERS_MIN && total - required == 2 * ((total - 1) / 3),
+        "a share does not have the code for its number of members");
     return new Dispersed(
         Hash.read(in),
         new ReedSolomon(required, total),

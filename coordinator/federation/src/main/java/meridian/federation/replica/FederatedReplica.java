@@ -10,6 +10,7 @@ import meridian.federation.agreement.AgreementMessage;
 import meridian.federation.archive.Archive;
 import meridian.federation.block.Evidence;
 import meridian.federation.entry.ConfigurationChange;
+import meridian.federation.entry.ProvenConfiguration;
 import meridian.federation.entry.Request;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.Configuration;
@@ -189,7 +190,21 @@ public final class FederatedReplica {
   }
 
   private Recovery transfer(Committee committee, Now now) {
-    return new StateTransfer(committee, host.self(), reader, records, host, now);
+    int since = committee.configuration().number();
+    while (since > 0 && isVoterIn(since - 1)) {
+      since--;
+    }
+    return new StateTransfer(committee, since, host.self(), reader, records, host, now);
+  }
+
+  private boolean isVoterIn(int number) {
+    Optional<Configuration> configuration =
+        number == 0
+            ? Optional.of(first)
+            : new ConfigurationLog(records).get(number).map(ProvenConfiguration::configuration);
+    return configuration
+        .filter(found -> found.hasVoter(host.self(), host.signer().publicKey()))
+        .isPresent();
   }
 
   /// Fetches the current state instead of replaying the chain (rule D3). The replica then lacks the

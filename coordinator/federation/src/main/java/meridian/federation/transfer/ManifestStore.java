@@ -45,6 +45,7 @@ public final class ManifestStore {
       Optional<Saved> saved =
           tables.slot() == 0
               ? Optional.of(new Saved(ValidatorState.genesis(first, shard), 0))
+                  .filter(_ -> !isErased())
               : get(Table.name(tables.slot()));
       return saved
           .filter(_ -> tables.isWhole())
@@ -62,14 +63,28 @@ public final class ManifestStore {
     return bySlot.get(name).map(bytes -> Decoder.decode(bytes, Saved::read));
   }
 
+  /// Prepares for the erasure of the state. An erased store looks like a new one, so the manifest
+  /// is also saved under slot 0 until the first flush after the transfer.
+  void beginTransfer(Manifest next) {
+    save(next, 0);
+    put(0, next);
+  }
+
+  private boolean isErased() {
+    return get(Table.name(0)).filter(saved -> saved.validator.head().height() > 0).isPresent();
+  }
+
   /// Prepares for a flush that replaces the state of an earlier slot.
   public void save(Manifest next, long flushedSlot) {
     bySlot.names().stream()
         .filter(name -> Table.number(name) != flushedSlot)
         .forEach(bySlot::delete);
+    put(next.tables().slot(), next);
+  }
+
+  private void put(long slot, Manifest next) {
     bySlot.put(
-        next.tables().slot(),
-        Encoder.encode(new Saved(next.validator(), next.tables().horizonSlot())::write));
+        slot, Encoder.encode(new Saved(next.validator(), next.tables().horizonSlot())::write));
   }
 
   /// The state store collects versions up to the horizon slot of the tables that it is given.

@@ -28,6 +28,7 @@ final class PieceFetcher {
   private final Map<NodeId, Value> bodies = new TreeMap<>();
   private final Set<NodeId> refusers = new TreeSet<>();
   private Optional<Query> current = Optional.empty();
+  private long startMicros;
   private long sinceMicros;
   private long retryAtMicros;
   private int source;
@@ -41,6 +42,9 @@ final class PieceFetcher {
 
   /// Returns a confirmed piece once. Until then it asks, and turns to another source at each retry.
   Optional<Piece> poll(Query query, Now now) {
+    if (current.isEmpty()) {
+      startMicros = now.monotonicMicros();
+    }
     if (!current.equals(Optional.of(query))) {
       current = Optional.of(query);
       sinceMicros = now.monotonicMicros();
@@ -94,7 +98,9 @@ final class PieceFetcher {
   /// lacks the checkpoint, and the wait only paces the restarts (rule D9).
   Recovery.Progress progress(Now now) {
     boolean isRefused = refusers.size() >= weakQuorum;
-    return now.monotonicMicros() - sinceMicros > (isRefused ? RETRY_MICROS : STALL_MICROS)
+    // For one piece, peers may have to skip all rows that were written during the transfer.
+    long patienceMicros = STALL_MICROS + (sinceMicros - startMicros);
+    return now.monotonicMicros() - sinceMicros > (isRefused ? RETRY_MICROS : patienceMicros)
         ? Recovery.Progress.STALLED
         : Recovery.Progress.RUNNING;
   }

@@ -6,7 +6,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 import meridian.chain.Encoder;
 import meridian.chain.Hash;
 import meridian.federation.validate.BlockEffects;
@@ -19,6 +18,7 @@ import meridian.state.ShardState;
 import meridian.state.VersionStore;
 import meridian.storage.Version;
 import meridian.storage.records.Records;
+import meridian.validation.ScanBudget;
 
 /// Answers peers that transfer or repair their state. Each has one waiting query at most.
 public final class StateServer {
@@ -136,13 +136,15 @@ public final class StateServer {
 
   private Optional<Version> version(Query.OneVersion query) {
     VersionStore versions = validator.state().versions();
-    return Stream.iterate(
-            versions.asOf(query.key(), query.atMost()),
-            Optional::isPresent,
-            newer -> versions.asOf(query.key(), CheckpointReader.before(newer.orElseThrow())))
-        .limit(VERSIONS_SKIPPED_MAX)
-        .map(Optional::orElseThrow)
-        .filter(version -> version.slot() <= query.slot())
-        .findFirst();
+    var skipped = new ScanBudget(VERSIONS_SKIPPED_MAX);
+    Optional<Version> next = versions.asOf(query.key(), query.atMost());
+    while (next.isPresent() && next.get().slot() > query.slot()) {
+      skipped.visited(query.key(), next.get());
+      next =
+          skipped.isSpent()
+              ? Optional.empty()
+              : versions.asOf(query.key(), CheckpointReader.before(next.get()));
+    }
+    return next;
   }
 }

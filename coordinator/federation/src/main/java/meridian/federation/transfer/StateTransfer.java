@@ -9,7 +9,6 @@ import meridian.chain.Encoder;
 import meridian.federation.agreement.AgreementMessage.Status;
 import meridian.federation.entry.Request;
 import meridian.federation.membership.Committee;
-import meridian.federation.membership.View;
 import meridian.federation.validate.ChainIndex;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
@@ -31,6 +30,7 @@ public final class StateTransfer implements Recovery {
   private record Report(long height, long sinceMicros) {}
 
   private final Committee committee;
+  private final int votingSince;
   private final StateReader reader;
   private final Records records;
   private final Environment environment;
@@ -51,14 +51,18 @@ public final class StateTransfer implements Recovery {
     STORED
   }
 
+  /// @param votingSince the first configuration with this replica's key. The shard may need the
+  ///   replica to leave that or any later one, whatever shard 0 has committed since (rule D7)
   public StateTransfer(
       Committee committee,
+      int votingSince,
       NodeId self,
       StateReader reader,
       Records records,
       Environment environment,
       Now now) {
     this.committee = committee;
+    this.votingSince = votingSince;
     this.reader = reader;
     this.records = records;
     this.environment = environment;
@@ -71,15 +75,18 @@ public final class StateTransfer implements Recovery {
 
   /// Handles a peer's status, and returns the reply to it, if one is due.
   public Optional<Status> onStatus(NodeId from, Status status, Now now) {
-    noteHeight(from, status.requested(), status.height(), now);
+    if (!committee.contains(from) || status.requested().configuration() < votingSince) {
+      return Optional.empty();
+    }
+    noteHeight(from, status.height(), now);
     return viewChanges.replyTo(from, status);
   }
 
   /// Notes a peer's applied height. A shard that needs this replica for a quorum cannot log a
   /// checkpoint, so the transfer then asks for the state at which f + 1 peers have halted (rule
   /// D7).
-  private void noteHeight(NodeId from, View view, long height, Now now) {
-    if (stage != Stage.CHECKPOINT || !committee.contains(from) || !committee.governs(view)) {
+  private void noteHeight(NodeId from, long height, Now now) {
+    if (stage != Stage.CHECKPOINT) {
       return;
     }
     reports.merge(
@@ -146,7 +153,7 @@ public final class StateTransfer implements Recovery {
         if (next.orElseThrow() instanceof Query.VersionRows) {
           stage = Stage.ERASURE;
           // From here on, a restart transfers the state from the peers that this manifest names.
-          new ManifestStore(records, reader, committee.shard()).save(manifest(), 0);
+          new ManifestStore(records, reader, committee.shard()).beginTransfer(manifest());
           flush(List.of(), List.of(), Manifest.INCOMPLETE);
         }
       }

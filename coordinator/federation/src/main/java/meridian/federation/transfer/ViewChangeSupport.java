@@ -20,15 +20,14 @@ final class ViewChangeSupport {
 
   /// Answers only a peer whose chain has grown. A halted shard offers its state anyway (rule D7).
   Optional<Status> replyTo(NodeId from, Status status) {
-    if (!committee.contains(from) || !committee.governs(status.requested())) {
-      return Optional.empty();
-    }
+
     Status previous = latest.put(from, status);
     if (previous == null || status.height() <= previous.height()) {
       return Optional.empty();
     }
     return latest.values().stream()
         .map(Status::requested)
+        .filter(view -> view.configuration() == status.requested().configuration())
         .sorted(Comparator.reverseOrder())
         .skip(committee.weakQuorum() - 1L)
         .findFirst()

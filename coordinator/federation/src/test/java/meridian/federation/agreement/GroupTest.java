@@ -154,4 +154,10 @@ class GroupTest {
     application.submit(request);
     return group.runUntil(() -> application.applied.contains(request), limitMillis);
   }
+
+  @Test
+  void timeoutsAlsoGrowIfViewRequestsAreSlow() {
+    group.network = packet -> group.deliver(packet, 2_100);
+    assertTrue(commits(3, REQUEST, 120_000));
+  }
 }

@@ -6,6 +6,7 @@ import static meridian.federation.archive.TestArchives.SIGNERS;
 import static meridian.federation.archive.TestArchives.configuration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import meridian.chain.Decoder;
 import meridian.chain.Encoder;
 import meridian.chain.InvalidChain;
 import meridian.chain.MerkleTree;
+import meridian.dispersal.ReedSolomon;
 import meridian.federation.block.Block;
 import meridian.federation.block.ChainHead;
 import meridian.federation.block.CommitProof;
@@ -195,5 +197,19 @@ class ArchiveTest {
     net.site(1).damageFirstSegment();
     assertEquals(Optional.empty(), net.site(1).read());
     assertEquals(TRUE_BLOCK, net.site(1).read());
+  }
+
+  @Test
+  void aShareOfAWastefulCodeIsRejected() {
+    var whole = StoredSegment.of(firstSegment("true"));
+    var share = (StoredSegment.Dispersed) whole.shareOf(new NodeId(1), SIGNERS).content();
+    var forged =
+        new StoredSegment(
+            whole.summary(),
+            whole.proof(),
+            new StoredSegment.Dispersed(share.layout(), new ReedSolomon(2, 16), 0, share.share()));
+    assertThrows(
+        InvalidChain.class,
+        () -> Decoder.decode(Encoder.encode(forged::write), StoredSegment::read));
   }
 }

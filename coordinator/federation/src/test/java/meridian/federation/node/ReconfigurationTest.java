@@ -220,4 +220,36 @@ class ReconfigurationTest {
                 TestFederation.certify(
                     new Committee(domain(), FIRST, ShardId.DIRECTORY), phase, block.header()))));
   }
+
+  @Test
+  void aServerThatWasDownCatchesUpAcrossAChange() {
+    federation.machine(4).crash();
+    federation.put(1, "old", "a", "z");
+    approve(proposal(4, 1, 2, 3), 1, 2, 3);
+    federation.run(500);
+    federation.machine(4).boot();
+    federation.run(1_000);
+    assertEquals(0, federation.node(4).rejectedMessages());
+    assertServes(4);
+  }
+
+  @Test
+  void aNewMemberJoinsAShardThatHaltedBeforeALaterChange() {
+    federation.put(1, "old", "a", "z");
+    // Member 4 helps only shard 0, and has it change the configuration again.
+    federation.drop(
+        (to, message) ->
+            to.number() == 4
+                && message instanceof ReplicaMessage inner
+                && !inner.shard().equals(ShardId.DIRECTORY));
+    enact(1, 2, 3, 4, 5);
+    submit(Rekey.sign(domain(), new NodeId(4), signer(14), federation.now(), memberSigner(4)));
+    startFifth();
+    federation.run(500);
+    assertEquals(2, federation.node(5).configuration().number());
+    federation.machine(5).crash();
+    federation.machine(5).boot();
+    federation.run(6_000);
+    assertServes(5);
+  }
 }

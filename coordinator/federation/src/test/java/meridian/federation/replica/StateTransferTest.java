@@ -22,6 +22,7 @@ import meridian.federation.replica.TestReplicas.Packet;
 import meridian.federation.transfer.PieceReply;
 import meridian.federation.transfer.Query;
 import meridian.model.Key;
+import meridian.model.Limits;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
@@ -353,5 +354,52 @@ class StateTransferTest {
     net.run(3_000);
     assertRestored();
     assertEquals(1, checkpointsRead());
+  }
+
+  @Test
+  void aLongTransferWaitsLongerForAPiece() {
+    net.drops = StateTransferTest::asksForVersions;
+    site.replica.transferState(CONFIGURATION);
+    net.run(1_000);
+    net.skip(15_000);
+    // Peers are silent while they skip the rows that were written since the checkpoint.
+    net.drops =
+        packet -> packet.message() instanceof ReplicaMessage.FetchState(_, Query.IndexRows _, _);
+    net.run(1_500);
+    net.skip(25_000);
+    net.drops = _ -> false;
+    net.run(3_000);
+    assertRestored();
+    assertEquals(1, checkpointsRead());
+  }
+
+  @Test
+  void aRestartRightAfterTheErasureResumesTheTransfer() {
+    net.drops = StateTransferTest::asksForVersions;
+    site.replica.transferState(CONFIGURATION);
+    net.run(1_000);
+    site.disk.wipe();
+    site.restart();
+    assertTrue(site.replica.needsState());
+    net.drops = _ -> false;
+    net.run(6_000);
+    site.restart();
+    net.run(100);
+    assertRestored();
+  }
+
+  @Test
+  void aRepairQuerySkipsABoundedNumberOfBytes() {
+    var query = new Query.OneVersion(A, Timestamp.MAX, net.replica(1, S1).state().slot());
+    for (int written = 1; written <= 2; written++) {
+      write(new Write.Put(A, Value.wrap(new byte[Limits.VALUE_BYTES_MAX])));
+      net.delivered.clear();
+      net.send(new Packet(4, 1, new ReplicaMessage.FetchState(S1, query, false)));
+      net.run(100);
+      assertEquals(
+          written < 2,
+          net.delivered.stream()
+              .anyMatch(packet -> packet.message() instanceof ReplicaMessage.StateReply));
+    }
   }
 }
