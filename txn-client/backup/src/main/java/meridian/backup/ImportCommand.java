@@ -102,7 +102,7 @@ public final class ImportCommand extends TextCommand {
         Database database = open()) {
       var writer = new BatchWriter(database);
       try {
-        new ImportRun(rows, skipsBad, err).run("imported", writer::put);
+        new ImportRun(rows, skipsBad, err).run("imported", writer::put, writer::finish);
       } finally {
         rows.notices().forEach(err::println);
         writer.finish(); // of standard input, what came before a bad row is in

@@ -26,6 +26,11 @@ final class ImportRun {
   /// @param doing what is done to the rows, such as `imported`
   /// @throws BackupException if a row is bad, and that is the end
   void run(String doing, Consumer<Row> to) throws IOException {
+    run(doing, to, () -> {});
+  }
+
+  /// @param flush waits until all rows are stored; the total is reported only if it returns
+  void run(String doing, Consumer<Row> to, Runnable flush) throws IOException {
     var progress = new Progress(err, doing);
     long bad = 0;
     for (var parsed = rows.next(); parsed.isPresent(); parsed = rows.next()) {
@@ -37,6 +42,7 @@ final class ImportRun {
         bad++;
       }
     }
+    flush.run();
     err.println(progress + (bad == 0 ? "" : "; " + bad + " bad rows were skipped"));
   }
 
