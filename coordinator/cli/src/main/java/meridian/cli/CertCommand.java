@@ -14,6 +14,7 @@ import meridian.cert.Rotation;
 import meridian.config.BadConfig;
 import meridian.config.ClusterFile;
 import meridian.exit.ExitCode;
+import meridian.federated.MemberFiles;
 import meridian.model.NodeId;
 import meridian.net.HostPort;
 import meridian.runtime.Cluster;
@@ -408,9 +409,7 @@ public final class CertCommand implements Runnable {
         () ->
             print(
                 switch (step) {
-                  case begin ->
-                      "%s now also trusts %s.%nCopy it to every node and client, then run `meridian cert rotate renew`."
-                          .formatted(trusted, rotation.begin(Validity.ofDays(days)).name());
+                  case begin -> begin(rotation, trusted, Validity.ofDays(days));
                   case renew ->
                       "%s now signs.%nCopy each certificate and key to its holder, then run `meridian cert rotate finish`."
                           .formatted(rotation.renew(name -> say(name, "renewed")).name());
@@ -418,6 +417,18 @@ public final class CertCommand implements Runnable {
                       "%s now trusts %s, and no longer the old authority.%nCopy it to every node and client."
                           .formatted(trusted, rotation.finish().name());
                 }));
+  }
+
+  private String begin(Rotation rotation, Path trusted, Validity validity) throws IOException {
+    String federationSteps =
+        MemberFiles.saveFirstAuthority(folder)
+            .map(
+                copy ->
+                    "%nIn a federation, do this first:%n  - In the first cluster file, name %s instead of %s, or servers cannot restart.%n  - Have a cluster file with the new %2$s approved, or peers will refuse your servers."
+                        .formatted(copy, trusted))
+            .orElse("");
+    return "%s now also trusts %s.%nCopy it to every node and client, then run `meridian cert rotate renew`.%s"
+        .formatted(trusted, rotation.begin(validity).name(), federationSteps);
   }
 
   /// What a command does.

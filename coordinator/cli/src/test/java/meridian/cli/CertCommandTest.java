@@ -53,6 +53,19 @@ class CertCommandTest {
   }
 
   @Test
+  void aRotationKeepsTheFirstAuthorityOfAFederationMember() throws Exception {
+    Files.createFile(folder.resolve("certs/member.key"));
+    String first = Files.readString(folder.resolve("certs/ca.crt"));
+
+    for (String step : new String[] {"begin", "renew", "finish", "begin"}) {
+      assertEquals(0, cert("rotate " + step), said::toString);
+    }
+
+    assertEquals(first, Files.readString(folder.resolve("certs/ca-first.pem")));
+    assertTrue(said.toString().contains("ca-first.pem instead of"), said::toString);
+  }
+
+  @Test
   void theServersOfARegionMayHaveANameInCommon() throws Exception {
     String cluster = "node --cluster " + folder.resolve("cluster.yaml");
     assertEquals(0, cert(cluster + " --region oregon --host oregon.shop.internal"));

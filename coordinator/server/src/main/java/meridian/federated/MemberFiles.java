@@ -4,6 +4,8 @@ import io.vertx.core.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import meridian.cert.Authority;
@@ -17,13 +19,38 @@ public record MemberFiles(Path folder, String cluster, String member) {
   private static final int AUTHORITY_DAYS = 3_650;
   private static final int CERTIFICATE_DAYS = 365;
   private static final String CLIENT = "admin";
+  private static final String KEY = "member.key";
+  private static final String AUTHORITY = "ca.crt";
+
+  /// A rotation would renew a file that ends in `.crt`.
+  private static final String FIRST_AUTHORITY = "ca-first.pem";
+
+  /// Saves an organization's authority before its first rotation, and returns the copy. The
+  /// federation's hash covers that certificate, so servers and audits need it permanently.
+  ///
+  /// @return empty unless the folder belongs to a member of a federation
+  public static Optional<Path> saveFirstAuthority(Path folder) throws IOException {
+    Path copy = folder.resolve(FIRST_AUTHORITY);
+    if (Files.exists(folder.resolve(KEY)) && Files.notExists(copy)) {
+      Path partial = folder.resolve(FIRST_AUTHORITY + ".tmp");
+      Files.write(
+          partial,
+          Files.readAllBytes(folder.resolve(AUTHORITY)),
+          StandardOpenOption.CREATE,
+          StandardOpenOption.TRUNCATE_EXISTING,
+          StandardOpenOption.SYNC);
+      Files.move(partial, copy, StandardCopyOption.ATOMIC_MOVE);
+      KeyFile.syncFolder(folder);
+    }
+    return Optional.of(copy).filter(Files::exists);
+  }
 
   public Path keyFile() {
-    return folder.resolve("member.key");
+    return folder.resolve(KEY);
   }
 
   public Path authorityFile() {
-    return folder.resolve("ca.crt");
+    return folder.resolve(AUTHORITY);
   }
 
   /// A value for a client's `--tls`.
