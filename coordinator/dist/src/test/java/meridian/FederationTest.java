@@ -1,14 +1,20 @@
 package meridian;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +29,7 @@ import meridian.client.From;
 import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.client.PermanentException;
+import meridian.client.ReadOptions;
 import meridian.dev.DevFederation;
 import meridian.dev.FederationPlan;
 import meridian.exit.ExitCode;
@@ -30,12 +37,16 @@ import meridian.federation.block.Evidence;
 import meridian.federation.block.EvidenceFile;
 import meridian.federation.node.ByzantineFault;
 import meridian.federation.node.ServerIdentity;
+import meridian.gateway.access.Callers;
+import meridian.gateway.access.MessageBudget;
+import meridian.kv.KeyValueServer;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.TxnId;
 import meridian.model.Value;
+import meridian.net.HostPort;
 import meridian.program.Program;
 import meridian.program.Syntax;
 import meridian.tls.TlsFiles;
@@ -116,6 +127,9 @@ class FederationTest {
           add ("balance/" ++ to) amount
         }
         """);
+    Files.writeString(
+        folder.resolve("submit.txt"),
+        "submit(body text) { add \"job\" 1; put (\"job/\" ++ get \"job\") body }");
     writeClusterFile("cluster.yaml");
   }
 
@@ -125,7 +139,7 @@ class FederationTest {
         """
         cluster: trade
         shards: {split: [balance/org2]}
-        federation: {members: %s, procedures: [{file: pay.txt, write: [balance/]}]}
+        federation: {members: %s, procedures: [{file: pay.txt, write: [balance/]}, {file: submit.txt, write: [job]}]}
         nodes: %s
         """
             .formatted(members, nodes));
@@ -141,6 +155,7 @@ class FederationTest {
       pay(first, "org1");
       refusals(first);
       commands(federation);
+      gateway(first);
       equivocation(federation, first);
       federation.kill(THIRD);
       federation.start(THIRD);
@@ -242,6 +257,7 @@ class FederationTest {
     refused(unsupported, () -> first.put(OWN, Value.EMPTY, Duration.ofMinutes(1)));
     refused(unsupported, () -> first.leases().grant(Duration.ofMinutes(1)));
     refused(unsupported, () -> first.deleteRange(KeyRange.prefix(OWN)));
+    refused(unsupported, () -> first.get(OWN, ReadOptions.NOW));
     refused(unsupported, () -> first.watch(KeyRange.ALL, From.now()));
     refused(unsupported, () -> first.procedures().remove("pay"));
     refused(unsupported, () -> first.changeAccess("ada", List.of()));
@@ -282,6 +298,16 @@ class FederationTest {
         folder.resolve("backup"),
         "--under",
         "org2/");
+    Path rows = Files.writeString(folder.resolve("rows.csv"), "key,value\norg2/a,1\n");
+    String denied =
+        at(
+            federation,
+            FIRST,
+            ExitCode.of(ErrorReason.PERMISSION_DENIED),
+            "import --connect",
+            "--from",
+            rows);
+    assertFalse(denied.contains("imported 1"), denied);
     // This client trusts the server, but its own certificate is from another member's authority.
     var foreign =
         TlsFiles.of(
@@ -294,6 +320,32 @@ class FederationTest {
         federation.cluster().nodes().getFirst().address(),
         "--tls",
         foreign);
+  }
+
+  /// The keys of this procedure depend on what it reads, and the member may not write them.
+  private static void gateway(Database first) throws Exception {
+    Vertx vertx = Vertx.vertx();
+    var options =
+        new KeyValueServer.Options(new HostPort("127.0.0.1", 0), Optional.empty(), List.of());
+    try (var callers = new Callers((_, _) -> first.newSession());
+        var server = KeyValueServer.start(vertx, options, callers, MessageBudget.ofHeap());
+        var client = HttpClient.newHttpClient()) {
+      contains(
+          "request ids are not supported", submit(client, server, JsonObject.of("requestId", "1")));
+      contains("\"version\"", submit(client, server, JsonObject.of()));
+      assertEquals(Optional.of(Value.utf8("x")), first.get(Key.utf8("job/1")));
+    } finally {
+      vertx.close().await();
+    }
+  }
+
+  private static String submit(HttpClient client, KeyValueServer server, JsonObject call)
+      throws Exception {
+    call.put("procedure", "submit").put("arguments", Map.of("body", "x")).put("timeout", "50s");
+    var request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/v1/call"))
+            .POST(HttpRequest.BodyPublishers.ofString(call.encode()));
+    return client.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
   }
 
   private String offline(int exitCode, String command, Object... more) {

@@ -16,10 +16,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.LocalPrograms;
+import meridian.client.PermanentException;
 import meridian.client.Result;
 import meridian.client.Returned;
 import meridian.client.Tokens;
 import meridian.client.Transaction;
+import meridian.model.ErrorReason;
 import meridian.model.Limits;
 import meridian.model.Outcome;
 import meridian.model.Timestamp;
@@ -127,7 +129,15 @@ record Writes(Database db, String user) {
   /// A program whose keys depend on what it reads runs here, where each key can be checked.
   private Written execute(ProgramCall call, Function<Returned, Message> respond) {
     if (call.mayStray()) {
-      return transact(tx -> respond.apply(LocalPrograms.run(tx, call, Mutation::checkWritable)));
+      try {
+        return transact(tx -> respond.apply(LocalPrograms.run(tx, call, Mutation::checkWritable)));
+      } catch (PermanentException refused) {
+        // An agreed procedure has its own rights only if the replicas run it.
+        if (refused.errorReason() != ErrorReason.PERMISSION_DENIED
+            || !db.procedures().haveOwnRights()) {
+          throw refused;
+        }
+      }
     }
     call.footprint().writes().forEach(Mutation::checkWritable);
     Result<Returned> result = db.execute(call.program(), call.arguments());

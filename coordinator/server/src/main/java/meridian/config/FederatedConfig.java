@@ -30,6 +30,8 @@ public record FederatedConfig(
   public static final String FIRST_CLUSTER = "first-cluster";
   public static final String PEER_LISTEN = "peer-listen";
   public static final String FAULT = "byzantine-fault";
+  public static final String JOIN_REFUSAL =
+      "not supported in a federation: use `meridian federation rekey` or `approve`";
 
   /// Empty for an ordinary cluster, and after a complaint.
   static Optional<FederatedConfig> read(
@@ -95,13 +97,12 @@ public record FederatedConfig(
       top.complain(
           FIRST_CLUSTER, "expected the same cluster name and shards as in the cluster file");
     }
-    Stream.of(JoinKeys.JOIN, JoinKeys.REPLACES)
-        .filter(top::has)
-        .forEach(
-            key ->
-                top.complain(
-                    key,
-                    "not supported in a federation: use `meridian federation rekey` or `approve`"));
+    for (String key : List.of(JoinKeys.JOIN, JoinKeys.REPLACES)) {
+      if (top.has(key)) {
+        top.text(key, ""); // An unread key would also be reported as unknown.
+        top.complain(key, JOIN_REFUSAL);
+      }
+    }
     if (faultFile.isPresent() && !isOnLoopback) {
       top.complain(FAULT, "Byzantine faults are for testing: listen on loopback, or omit this key");
     }

@@ -99,9 +99,14 @@ public record FederatedDirectory(
     }
   }
 
+  /// Whether a directory was created for a federated server.
+  public static boolean exists(Path data) {
+    return Files.exists(data.resolve(KEY)) && Files.exists(data.resolve(FEDERATIONS));
+  }
+
   /// Reads the server's key.
   public static Signer signer(Path data) throws IOException {
-    if (Files.notExists(data.resolve(KEY)) || Files.notExists(data.resolve(FEDERATIONS))) {
+    if (!exists(data)) {
       throw new StoreUnusable(
           data
               + " is not the data directory of a federated server. Create one with `meridian federation init`, or replace a lost one with `meridian federation rekey`.");
@@ -142,7 +147,7 @@ public record FederatedDirectory(
         }
       } else if (!DataDirectory.isUnused(data.resolve(used, STORES))) {
         throw new StoreUnusable(
-            "%s belongs to federation %s, but the cluster file describes %s. Start with the original file as --cluster or --first-cluster, and make changes with `meridian federation approve`."
+            "%s belongs to federation %s, but the cluster file describes %s. Start with the original file as --cluster or --first-cluster, and make changes with `meridian federation approve`. The procedure and authority files that it names must also be the original ones; `meridian cert rotate` saves the authority as ca-first.pem."
                 .formatted(data, used, name));
       }
     }

@@ -223,6 +223,7 @@ public final class FederatedServer implements AutoCloseable {
         address,
         onLoop(() -> peerPort.start(address, peersOfAll(access.view().peerConfigurations()))));
     server.sendEnvelopesThrough(peerPort);
+    server.admission((_, _) -> Future.failedFuture("--join is " + FederatedConfig.JOIN_REFUSAL));
     dialOwnServers(identity.member());
     long timer = server.loop().setPeriodic(FOLLOW_MILLIS, _ -> followConfiguration());
     closers.push(() -> vertx.cancelTimer(timer));

@@ -17,6 +17,7 @@ import meridian.config.NodeConfig;
 import meridian.config.Overlay;
 import meridian.config.Section;
 import meridian.config.TlsConfig;
+import meridian.federated.FederatedDirectory;
 import meridian.host.HostedNode;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -108,8 +109,10 @@ public record Joining(
   /// Whether [#joinIfTold] would ask a cluster to let this server in.
   public static boolean isDue(Overlay told) throws BadConfig {
     Section top = new Section(told.merged(KEYS), new ArrayList<>());
+    Optional<Path> data = top.path("data", "a server requires a data directory");
     return top.has(JoinKeys.JOIN)
-        && top.path("data", "a server requires a data directory").flatMap(Joined::of).isEmpty()
+        && data.filter(FederatedDirectory::exists).isEmpty()
+        && data.flatMap(Joined::of).isEmpty()
         && (!NodeConfig.isSelfReplacingFounder(told)
             || mustBeReplaced(NodeConfig.server(told), top));
   }

@@ -1,6 +1,7 @@
 package meridian.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,8 +15,10 @@ import meridian.cert.Authority;
 import meridian.chain.Ed25519Signer;
 import meridian.chain.Hash;
 import meridian.chain.PublicKey;
+import meridian.federated.FederatedDirectory;
 import meridian.model.Key;
 import meridian.net.HostPort;
+import meridian.server.Joining;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +56,18 @@ class FederationSectionTest {
     String complaints =
         assertThrows(BadConfig.class, () -> read(cluster, more)).complaints().toString();
     assertTrue(complaints.contains(expected), complaints);
+  }
+
+  @Test
+  void joiningIsRefusedBeforeAnyServerIsAsked() throws Exception {
+    FederatedDirectory.create(folder.resolve("n1"));
+    List<String> complaints =
+        assertThrows(BadConfig.class, () -> read(cluster(), "join: '127.0.0.1:7102'")).complaints();
+
+    assertEquals(1, complaints.size(), complaints::toString);
+    assertTrue(complaints.getFirst().contains("not supported in a federation"));
+    assertFalse(
+        Joining.isDue(new Overlay(Optional.of(folder.resolve("node.yaml")), Map.of(), Map.of())));
   }
 
   @Test

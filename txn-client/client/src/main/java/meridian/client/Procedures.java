@@ -87,4 +87,9 @@ public final class Procedures {
   private List<Signature> take(String name, int version) {
     return driver.await(true, done -> stored.remove(name, version, timeoutMicros, done));
   }
+
+  /// Returns whether procedures may write keys that their caller may not, as in a federation.
+  public boolean haveOwnRights() {
+    return driver.tell(Session::isOnFederation);
+  }
 }

@@ -381,6 +381,11 @@ public final class Session {
     return memory.seen();
   }
 
+  /// Whether a server of a federation has answered.
+  public boolean isOnFederation() {
+    return organization != 0;
+  }
+
   /// Whether its only address is a learner.
   public boolean isOnLearner() {
     return requests.endpoints().isLoneLearner();

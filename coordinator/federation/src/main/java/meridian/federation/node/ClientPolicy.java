@@ -19,6 +19,7 @@ import meridian.model.Write;
 import meridian.program.Procedure;
 import meridian.rights.Gate;
 import meridian.txn.ClientMessage;
+import meridian.txn.Reading;
 
 /// Refuses at once what the replicas would refuse or a federation lacks, and serves the procedures
 /// of one configuration. Replicas do not rely on it.
@@ -55,6 +56,8 @@ final class ClientPolicy implements Gate {
       case ClientMessage.Execute execute ->
           invalidId(execute.txn()).or(() -> denial(rights.refusal(member, execute.call())));
       case ClientMessage.Resolve resolve -> invalidId(resolve.token().txn());
+      case ClientMessage.Read read when read.mode() == Reading.Mode.NOW ->
+          unsupported("reads by the clock", "use a strict read");
       case ClientMessage.Poll _, ClientMessage.FeedRequest _ ->
           unsupported("watches and change feeds", "read the keys periodically");
       case ClientMessage.ChangeAccess _ ->
@@ -78,10 +81,13 @@ final class ClientPolicy implements Gate {
   }
 
   private Optional<Complaint> forbidden(List<Write> writes) {
+    // Checked first: a request id also costs a procedure its rights, and the denial would hide why.
     for (Write write : writes) {
       if (write.key().startsWith(UserSpace.RECEIPTS.root())) {
         return unsupported("request ids", "omit the id, and make retries safe with a condition");
       }
+    }
+    for (Write write : writes) {
       if (write.setsLifetime() || LeaseSpace.contains(write.key())) {
         return withoutExpiry();
       }
