@@ -177,10 +177,7 @@ public final class VoteReads {
               return room.isEnough();
             });
         if (!room.isEnough()) {
-          KeyRange none = KeyRange.of(read.range().start(), read.range().start());
-          var more =
-              new Reading.Page(shard, generation, slot, none, List.of(), Optional.of(read.range()));
-          return Optional.of(new Found(List.of(more), Timestamp.ZERO));
+          return Optional.of(declined(shard, generation, slot, read.range()));
         }
         for (Version version : found.values()) {
           deletion = version.value().isEmpty() ? Timestamp.max(deletion, version.ts()) : deletion;
@@ -190,6 +187,13 @@ public final class VoteReads {
       }
     }
     return pages.isEmpty() ? Optional.empty() : Optional.of(new Found(pages, deletion));
+  }
+
+  /// Tells the coordinator to read without votes.
+  public static Found declined(ShardId shard, int generation, long slot, KeyRange range) {
+    KeyRange none = KeyRange.of(range.start(), range.start());
+    var more = new Reading.Page(shard, generation, slot, none, List.of(), Optional.of(range));
+    return new Found(List.of(more), Timestamp.ZERO);
   }
 
   private static List<Reading.Row> rows(NavigableMap<Key, Version> found) {

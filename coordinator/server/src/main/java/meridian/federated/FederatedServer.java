@@ -318,6 +318,12 @@ public final class FederatedServer implements AutoCloseable {
                                   + " is not on this server: ask "
                                   + identity.member().serverOf(shard).id()));
           Agreement agreement = replica.agreement();
+          if (!replica.isAvailable() || !agreement.isVoting()) {
+            throw new IllegalArgumentException(
+                "this server does not vote in "
+                    + shard
+                    + " now: repeat the command when `meridian federation status` reports it as healthy");
+          }
           NodeId leader = agreement.leader();
           replica.depose(now, out);
           return "%s asks to replace %s as leader of %s; that takes %d members"

@@ -61,7 +61,7 @@ public interface Application {
   /// member, and the oldest decision and fence. An item stays listed until it is applied (rule V3).
   List<Hash> awaited(Now now);
 
-  /// Sends an awaited item to all replicas, since the leader may not have it.
+  /// Passes an awaited item on, since the leader may not have it.
   void forward(Hash awaited);
 
   /// Reports a new view, whose leader may lack the waiting requests.

@@ -41,6 +41,11 @@ final class CatchUp {
 
     long askAtMicros;
     long servedUntilMicros;
+
+    /// The fetch whose replies `copies` counts.
+    Optional<AgreementMessage> lastFetch = Optional.empty();
+
+    ResendPacer copies = new ResendPacer();
   }
 
   private final ReplicaState state;
@@ -136,7 +141,7 @@ final class CatchUp {
       }
       chain.add(next.get());
     }
-    reply(to, new ChainReply(chain), bytes, now);
+    reply(to, new FetchChain(first), new ChainReply(chain), bytes, now);
   }
 
   void serveBlock(NodeId to, Hash hash, Now now) {
@@ -144,7 +149,9 @@ final class CatchUp {
       state
           .blocks()
           .find(hash)
-          .ifPresent(block -> reply(to, new BlockReply(block), block.sizeBytes(), now));
+          .ifPresent(
+              block ->
+                  reply(to, new FetchBlock(hash), new BlockReply(block), block.sizeBytes(), now));
     }
   }
 
@@ -152,13 +159,20 @@ final class CatchUp {
     return peer(replica).servedUntilMicros < now.monotonicMicros() + BURST_MICROS;
   }
 
-  private void reply(NodeId to, AgreementMessage reply, long bytes, Now now) {
+  private void reply(
+      NodeId to, AgreementMessage fetch, AgreementMessage reply, long bytes, Now now) {
     Peer peer = peer(to);
     peer.servedUntilMicros =
         Math.max(peer.servedUntilMicros, now.monotonicMicros())
             + REPLY_MICROS
             + bytes / BYTES_PER_MICRO;
-    peers.send(to, reply);
+    if (!peer.lastFetch.equals(Optional.of(fetch))) {
+      peer.lastFetch = Optional.of(fetch);
+      peer.copies = new ResendPacer();
+    }
+    if (peer.copies.tryAcquire(bytes, now)) {
+      peers.send(to, reply);
+    }
   }
 
   private Peer peer(NodeId replica) {

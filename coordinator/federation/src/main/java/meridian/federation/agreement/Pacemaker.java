@@ -85,7 +85,7 @@ final class Pacemaker {
 
   /// A view that ends with its first timeout suggests that the timeout is too short. The margin
   /// covers replicas whose own timeouts expired a little earlier or later. On a slow network the
-  /// requests take longer than that, so a new-view block that was late also counts.
+  /// requests take longer than that, so a stall that began that early also counts.
   private void backOff(Now now) {
     long age = now.monotonicMicros() - enteredAtMicros;
     if (timedView.round() > 0
@@ -104,7 +104,8 @@ final class Pacemaker {
     long age = now.monotonicMicros() - enteredAtMicros;
     long lagMillis = now.wallMicros() / 1_000 - state.blocks().applied().header().time().millis();
     boolean isStalled = age > timeoutMicros && lagMillis > timeoutMicros / 1_000;
-    hasStalledEarly = isStalled && (hasStalledEarly || !state.isEstablished());
+    hasStalledEarly =
+        isStalled && (hasStalledEarly || !state.isEstablished() || age < 2 * timeoutMicros);
     boolean isCensoring = longestWaitMicros(now) > timeoutMicros;
     if (isStalled || isCensoring || peers.hasLeaderEquivocated()) {
       requestNextView(now);

@@ -51,6 +51,10 @@ final class VoteTally {
     if (old != null && old.signed().vote().contradicts(vote)) {
       peers.examine(
           signed.signer(), new Evidence(state.committee().shard(), old.signed(), signed), now);
+      if (isVerified && !old.isVerified()) {
+        // A forgery that stayed here would invalidate all evidence for this height.
+        votes.put(signed.signer(), new Entry(signed, true));
+      }
     } else if (old == null
         || supersedes(vote.view(), old.signed().vote().view())
         || (isVerified && vote.equals(old.signed().vote()))) {

@@ -26,6 +26,7 @@ final class Voter {
   private static final class Slot {
     final Block block;
     final SignedVote prepare;
+    final ResendPacer copies = new ResendPacer();
 
     /// Lost in a restart.
     Optional<PrePrepare> proposal = Optional.empty();
@@ -139,7 +140,6 @@ final class Voter {
     slots.values().removeIf(slot -> !isLive(slot));
     for (Slot slot : slots.values()) {
       if (now.monotonicMicros() >= slot.resendAtMicros) {
-        // A slow link must not fill up with copies of a large block.
         slot.resendDelayMicros = Math.min(2 * slot.resendDelayMicros, 8 * RESEND_MICROS);
         sendVotes(slot, now);
       }
@@ -160,11 +160,12 @@ final class Voter {
       PrePrepare proposal =
           slot.proposal.orElse(
               new PrePrepare(vote.view(), slot.block, slot.prepare.signature(), List.of()));
+      boolean isBlockDue = slot.copies.tryAcquire(slot.block.sizeBytes(), now);
       for (NodeId replica : state.committee().replicas()) {
         if (!replica.equals(state.self())) {
           peers.send(
               replica,
-              prepares.has(replica, vote)
+              prepares.has(replica, vote) || !isBlockDue
                   ? new Prepare(slot.prepare, proposal.signature())
                   : proposal);
         }

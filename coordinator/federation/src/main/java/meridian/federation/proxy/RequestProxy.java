@@ -39,7 +39,7 @@ public final class RequestProxy {
   public RequestProxy(FederatedReplica replica, int member, NodeId self, RandomGenerator random) {
     this.replica = replica;
     this.ballot = new Ballot(1, self);
-    this.votes = new VoteProxy(replica, member, ballot);
+    this.votes = new VoteProxy(replica, member, ballot, this::reads);
     long incarnation = random.nextLong(Long.MAX_VALUE / 2);
     this.quorum = new HeightQuorum(incarnation);
     this.readVotes = new ReadVotes(replica, member, incarnation);

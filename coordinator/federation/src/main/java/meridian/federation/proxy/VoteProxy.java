@@ -8,11 +8,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.TxnStatus;
 import meridian.federation.entry.MemberIds;
 import meridian.federation.entry.Request;
+import meridian.federation.entry.TxnFormats;
 import meridian.federation.replica.FederatedReplica;
 import meridian.log.Ballot;
 import meridian.log.Command;
@@ -50,6 +52,10 @@ final class VoteProxy {
   private final ShardId shard;
   private final int member;
   private final Ballot ballot;
+
+  /// Has the budget for the replies of a turn.
+  private final Supplier<ReadProxy> reads;
+
   private final Map<TxnId, Map<NodeId, Waiter>> waiters = new LinkedHashMap<>();
 
   /// Why awaited transactions were cancelled. Their clients would otherwise retry in vain.
@@ -57,7 +63,8 @@ final class VoteProxy {
 
   private FormerIds formerIds = new FormerIds(List.of());
 
-  VoteProxy(FederatedReplica replica, int member, Ballot ballot) {
+  VoteProxy(FederatedReplica replica, int member, Ballot ballot, Supplier<ReadProxy> reads) {
+    this.reads = reads;
     this.replica = replica;
     this.shard = replica.state().shard();
     this.member = member;
@@ -82,7 +89,10 @@ final class VoteProxy {
   /// An earlier copy of the request may still commit, so even a permanent refusal needs a logged
   /// NO.
   private void refused(TxnPart part, AbortReason refusal, NodeId from, Now now, Effects out) {
-    if (refusal.kind() == AbortReason.Kind.INVALID) {
+    if (part.participants().size() > TxnFormats.PARTICIPANTS_MAX) {
+      // No block can hold a copy of it, or its cancellation.
+      tell(part.txn(), new TxnStatus.Settled(new Decision.Abort(refusal)), out);
+    } else if (refusal.kind() == AbortReason.Kind.INVALID) {
       refusals.put(part.txn(), refusal);
       cancel(part.txn(), part.participants(), now);
     } else {
@@ -229,9 +239,17 @@ final class VoteProxy {
       return;
     }
     var found =
-        VoteReads.read(
-                shard, RequestProxy.GENERATION, prepared.slot(), part, new Tail(replica.state()))
-            .orElseThrow();
+        reads.get().hasRoom()
+            ? VoteReads.read(
+                    shard,
+                    RequestProxy.GENERATION,
+                    prepared.slot(),
+                    part,
+                    new Tail(replica.state()))
+                .orElseThrow()
+            : VoteReads.declined(
+                shard, RequestProxy.GENERATION, prepared.slot(), part.reads().getFirst().range());
+    reads.get().served(found.pages());
     out.send(
         coordinator,
         new CoordinatorMessage.ReadAtVote(

@@ -8,6 +8,7 @@ import java.util.Optional;
 import meridian.chain.Hash;
 import meridian.federation.entry.Request;
 import meridian.federation.entry.SignedRequest;
+import meridian.federation.entry.Submission;
 import meridian.federation.validate.Validator;
 import meridian.model.AbortReason;
 import meridian.model.NodeId;
@@ -19,6 +20,7 @@ import meridian.storage.Tables;
 /// Signs this server's requests in batches, and sends them to the leader until they are applied.
 final class OwnRequests {
   private static final long RESEND_MICROS = 500_000;
+  private static final long RESEND_BYTES_MAX = 128 * 1024;
   private static final long RENEW_MICROS = 15_000_000;
 
   private final Validator validator;
@@ -107,7 +109,11 @@ final class OwnRequests {
               host.self(),
               host.signer()));
     }
-    signed.forEach(one -> pool.add(one, sizeBytes(one.request()), queue(), now));
+    for (SignedRequest one : signed) {
+      var item = new SubmissionQueue.Item(one, sizeBytes(one.request()), now);
+      var _ = item.trySend(leader, now); // The first copy is always allowed.
+      pool.add(item, queue());
+    }
     host.send(List.of(leader), false, signed);
     unsigned.clear();
     unsignedBytes = 0;
@@ -129,17 +135,28 @@ final class OwnRequests {
               item ->
                   item.submission instanceof SignedRequest signed
                       && SubmissionPool.isEarly(signed.request(), now));
-      long cutoff = now.monotonicMicros() - RESEND_MICROS;
-      host.send(
-          List.of(leader),
-          false,
-          queue().items().stream()
-              .filter(item -> hasNewLeader || (item.isOpen() && item.sinceMicros < cutoff))
-              .map(item -> item.submission)
-              .toList());
+      host.send(List.of(leader), false, takeOverdue(leader, now));
       hasNewLeader = false;
       resendAtMicros = now.monotonicMicros() + RESEND_MICROS;
     }
+  }
+
+  /// The same leader gets only the oldest requests again, since all may be in transit (rule V5).
+  private List<Submission> takeOverdue(NodeId leader, Now now) {
+    long cutoff = now.monotonicMicros() - RESEND_MICROS;
+    List<Submission> overdue = new ArrayList<>();
+    long bytes = 0;
+    for (SubmissionQueue.Item item : queue().items()) {
+      boolean isDue =
+          hasNewLeader || (item.isOpen() && item.sinceMicros < cutoff && bytes < RESEND_BYTES_MAX);
+      if (isDue) {
+        bytes += item.bytes;
+        if (item.trySend(leader, now)) {
+          overdue.add(item.submission);
+        }
+      }
+    }
+    return overdue;
   }
 
   private void renewClaim(Now now) {

@@ -70,7 +70,15 @@ final class RunningReplica {
             host.self(),
             host.signer(),
             validator.applied().head(),
-            new ShardApplication(validator, pool, own, fastPath.voter(), keeper, host, this::apply),
+            new ShardApplication(
+                validator,
+                pool,
+                own,
+                fastPath.voter(),
+                keeper,
+                host,
+                () -> agreement().leader(),
+                this::apply),
             host,
             budget.blocks());
   }

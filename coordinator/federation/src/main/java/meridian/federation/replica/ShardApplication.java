@@ -1,8 +1,10 @@
 package meridian.federation.replica;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import meridian.chain.Hash;
 import meridian.chain.InvalidChain;
 import meridian.federation.agreement.Application;
@@ -12,6 +14,7 @@ import meridian.federation.block.CommittedBlock;
 import meridian.federation.block.Contents;
 import meridian.federation.block.Header;
 import meridian.federation.entry.Approval;
+import meridian.federation.entry.Request;
 import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.Submission;
 import meridian.federation.fast.Adoption;
@@ -19,6 +22,7 @@ import meridian.federation.fast.FastVoter;
 import meridian.federation.membership.View;
 import meridian.federation.validate.BlockBuilder;
 import meridian.federation.validate.Validator;
+import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.node.Now;
@@ -38,6 +42,7 @@ final class ShardApplication implements Application {
   private final FastVoter fastVoter;
   private final StateKeeper keeper;
   private final ReplicaHost host;
+  private final Supplier<NodeId> leader;
   private final BiConsumer<CommittedBlock, ChainHead> applier;
   private long retryAtMicros;
   private boolean wasLastFull;
@@ -49,6 +54,7 @@ final class ShardApplication implements Application {
       FastVoter fastVoter,
       StateKeeper keeper,
       ReplicaHost host,
+      Supplier<NodeId> leader,
       BiConsumer<CommittedBlock, ChainHead> applier) {
     this.validator = validator;
     this.pool = pool;
@@ -56,6 +62,7 @@ final class ShardApplication implements Application {
     this.fastVoter = fastVoter;
     this.keeper = keeper;
     this.host = host;
+    this.leader = leader;
     this.applier = applier;
   }
 
@@ -121,9 +128,21 @@ final class ShardApplication implements Application {
 
   @Override
   public void forward(Hash awaited) {
-    List<Submission> found = pool.find(awaited).stream().toList();
-    host.send(
-        validator.admission().committee().replicas(), found.stream().noneMatch(this::isOwn), found);
+    pool.owed(awaited).ifPresent(this::forward);
+  }
+
+  /// Another member's part goes only to the leader: an honest member sends it to all (rule V5).
+  private void forward(SubmissionQueue.Item item) {
+    boolean isForeign = !isOwn(item.submission);
+    boolean isPart =
+        item.submission instanceof SignedRequest signed && signed.request() instanceof Request.Vote;
+    List<NodeId> receivers =
+        new ArrayList<>(
+            isForeign && isPart
+                ? List.of(leader.get())
+                : validator.admission().committee().replicas());
+    receivers.removeIf(receiver -> !item.trySend(receiver, host.now()));
+    host.send(receivers, isForeign, List.of(item.submission));
   }
 
   /// A member's own submissions go to the queue of its requests. A faulty leader can keep the queue

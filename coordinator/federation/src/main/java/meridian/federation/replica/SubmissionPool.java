@@ -79,6 +79,9 @@ final class SubmissionPool {
   }
 
   private void receive(Submission submission, long bytes, SubmissionQueue queue, Now now) {
+    if (queue.get(submission.id()).isPresent()) {
+      return;
+    }
     Formats.require(validator.admission().admits(submission), "a submission is not admissible");
     if (!(submission instanceof SignedRequest signed && isEarly(signed.request(), now))) {
       add(submission, bytes, queue, now);
@@ -98,7 +101,11 @@ final class SubmissionPool {
   }
 
   void add(Submission submission, long bytes, SubmissionQueue queue, Now now) {
-    queue.add(new SubmissionQueue.Item(submission, bytes, now));
+    add(new SubmissionQueue.Item(submission, bytes, now), queue);
+  }
+
+  void add(SubmissionQueue.Item item, SubmissionQueue queue) {
+    queue.add(item);
     hasChanged = true;
   }
 
@@ -148,11 +155,11 @@ final class SubmissionPool {
   }
 
   Optional<Submission> find(Hash id) {
-    return queues()
-        .flatMap(queue -> queue.get(id).stream())
-        .filter(this::isOwed)
-        .map(item -> item.submission)
-        .findFirst();
+    return owed(id).map(item -> item.submission);
+  }
+
+  Optional<SubmissionQueue.Item> owed(Hash id) {
+    return queues().flatMap(queue -> queue.get(id).stream()).filter(this::isOwed).findFirst();
   }
 
   void applied(Header header) {
@@ -163,6 +170,14 @@ final class SubmissionPool {
       queues().forEach(queue -> queue.removeIf(item -> !admission.admits(item.submission)));
     }
     queues().forEach(queue -> queue.sweep(validator));
+    forwarded.values().forEach(queue -> queue.removeIf(this::isBlockedRequest));
+  }
+
+  /// It would take the room of what its forwarder is timing, and is forwarded again once it is
+  /// ready (rule V3).
+  private boolean isBlockedRequest(SubmissionQueue.Item item) {
+    return item.submission instanceof SignedRequest
+        && validator.eligibility(item.submission) == Eligibility.NOT_YET;
   }
 
   void clear() {

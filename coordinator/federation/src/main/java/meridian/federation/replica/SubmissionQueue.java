@@ -5,8 +5,10 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import meridian.chain.Hash;
+import meridian.federation.agreement.ResendPacer;
 import meridian.federation.entry.ProvenReceipt;
 import meridian.federation.entry.Request;
 import meridian.federation.entry.SignedRequest;
@@ -14,6 +16,7 @@ import meridian.federation.entry.Submission;
 import meridian.federation.validate.Eligibility;
 import meridian.federation.validate.HeapCost;
 import meridian.federation.validate.Validator;
+import meridian.model.NodeId;
 import meridian.model.TxnPart;
 import meridian.node.Now;
 
@@ -33,7 +36,8 @@ final class SubmissionQueue {
     final Hash id;
     final Submission submission;
     final long sinceMicros;
-    private final long bytes;
+    final long bytes;
+    private final Map<NodeId, ResendPacer> copies = new TreeMap<>();
     private long obsoleteAt = OPEN;
 
     Item(Submission submission, long bytes, Now now) {
@@ -53,6 +57,11 @@ final class SubmissionQueue {
         return OVERHEAD_BYTES + decide.votes().stream().mapToLong(ProvenReceipt::sizeBytes).sum();
       }
       return EXPANSION_MAX * bytes;
+    }
+
+    /// Returns whether a peer may get a copy now, and if so counts it (rule V5).
+    boolean trySend(NodeId peer, Now now) {
+      return copies.computeIfAbsent(peer, _ -> new ResendPacer()).tryAcquire(bytes, now);
     }
 
     boolean isOpen() {

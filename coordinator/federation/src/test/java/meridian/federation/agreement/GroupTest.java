@@ -160,4 +160,20 @@ class GroupTest {
     group.network = packet -> group.deliver(packet, 2_100);
     assertTrue(commits(3, REQUEST, 120_000));
   }
+
+  @Test
+  void timeoutsAlsoGrowIfOnlyFullBlocksAreSlow() {
+    group.network =
+        packet ->
+            group.deliver(
+                packet,
+                switch (packet.message()) {
+                  case AgreementMessage.PrePrepare proposal
+                      when !proposal.block().entries().isEmpty() ->
+                      6_000;
+                  case Status _ -> 2_500;
+                  default -> 0;
+                });
+    assertTrue(commits(3, REQUEST, 40_000));
+  }
 }

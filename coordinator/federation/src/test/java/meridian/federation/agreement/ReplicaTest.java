@@ -359,4 +359,32 @@ class ReplicaTest {
     replica.sync();
     replica.restart(TestGroup.at(millis));
   }
+
+  @Test
+  void aForgedEarlyVoteHidesNoEquivocation() {
+    Block first = newViewBlock(GENESIS, 1);
+    Block second = GENESIS.child(view(1), true, Timestamp.ZERO, LEFT.contents());
+    Block decoy = GENESIS.child(view(1), true, Timestamp.ZERO, RIGHT.contents());
+    var forged = new SignedVote(vote(2, PREPARE, decoy).vote(), vote(2, PREPARE, LEFT).signature());
+    receive(2, new Prepare(forged, forged.signature()));
+    receive(2, proposal(first, change(1, 1), change(2, 1), change(3, 1)));
+    receive(3, prepare(3, second));
+    assertEquals(List.of(new NodeId(2)), replica.evidence.stream().map(Evidence::culprit).toList());
+  }
+
+  @Test
+  void repeatedFetchesOfALargeBlockGetOneReply() {
+    Block large = block(GENESIS, "x".repeat(500_000));
+    assertTrue(prepares(large));
+    fetchTwice(new AgreementMessage.FetchBlock(large.header().hash()));
+    assertEquals(1, sent(AgreementMessage.BlockReply.class).size());
+    receive(1, Script.chain(large, certificate(COMMIT, large, 1, 2, 3)));
+    fetchTwice(new AgreementMessage.FetchChain(1));
+    assertEquals(1, sent(AgreementMessage.ChainReply.class).size());
+  }
+
+  private void fetchTwice(AgreementMessage fetch) {
+    replica.agreement.receive(new NodeId(2), fetch, TestGroup.at(millis));
+    replica.agreement.receive(new NodeId(2), fetch, TestGroup.at(millis + 400));
+  }
 }

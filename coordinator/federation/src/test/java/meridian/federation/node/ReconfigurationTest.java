@@ -252,4 +252,16 @@ class ReconfigurationTest {
     federation.run(6_000);
     assertServes(5);
   }
+
+  @Test
+  void oneHonestPeerTellsAServerOfTheKeyChangeThatItMissed() {
+    federation.machine(3).crash();
+    submit(Rekey.sign(domain(), new NodeId(4), signer(14), federation.now(), memberSigner(4)));
+    federation.run(300);
+    federation.machine(4).crash();
+    federation.lie(2, ByzantineFault.SILENT);
+    federation.machine(3).boot();
+    federation.run(1_000);
+    assertEquals(1, federation.node(3).configuration().number());
+  }
 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import meridian.chain.Encoder;
+import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.federation.entry.Approval;
 import meridian.federation.entry.ConfigurationChange;
@@ -37,6 +38,7 @@ import meridian.node.Input;
 import meridian.node.Now;
 import meridian.node.Stamp;
 import meridian.program.ProgramCall;
+import meridian.sim.Observer;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
 import org.junit.jupiter.api.Test;
@@ -230,5 +232,48 @@ class RequestProxyTest {
             .submit(new Request.Vote(part), new Now(0, 1_000 * wrong.millis()))
             .isEmpty());
     federation.put(1, "new", "a");
+  }
+
+  @Test
+  void aTransactionOfTooManyShardsIsInvalid() {
+    NodeId self = new NodeId(1);
+    var proxy =
+        new RequestProxy(
+            federation.node(1).replica(SHARD).orElseThrow(), 1, self, new SplittableRandom(1));
+    List<ShardId> shards = IntStream.rangeClosed(1, 257).mapToObj(ShardId::new).toList();
+    var part = TestParts.part(federation.newTxn(), SHARD, shards, List.of(), List.of());
+    var out = new Effects();
+    proxy.on(new ParticipantMessage.PrepareTxn(part), self, new Now(0, 0), out);
+    String sent = List.of(out.sendsAhead(), out.sends()).toString();
+    assertTrue(sent.contains("Settled") && sent.contains("more than 256 shards"), sent);
+  }
+
+  @Test
+  void strictReadsOfSeveralShardsShareTheBudgetOfATurn() {
+    federation.put(1, "x".repeat(400_000), "a");
+    List<Reading.Row> withVotes = new ArrayList<>();
+    List<Long> answered = new ArrayList<>();
+    federation
+        .world()
+        .observe(
+            new Observer() {
+              @Override
+              public void sent(NodeId from, NodeId to, Timestamp stamp, Message message) {
+                if (message instanceof CoordinatorMessage.ReadAtVote read) {
+                  read.pages().forEach(page -> withVotes.addAll(page.rows()));
+                } else if (message instanceof ClientMessage.ReadDone done) {
+                  answered.add(done.id());
+                }
+              }
+            });
+    var ranges = List.of(Reading.Range.point(Key.utf8("a")), Reading.Range.point(Key.utf8("z")));
+    for (int id = 1; id <= 30; id++) {
+      send(
+          1,
+          new ClientMessage.Read(-id, ranges, Reading.Mode.STRICT, TIMEOUT_MICROS, Timestamp.ZERO));
+    }
+    federation.run(600);
+    assertEquals(30, answered.size());
+    assertTrue(withVotes.size() < 30, "every vote carried its value");
   }
 }

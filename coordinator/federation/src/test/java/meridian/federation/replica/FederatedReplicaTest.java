@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import meridian.chain.Encoder;
 import meridian.chain.InvalidChain;
+import meridian.federation.agreement.AgreementMessage;
 import meridian.federation.agreement.AgreementMessage.Status;
 import meridian.federation.replica.TestReplicas.Packet;
 import meridian.federation.validate.Mutations;
@@ -266,5 +267,63 @@ class FederatedReplicaTest {
     }
     net.assertEverywhere(5, S2, "y");
     net.assertEverywhere(-5, S1, "b");
+  }
+
+  private static TxnPart large(TxnId txn, int values, int bytes) {
+    return local(
+        txn,
+        List.of(),
+        IntStream.range(0, values)
+            .mapToObj(i -> new Write.Put(Key.utf8("a" + i), Value.wrap(new byte[bytes])))
+            .toArray(Write[]::new));
+  }
+
+  @Test
+  void aForwardedRequestThatMustWaitDeposesNobody() {
+    TxnId batch = net.id(4);
+    net.submit(running(batch, S1, payment("org4", 5)));
+    net.run(50);
+    // The followers forwarded it just before they saw the batch that uses its id.
+    ReplicaMessage blocked = submit(large(batch.nextAttempt(), 3, 700 * 1024), true);
+    ReplicaMessage ready = submit(increment(net.id(4), "a"));
+    net.drops = packet -> packet.from() == 4 && packet.to() == 2;
+    for (int follower : List.of(1, 3)) {
+      net.send(new Packet(follower, 2, blocked));
+      net.send(new Packet(4, follower, ready));
+    }
+    net.run(2_500);
+    assertEquals(0, round());
+    assertEquals(1, number(net.replica(1, S1).state(), "a"));
+  }
+
+  @Test
+  void aLongQueueIsResentInPortions() {
+    net.drops = packet -> packet.message() instanceof ReplicaMessage.Submit;
+    IntStream.range(0, 30).forEach(_ -> net.submit(large(net.id(1), 1, 10_000)));
+    net.submit(increment(net.id(1), "a"));
+    net.run(50);
+    net.drops = _ -> false;
+    net.run(900);
+    net.assertEverywhere(0, S1, "a");
+    net.run(1_000);
+    net.assertEverywhere(1, S1, "a");
+  }
+
+  @Test
+  void aReplicaWhoseLastVoteATransferSkippedVotesWhenItIsNeeded() {
+    net.drops =
+        packet ->
+            packet.to() == 4
+                && packet.message()
+                    instanceof ReplicaMessage.Consensus(_, AgreementMessage.Commit _);
+    net.submit(increment(net.id(1), "a"));
+    net.run(50);
+    net.replica(4, S1).transferState(CONFIGURATION);
+    net.drops = _ -> false;
+    net.run(2_500);
+    net.drops = packet -> packet.from() == 1;
+    net.submit(increment(net.id(3), "a"));
+    net.run(3_000);
+    assertEquals(2, number(net.replica(4, S1).state(), "a"));
   }
 }
