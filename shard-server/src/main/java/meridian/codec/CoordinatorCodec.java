@@ -115,7 +115,7 @@ final class CoordinatorCodec {
     };
   }
 
-  private static void readReply(WireWriter out, ReadReply reply) {
+  static void readReply(WireWriter out, ReadReply reply) {
     shard(out, 1, reply.shard());
     out.number(2, reply.id());
     out.list(3, reply.pages(), ModelCodec::page);
@@ -124,7 +124,7 @@ final class CoordinatorCodec {
     ts(out, 6, reply.deletion());
   }
 
-  private static ReadReply readReply(WireReader in) throws BadMessage {
+  static ReadReply readReply(WireReader in) throws BadMessage {
     return new ReadReply(
         shard(in, 1),
         in.number(2),

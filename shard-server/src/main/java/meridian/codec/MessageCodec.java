@@ -1,6 +1,7 @@
 package meridian.codec;
 
 import meridian.commit.CoordinatorMessage;
+import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.SequencerMessage;
 import meridian.ledger.LedgerMessage;
@@ -19,6 +20,7 @@ import meridian.wire.WireWriter;
 public final class MessageCodec {
   private static final int CLIENT = 9;
   private static final int LEDGER = 80;
+  private static final int LEADERLESS = 95;
 
   private MessageCodec() {}
 
@@ -46,6 +48,8 @@ public final class MessageCodec {
       case SequencerMessage sequencer -> SequencerCodec.write(out, sequencer);
       case LedgerMessage ledger ->
           LedgerCodec.write(out, LEDGER, body -> LedgerCodec.message(body, ledger));
+      case LeaderlessMessage leaderless ->
+          out.message(LEADERLESS, leaderless, LeaderlessCodec::write);
       case ClientMessage client -> out.message(CLIENT, client, ClientCodec::write);
       default -> throw new IllegalArgumentException("not a message of this protocol: " + message);
     }
@@ -60,6 +64,7 @@ public final class MessageCodec {
       case 60, 61, 62 -> SequencerCodec.read(in);
       case 85, 86 -> ServerCodec.read(in);
       case LEDGER -> LedgerCodec.read(in, LEDGER, LedgerCodec::message);
+      case LEADERLESS -> in.message(LEADERLESS, LeaderlessCodec::read);
       case CLIENT -> in.message(CLIENT, ClientCodec::read);
       default -> PaxosCodec.read(in);
     };

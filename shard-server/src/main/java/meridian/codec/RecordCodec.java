@@ -16,6 +16,7 @@ import meridian.log.Command;
 import meridian.log.Configuration;
 import meridian.log.Decision;
 import meridian.log.Electorate;
+import meridian.log.LeaderlessVote;
 import meridian.log.LogEntry;
 import meridian.log.Tentative;
 import meridian.model.ShardId;
@@ -121,11 +122,23 @@ public final class RecordCodec {
 
   static void tentative(WireWriter out, Tentative tentative) {
     out.message(1, tentative.tag(), RecordCodec::ballot);
-    out.message(2, tentative.part(), ModelCodec::part);
+    if (tentative.proposal().isEmpty()) {
+      out.message(2, tentative.part(), ModelCodec::part);
+    } else {
+      out.message(
+          3,
+          new LeaderlessVote(tentative.part(), tentative.proposal().get()),
+          LeaderlessRecordCodec::vote);
+    }
   }
 
   static Tentative tentative(WireReader in) throws BadMessage {
-    return new Tentative(in.message(1, RecordCodec::ballot), in.message(2, ModelCodec::part));
+    Ballot tag = in.message(1, RecordCodec::ballot);
+    if (in.has(2)) {
+      return new Tentative(tag, in.message(2, ModelCodec::part));
+    }
+    LeaderlessVote vote = in.message(3, LeaderlessRecordCodec::vote);
+    return new Tentative(tag, vote.part(), Optional.of(vote.proposal()));
   }
 
   static Electorate electorate(WireReader in, int field) throws BadMessage {
@@ -157,6 +170,7 @@ public final class RecordCodec {
       case Command.Remap remap -> out.message(9, remap.map(), ModelCodec::shardMap);
       case Command.Import piece -> out.message(10, piece, MigrationCodec::piece);
       case Command.Sweep sweep -> out.message(20, sweep, TombstoneCodec::sweep);
+      case Command.OfLeaderless step -> out.message(22, step, LeaderlessRecordCodec::command);
       case Command.OfLedger step ->
           LedgerCodec.write(out, 21, body -> LedgerCodec.command(body, step));
     }
@@ -176,6 +190,7 @@ public final class RecordCodec {
       case 10 -> in.message(10, MigrationCodec::piece);
       case 20 -> in.message(20, TombstoneCodec::sweep);
       case 21 -> LedgerCodec.read(in, 21, LedgerCodec::command);
+      case 22 -> in.message(22, LeaderlessRecordCodec::command);
       default -> throw unknownCase(in);
     };
   }
@@ -374,7 +389,12 @@ public final class RecordCodec {
     out.number(11, tables.wholeFromSlot());
     out.optional(12, tables.map(), ModelCodec::shardMap);
     ts(out, 13, tables.horizon());
-    new TablesEnd(tables.origin(), tables.hasLifetimes(), tables.tombstones(), tables.chain())
+    new TablesEnd(
+            tables.origin(),
+            tables.hasLifetimes(),
+            tables.tombstones(),
+            tables.chain(),
+            tables.leaderless())
         .write(out);
   }
 
@@ -410,7 +430,8 @@ public final class RecordCodec {
         map,
         end.hasLifetimes(),
         end.tombstones(),
-        end.chain());
+        end.chain(),
+        end.leaderless());
   }
 
   private static void prepared(WireWriter out, Tables.Prepared prepared) {

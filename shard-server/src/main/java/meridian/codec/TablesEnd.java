@@ -3,6 +3,7 @@ package meridian.codec;
 import java.util.List;
 import java.util.Optional;
 import meridian.log.Ballot;
+import meridian.log.LeaderlessState;
 import meridian.storage.ChainState;
 import meridian.storage.RangeTombstone;
 import meridian.wire.BadMessage;
@@ -15,9 +16,10 @@ record TablesEnd(
     Ballot origin,
     boolean hasLifetimes,
     List<RangeTombstone> tombstones,
-    Optional<ChainState> chain) {
+    Optional<ChainState> chain,
+    Optional<LeaderlessState> leaderless) {
   void write(WireWriter out) {
-    if (tombstones.isEmpty() && chain.isEmpty()) {
+    if (tombstones.isEmpty() && chain.isEmpty() && leaderless.isEmpty()) {
       out.message(hasLifetimes ? 15 : 14, origin, RecordCodec::ballot);
     } else {
       out.message(20, this, TablesEnd::fields);
@@ -26,10 +28,20 @@ record TablesEnd(
 
   static TablesEnd read(WireReader in) throws BadMessage {
     if (in.has(14)) {
-      return new TablesEnd(in.message(14, RecordCodec::ballot), false, List.of(), Optional.empty());
+      return new TablesEnd(
+          in.message(14, RecordCodec::ballot),
+          false,
+          List.of(),
+          Optional.empty(),
+          Optional.empty());
     }
     return in.has(15)
-        ? new TablesEnd(in.message(15, RecordCodec::ballot), true, List.of(), Optional.empty())
+        ? new TablesEnd(
+            in.message(15, RecordCodec::ballot),
+            true,
+            List.of(),
+            Optional.empty(),
+            Optional.empty())
         : in.message(20, TablesEnd::fields);
   }
 
@@ -38,6 +50,7 @@ record TablesEnd(
     out.flag(2, end.hasLifetimes);
     out.list(3, end.tombstones, TombstoneCodec::tombstone);
     end.chain.ifPresent(chain -> LedgerCodec.write(out, 4, chain::write));
+    out.optional(5, end.leaderless, LeaderlessRecordCodec::state);
   }
 
   private static TablesEnd fields(WireReader in) throws BadMessage {
@@ -45,6 +58,7 @@ record TablesEnd(
         in.message(1, RecordCodec::ballot),
         in.flag(2),
         in.list(3, TombstoneCodec::tombstone),
-        in.has(4) ? Optional.of(LedgerCodec.read(in, 4, ChainState::read)) : Optional.empty());
+        in.has(4) ? Optional.of(LedgerCodec.read(in, 4, ChainState::read)) : Optional.empty(),
+        in.optional(5, LeaderlessRecordCodec::state));
   }
 }

@@ -27,6 +27,7 @@ public record Greeting(
           Feature.REBUILD_MARKS,
           Feature.STATE_BLOCKS,
           Feature.FEEDS,
+          Feature.LEADERLESS,
           Feature.LEADER_GATHERING,
           Feature.IDLE_SHARDS,
           Feature.SEGMENT_LOG,

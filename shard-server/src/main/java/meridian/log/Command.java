@@ -10,13 +10,16 @@ import meridian.model.AbortReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Lifetime;
+import meridian.model.Loops;
 import meridian.model.NodeId;
+import meridian.model.Observed;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
+import meridian.model.Write;
 import meridian.program.Inputs;
 
 /// What a log entry says.
@@ -167,6 +170,70 @@ public sealed interface Command {
 
   /// Changes the chain's signers, unless an earlier entry has begun the same epoch (rule T8).
   record ChangeSigners(Handover handover) implements OfLedger {}
+
+  /// Changes only the [LeaderlessState].
+  sealed interface OfLeaderless extends OfGroup {}
+
+  /// Begins a period in which replicas vote without the leader (rule O10).
+  record BeginLeaderless() implements OfLeaderless {}
+
+  /// Ends the period. All its proven votes precede this entry (rule O9).
+  record EndLeaderless() implements OfLeaderless {}
+
+  /// Ends the claims of a transaction on which the leader has not voted after all.
+  record ReleaseClaims(TxnId txn) implements OfLeaderless {}
+
+  /// Stops the leaderless votes that it covers, and has replicas report those that they hold (rule
+  /// O7).
+  sealed interface Claim extends OfLeaderless {}
+
+  /// Covers an id, and every part that conflicts with these reads and writes.
+  record ClaimTxn(TxnId txn, List<KeyRange> reads, List<KeyRange> writes) implements Claim {
+    private static final long RANGE_OVERHEAD_BYTES = 16;
+
+    public ClaimTxn {
+      reads = List.copyOf(reads);
+      writes = List.copyOf(writes);
+    }
+
+    public static ClaimTxn of(TxnPart part) {
+      return new ClaimTxn(
+          part.txn(),
+          Loops.map(part.reads(), Observed::range),
+          Loops.map(part.writes(), Write::keys));
+    }
+
+    public static ClaimTxn ofId(TxnId txn) {
+      return new ClaimTxn(txn, List.of(), List.of());
+    }
+
+    public boolean hasKeys() {
+      return !reads.isEmpty() || !writes.isEmpty();
+    }
+
+    public long sizeBytes() {
+      return Stream.concat(reads.stream(), writes.stream())
+          .mapToLong(
+              keys ->
+                  RANGE_OVERHEAD_BYTES + keys.start().size() + keys.end().map(Key::size).orElse(0))
+          .sum();
+    }
+  }
+
+  /// Covers every part that a log with these limits could not prepare (rule O14).
+  record ClaimPast(Timestamp closed, Timestamp watermark, long horizonSlot) implements Claim {
+    public static final ClaimPast NONE = new ClaimPast(Timestamp.ZERO, Timestamp.ZERO, 0);
+
+    ClaimPast max(ClaimPast other) {
+      return new ClaimPast(
+          Timestamp.max(closed, other.closed),
+          Timestamp.max(watermark, other.watermark),
+          Math.max(horizonSlot, other.horizonSlot));
+    }
+  }
+
+  /// Covers everything, so that the period can end.
+  record ClaimAll() implements Claim {}
 
   /// The participant's YES: the transaction is prepared here at this timestamp.
   record Prepare(TxnPart part, Timestamp ts) implements Yes {}

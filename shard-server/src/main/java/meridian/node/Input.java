@@ -35,12 +35,14 @@ public sealed interface Input {
   /// @param leading what operators have said of leaders, in place of the cluster file
   /// @param clocks the same of clocks
   /// @param configurations the number of each shard's configuration (rule N11)
+  /// @param leaderless the shards whose policy asks for leaderless commits
   record Mapped(
       ShardMap map,
       List<NodeId> directory,
       Optional<Leading> leading,
       Optional<Clocks> clocks,
-      Map<ShardId, Integer> configurations)
+      Map<ShardId, Integer> configurations,
+      List<ShardId> leaderless)
       implements Input {
     /// @param followLoad whether leaders move to where their load is
     /// @param pins who is to lead whatever the load
@@ -53,6 +55,17 @@ public sealed interface Input {
     public Mapped {
       directory = List.copyOf(directory);
       configurations = Collections.unmodifiableSortedMap(new TreeMap<>(configurations));
+      leaderless = List.copyOf(leaderless);
+    }
+
+    /// Of a map without leaderless shards.
+    public Mapped(
+        ShardMap map,
+        List<NodeId> directory,
+        Optional<Leading> leading,
+        Optional<Clocks> clocks,
+        Map<ShardId, Integer> configurations) {
+      this(map, directory, leading, clocks, configurations, List.of());
     }
 
     /// Of a map in which no shard was rebuilt.

@@ -16,16 +16,11 @@ import meridian.log.Tentative;
 import meridian.model.Invariant;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
-import meridian.model.TxnId;
 import meridian.model.TxnPart;
-import meridian.model.Write;
 import meridian.paxos.PaxosMessage;
 import meridian.state.Floors;
 import meridian.state.ShardState;
-import meridian.storage.Version;
 import meridian.validation.Tail;
-import meridian.validation.Validation;
-import meridian.validation.VoteReads;
 
 /// What a new leader finds beyond the log that it starts from: transactions that may have been
 /// chosen by a fast quorum and are in no log that it was shown (rule B2).
@@ -79,7 +74,7 @@ final class Adoption {
       case Command.Configure c -> {}
       case Command.Remap r -> {}
       case Command.Import i -> {}
-      case Command.OfLedger _ -> {}
+      case Command.OfLedger _, Command.OfLeaderless _ -> {}
       case Command.Sweep s -> {}
     }
   }
@@ -143,38 +138,7 @@ final class Adoption {
   }
 
   private boolean mayHaveBeenChosen(TxnPart part) {
-    return !isKnown(part.txn())
-        && part.programs().stream().noneMatch(program -> tail.isOver(program.txn()))
-        && !part.isolation().isSnapshot()
-        && part.deletedRanges().isEmpty()
-        && !tail.ownership().lacks(part)
-        && part.txn().begin().isAfter(tail.watermark())
-        && tail.locks().conflicts(part).isEmpty()
-        && part.ts().isAfter(floor(part))
-        && Validation.complaintAboutWrites(part, tail).isEmpty()
-        && VoteReads.inputs(part, tail).isPresent();
-  }
-
-  private boolean isKnown(TxnId txn) {
-    return shardState.prepared().containsKey(txn)
-        || shardState.versions().outcome(txn).isPresent()
-        || tail.about(txn).isPresent();
-  }
-
-  /// What the log asks of the timestamp of just this part: nothing that only a neighbour's key or a
-  /// former ballot gives, since the part may have been voted on before those.
-  private Timestamp floor(TxnPart part) {
-    Validation.Result reads = Validation.of(part, tail);
-    if (reads.complaint().isPresent()) {
-      return Timestamp.MAX;
-    }
-    Timestamp floor = Timestamp.max(reads.above(), tail.closedTimestamp());
-    for (Write write : part.writes()) {
-      floor = Timestamp.max(floor, floors.at(write.key()));
-      floor = Timestamp.max(floor, shardState.floorAt(write.key()));
-      floor =
-          Timestamp.max(floor, tail.latest(write.key()).map(Version::ts).orElse(Timestamp.ZERO));
-    }
-    return floor;
+    // No vote of a leaderless period is fast, and the log has those from before (rule O16).
+    return tail.leaderless().isEmpty() && new LogCheck(shardState, tail, floors).allows(part);
   }
 }

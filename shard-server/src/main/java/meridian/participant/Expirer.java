@@ -48,6 +48,9 @@ final class Expirer {
   /// Due keys that were locked, with the ids of their reservations (rule X4).
   private final Map<Key, TxnId> reserved = new TreeMap<>();
 
+  /// A deletion that waits for its claim (rule O6).
+  private Optional<TxnPart> claimed = Optional.empty();
+
   private long nextStepMicros;
   private long nextScanMicros;
   private long deletions;
@@ -99,9 +102,48 @@ final class Expirer {
       return;
     }
     nextStepMicros = now.monotonicMicros() + STEP_MILLIS * 1_000;
-    SortedSet<Key> expired = expired(clock);
+    if (claimed.isEmpty()) {
+      SortedSet<Key> expired = expired(clock);
+      if (expired.isEmpty()) {
+        return;
+      }
+      if (!voter.claims().areRequired()) {
+        delete(newId(clock), expired, clock, out);
+        return;
+      }
+      claimed = Optional.of(deletion(newId(clock), expired, clock));
+    }
+    deleteOnceClaimed(claimed.get(), clock, out);
+  }
+
+  /// Settling the claim may have renewed or locked some of the keys.
+  private void deleteOnceClaimed(TxnPart planned, Timestamp clock, Effects out) {
+    var claim = Command.ClaimTxn.of(planned);
+    if (!voter.claims().isSettled(claim)) {
+      voter.claims().claim(claim, out);
+      return;
+    }
+    claimed = Optional.empty();
+    if (voter.claims().areRequired() && planned.txn().begin().isAfter(voter.tail().watermark())) {
+      delete(
+          planned.txn(),
+          planned.writes().stream()
+              .map(Write::key)
+              .filter(key -> isStillExpired(key, clock))
+              .toList(),
+          clock,
+          out);
+    }
+  }
+
+  private boolean isStillExpired(Key key, Timestamp clock) {
+    return newestOwned(key).filter(version -> isDue(version.lifetime(), clock)).isPresent()
+        && !reserveIfLocked(key, clock);
+  }
+
+  private void delete(TxnId txn, Collection<Key> expired, Timestamp clock, Effects out) {
     if (!expired.isEmpty()) {
-      voter.commitOwn(deletion(newId(clock), expired, clock), out);
+      voter.commitOwn(deletion(txn, expired, clock), out);
       expired.forEach(key -> note(key, Lifetime.none(), clock));
       deletions += expired.size();
     }
@@ -145,7 +187,7 @@ final class Expirer {
       Key key = deadlines.firstDue(clock).orElseThrow();
       // If the read fails, the damaged key does not hold up the others.
       deadlines.set(key, clock.plusMillis(REPAIR_MILLIS));
-      Optional<Version> newest = isOwned(key) ? voter.tail().latest(key) : Optional.empty();
+      Optional<Version> newest = newestOwned(key);
       budget.visited(key.size() + newest.flatMap(Version::value).map(Value::size).orElse(0));
       Lifetime lifetime = newest.map(Version::lifetime).orElse(Lifetime.none());
       if (isDue(lifetime, clock)) {
@@ -158,6 +200,10 @@ final class Expirer {
       }
     }
     return expired;
+  }
+
+  private Optional<Version> newestOwned(Key key) {
+    return isOwned(key) ? voter.tail().latest(key) : Optional.empty();
   }
 
   /// A target must not delete its copy of a key that the source may still renew (rule X3).

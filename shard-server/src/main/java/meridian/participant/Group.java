@@ -33,6 +33,11 @@ public interface Group {
     return false;
   }
 
+  /// Whether a policy asks for leaderless commits. Empty until this node has read the policies.
+  default Optional<Boolean> hasLeaderlessPolicy() {
+    return Optional.empty();
+  }
+
   /// Whether this leader's barrier is chosen.
   boolean barrierChosen();
 

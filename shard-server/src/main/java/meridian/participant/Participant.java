@@ -56,6 +56,7 @@ public final class Participant {
   private final Unreported unreported = new Unreported();
 
   private final Elector elector;
+  private final Leaderless leaderless;
 
   private final Records records;
   private final StatusReplies statuses;
@@ -84,8 +85,8 @@ public final class Participant {
     this.group = group;
     this.shardState = shardState;
     this.random = random;
-    this.reads = new Reads(shard, settings, group, shardState);
     this.leadership = new Leadership(group);
+    this.reads = new Reads(shard, settings, group, shardState, leadership);
     this.records = new Records(group, shardState, leadership);
     this.statuses = new StatusReplies(group, shardState, leadership, this);
     this.elector = new Elector(shard, settings, group, shardState, records, tentatives, unreported);
@@ -100,6 +101,11 @@ public final class Participant {
     this.keptInputs = new KeptInputs(shard, shardState);
     this.closed = new ClosedTimestamps(group);
     this.quickClosing = new QuickClosing(shardState);
+    this.leaderless = new Leaderless(settings, group, shardState, tentatives, this);
+  }
+
+  public Leaderless leaderless() {
+    return leaderless;
   }
 
   public ShardState shardState() {
@@ -143,6 +149,9 @@ public final class Participant {
       Now now,
       Effects out) {
     requests.owned(owned);
+    if (leaderless.defers(message, from, out)) {
+      return;
+    }
     switch (message) {
       // The senders ask again.
       case ParticipantMessage.PrepareTxn m when isInDoubt() -> {}
@@ -235,6 +244,7 @@ public final class Participant {
   /// is durable (rule C5).
   public void accepted(Ballot ballot, LogEntry entry, Effects out) {
     records.appended(entry);
+    leaderless.accepted(entry);
     quickClosing.appended(entry.command());
     Optional<CoordinatorMessage.Vote> vote = Votes.of(entry);
     if (vote.isPresent()) {
@@ -354,6 +364,7 @@ public final class Participant {
     shardState.apply(
         entry, leadership.voter().flatMap(leading -> leading.tail().effects(entry.slot())));
     records.applied(entry);
+    leaderless.applied(entry, settled, out);
     if (entry.command() instanceof Command.Collect || entry.command() instanceof Command.Remap) {
       elector.collected(out);
       forgetting.risen();
@@ -393,6 +404,7 @@ public final class Participant {
     sweeper = Optional.of(new TombstoneSweeper(group, shardState, voter));
     expirer = Optional.of(new Expirer(settings, group, shardState, voter, random));
     resharding = Optional.of(new Resharding(group, shardState, voter, random));
+    leaderless.lead(voter, resharding.get(), out);
     collector.expireLostSnapshots(voter, clock, out);
     chainStarter = Optional.of(new ChainStarter(group, shardState, voter));
     chainStarter.get().startIfEnabled(out);
@@ -401,6 +413,7 @@ public final class Participant {
 
   public void follow(Effects out) {
     leadership.follow();
+    leaderless.follow();
     quickClosing.clear();
     sweeper = Optional.empty();
     chainStarter = Optional.empty();
@@ -452,7 +465,7 @@ public final class Participant {
 
   /// Logs a ClosedTimestamp where one is due.
   private void limitTime(Voter leading, Timestamp clock, Now now, Effects out) {
-    Timestamp logged = leading.tail().closedTimestamp();
+    Timestamp logged = leading.claims().closing();
     boolean floors = leading.hasManyFloors() || shardState.hasManyFloors();
     Timestamp wanted = floors ? Timestamp.max(leading.floorsMax(), logged.next()) : Timestamp.ZERO;
     closed
@@ -532,11 +545,12 @@ public final class Participant {
       reads.serveWaiting(leading, clock, now, out);
     }
     reads.snapshots().serveWaiting(now, out);
+    leaderless.finish(now, out);
     unreported.report(shard, group, out);
   }
 
   private void closeForWatches(Voter leading, Timestamp clock, Now now, Effects out) {
-    Optional<Timestamp> due = quickClosing.takeDue(clock, leading.tail().closedTimestamp(), now);
+    Optional<Timestamp> due = quickClosing.takeDue(clock, leading.claims().closing(), now);
     if (due.isPresent() && group.mayPropose() && !isInDoubt()) {
       collector.confirmExpiry(leading, clock, out); // Rule N14.
       leading.append(new Command.ClosedTimestamp(due.get()), out);

@@ -60,6 +60,9 @@ final class Reads {
     /// The ClosedTimestamp that it needs, once that is known.
     Timestamp limit = Timestamp.ZERO;
 
+    /// Whether the log may have lacked a commit. The client then validates the answer (rule O12).
+    boolean isLeaderless;
+
     Waiting(
         ParticipantMessage.ReadRequest request,
         NodeId from,
@@ -82,7 +85,7 @@ final class Reads {
     }
 
     boolean isStrong() {
-      return request.mode() == Reading.Mode.STRICT;
+      return request.mode() == Reading.Mode.STRICT && !isLeaderless;
     }
 
     /// Whether it is to show several keys as they were at one moment.
@@ -94,6 +97,7 @@ final class Reads {
   private final ShardId shard;
   private final Settings settings;
   private final Group group;
+  private final Leadership leadership;
   private final ShardState shardState;
 
   private final SnapshotReads snapshots;
@@ -112,7 +116,9 @@ final class Reads {
   /// Whether something has happened that may let a waiting read go on.
   private boolean dirty;
 
-  Reads(ShardId shard, Settings settings, Group group, ShardState shardState) {
+  Reads(
+      ShardId shard, Settings settings, Group group, ShardState shardState, Leadership leadership) {
+    this.leadership = leadership;
     this.shard = shard;
     this.settings = settings;
     this.group = group;
@@ -171,6 +177,7 @@ final class Reads {
     // A limit that wrong clocks put far ahead would keep others from being logged at once.
     beginMax = Timestamp.max(beginMax, Timestamp.min(begin, clock));
     waiting.add(new Waiting(request, from, probe, group.log().slotLast(), begin, clock, now));
+    waiting.getLast().isLeaderless = leadership.voter().orElseThrow().claims().areRequired();
     dirty = true;
   }
 
@@ -272,6 +279,7 @@ final class Reads {
       refuse(read.request, read.from, "some of these keys have migrated to another shard", out);
       return true;
     }
+    read.isLeaderless |= voter.claims().areRequired();
     boolean confirmed = !read.isStrong() || read.probe <= probeConfirmed;
     boolean isClear = isClear(read, voter) && !read.begin.isAfter(shardState.closedTimestamp());
     long waitedMicros = now.monotonicMicros() - read.sinceMicros;

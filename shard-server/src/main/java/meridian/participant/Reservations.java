@@ -89,6 +89,10 @@ final class Reservations {
     return kept;
   }
 
+  boolean isEmpty() {
+    return table.isEmpty();
+  }
+
   /// A transaction has one place, whatever the attempt.
   private static TxnId place(TxnId whom) {
     return new TxnId(whom.begin(), whom.incarnation(), whom.sequence(), 0);

@@ -56,6 +56,13 @@ final class Resharding {
     return lost.isInDoubt(source.isCopyAccepted());
   }
 
+  /// Whether a migration is under way or due. The shard must be leader-based for that (rule O13).
+  boolean mayRemap() {
+    return voter.tail().ownership().migrations().plan().isPresent()
+        || unloggedPlan().isPresent()
+        || isOwnershipInDoubt();
+  }
+
   /// Whether the logged end of a plan stands, or an operator has given the target up (rule N22).
   boolean mayReportEnd() {
     return !isOwnershipInDoubt() || lost.isTargetGivenUp();
@@ -94,6 +101,9 @@ final class Resharding {
         || !voter.tail().ownership().migrations().equals(shardState.ownership().migrations())) {
       return;
     }
+    if (voter.claims().areRequired() && mayRemap()) {
+      return;
+    }
     // By an old map, it could end a plan that has ended otherwise, or finish a copy that it must
     // withdraw (rule N11).
     if (lost.awaitsMap()) {
@@ -106,10 +116,7 @@ final class Resharding {
     }
     Optional<ShardMap> missing =
         isInDoubt() ? lost.missing().or(() -> lost.renew(clock)) : Optional.empty();
-    // The node's map may be past a plan that a rebuilt target has lost. Without the plan, that
-    // target
-    // would never answer a source shard in doubt (rule N11).
-    Optional<ShardMap> planned = withPlan(group.map()).or(() -> withPlan(group.recordedMap()));
+    Optional<ShardMap> planned = unloggedPlan();
     if (missing.isPresent()) {
       lost.cutoff(missing.get()).ifPresent(cutoff -> forgetOutcomes(cutoff, clock, out));
       voter.append(new Command.Remap(missing.get()), out);
@@ -126,6 +133,12 @@ final class Resharding {
         leftovers.forEach(some -> some.tick(voter, now, out));
       }
     }
+  }
+
+  /// The node's map may be past a plan that a rebuilt target has lost. Without the plan, that
+  /// target would never answer a source shard in doubt (rule N11).
+  private Optional<ShardMap> unloggedPlan() {
+    return withPlan(group.map()).or(() -> withPlan(group.recordedMap()));
   }
 
   /// The map, if it has a plan for this shard that is to be logged.

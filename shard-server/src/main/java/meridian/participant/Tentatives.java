@@ -40,10 +40,18 @@ public final class Tentatives {
   /// Since when a vote has been waiting to be dropped, by a monotonic clock.
   private final NavigableMap<TxnId, Long> sinceMicros = new TreeMap<>();
 
+  /// The log store has one vote for each transaction, of either kind.
+  private final LeaderlessVotes leaderless;
+
   /// @param recovered what the disk still holds
   public Tentatives(ShardId shard, List<Tentative> recovered) {
     this.shard = shard;
-    recovered.forEach(this::hold);
+    this.leaderless = new LeaderlessVotes(shard, recovered);
+    recovered.stream().filter(vote -> vote.proposal().isEmpty()).forEach(this::hold);
+  }
+
+  LeaderlessVotes leaderless() {
+    return leaderless;
   }
 
   private void hold(Tentative vote) {
@@ -63,6 +71,9 @@ public final class Tentatives {
   ///
   /// @return whether the vote is cast; it may be shown once it is durable (rule E4)
   boolean vote(Ballot logBallot, TxnPart part, Effects out) {
+    if (leaderless.of(part.txn()).isPresent()) {
+      return false;
+    }
     boolean hasRoom =
         locks.isEmpty()
             || (votes.size() < MANY && locks.bytes() + Tables.sizeBytes(part) <= BYTES_MAX);

@@ -53,6 +53,8 @@ final class Voter {
   private final Settings settings;
   private final Group group;
   private final Tail tail;
+  private final ShardState shardState;
+  private final Claims claims;
 
   /// Transactions that wait for a lock, each once (rule L5), and their locks as if they had them.
   private final LockTable waiting = new LockTable();
@@ -90,6 +92,16 @@ final class Voter {
       tail.appended(group.log().get(slot));
     }
     this.floorBase = tail.tsMax();
+    this.shardState = shardState;
+    this.claims = new Claims(group, this, new LogCheck(shardState, tail, floors));
+  }
+
+  Claims claims() {
+    return claims;
+  }
+
+  boolean hasReservations() {
+    return !reservations.isEmpty();
   }
 
   Tail tail() {
@@ -224,7 +236,9 @@ final class Voter {
       return refuse(part, VoteReads.tooMuch(part), out);
     }
     Timestamp ts = timestampFor(part, reads.above());
-    boolean votesFast = mayVoteFast(part, ts);
+    // A new leader adopts nothing if its log lacks the end of a leaderless period (rule O16).
+    boolean isLeaderBased = !claims.areRequired() && shardState.leaderless().isEmpty();
+    boolean votesFast = isLeaderBased && mayVoteFast(part, ts);
     if (part.isOnlyParticipant() && !(fast && votesFast)) {
       append(new Command.OnePhase(part, ts, inputs.get()), out);
       return Answer.VOTED;
@@ -363,8 +377,17 @@ final class Voter {
 
   /// Has the log say something.
   ///
-  /// @return the slot
+  /// @return the slot; during a leaderless period, a limit only follows later (rule O6)
   long append(Command command, Effects out) {
+    if (!claims.areRequired()) {
+      return log(command, out);
+    }
+    claims.append(command, out);
+    return group.log().slotLast();
+  }
+
+  /// Appends without regard to claims.
+  long log(Command command, Effects out) {
     long slot = group.propose(command, out);
     LogEntry entry = group.log().get(slot);
     Optional<TxnPart> released = tail.appended(entry);
@@ -427,7 +450,7 @@ final class Voter {
     return waiting.contains(txn);
   }
 
-  private void stopWaiting(TxnId txn) {
+  void stopWaiting(TxnId txn) {
     waiting
         .part(txn)
         .ifPresent(

@@ -141,6 +141,9 @@ final class Follower {
             && m.logBallot().equals(acceptor.logBallot())
             && m.logBallot().equals(acceptor.promised())
             && acceptor.log().slotLast() >= m.ledThrough();
+    if (damaged && isWhole && machine.hasLeaderlessPeriod()) {
+      return; // It keeps asking, and the leader ends the period for that reason (rule O11).
+    }
     if (damaged && isWhole && lacksVotes()) {
       wholeIn = Optional.of(m.logBallot());
     } else if (damaged && isWhole) {

@@ -157,6 +157,9 @@ final class MemberChange {
     boolean isReady =
         ready.size() >= Configuration.majority(next)
             && next.stream().allMatch(node -> newest.isMember(node) || ready.contains(node));
+    if (isReady && !machine.suspendLeaderless(now)) {
+      return;
+    }
     if (isReady && replica.mayPropose() && !configuredIn.equals(leader.ballot())) {
       configuredIn = leader.ballot();
       replica.propose(new Command.Configure(newest.next(next)), out);

@@ -252,6 +252,9 @@ public final class Replica {
   /// The asker has an empty or damaged disk, and may not know who the members are (rules N7, N8).
   private void onAskStanding(PaxosMessage.AskStanding m, NodeId from, Now now, Effects out) {
     leader.ifPresent(leading -> leading.hasDamage(from, now));
+    if (membership.newest().isMember(from)) {
+      machine.suspendLeaderless(now);
+    }
     if (membership.newest().number() > 0) {
       machine.tellMembers(from, out);
     }

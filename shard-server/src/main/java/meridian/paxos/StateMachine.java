@@ -51,6 +51,18 @@ public interface StateMachine {
     return false;
   }
 
+  /// Whether the log has a leaderless period whose end is not applied. Damage may have destroyed
+  /// votes of that period (rule O11).
+  default boolean hasLeaderlessPeriod() {
+    return false;
+  }
+
+  /// Asks a leader to end its leaderless period, and returns whether its log is without one (rule
+  /// O13).
+  default boolean suspendLeaderless(Now now) {
+    return true;
+  }
+
   /// What a new leader must prepare beyond the log that it starts from (rule B2).
   ///
   /// @param logBallot the ballot whose log it is

@@ -29,6 +29,7 @@ final class LiveLayout {
   private ShardMap recorded;
   private Map<ShardId, Integer> configurations = new TreeMap<>();
   private Settings closing;
+  private Optional<List<ShardId>> leaderless = Optional.empty();
 
   /// The version of the clock rule that `closing` follows.
   private long ruleVersion;
@@ -87,12 +88,18 @@ final class LiveLayout {
     return configurations.getOrDefault(shard, 0);
   }
 
+  /// Empty until a map has been read.
+  Optional<Boolean> hasLeaderlessPolicy(ShardId shard) {
+    return leaderless.map(shards -> shards.contains(shard));
+  }
+
   /// Takes a later map for the present one.
   void learn(Input.Mapped mapped) {
     present = present.and(mapped.map(), mapped.directory());
     recorded = recorded.and(mapped.map());
     configurations = mapped.configurations();
     leading = mapped.leading();
+    leaderless = Optional.of(mapped.leaderless());
     mapped.clocks().ifPresent(now -> close(now.rule(), now.closedLagMillis(), now.closeMicros()));
   }
 

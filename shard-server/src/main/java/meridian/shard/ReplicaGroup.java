@@ -47,6 +47,11 @@ final class ReplicaGroup implements Group {
   }
 
   @Override
+  public Optional<Boolean> hasLeaderlessPolicy() {
+    return layout.hasLeaderlessPolicy(here.id());
+  }
+
+  @Override
   public boolean barrierChosen() {
     return here.replica().leader().filter(Leader::barrierChosen).isPresent();
   }

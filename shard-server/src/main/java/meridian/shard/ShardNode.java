@@ -15,6 +15,7 @@ import meridian.chain.LedgerArchive;
 import meridian.chain.Signer;
 import meridian.changes.IndexMemory;
 import meridian.commit.CoordinatorMessage;
+import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.ledger.Archives;
 import meridian.ledger.Ledger;
@@ -34,6 +35,7 @@ import meridian.node.Input;
 import meridian.node.Node;
 import meridian.node.Now;
 import meridian.node.Stamp;
+import meridian.participant.Leaderless;
 import meridian.participant.ProtectedTimestamps;
 import meridian.paxos.PaxosMessage;
 import meridian.paxos.ServerMessage;
@@ -521,6 +523,11 @@ public final class ShardNode implements Node {
           addressed(m.shard())
               .filter(ShardReplica::canFollow)
               .ifPresent(replica -> replica.on(m, deliver.from(), now, out));
+      case LeaderlessMessage.ToReplica m ->
+          addressed(m.shard())
+              .ifPresentOrElse(
+                  replica -> replica.on(m, deliver.from(), now, out),
+                  () -> Leaderless.decline(m, deliver.from(), out));
       case LedgerMessage m ->
           activeLedger().ifPresent(active -> active.on(m, deliver.from(), now, out));
       case ParticipantMessage.KeepPast m ->

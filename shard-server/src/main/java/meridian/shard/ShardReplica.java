@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.random.RandomGenerator;
 import meridian.changes.ChangeReads;
 import meridian.changes.IndexMemory;
+import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.ledger.Archives;
 import meridian.log.Ballot;
@@ -387,6 +388,12 @@ public final class ShardReplica implements StateMachine {
     participant.takeDamagedKey().ifPresent(key -> damage.met(key, now, out));
   }
 
+  void on(LeaderlessMessage.ToReplica message, NodeId from, Now now, Effects out) {
+    idleness.received(message);
+    orRepair(() -> participant.leaderless().on(message, from, shard(), now, out), now, out);
+    participant.takeDamagedKey().ifPresent(key -> damage.met(key, now, out));
+  }
+
   void roomLeft(Room room, Now now, Effects out) {
     boolean isNews = room != replica.room();
     replica.room(room);
@@ -419,6 +426,7 @@ public final class ShardReplica implements StateMachine {
     orRepair(() -> participant.tick(Timestamp.ofMicros(now.wallMicros()), now, out), now, out);
     orRepair(
         () -> participant.expireKeys(Timestamp.ofMicros(now.wallMicros()), now, out), now, out);
+    orRepair(() -> participant.leaderless().tick(shard(), now, out), now, out);
     orRepair(() -> participant.forget(now), now, out);
     orRepair(() -> participant.sweep(now, out), now, out);
     orRepair(() -> participant.startChain(now, out), now, out);
@@ -759,6 +767,16 @@ public final class ShardReplica implements StateMachine {
   @Override
   public Optional<TxnPart> content(TxnId txn, long hash) {
     return participant.content(txn, hash);
+  }
+
+  @Override
+  public boolean hasLeaderlessPeriod() {
+    return participant.leaderless().hasPeriod();
+  }
+
+  @Override
+  public boolean suspendLeaderless(Now now) {
+    return participant.leaderless().suspend(now);
   }
 
   @Override

@@ -11,6 +11,7 @@ import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Decision;
 import meridian.log.Electorate;
+import meridian.log.LeaderlessState;
 import meridian.log.LogEntry;
 import meridian.model.BatchedProgram;
 import meridian.model.Invariant;
@@ -77,6 +78,7 @@ public final class ShardState {
 
   private boolean hasLifetimes;
   private Optional<ChainRecorder> chain;
+  private Optional<LeaderlessState> leaderless;
 
   public ShardState(ShardId shard, VersionStore versions, Tables tables) {
     this.shard = shard;
@@ -99,6 +101,7 @@ public final class ShardState {
     this.ownership = Ownership.of(shard, tables.map());
     this.hasLifetimes = tables.hasLifetimes();
     this.chain = tables.chain().map(ChainRecorder::new);
+    this.leaderless = tables.leaderless();
   }
 
   /// Everything but versions and outcomes, for a flush or a snapshot.
@@ -120,7 +123,8 @@ public final class ShardState {
         map(),
         hasLifetimes,
         versions.tombstones().stream().toList(),
-        chain.map(ChainRecorder::state));
+        chain.map(ChainRecorder::state),
+        leaderless);
   }
 
   /// Applies the next entry.
@@ -145,6 +149,7 @@ public final class ShardState {
       throw damaged;
     }
     origin = entry.origin();
+    leaderless = LeaderlessState.after(leaderless, entry);
     if (chain.isPresent()) {
       chain.get().applied(entry.command(), this);
     }
@@ -178,7 +183,7 @@ public final class ShardState {
       }
       case Command.StartChain start when chain.isEmpty() ->
           chain = Optional.of(ChainRecorder.start(shard, ownership.keys().orElse(start.keys())));
-      case Command.OfLedger _ -> {}
+      case Command.OfLedger _, Command.OfLeaderless _ -> {}
       case Command.Sweep s -> sweep(s);
       case Command.Configure c -> {} // The replica keeps it, with its ballots.
     }
@@ -480,6 +485,11 @@ public final class ShardState {
   /// Present once the shard keeps a ledger.
   public Optional<ChainRecorder> chain() {
     return chain;
+  }
+
+  /// Present during a leaderless period.
+  public Optional<LeaderlessState> leaderless() {
+    return leaderless;
   }
 
   public Ownership ownership() {

@@ -81,7 +81,10 @@ public enum Feature {
   LEDGER("ledger", false),
 
   /// Change feeds. An earlier release would collect the history that they protect.
-  FEEDS("feeds", false);
+  FEEDS("feeds", false),
+
+  /// Leaderless commits. An earlier release cannot read their votes, log entries and messages.
+  LEADERLESS("leaderless", false);
 
   private final String label;
   private final boolean isForAll;

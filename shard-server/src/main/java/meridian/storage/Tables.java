@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import meridian.log.Ballot;
 import meridian.log.Electorate;
+import meridian.log.LeaderlessState;
 import meridian.model.BatchedProgram;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -26,6 +27,7 @@ import meridian.model.TxnPart;
 /// @param wholeFromSlot a state as of an earlier slot is a snapshot still being pieced together
 /// @param hasLifetimes whether the shard has ever stored a value with a lifetime
 /// @param chain present once the shard keeps a ledger
+/// @param leaderless present during a leaderless period
 public record Tables(
     long slot,
     Ballot origin,
@@ -43,7 +45,8 @@ public record Tables(
     Optional<ShardMap> map,
     boolean hasLifetimes,
     List<RangeTombstone> tombstones,
-    Optional<ChainState> chain) {
+    Optional<ChainState> chain,
+    Optional<LeaderlessState> leaderless) {
   /// The field headers of an encoded read, write or participant.
   private static final long ELEMENT_OVERHEAD_BYTES = 16;
 
@@ -89,6 +92,46 @@ public record Tables(
         map,
         false,
         List.of(),
+        Optional.empty());
+  }
+
+  /// Of a leader-based shard.
+  public Tables(
+      long slot,
+      Ballot origin,
+      Ballot barrier,
+      Electorate electorate,
+      List<Prepared> prepared,
+      List<Floor> floors,
+      Timestamp closedTimestamp,
+      Timestamp ctsMax,
+      Timestamp watermark,
+      SortedMap<ShardId, Timestamp> resolved,
+      long horizonSlot,
+      Timestamp horizon,
+      long wholeFromSlot,
+      Optional<ShardMap> map,
+      boolean hasLifetimes,
+      List<RangeTombstone> tombstones,
+      Optional<ChainState> chain) {
+    this(
+        slot,
+        origin,
+        barrier,
+        electorate,
+        prepared,
+        floors,
+        closedTimestamp,
+        ctsMax,
+        watermark,
+        resolved,
+        horizonSlot,
+        horizon,
+        wholeFromSlot,
+        map,
+        hasLifetimes,
+        tombstones,
+        chain,
         Optional.empty());
   }
 
@@ -148,7 +191,8 @@ public record Tables(
         map,
         hasLifetimes,
         tombstones,
-        chain);
+        chain,
+        leaderless);
   }
 
   /// The same, of a state that has lost what was overwritten before a timestamp.
@@ -170,7 +214,8 @@ public record Tables(
         map,
         hasLifetimes,
         tombstones,
-        chain);
+        chain,
+        leaderless);
   }
 
   /// The state before the first slot.

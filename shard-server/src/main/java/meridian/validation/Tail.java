@@ -1,6 +1,7 @@
 package meridian.validation;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -9,6 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import meridian.log.Command;
 import meridian.log.Decision;
+import meridian.log.LeaderlessState;
 import meridian.log.LogEntry;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -24,6 +26,7 @@ import meridian.state.ShardState;
 import meridian.state.VersionStore;
 import meridian.storage.CorruptRecord;
 import meridian.storage.RangeTombstone;
+import meridian.storage.Tables;
 import meridian.storage.Version;
 
 /// What a leader's log says beyond what is applied. A leader votes on the whole of its log: what it
@@ -88,6 +91,7 @@ public final class Tail {
   private Ownership ownership;
 
   private boolean hasLifetimes;
+  private Optional<LeaderlessState> leaderless;
 
   public Tail(ShardState shardState) {
     this(shardState, false);
@@ -95,6 +99,17 @@ public final class Tail {
 
   /// @param fast whether the ballot has a fast path
   public Tail(ShardState shardState, boolean fast) {
+    this(shardState, fast, shardState.prepared().values());
+  }
+
+  /// A view of the applied state that takes constant time to build. The caller checks for
+  /// conflicts.
+  public static Tail withoutLocks(ShardState shardState) {
+    return new Tail(shardState, false, List.of());
+  }
+
+  private Tail(ShardState shardState, boolean fast, Collection<Tables.Prepared> prepared) {
+    this.leaderless = shardState.leaderless();
     this.shardState = shardState;
     this.ownership = shardState.ownership();
     this.hasLifetimes = shardState.hasLifetimes();
@@ -104,7 +119,7 @@ public final class Tail {
     this.watermark = shardState.watermark();
     this.closedTimestamp = shardState.closedTimestamp();
     this.tsMax = Timestamp.max(shardState.ctsMax(), shardState.closedTimestamp());
-    shardState.prepared().values().forEach(p -> locks.add(p.part()));
+    prepared.forEach(p -> locks.add(p.part()));
   }
 
   /// Takes note of an entry that was appended.
@@ -112,6 +127,7 @@ public final class Tail {
   /// @return the part whose locks it released, if it did
   public Optional<TxnPart> appended(LogEntry entry) {
     bytes += entry.sizeBytes();
+    leaderless = LeaderlessState.after(leaderless, entry);
     switch (entry.command()) {
       case Command.Prepare p -> {
         entries.put(p.part().txn(), entry);
@@ -145,7 +161,7 @@ public final class Tail {
       }
       case Command.Barrier b -> {}
       case Command.Configure c -> {}
-      case Command.OfLedger _ -> {}
+      case Command.OfLedger _, Command.OfLeaderless _ -> {}
       case Command.Sweep s -> {}
       case Command.Remap r -> ownership = Ownership.of(shardState.shard(), Optional.of(r.map()));
       case Command.Import i -> {
@@ -431,6 +447,11 @@ public final class Tail {
   /// Whether this log has ever stored a value with a lifetime.
   public boolean hasLifetimes() {
     return hasLifetimes;
+  }
+
+  /// Present if the log ends within a leaderless period.
+  public Optional<LeaderlessState> leaderless() {
+    return leaderless;
   }
 
   public Ownership ownership() {

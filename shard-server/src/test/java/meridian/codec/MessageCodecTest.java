@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import meridian.commit.CoordinatorMessage;
+import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.ParticipantMessage.QueryOrFence;
 import meridian.commit.SequencerMessage;
@@ -236,6 +237,7 @@ class MessageCodecTest {
             SequencerMessage.class,
             LedgerMessage.class,
             ServerMessage.class,
+            LeaderlessMessage.class,
             ClientMessage.class)) {
       for (Class<?> leaf : Samples.leavesOf(family)) {
         all.add(leaf.asSubclass(meridian.model.Message.class));

@@ -1,8 +1,11 @@
 package meridian.coordinate;
 
 import java.util.Collection;
+import java.util.List;
+import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.TxnStatus;
+import meridian.log.LeaderlessVote;
 import meridian.model.Hlc;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -15,6 +18,9 @@ import meridian.node.Now;
 /// Asks shards for their votes: their leaders, and beside them the electorates where that pays; and
 /// learns from what comes of it when and whom to ask (rule C1).
 final class Canvass {
+  /// Well below the lead that shards refuse (rule K6).
+  private static final long PROOF_MICROS_MAX = 500_000;
+
   private final Hlc hlc;
   private final MachineClock machineClock;
   private final Router router;
@@ -38,13 +44,37 @@ final class Canvass {
   Timestamp proposed(Collection<ShardId> participants, Now now) {
     long millis = 0;
     for (ShardId shard : participants) {
-      if (!router.electorate(shard).isEmpty()) {
+      if (router.leaderless().isUsable(shard, now)) {
+        millis = Math.max(millis, ahead.millis(shard, proofMicros(shard, now)));
+      } else if (!router.electorate(shard).isEmpty()) {
         millis = Math.max(millis, ahead.millis(shard, router.wayMicros(router.leader(shard))));
       }
     }
     // Without participants, no shard would refuse the reading of a wrong clock.
     Timestamp floor = participants.isEmpty() ? Timestamp.ZERO : machineClock.floor(now);
     return Timestamp.max(hlc.tick(now.wallMicros()), floor).plusMillis(millis);
+  }
+
+  /// The round trip to the nearest majority. With less of a lead, a claim of the past could
+  /// overtake the proof.
+  private long proofMicros(ShardId shard, Now now) {
+    List<NodeId> nearest = router.nearest(shard, now.monotonicMicros());
+    return nearest.isEmpty()
+        ? 0
+        : Math.min(2 * router.wayMicros(nearest.get(nearest.size() / 2)), PROOF_MICROS_MAX);
+  }
+
+  /// Sends a part to the nearest replica if it can commit without the leader, and returns whether
+  /// it did.
+  boolean propose(TxnPart part, Now now, Effects out) {
+    if (!router.leaderless().isUsable(part.shard(), now) || !LeaderlessVote.isPossibleFor(part)) {
+      return false;
+    }
+    load.asked(part.shard());
+    out.send(
+        router.nearest(part.shard(), now.monotonicMicros()).getFirst(),
+        new LeaderlessMessage.Propose(part));
+    return true;
   }
 
   /// Asks the leader of a participant.

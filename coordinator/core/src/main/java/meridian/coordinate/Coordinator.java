@@ -5,6 +5,7 @@ import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import meridian.commit.CoordinatorMessage;
+import meridian.commit.LeaderlessMessage;
 import meridian.commit.SequencerMessage;
 import meridian.model.Complaint;
 import meridian.model.Hlc;
@@ -240,6 +241,7 @@ public final class Coordinator implements Node {
         router.forgetIfRebuilt(mapped.configurations().getOrDefault(ShardId.DIRECTORY, 0));
         mapped.configurations().forEach(router::forgetLostLeader);
         router.learn(mapped.map(), mapped.directory());
+        router.leaderless().follow(mapped.leaderless());
         mapped.clocks().ifPresent(clocks -> goBy(clocks.rule(), now, out));
       }
       case Input.Measured measured -> router.measured(measured.node(), measured.roundTripMicros());
@@ -288,6 +290,7 @@ public final class Coordinator implements Node {
       }
       case CoordinatorMessage.PromisedTo m when MachineClock.isAnswer(m) ->
           machineClock.on(m, deliver.from(), deliver.sent());
+      case LeaderlessMessage.ToCoordinator m -> onLeaderless(m, deliver.from(), now, out);
       case CoordinatorMessage m -> onShard(m, deliver.from(), now, out);
       default -> {}
     }
@@ -361,6 +364,16 @@ public final class Coordinator implements Node {
             && execute.call().program().expiresKeys())
         || (request instanceof ClientMessage.CreateProcedure create
             && create.procedure().program().expiresKeys());
+  }
+
+  private void onLeaderless(
+      LeaderlessMessage.ToCoordinator message, NodeId from, Now now, Effects out) {
+    switch (message) {
+      case LeaderlessMessage.Proven m -> collector.on(m, now, out);
+      case LeaderlessMessage.ProposalRefused m -> collector.on(m, now, out);
+      case LeaderlessMessage.QuorumReadReply m -> fetches.on(m, from, now, out);
+      case LeaderlessMessage.QuorumReadRefused m -> fetches.on(m, from, now, out);
+    }
   }
 
   private void onShard(CoordinatorMessage message, NodeId from, Now now, Effects out) {

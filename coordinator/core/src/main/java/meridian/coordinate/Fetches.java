@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
+import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.log.Ballot;
 import meridian.model.Complaint;
@@ -91,6 +92,7 @@ final class Fetches {
 
   private long tickedMicros;
   private final LockPointReads lockPoints;
+  private final QuorumReads quorumReads;
 
   Fetches(
       NodeId self,
@@ -116,10 +118,11 @@ final class Fetches {
     this.patience = patience;
     this.lateness = new Lateness(patience.readMicros());
     this.silent = silent;
+    this.quorumReads = new QuorumReads(router);
   }
 
   int inFlight() {
-    return asked.size() + lockPoints.inFlight();
+    return asked.size() + lockPoints.inFlight() + quorumReads.inFlight();
   }
 
   void on(ClientMessage.Read asked, NodeId client, Now now, Effects out) {
@@ -139,7 +142,10 @@ final class Fetches {
       long timeout = Math.min(m.timeoutMicros(), 1_000 * Limits.TXN_MILLIS_MAX);
       Fetch fetch = new Fetch(client, m, now.monotonicMicros() + timeout);
       fetch.isByClock = asked.mode() == Reading.Mode.NOW && m.mode() == Reading.Mode.NEAREST;
-      if (!lockPoints.begin(fetch, now, out)) {
+      // Under a clock bound only the leader can order a strict read (rule S13).
+      if (!rule.bound().isKnown() && quorumReads.canServe(fetch, now)) {
+        quorumReads.begin(nextId(now), fetch, now, out);
+      } else if (!lockPoints.begin(fetch, now, out)) {
         goOn(fetch, now, out);
       }
     }
@@ -383,6 +389,14 @@ final class Fetches {
     goOn(ask.fetch, now, out);
   }
 
+  void on(LeaderlessMessage.QuorumReadReply m, NodeId from, Now now, Effects out) {
+    quorumReads.on(m, from).ifPresent(fetch -> goOn(fetch, now, out));
+  }
+
+  void on(LeaderlessMessage.QuorumReadRefused m, NodeId from, Now now, Effects out) {
+    quorumReads.on(m, from, now).ifPresent(fetch -> goOn(fetch, now, out));
+  }
+
   void on(CoordinatorMessage.ReadAtVote m, Now now, Effects out) {
     lockPoints.on(m, now, out).ifPresent(fetch -> goOn(fetch, now, out));
   }
@@ -477,6 +491,7 @@ final class Fetches {
     }
     tickedMicros = now.monotonicMicros();
     lockPoints.tick(now).forEach(fetch -> goOn(fetch, now, out));
+    quorumReads.tick(now).forEach(fetch -> goOn(fetch, now, out));
     largeReplies.tick(now);
     silent.tick(now, out);
     for (long id : List.copyOf(asked.keySet())) {

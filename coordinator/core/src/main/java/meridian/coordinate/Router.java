@@ -39,6 +39,7 @@ public final class Router {
   private final ShardMap directory;
 
   private final Proximity proximity;
+  private final LeaderlessRoutes leaderless = new LeaderlessRoutes();
 
   /// The replicas of each shard that was asked for, the nearest first.
   private final Map<ShardId, List<NodeId>> byDistance = new TreeMap<>();
@@ -75,6 +76,10 @@ public final class Router {
     if (node.isServer() && proximity.measured(node, roundTripMicros)) {
       byDistance.clear();
     }
+  }
+
+  LeaderlessRoutes leaderless() {
+    return leaderless;
   }
 
   public ShardMap map() {

@@ -1,6 +1,7 @@
 package meridian.coordinate;
 
 import meridian.commit.CoordinatorMessage;
+import meridian.commit.LeaderlessMessage;
 import meridian.commit.SequencerMessage;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -64,6 +65,7 @@ public final class ServerNode implements Node {
         switch (deliver.message()) {
           case ClientMessage m -> coordinator.step(input, now, out);
           case CoordinatorMessage m -> coordinator.step(input, now, out);
+          case LeaderlessMessage.ToCoordinator m -> coordinator.step(input, now, out);
           case SequencerMessage m -> coordinator.step(input, now, out);
           default -> shards.stepAt(input, now, out);
         }

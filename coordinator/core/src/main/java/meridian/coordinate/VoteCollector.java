@@ -4,15 +4,18 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import meridian.commit.CoordinatorMessage;
+import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.TxnStatus;
 import meridian.log.Ballot;
 import meridian.log.Decision;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.node.Effects;
@@ -69,7 +72,14 @@ final class VoteCollector {
     take(txn, now);
     txn.beganMicros = now.monotonicMicros();
     txn.nextMicros = now.monotonicMicros() + lateness.micros() + txn.sendMicros;
-    txn.inOrderOfSending().forEach(part -> ask(txn, part, now, out));
+    for (TxnPart part : txn.inOrderOfSending()) {
+      boolean isSmall = txn.sendMicros == 0;
+      if (isSmall && canvass.propose(part, now, out)) {
+        txn.proposed.add(part.shard());
+      } else {
+        ask(txn, part, now, out);
+      }
+    }
   }
 
   private void ask(TwoPhaseCommit txn, TxnPart part, Now now, Effects out) {
@@ -110,6 +120,40 @@ final class VoteCollector {
         txn.count(m, vote, from, replicas)
             .ifPresent(status -> proven(txn, m.shard(), status, now, out));
       }
+    }
+  }
+
+  /// The leader records the vote of a sole participant as a commit, so that needs no decision (rule
+  /// O5).
+  void on(LeaderlessMessage.Proven m, Now now, Effects out) {
+    TwoPhaseCommit txn = running.get(m.subject().txn());
+    if (txn == null || txn.votes.containsKey(m.shard())) {
+      return;
+    }
+    TxnPart part = txn.parts.get(m.shard());
+    if (part != null && part.hash() == m.subject().hash()) {
+      Timestamp ts = m.subject().ts();
+      proven(
+          txn,
+          m.shard(),
+          part.isOnlyParticipant()
+              ? new TxnStatus.Settled(new Decision.Commit(ts))
+              : new TxnStatus.Prepared(ts),
+          now,
+          out);
+    }
+  }
+
+  void on(LeaderlessMessage.ProposalRefused m, Now now, Effects out) {
+    if (!m.isLeaderless()) {
+      router.leaderless().avoid(m.shard(), now);
+    }
+    TwoPhaseCommit txn = running.get(m.txn());
+    if (txn != null
+        && txn.proposed.remove(m.shard())
+        && txn.decision().isEmpty()
+        && !txn.votes.containsKey(m.shard())) {
+      ask(txn, Objects.requireNonNull(txn.parts.get(m.shard())), now, out);
     }
   }
 

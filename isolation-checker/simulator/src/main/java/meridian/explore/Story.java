@@ -111,6 +111,7 @@ final class Story {
       case Command.Collect c -> "Collect";
       case Command.Remap r ->
           r.map().migrations().plan().isPresent() ? "Remap(planned)" : "Remap(ceded)";
+      case Command.OfLeaderless step -> step.toString();
       case Command.OfLedger step -> step.getClass().getSimpleName();
       case Command.Sweep s -> "Sweep(" + s.keys().size() + ")";
       case Command.Import i -> "Import(" + i.rows().size() + ")";

@@ -81,7 +81,7 @@ final class Conflicts {
       case Command.Barrier barrier -> {}
       case Command.Configure configure -> {}
       case Command.Import piece -> {}
-      case Command.OfLedger _ -> {}
+      case Command.OfLedger _, Command.OfLeaderless _ -> {}
       case Command.Sweep sweep -> {}
       case Command.Remap(ShardMap map) -> remapped(id, shard, map);
       case Command.ClosedTimestamp limit -> shard.limit = Timestamp.max(shard.limit, limit.limit());

@@ -307,7 +307,7 @@ public final class Outcomes implements Observer, ClientClaims {
       case Command.Barrier barrier -> {}
       case Command.Configure configure -> {}
       case Command.Import piece -> {}
-      case Command.OfLedger _ -> {}
+      case Command.OfLedger _, Command.OfLeaderless _ -> {}
       case Command.Sweep sweep -> {}
       case Command.Remap remap -> hasMigrations = true;
       case Command.ClosedTimestamp limit -> {}

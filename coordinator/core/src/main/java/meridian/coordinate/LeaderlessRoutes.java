@@ -1,0 +1,34 @@
+package meridian.coordinate;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import meridian.model.ShardId;
+import meridian.node.Now;
+
+/// Which shards a coordinator asks without their leader. A wrong guess costs one refusal.
+final class LeaderlessRoutes {
+  /// How long requests go to the leader of a shard that is between leaderless periods.
+  private static final long RETRY_MICROS = 500_000;
+
+  /// The shards with the policy, and from when they are tried again.
+  private final Map<ShardId, Long> usableFromMicros = new TreeMap<>();
+
+  void follow(List<ShardId> withPolicy) {
+    usableFromMicros.keySet().retainAll(new TreeSet<>(withPolicy));
+    withPolicy.forEach(shard -> usableFromMicros.putIfAbsent(shard, Long.MIN_VALUE));
+  }
+
+  boolean isAny() {
+    return !usableFromMicros.isEmpty();
+  }
+
+  boolean isUsable(ShardId shard, Now now) {
+    return usableFromMicros.getOrDefault(shard, Long.MAX_VALUE) <= now.monotonicMicros();
+  }
+
+  void avoid(ShardId shard, Now now) {
+    usableFromMicros.replace(shard, now.monotonicMicros() + RETRY_MICROS);
+  }
+}

@@ -1,0 +1,127 @@
+package meridian.coordinate;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.LeaderlessMessage;
+import meridian.model.Loops;
+import meridian.model.NodeId;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.txn.Reading;
+import meridian.validation.SlotMarks;
+
+/// Strict reads of one key in a leaderless shard (rule O12). All replicas are asked, so that a
+/// failure causes no delay. Methods return the fetches that have their answer or must ask the
+/// leader.
+final class QuorumReads {
+  private static final long TIMEOUT_MICROS = 1_000_000;
+
+  private record Read(
+      Fetch fetch,
+      Fetch.Question question,
+      long dueMicros,
+      Map<NodeId, LeaderlessMessage.QuorumReadReply> replies,
+      Set<NodeId> refusers) {}
+
+  private final Router router;
+  private final Map<Long, Read> reads = new TreeMap<>();
+
+  QuorumReads(Router router) {
+    this.router = router;
+  }
+
+  int inFlight() {
+    return reads.size();
+  }
+
+  boolean canServe(Fetch fetch, Now now) {
+    List<Reading.Range> ranges = fetch.request.ranges();
+    return router.leaderless().isAny()
+        && fetch.request.mode() == Reading.Mode.STRICT
+        && fetch.request.at().equals(Timestamp.ZERO)
+        && ranges.size() == 1
+        && ranges.getFirst().keys().isPoint()
+        && router
+            .leaderless()
+            .isUsable(router.map(fetch.client).owner(ranges.getFirst().keys().start()).id(), now);
+  }
+
+  void begin(long id, Fetch fetch, Now now, Effects out) {
+    Fetch.Question question = fetch.questions(router.map(fetch.client)).getFirst();
+    long dueMicros = Math.min(fetch.dueMicros, now.monotonicMicros() + TIMEOUT_MICROS);
+    reads.put(id, new Read(fetch, question, dueMicros, new TreeMap<>(), new TreeSet<>()));
+    ShardMap.Shard shard = question.shard();
+    var request =
+        new LeaderlessMessage.QuorumRead(
+            shard.id(), shard.generation(), id, question.ranges().getFirst().keys().start());
+    shard.replicas().forEach(replica -> out.send(replica, request));
+  }
+
+  Optional<Fetch> on(LeaderlessMessage.QuorumReadReply m, NodeId from) {
+    Read read = reads.get(m.reply().id());
+    if (read == null) {
+      return Optional.empty();
+    }
+    read.replies().put(from, m);
+    List<CoordinatorMessage.ReadReply> ofPeriod =
+        read.replies().values().stream()
+            .filter(other -> other.period().equals(m.period()))
+            .map(LeaderlessMessage.QuorumReadReply::reply)
+            .toList();
+    if (ofPeriod.size() <= m.members() / 2) {
+      return Optional.empty();
+    }
+    reads.remove(m.reply().id());
+    read.fetch()
+        .take(
+            read.question(),
+            Collections.max(
+                ofPeriod,
+                Comparator.comparingLong(
+                    reply -> SlotMarks.inLog(reply.pages().getFirst().slot()))));
+    return Optional.of(read.fetch());
+  }
+
+  /// The nearest replica's refusal suffices, so that a leader-based shard costs no second round
+  /// trip.
+  Optional<Fetch> on(LeaderlessMessage.QuorumReadRefused m, NodeId from, Now now) {
+    Read read = reads.get(m.id());
+    if (read == null) {
+      return Optional.empty();
+    }
+    read.refusers().add(from);
+    boolean isNearest = router.nearest(m.shard(), now.monotonicMicros()).indexOf(from) == 0;
+    if (!isNearest && 2 * read.refusers().size() < read.question().shard().replicas().size()) {
+      return Optional.empty();
+    }
+    if (!m.isLeaderless()) {
+      router.leaderless().avoid(m.shard(), now);
+    }
+    return Optional.of(abandon(m.id()));
+  }
+
+  List<Fetch> tick(Now now) {
+    List<Long> late =
+        reads.entrySet().stream()
+            .filter(read -> read.getValue().dueMicros() <= now.monotonicMicros())
+            .map(Map.Entry::getKey)
+            .toList();
+    return Loops.map(late, this::abandon);
+  }
+
+  private Fetch abandon(long id) {
+    Fetch fetch = Objects.requireNonNull(reads.remove(id)).fetch();
+    fetch.withdraw();
+    return fetch;
+  }
+}

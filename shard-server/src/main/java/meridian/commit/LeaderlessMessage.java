@@ -1,0 +1,90 @@
+package meridian.commit;
+
+import java.util.List;
+import meridian.log.Ballot;
+import meridian.log.LeaderlessVote;
+import meridian.log.Period;
+import meridian.model.Key;
+import meridian.model.Message;
+import meridian.model.ShardId;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+
+/// The messages of leaderless shards. They are sent only with the feature `leaderless`.
+public sealed interface LeaderlessMessage extends Message {
+  ShardId shard();
+
+  @Override
+  default boolean waitsForDisk() {
+    return switch (this) {
+      case PreAccept _ -> true;
+      case PreAcceptReply _ -> true;
+      case VoteReport _ -> true;
+      case Proven _ -> true;
+      case Propose _, ProposalRefused _, ReportRequest _ -> false;
+      case QuorumRead _, QuorumReadReply _, QuorumReadRefused _ -> false;
+    };
+  }
+
+  /// For a replica of the shard.
+  sealed interface ToReplica extends LeaderlessMessage {}
+
+  /// For a coordinator.
+  sealed interface ToCoordinator extends LeaderlessMessage {}
+
+  /// A coordinator asks its nearest replica to collect a majority's votes.
+  record Propose(TxnPart part) implements ToReplica {
+    @Override
+    public ShardId shard() {
+      return part.shard();
+    }
+  }
+
+  /// The sender has voted for a part as its proposer (rule O1).
+  record PreAccept(TxnPart part, Period period) implements ToReplica {
+    @Override
+    public ShardId shard() {
+      return part.shard();
+    }
+  }
+
+  /// Tells the proposer and the leader whether the sender has voted too.
+  record PreAcceptReply(ShardId shard, LeaderlessVote.Subject subject, boolean hasVoted)
+      implements ToReplica {}
+
+  /// The leader lacks a report.
+  record ReportRequest(ShardId shard) implements ToReplica {}
+
+  /// The sender holds a ballot's log up to a slot, and these votes that its claims cover (rule O8).
+  record VoteReport(ShardId shard, Ballot ballot, long slot, List<LeaderlessVote> votes)
+      implements ToReplica {
+    public VoteReport {
+      votes = List.copyOf(votes);
+    }
+  }
+
+  /// A coordinator asks every replica for one key (rule O12).
+  record QuorumRead(ShardId shard, int generation, long id, Key key) implements ToReplica {}
+
+  /// The shard's YES (rule O3).
+  record Proven(ShardId shard, LeaderlessVote.Subject subject) implements ToCoordinator {}
+
+  /// The coordinator should ask the leader. This is not a NO: the part may still commit.
+  ///
+  /// @param isLeaderless false if the sender would refuse any part
+  record ProposalRefused(ShardId shard, TxnId txn, boolean isLeaderless) implements ToCoordinator {}
+
+  /// One replica's answer. The newest of a majority in one period is strict.
+  ///
+  /// @param members how many replicas vote in the period
+  record QuorumReadReply(Period period, int members, CoordinatorMessage.ReadReply reply)
+      implements ToCoordinator {
+    @Override
+    public ShardId shard() {
+      return reply.shard();
+    }
+  }
+
+  /// @param isLeaderless false if the sender would refuse any key
+  record QuorumReadRefused(ShardId shard, long id, boolean isLeaderless) implements ToCoordinator {}
+}

@@ -1,0 +1,11 @@
+package meridian.log;
+
+/// Names one leaderless period of a shard by the entry that began it (rule O10).
+///
+/// @param configuration the members that vote in it; a rebuilt group may reuse the slot
+public record Period(int configuration, long slot) {
+  /// With more replicas, a majority's reports cannot tell which of two rivals was proven (rule O9).
+  public static boolean isPossibleWith(int replicas) {
+    return replicas == 3 || replicas == 5;
+  }
+}

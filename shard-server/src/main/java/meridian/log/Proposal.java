@@ -1,0 +1,9 @@
+package meridian.log;
+
+import meridian.model.NodeId;
+
+/// What a leaderless vote says beyond its part.
+///
+/// @param proposer the replica that voted first (rule O1)
+/// @param isProven set only in the proposer's vote, once a majority has voted (rule O3)
+public record Proposal(Period period, NodeId proposer, boolean isProven) {}

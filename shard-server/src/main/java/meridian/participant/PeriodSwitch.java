@@ -1,0 +1,109 @@
+package meridian.participant;
+
+import java.util.OptionalLong;
+import meridian.log.Command;
+import meridian.log.Period;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.state.ShardState;
+import meridian.storage.Feature;
+
+/// Decides when a leader begins and ends leaderless periods (rules O9, O11, O13, O15).
+final class PeriodSwitch {
+  /// Of the last 64 votes, at most this many may have needed a claim.
+  private static final int CLAIMED_VOTES_MAX = 6;
+
+  /// A busy shard stays leader-based for this many rounds of collection: a minute by default.
+  private static final int BUSY_ROUNDS = 6;
+
+  private final Settings settings;
+  private final Group group;
+  private final ShardState shardState;
+  private final Voter voter;
+  private final Resharding resharding;
+
+  /// One bit for each recent vote, set if it needed a claim.
+  private long claimedVotes;
+
+  private long suspendedUntilMicros;
+  private OptionalLong claimInDoubt = OptionalLong.empty();
+  private long inDoubtSinceMicros;
+
+  PeriodSwitch(
+      Settings settings, Group group, ShardState shardState, Voter voter, Resharding resharding) {
+    this.settings = settings;
+    this.group = group;
+    this.shardState = shardState;
+    this.voter = voter;
+    this.resharding = resharding;
+  }
+
+  void voted(boolean neededClaim) {
+    claimedVotes = (claimedVotes << 1) | (neededClaim ? 1 : 0);
+  }
+
+  /// Keeps the shard leader-based while the caller repeats its request.
+  void suspend(Now now) {
+    suspend(2 * settings.orphanMicros(), now);
+  }
+
+  private void suspend(long micros, Now now) {
+    suspendedUntilMicros = Math.max(suspendedUntilMicros, now.monotonicMicros() + micros);
+  }
+
+  void tick(Now now, Effects out) {
+    if (voter.claims().areRequired()) {
+      watchPeriod(now);
+      // A leader that has not read the policies yet changes nothing.
+      if (!group.hasLeaderlessPolicy().orElse(true) || hasObstacle(now)) {
+        voter.claims().endPeriod(out);
+      }
+    } else if (group.hasLeaderlessPolicy().orElse(false) && !hasObstacle(now) && mayBegin()) {
+      claimedVotes = 0;
+      voter.append(new Command.BeginLeaderless(), out);
+    }
+  }
+
+  private void watchPeriod(Now now) {
+    if (!claimInDoubt.equals(voter.claims().oldestInDoubt())) {
+      claimInDoubt = voter.claims().oldestInDoubt();
+      inDoubtSinceMicros = now.monotonicMicros();
+    }
+    boolean isDoubtLong =
+        claimInDoubt.isPresent()
+            && now.monotonicMicros() - inDoubtSinceMicros >= settings.orphanMicros();
+    if (Long.bitCount(claimedVotes) > CLAIMED_VOTES_MAX || voter.hasReservations()) {
+      suspend(BUSY_ROUNDS * settings.collectMicros(), now);
+    } else if (isDoubtLong || voter.claims().isEnding()) {
+      suspend(now);
+    }
+  }
+
+  private boolean hasObstacle(Now now) {
+    boolean hasClockBound = group.closing().closedLagMillis() <= 0;
+    return now.monotonicMicros() < suspendedUntilMicros
+        || hasClockBound
+        || resharding.mayRemap()
+        || !group.withoutRoom().isEmpty();
+  }
+
+  /// Waiters and reservations have no claims.
+  private boolean mayBegin() {
+    return group.isInUse(Feature.LEADERLESS)
+        && Period.isPossibleWith(group.configuration().members().size())
+        && shardState.barrier().equals(group.logBallot())
+        && shardState.leaderless().isEmpty()
+        && !resharding.isInDoubt()
+        && voter.waiters() == 0
+        && !voter.hasReservations()
+        && !isChangingMembers();
+  }
+
+  private boolean isChangingMembers() {
+    boolean found = group.logBallot().configuration() != group.configuration().number();
+    for (long slot = shardState.slot() + 1; !found && slot <= group.log().slotLast(); slot++) {
+      found = group.log().get(slot).command() instanceof Command.Configure;
+    }
+    return found;
+  }
+}
