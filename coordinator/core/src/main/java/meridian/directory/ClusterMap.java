@@ -121,6 +121,16 @@ public record ClusterMap(
     return numbers;
   }
 
+  /// The shards whose policy asks for leaderless commits. The directory is never among them.
+  public List<ShardId> leaderlessShards() {
+    return shards.values().stream()
+        .map(Shard::shard)
+        .filter(shard -> !shard.id().equals(ShardId.DIRECTORY))
+        .filter(shard -> wishes.policy(shard.range()).filter(Policy::isLeaderless).isPresent())
+        .map(ShardMap.Shard::id)
+        .toList();
+  }
+
   /// Who keeps the directory.
   public List<NodeId> directory() {
     return Invariant.present(shards.get(ShardId.DIRECTORY), "there is no directory").members();

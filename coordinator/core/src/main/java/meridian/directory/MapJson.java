@@ -54,15 +54,18 @@ public final class MapJson {
   }
 
   public static JsonObject encode(Policy policy) {
-    return JsonObject.of(
-        "prefix",
-        hex(policy.prefix()),
-        "regions",
-        new JsonArray(policy.regions().stream().map(RegionId::name).toList()),
-        "replicas",
-        policy.replicas(),
-        "survivesRegion",
-        policy.survivesRegion());
+    JsonObject json =
+        JsonObject.of(
+            "prefix",
+            hex(policy.prefix()),
+            "regions",
+            new JsonArray(policy.regions().stream().map(RegionId::name).toList()),
+            "replicas",
+            policy.replicas(),
+            "survivesRegion",
+            policy.survivesRegion());
+    // Earlier coordinators ignore the field, and ask the leaders.
+    return policy.isLeaderless() ? json.put("leaderless", true) : json;
   }
 
   public static Policy policy(JsonObject json) {
@@ -70,7 +73,8 @@ public final class MapJson {
         key(json.getString("prefix")),
         json.getJsonArray("regions").stream().map(name -> new RegionId((String) name)).toList(),
         json.getInteger("replicas"),
-        json.getBoolean("survivesRegion"));
+        json.getBoolean("survivesRegion"),
+        json.getBoolean("leaderless", false));
   }
 
   /// Which shards there are and which keys they have, as the bytes of a `ShardMap` of

@@ -13,9 +13,20 @@ import meridian.model.RegionId;
 ///
 /// @param regions that may have one; any, if none is named
 /// @param survivesRegion whether the loss of any one region must leave a majority
-public record Policy(Key prefix, List<RegionId> regions, int replicas, boolean survivesRegion) {
+/// @param isLeaderless whether its shards are to commit without their leaders
+public record Policy(
+    Key prefix,
+    List<RegionId> regions,
+    int replicas,
+    boolean survivesRegion,
+    boolean isLeaderless) {
   public Policy {
     regions = List.copyOf(regions);
+  }
+
+  /// A policy for leader-based shards.
+  public Policy(Key prefix, List<RegionId> regions, int replicas, boolean survivesRegion) {
+    this(prefix, regions, replicas, survivesRegion, false);
   }
 
   KeyRange keys() {

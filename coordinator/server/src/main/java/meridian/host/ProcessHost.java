@@ -208,7 +208,8 @@ final class ProcessHost implements Host {
             Optional.of(
                 new Input.Mapped.Leading(leaders.followLoad(), pinnedMembers(leaders, now))),
             clocksOf(now),
-            now.configurations()));
+            now.configurations(),
+            now.leaderlessShards()));
   }
 
   /// A pin to a server holds for whichever of its nodes has the replica.

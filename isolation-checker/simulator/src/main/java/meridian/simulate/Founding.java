@@ -81,6 +81,7 @@ interface Founding {
         map.directory(),
         Optional.empty(),
         Optional.of(clocks).filter(any -> rule.isChanged()),
-        map.configurations());
+        map.configurations(),
+        map.leaderlessShards());
   }
 }
