@@ -473,7 +473,7 @@ public final class Gatekeeper {
   /// What [#finishUpgrade] would do now.
   public UpgradeState upgradeState() {
     Set<Feature> wanted = EnumSet.allOf(Feature.class);
-    wanted.removeIf(feature -> !feature.isForAll() || feature == Feature.AUTOMATION);
+    wanted.removeIf(feature -> !feature.isForAll() || feature.isOnlyForNewClusters());
     wanted.add(Feature.IDENTITIES);
     // The roster must have the disks that the servers have now, so a remembered one will not do.
     List<NodeId> absent = absent();

@@ -30,6 +30,7 @@ public record Greeting(
           Feature.LEADERLESS,
           Feature.LEADER_GATHERING,
           Feature.IDLE_SHARDS,
+          Feature.LOAD_FOLLOWING,
           Feature.SEGMENT_LOG,
           Feature.LEDGER,
           Feature.EXPIRY,

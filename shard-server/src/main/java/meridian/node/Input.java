@@ -88,6 +88,10 @@ public sealed interface Input {
   /// queued behind this one. The driver repeats this input while the transfer makes progress.
   record Receiving(NodeId from) implements Input {}
 
+  /// A server's process has ended: its streams have closed, and its address refuses connections.
+  /// The driver repeats this input at each refusal. It may be late or missing (rule B11).
+  record Down(NodeId server) implements Input {}
+
   /// How much room the disk has; said again and again while that is not enough.
   record RoomLeft(Room room) implements Input {}
 }

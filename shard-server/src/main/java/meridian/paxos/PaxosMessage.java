@@ -91,6 +91,7 @@ public sealed interface PaxosMessage extends Message {
   record PreVote(ShardId shard, Ballot ballot) implements PaxosMessage {}
 
   /// Answers PreVote; `promised` helps a candidate that lags behind to a ballot that has a chance.
+  /// With a ballot that is not the receiver's, it reports that ballot's leader as down (rule B11).
   record PreVoteReply(ShardId shard, Ballot ballot, boolean granted, Ballot promised)
       implements PaxosMessage {}
 

@@ -50,6 +50,8 @@ public final class Replica {
   /// Of the leader of the promised ballot.
   private final Suspicion suspicion;
 
+  private final Vacancy vacancy;
+
   /// The last slot for which this leader told itself that it is durable here.
   private long selfAcceptedSent;
 
@@ -83,6 +85,7 @@ public final class Replica {
     this.election =
         new Election(shard, membership, timing, acceptor, follower, succession, machine);
     this.change = new MemberChange(this, membership, machine);
+    this.vacancy = new Vacancy(membership, timing);
     this.suspicion = new Suspicion(membership, timing, random, acceptor);
     suspicion.start(now);
   }
@@ -230,6 +233,8 @@ public final class Replica {
       case PaxosMessage.Standing m -> follower.on(m, out);
       case PaxosMessage.BallotWanted m -> onBallotWanted(m, from, now, out);
       case PaxosMessage.PreVote m -> onPreVote(m, from, now, out);
+      case PaxosMessage.PreVoteReply m when !m.ballot().leader().equals(membership.self()) ->
+          onLeaderDown(m.ballot(), from, now, out);
       case PaxosMessage.PreVoteReply m -> onPreVoteReply(m, from, now, out);
       case PaxosMessage.Prepare m -> onPrepare(m, from, now, out);
       case PaxosMessage.Promise m ->
@@ -310,7 +315,27 @@ public final class Replica {
     if (newcomer.isEmpty() && led.equals(acceptor.promised())) {
       election.end();
       suspicion.heard(now);
+      vacancy.heardLeader();
     }
+  }
+
+  /// A server's process has ended. If it led, its successor is told (rule B11). The report is a
+  /// pre-vote that names the dead leader's ballot, which earlier releases ignore.
+  public void down(NodeId server, Now now, Effects out) {
+    if (!server.equals(ballot().leader()) || isNewcomer() || isDamaged()) {
+      return;
+    }
+    var report = new PaxosMessage.PreVoteReply(shard, ballot(), true, ballot());
+    vacancy
+        .successor(ballot())
+        .ifPresent(
+            successor -> {
+              if (successor.equals(membership.self())) {
+                onLeaderDown(report.ballot(), successor, now, out);
+              } else {
+                out.send(successor, report);
+              }
+            });
   }
 
   /// Some time has passed.
@@ -409,6 +434,15 @@ public final class Replica {
     boolean never = acceptor.promised().equals(Ballot.ZERO);
     boolean granted = m.ballot().isAbove(acceptor.promised()) && (never || !content);
     out.send(from, new PaxosMessage.PreVoteReply(shard, m.ballot(), granted, acceptor.promised()));
+  }
+
+  private void onLeaderDown(Ballot led, NodeId reporter, Now now, Effects out) {
+    vacancy.reported(reporter, led, now);
+    boolean isFit = room() == Room.ENOUGH && machineReady();
+    if (isFit && vacancy.isConfirmed(ballot(), now)) {
+      suspicion.startOver(now); // Refuses the pre-votes of rivals (rule B12).
+      election.claim(Optional.empty(), now, out);
+    }
   }
 
   /// Whether a ballot is of a configuration that is not the newest any more.
@@ -565,6 +599,7 @@ public final class Replica {
     promise(m.ballot(), now, out);
     election.end();
     suspicion.heard(now);
+    vacancy.heardLeader();
     follower.on(m, from, out);
     if (acceptor.logBallot().equals(m.ballot())) {
       acceptor.choose(Math.max(m.chosenThrough(), follower.chosenThrough()));

@@ -227,6 +227,11 @@ public final class NodeDriver {
     arrive(new Input.Receiving(from), 0);
   }
 
+  /// Tells the node that a server's process has ended.
+  public void down(NodeId server) {
+    arrive(new Input.Down(server), 0);
+  }
+
   /// Tells the node where the shards are now.
   public void mapped(Input.Mapped map) {
     arrive(map, 0);

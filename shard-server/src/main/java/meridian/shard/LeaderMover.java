@@ -89,6 +89,7 @@ final class LeaderMover {
       placement = newPlacement();
       ordered.ifPresent(placement::pin);
     }
+    placement.followLoadByDefault(layout.followsLoadByDefault());
     Optional<Leader> leading =
         replica
             .leader()

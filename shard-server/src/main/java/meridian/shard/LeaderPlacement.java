@@ -37,6 +37,9 @@ final class LeaderPlacement {
   /// A handover to a pinned replica, or to one that has room, is tried again after so long.
   static final long PIN_MICROS = 2_000_000;
 
+  /// Replicas with a longer round trip between them are in different regions.
+  private static final long REGION_MICROS = 10_000;
+
   private static final double PERCENT = 100;
 
   /// A place to lead from and the electorate that suits the load best from there.
@@ -65,6 +68,7 @@ final class LeaderPlacement {
   private long restSinceMicros;
 
   private boolean led;
+  private boolean followsByDefault;
 
   /// When this replica last gave the lead away for want of room, and how often it has.
   private long relievedMicros = -PIN_MICROS;
@@ -127,9 +131,25 @@ final class LeaderPlacement {
     return ordered.or(() -> policy.pin(shard)).filter(replicas::contains);
   }
 
+  void followLoadByDefault(boolean isDefault) {
+    followsByDefault = isDefault;
+  }
+
+  /// The default spares nearby replicas, which gain more from gathering (rule B13).
+  private boolean followsLoad() {
+    return policy.on() || (followsByDefault && spansRegions());
+  }
+
+  private boolean spansRegions() {
+    return replicas.stream()
+        .map(expected.distances()::from)
+        .anyMatch(
+            from -> replicas.stream().anyMatch(to -> from.getOrDefault(to, 0L) > REGION_MICROS));
+  }
+
   /// Whether neither a pin nor the origin of the load decides who leads.
   boolean isUnconstrained() {
-    return !policy.on() && pinned().isEmpty();
+    return !followsLoad() && pinned().isEmpty();
   }
 
   /// Whether the shard is to go back to a distant first replica. A successor would not know that.
@@ -196,11 +216,12 @@ final class LeaderPlacement {
     } else if (returns
         && pin.isEmpty()
         && !policy.on()
+        && !(followsLoad() && load.weight(nowMicros) >= LOAD_MIN)
         && rested >= policy.restMicros()
         && isReady.test(first)) {
       move = Optional.of(new Move.To(first));
-    } else if ((policy.on() || fastPath.on()) && rested >= policy.restMicros()) {
-      boolean stays = pin.isPresent() || !policy.on();
+    } else if ((followsLoad() || fastPath.on()) && rested >= policy.restMicros()) {
+      boolean stays = pin.isPresent() || !followsLoad();
       move = byLoad(self, present, stays, isReady, nowMicros);
     }
     if (move.isPresent()) {

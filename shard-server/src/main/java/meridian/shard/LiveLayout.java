@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import meridian.commit.CoordinatorMessage;
@@ -39,6 +40,7 @@ final class LiveLayout {
 
   private Supplier<ProtectedTimestamps> feeds = () -> ProtectedTimestamps.NONE;
   private Optional<Input.Mapped.Leading> leading = Optional.empty();
+  private BooleanSupplier followsLoadByDefault = () -> false;
   private final SortedMap<NodeId, Long> roundTrips = new TreeMap<>();
 
   LiveLayout(Layout first, Settings atStart) {
@@ -64,6 +66,14 @@ final class LiveLayout {
 
   ProtectedTimestamps protectedTimestamps() {
     return feeds.get();
+  }
+
+  void followLoadByDefault(BooleanSupplier isDefault) {
+    followsLoadByDefault = isDefault;
+  }
+
+  boolean followsLoadByDefault() {
+    return followsLoadByDefault.getAsBoolean();
   }
 
   IdleShards idleShards() {

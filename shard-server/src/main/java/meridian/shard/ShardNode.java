@@ -346,6 +346,11 @@ public final class ShardNode implements Node {
     layout.idleShards().follow(policy);
   }
 
+  /// Lets the leaders of shards that span regions follow their load while this holds (rule B13).
+  public void followLoadByDefault(BooleanSupplier isDefault) {
+    layout.followLoadByDefault(isDefault);
+  }
+
   /// Lets leaders gather among nearby servers (rule B9).
   public void gatherLeaders(GatheringHost host) {
     gathering = Optional.of(new Gathering(self, host, tuning.placement().distances()));
@@ -460,6 +465,10 @@ public final class ShardNode implements Node {
           replicas.values().stream()
               .filter(ShardReplica::canFollow)
               .forEach(replica -> replica.receiving(receiving.from(), now, out));
+      case Input.Down down ->
+          replicas.values().stream()
+              .filter(ShardReplica::canFollow)
+              .forEach(replica -> replica.replica().down(down.server(), now, out));
       case Input.RoomLeft left -> {
         ledger.ifPresent(active -> active.roomLeft(left.room()));
         replicas

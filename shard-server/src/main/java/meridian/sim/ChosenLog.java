@@ -39,6 +39,7 @@ public final class ChosenLog implements Observer {
   /// One group.
   private static final class Group {
     final ShardId shard;
+    final PrimaryOrder order;
 
     /// The members by the number of their configuration, as they were chosen.
     final SortedMap<Integer, List<NodeId>> configurations = new TreeMap<>();
@@ -64,6 +65,7 @@ public final class ChosenLog implements Observer {
 
     Group(ShardId shard, Configuration first) {
       this.shard = shard;
+      this.order = new PrimaryOrder(shard);
       configurations.put(first.number(), first.members());
     }
 
@@ -169,6 +171,9 @@ public final class ChosenLog implements Observer {
       switch (write) {
         case LogWrite.Append w -> {
           apply(w.shard(), machine, w, touched);
+          if (w.entry().origin().leader().equals(machine)) {
+            group(w.shard()).order.written(w.entry(), log(w.shard(), machine));
+          }
           forgetLost(group(w.shard()), log(w.shard(), machine), w.entry());
           agree(group(w.shard()), machine, w.entry());
         }
@@ -246,6 +251,7 @@ public final class ChosenLog implements Observer {
   public void sent(NodeId from, NodeId to, Timestamp stamp, Message message) {
     switch (message) {
       case PaxosMessage.Accept m -> {
+        group(m.shard()).order.sent(m);
         ballotsLed.computeIfAbsent(m.shard(), shard -> new TreeSet<>()).add(m.ballot());
         verifyChosen(m.shard(), from, m.chosenThrough());
         verifyHeld(m.shard(), from, m.ballot(), m.heldThrough());
@@ -402,6 +408,8 @@ public final class ChosenLog implements Observer {
   }
 
   private void choose(Group group, LogEntry entry, Ballot ballot) {
+    group.order.chosen(
+        entry, group.chosen.isEmpty() ? Ballot.ZERO : group.chosen.getLast().entry().origin());
     group.chosen.add(new Chosen(entry, ballot));
     // A rebuild supersedes a configuration that a survivor's log has from before it.
     if (entry.command() instanceof Command.Configure(Configuration next)

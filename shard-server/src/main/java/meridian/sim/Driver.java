@@ -343,6 +343,8 @@ final class Driver {
           trace.event(nowMicros, "measured", id, measured.roundTripMicros(), measured::toString);
       case Input.Receiving receiving ->
           trace.event(nowMicros, "receiving", id, receiving.from().number(), receiving::toString);
+      case Input.Down down ->
+          trace.event(nowMicros, "down", id, down.server().number(), down::toString);
       case Input.RoomLeft left ->
           trace.event(nowMicros, "disk", id, left.room().name().hashCode(), left::toString);
     }

@@ -156,6 +156,20 @@ public final class SimNetwork {
     }
   }
 
+  /// Tells a machine that a server is down, unless the network loses a packet. That takes three
+  /// trips: the close, a connection request and its refusal.
+  void refuse(NodeId server, NodeId caller) {
+    long now = world.nowMicros();
+    List<Rule> inForce =
+        rules.stream()
+            .filter(rule -> rule.applies(server, caller, now) || rule.applies(caller, server, now))
+            .toList();
+    if (!happens(inForce, Rule::lossPpm)) {
+      long micros = 2 * delays.oneWayMicros(caller, server) + delay(server, caller, inForce);
+      world.after(micros, () -> world.machine(caller).arrive(new Input.Down(server)));
+    }
+  }
+
   private boolean happens(List<Rule> inForce, ToLongFunction<Rule> ppm) {
     for (Rule rule : inForce) {
       if (chance.perMillion(ppm.applyAsLong(rule))) {

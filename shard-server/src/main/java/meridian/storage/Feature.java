@@ -27,6 +27,9 @@ public enum Feature {
   /// The cluster was created by a release in which it looks after itself unless told otherwise.
   AUTOMATION("automation", true),
 
+  /// The cluster was created by a release in which leaders follow their load by default.
+  LOAD_FOLLOWING("load-following", true),
+
   /// Programs that leave a batch for which they are too large.
   BOUNDED_BATCHES("bounded-batches", true),
 
@@ -97,6 +100,11 @@ public enum Feature {
   /// Whether it is used as soon as all servers can, and not only when somebody asks for it.
   public boolean isForAll() {
     return isForAll;
+  }
+
+  /// Whether it marks a default of new clusters, which an upgrade must not change.
+  public boolean isOnlyForNewClusters() {
+    return this == AUTOMATION || this == LOAD_FOLLOWING;
   }
 
   /// As it stands on disks and in greetings.

@@ -48,6 +48,7 @@ class FeaturesTest {
     assertFalse(usesPrograms(first), "n3 was not heard");
     world.meet(first, second, world.startEmpty(3));
     assertTrue(usesPrograms(first) && usesPrograms(second));
+    assertTrue(first.gate().greeting().uses(Feature.LOAD_FOLLOWING));
   }
 
   /// A server whose disk was replaced is new, and its cluster is not.
@@ -63,6 +64,7 @@ class FeaturesTest {
     assertEquals(Optional.empty(), first.gate().finishUpgrade());
     world.settle();
     assertTrue(usesPrograms(first) && usesPrograms(second));
+    assertFalse(first.gate().greeting().uses(Feature.LOAD_FOLLOWING), "rule B13");
   }
 
   @Test

@@ -165,6 +165,12 @@ final class HandGroup {
       }
     }
 
+    void findsDown(NodeId server) {
+      Effects out = new Effects();
+      replica().down(server, now(), out);
+      emit(out);
+    }
+
     /// Part of a large message arrives from a node.
     void receiving(NodeId from) {
       Effects out = new Effects();

@@ -85,6 +85,7 @@ final class ScriptedNode implements Node {
       case Input.Mapped mapped -> {}
       case Input.Measured measured -> {}
       case Input.Receiving receiving -> {}
+      case Input.Down down -> {}
       case Input.Flushed flushed -> news.add(flushed);
       case Input.RoomLeft left -> news.add(left);
     }

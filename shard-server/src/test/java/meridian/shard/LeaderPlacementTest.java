@@ -272,4 +272,29 @@ class LeaderPlacementTest {
     }
     assertEquals(Optional.of(new LeaderPlacement.Move.Elect(new Electorate(List.of(A, C)))), move);
   }
+
+  private void useDefault(Distances distances) {
+    placement = placement(PlacementPolicy.usual(false, distances, new TreeMap<>()), FastPath.OFF);
+    placement.followLoadByDefault(true);
+  }
+
+  @Test
+  void byDefaultOnlyShardsThatSpanRegionsFollowTheirLoad() {
+    useDefault(Distances.between(GROUP, (_, _) -> 1_000));
+    assertTrue(placement.isUnconstrained());
+    useDefault(DISTANCES);
+    assertEquals(31, secondsUntil(new LeaderPlacement.Move.To(C), Map.of(C, 50L)));
+  }
+
+  @Test
+  void byDefaultOnlyAShardWithoutLoadReturnsToItsFirstReplica() {
+    for (long requests : List.of(0L, 1_000L)) {
+      useDefault(DISTANCES);
+      assertEquals(Optional.empty(), placement.due(B, Electorate.EMPTY, C::equals, hasRoom, 0));
+      placement.reported(B, requests, DISTANCES.from(B), 30 * SECONDS);
+      assertEquals(
+          requests == 0 ? Optional.of(new LeaderPlacement.Move.To(A)) : Optional.empty(),
+          placement.due(B, Electorate.EMPTY, _ -> true, hasRoom, 31 * SECONDS));
+    }
+  }
 }

@@ -6,7 +6,9 @@ import static meridian.paxos.Entries.C;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -27,10 +29,11 @@ import meridian.storage.LogWrite;
 import meridian.storage.Samples;
 import org.junit.jupiter.api.Test;
 
-/// What counts as chosen when a replica leaves, and after a rebuild.
+/// What counts as chosen when a replica leaves and after a rebuild, and in which order.
 class ChosenLogTest {
   private static final ShardId SHARD = new ShardId(1);
   private static final Ballot BALLOT = new Ballot(1, A);
+  private static final Ballot SECOND = new Ballot(2, A);
   private static final LogWrite BEGIN = new LogWrite.Ballots(SHARD, BALLOT, BALLOT);
   private static final LogWrite APPEND =
       new LogWrite.Append(
@@ -90,6 +93,9 @@ class ChosenLogTest {
   @Test
   void aConfigurationThatIsChosenOnlyAfterARebuildIsVoid() {
     var next = new Command.Configure(new Configuration(1, List.of(A), List.of(A, B, C)));
+    var entries = List.of(limit(1, BALLOT), new LogEntry(2, BALLOT, next));
+    // Without its ballot, the leader's log does not count towards a majority.
+    entries.forEach(entry -> chosen.durable(A, List.of(new LogWrite.Append(SHARD, entry))));
     chosen.durable(
         C, List.of(BEGIN, APPEND, new LogWrite.Append(SHARD, new LogEntry(2, BALLOT, next))));
     chosen.rebuilt(SHARD, new Configuration(1_000, List.of(C), List.of()));
@@ -122,5 +128,46 @@ class ChosenLogTest {
 
   private void reportVote() {
     chosen.verifyVote(SHARD, B, VOTE.tag(), VOTE.part().txn(), VOTE.part().ts());
+  }
+
+  @Test
+  void originsNeverDecrease() {
+    var log = List.of(limit(1, SECOND), limit(2, BALLOT));
+    lead(SECOND, log);
+    lead(BALLOT, log);
+    assertViolates("global primary order", log);
+  }
+
+  @Test
+  void aLeadersChosenEntriesAreAPrefixOfWhatItAppended() {
+    lead(SECOND, List.of(limit(1, SECOND), limit(2, SECOND), limit(3, SECOND)));
+    assertViolates(
+        "local primary order",
+        List.of(limit(1, SECOND), new LogEntry(2, SECOND, limit(3, SECOND).command())));
+  }
+
+  @Test
+  void aLeadersEntriesFollowTheLogThatItBeganFrom() {
+    Ballot third = new Ballot(3, A);
+    lead(BALLOT, List.of(limit(1, BALLOT)));
+    lead(third, List.of(limit(1, SECOND), limit(2, third)));
+    assertViolates("primary integrity", List.of(limit(1, BALLOT), limit(2, third)));
+  }
+
+  /// The leader of a ballot has this log.
+  private void lead(Ballot ballot, List<LogEntry> log) {
+    chosen.durable(ballot.leader(), List.of(new LogWrite.Truncate(SHARD, 1)));
+    log.forEach(
+        entry -> chosen.durable(ballot.leader(), List.of(new LogWrite.Append(SHARD, entry))));
+  }
+
+  /// Two followers choose a log.
+  private void assertViolates(String property, List<LogEntry> log) {
+    Ballot last = new Ballot(9, A);
+    List<LogWrite> batch = new ArrayList<>(List.of(new LogWrite.Ballots(SHARD, last, last)));
+    log.forEach(entry -> batch.add(new LogWrite.Append(SHARD, entry)));
+    chosen.durable(B, batch);
+    var broken = assertThrows(Invariant.Broken.class, () -> chosen.durable(C, batch));
+    assertTrue(broken.toString().contains(property), broken::toString);
   }
 }

@@ -79,6 +79,7 @@ class GroupTest {
         case Input.Mapped mapped -> {}
         case Input.Measured measured -> {}
         case Input.Receiving receiving -> {}
+        case Input.Down down -> {}
         case Input.Flushed flushed -> {}
         case Input.RoomLeft left -> {}
       }

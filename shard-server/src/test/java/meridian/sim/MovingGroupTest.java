@@ -89,6 +89,7 @@ class MovingGroupTest {
         case Input.Mapped mapped -> {}
         case Input.Measured measured -> {}
         case Input.Receiving receiving -> {}
+        case Input.Down down -> {}
         case Input.Flushed flushed -> {}
         case Input.RoomLeft room -> {}
       }

@@ -82,6 +82,7 @@ final class Toy implements Node {
       case Input.Mapped mapped -> {}
       case Input.Measured measured -> {}
       case Input.Receiving receiving -> {}
+      case Input.Down down -> {}
       case Input.Flushed flushed -> throw new IllegalStateException("nothing was flushed");
     }
   }

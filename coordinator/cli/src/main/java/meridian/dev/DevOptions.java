@@ -61,7 +61,9 @@ final class DevOptions {
           "Which replicas vote on the fast path: nearest (the default), off, or a number.")
   private String electorate = Electorates.NEAREST;
 
-  @Option(names = "--follow-load", description = "Move leaders towards their load.")
+  @Option(
+      names = "--follow-load",
+      description = "Move leaders towards their load (the default in new clusters with delays).")
   private boolean followLoad;
 
   @Option(names = "--ledger", description = "Keep a tamper-evident ledger of all changes.")

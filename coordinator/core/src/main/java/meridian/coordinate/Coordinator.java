@@ -36,6 +36,7 @@ public final class Coordinator implements Node {
       procedures;
   private final Hlc hlc;
   private final Router router;
+  private final Failover failover;
   private final VoteCollector collector;
   private final Contention contention = new Contention();
   private final Commits commits;
@@ -113,7 +114,8 @@ public final class Coordinator implements Node {
     this.machineClock = new MachineClock(self, router, rule.bound());
     this.canvass = new Canvass(hlc, machineClock, router, load, rule.bound());
     var silent = new SilentReplicas(router);
-    this.collector = new VoteCollector(router, silent, canvass, patience);
+    this.failover = new Failover(router);
+    this.collector = new VoteCollector(router, silent, failover, canvass, patience);
     this.commits =
         new Commits(self, hlc, router, canvass, collector, patience, commitWait, contention);
     this.programs =
@@ -144,7 +146,8 @@ public final class Coordinator implements Node {
             patience,
             rule,
             commitWait,
-            activity);
+            activity,
+            failover);
   }
 
   /// Sets the source of the cluster's identity, which watch tokens carry (rule W17).
@@ -219,6 +222,7 @@ public final class Coordinator implements Node {
     switch (input) {
       case Input.Deliver deliver -> {
         goBy(deliver.sent().rule(), now, out);
+        router.up(deliver.from());
         deliver(deliver, now, out);
       }
       case Input.Tick tick -> {
@@ -231,6 +235,7 @@ public final class Coordinator implements Node {
         load.tick(now, out);
         keeper.tick(now, out);
         search.tick(now, out);
+        failover.tick(now);
         if (!knowsTime) {
           clockQuorum.ask(now, out);
         }
@@ -246,12 +251,18 @@ public final class Coordinator implements Node {
       }
       case Input.Measured measured -> router.measured(measured.node(), measured.roundTripMicros());
       case Input.Receiving receiving -> {}
+      case Input.Down down -> {
+        if (router.down(down.server())) {
+          programs.takeBack(down.server(), now, out);
+        }
+      }
       case Input.RoomLeft left -> {}
     }
   }
 
   /// A message has arrived at the server that this coordinator is a part of, for whichever part.
   void overhear(Input.Deliver deliver, Now now, Effects out) {
+    router.up(deliver.from());
     activity.saw(deliver.message(), now);
     goBy(deliver.sent().rule(), now, out);
   }

@@ -45,6 +45,9 @@ final class Fetches {
     /// How often it was told that nobody could answer yet.
     int refusals;
 
+    /// Whether it was refused during a failover, and is to be repeated without a backoff.
+    boolean awaitsLeader;
+
     /// Who has been asked since everyone had been.
     final TreeSet<NodeId> tried = new TreeSet<>();
 
@@ -83,6 +86,7 @@ final class Fetches {
   private final CommitWait commitWait;
   private final Lateness lateness;
   private final SilentReplicas silent;
+  private final Failover failover;
   private final LargeReplies largeReplies = new LargeReplies();
   private final NavigableMap<Long, Asked> asked = new TreeMap<>();
 
@@ -105,7 +109,8 @@ final class Fetches {
       CoordinatorLimits patience,
       ClockRule rule,
       CommitWait commitWait,
-      Activity activity) {
+      Activity activity,
+      Failover failover) {
     this.lockPoints =
         new LockPointReads(self, hlc, router, canvass, collector, patience, commitWait);
     this.self = self;
@@ -119,6 +124,7 @@ final class Fetches {
     this.lateness = new Lateness(patience.readMicros());
     this.silent = silent;
     this.quorumReads = new QuorumReads(router);
+    this.failover = failover;
   }
 
   int inFlight() {
@@ -282,6 +288,7 @@ final class Fetches {
     ask.nextMicros = now.monotonicMicros() + lateness.micros();
     ask.to = target(ask, now);
     ask.tries++;
+    ask.awaitsLeader = false;
     ask.position = largeReplies.nextPosition();
     Fetch.Question q = ask.question;
     callWitnesses(id, ask, now, out);
@@ -478,6 +485,7 @@ final class Fetches {
     NodeId leader = router.leader(m.shard());
     if (leader.equals(from) || (!news && ask.tries > 2)) {
       askLater(ask, 5 * TICK_MICROS, now);
+      ask.awaitsLeader = failover.isElecting(m.shard(), now);
     } else {
       ask.tries = ask.tries + (ask.tries & 1);
       ask(m.readId(), ask, now, out);
@@ -501,6 +509,9 @@ final class Fetches {
       }
       if (now.monotonicMicros() >= ask.fetch.dueMicros) {
         giveUp(ask.fetch, now, out);
+      } else if (failover.isActive() && canRedirect(ask, now, out)) {
+        ask.tries += ask.tries & 1; // An even try goes to the replica that its mode prefers.
+        ask(id, ask, now, out);
       } else if (!largeReplies.delays(ask.fetch, ask.to, ask.position)
           && now.monotonicMicros() >= ask.nextMicros) {
         if (!ask.isSnapshot()) {
@@ -510,6 +521,19 @@ final class Fetches {
         ask(id, ask, now, out);
       }
     }
+  }
+
+  /// Whether a question waits in vain, and another server could answer it now (rule C19).
+  private boolean canRedirect(Asked ask, Now now, Effects out) {
+    ShardId shard = ask.question.shard().id();
+    if (ask.fetch.request.mode() == Reading.Mode.NEAREST) {
+      return router.isDown(ask.to) && !router.replicas(shard).stream().allMatch(router::isDown);
+    }
+    boolean isStuck =
+        ask.awaitsLeader
+            || router.isDown(ask.to)
+            || ask.witnesses.stream().anyMatch(router::isDown);
+    return isStuck && failover.findLeader(shard, now, out);
   }
 
   private void giveUp(Fetch fetch, Now now, Effects out) {

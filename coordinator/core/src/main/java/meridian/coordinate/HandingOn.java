@@ -110,6 +110,10 @@ final class HandingOn {
     }
   }
 
+  void down(NodeId dead, Now now) {
+    sequencers.avoid(dead, now.monotonicMicros());
+  }
+
   /// Any message shows that a server is reachable, even one about a program that has expired.
   void heard(NodeId server) {
     answerDueMicros.remove(server);

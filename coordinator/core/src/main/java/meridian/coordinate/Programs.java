@@ -199,6 +199,14 @@ final class Programs implements TwoPhaseCommit.Owner {
     }
   }
 
+  /// Sequences the programs that were forwarded to a server that is down (rule C19).
+  void takeBack(NodeId server, Now now, Effects out) {
+    handingOn.down(server, now);
+    for (TxnId txn : List.copyOf(pending.keySet())) {
+      handedTo(server, txn).ifPresent(forwarded -> order(forwarded, now, out));
+    }
+  }
+
   private Optional<PendingProgram> handedTo(NodeId server, TxnId txn) {
     return Optional.ofNullable(pending.get(txn))
         .filter(program -> program.handedTo.equals(Optional.of(server)));

@@ -58,6 +58,9 @@ public final class Router {
   /// Nodes that do not even answer probes, and until when they come after the slow ones.
   private final Map<NodeId, Long> silentUntilMicros = new TreeMap<>();
 
+  /// Servers whose process has ended, and that have not been heard since.
+  private final Set<NodeId> down = new TreeSet<>();
+
   /// Nodes that refused a read of the directory, and until when they come last for its reads.
   private final Map<NodeId, Long> refusedUntilMicros = new TreeMap<>();
 
@@ -73,6 +76,7 @@ public final class Router {
   /// An answer from a node took so long, in microseconds. How far other coordinators are matters to
   /// nobody.
   void measured(NodeId node, long roundTripMicros) {
+    up(node);
     if (node.isServer() && proximity.measured(node, roundTripMicros)) {
       byDistance.clear();
     }
@@ -179,8 +183,12 @@ public final class Router {
 
   /// Who probably leads: the owner of the highest ballot heard of, or the first replica.
   public NodeId leader(ShardId shard) {
-    return Optional.ofNullable(ballots.get(shard))
-        .map(Ballot::leader)
+    return leaderIn(shard, ballot(shard));
+  }
+
+  /// Who is taken for the leader while a ballot is the highest heard of.
+  NodeId leaderIn(ShardId shard, Ballot ballot) {
+    return Optional.of(ballot.leader())
         // Members may be newer than the map.
         .filter(NodeId::isServer)
         .or(() -> replicas(shard).stream().findFirst())
@@ -239,11 +247,12 @@ public final class Router {
     return proximity.roundTrip(node).orElse(0) / 2;
   }
 
-  /// The replicas of a shard, the nearest first, those that were slow lately last.
+  /// The replicas of a shard, the nearest first, then those that were slow lately, and last those
+  /// that are down.
   public List<NodeId> nearest(ShardId shard, long nowMicros) {
     List<NodeId> near = byDistance.computeIfAbsent(shard, this::byDistance);
     boolean hasRefusals = shard.equals(ShardId.DIRECTORY) && !refusedUntilMicros.isEmpty();
-    if (slowUntilMicros.isEmpty() && silentUntilMicros.isEmpty() && !hasRefusals) {
+    if (slowUntilMicros.isEmpty() && silentUntilMicros.isEmpty() && !hasRefusals && !isAnyDown()) {
       return near;
     }
     List<NodeId> order = new ArrayList<>(near);
@@ -253,6 +262,7 @@ public final class Router {
       refusedUntilMicros.values().removeIf(until -> until <= nowMicros);
       order.sort(Comparator.comparing(refusedUntilMicros::containsKey));
     }
+    order.sort(Comparator.comparing(this::isDown));
     return order;
   }
 
@@ -273,6 +283,26 @@ public final class Router {
     List<NodeId> order = new ArrayList<>(replicas(shard));
     order.sort(Comparator.comparingLong(node -> proximity.roundTrip(node).orElse(Long.MAX_VALUE)));
     return List.copyOf(order);
+  }
+
+  /// A server's process has ended (rule C19).
+  ///
+  /// @return whether that is news
+  boolean down(NodeId server) {
+    return down.add(server);
+  }
+
+  /// Something has arrived from a node.
+  void up(NodeId node) {
+    down.remove(node);
+  }
+
+  boolean isDown(NodeId node) {
+    return down.contains(node);
+  }
+
+  boolean isAnyDown() {
+    return !down.isEmpty();
   }
 
   /// A node did not answer in time.

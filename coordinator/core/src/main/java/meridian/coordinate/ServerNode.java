@@ -76,7 +76,7 @@ public final class ServerNode implements Node {
         coordinator.refresh(shards.clusterClock(), now, out);
       }
       case Input.Flushed flushed -> shards.stepAt(input, now, out);
-      case Input.Mapped mapped -> {
+      case Input.Mapped _, Input.Down _ -> {
         shards.stepAt(input, now, out);
         coordinator.step(input, now, out);
       }

@@ -17,7 +17,7 @@ final class SilentReplicas {
   private static final long PROBE_MICROS = 600_000;
 
   /// The id of the questions. No read has it, so none takes an answer for a witness's (rule S6).
-  private static final long PROBE_ID = 1L << 61;
+  static final long PROBE_ID = 1L << 61;
 
   private record Probe(ParticipantMessage.WhoLeads question, long dueMicros) {}
 

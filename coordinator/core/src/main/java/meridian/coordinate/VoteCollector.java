@@ -32,15 +32,22 @@ final class VoteCollector {
 
   private final Router router;
   private final SilentReplicas silent;
+  private final Failover failover;
   private final Canvass canvass;
   private final CoordinatorLimits patience;
   private final Lateness lateness;
   private final NavigableMap<TxnId, TwoPhaseCommit> running = new TreeMap<>();
   private long tickedMicros;
 
-  VoteCollector(Router router, SilentReplicas silent, Canvass canvass, CoordinatorLimits patience) {
+  VoteCollector(
+      Router router,
+      SilentReplicas silent,
+      Failover failover,
+      Canvass canvass,
+      CoordinatorLimits patience) {
     this.router = router;
     this.silent = silent;
+    this.failover = failover;
     this.canvass = canvass;
     this.patience = patience;
     this.lateness = new Lateness(patience.resendMicros());
@@ -287,7 +294,11 @@ final class VoteCollector {
     }
     TxnPart part = txn.parts.get(m.shard());
     Ballot askedIn = txn.askedIn.getOrDefault(m.shard(), Ballot.ZERO);
-    if (txn.insists && router.leader(m.shard()).equals(from)) {
+    if (failover.isElecting(m.shard(), now)
+        && from.equals(router.leader(m.shard()))
+        && txn.sendMicros == 0) {
+      txn.askedIn.remove(m.shard()); // The next tick asks the candidate again.
+    } else if (txn.insists && router.leader(m.shard()).equals(from)) {
       sendWithin(txn, SOON_MICROS << Math.min(txn.sends, DOUBLINGS_MAX), now);
     } else if (part != null && router.ballot(m.shard()).isAbove(askedIn)) {
       ask(txn, part, now, out);
@@ -331,6 +342,9 @@ final class VoteCollector {
     }
     tickedMicros = now.monotonicMicros();
     running.values().forEach(txn -> askNewLeaders(txn, now, out));
+    if (failover.isActive()) {
+      running.values().forEach(txn -> redirect(txn, now, out));
+    }
     for (TwoPhaseCommit txn : due(now)) {
       // The end of an earlier batch may have replaced a question about one of its programs.
       if (!txn.equals(running.get(txn.id()))) {
@@ -340,6 +354,17 @@ final class VoteCollector {
         end(txn, now);
       } else {
         sendAgain(txn, now, out);
+      }
+    }
+  }
+
+  /// Rule C19.
+  private void redirect(TwoPhaseCommit txn, Now now, Effects out) {
+    for (ShardId shard : txn.participants()) {
+      switch (failover.next(txn, shard, now, out)) {
+        case WAIT -> {}
+        case ASK -> ask(txn, Objects.requireNonNull(txn.parts.get(shard)), now, out);
+        case REPEAT -> sendWithin(txn, SOON_MICROS, now);
       }
     }
   }

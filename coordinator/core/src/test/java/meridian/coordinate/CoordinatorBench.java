@@ -166,6 +166,10 @@ final class CoordinatorBench {
     assertTrue(hlc.merge(clock, now().wallMicros()).isEmpty());
   }
 
+  void down(NodeId server) {
+    step(new Input.Down(server));
+  }
+
   private void step(Input input) {
     Effects out = new Effects();
     coordinator.step(input, now(), out);

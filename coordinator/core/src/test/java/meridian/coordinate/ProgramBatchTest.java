@@ -494,4 +494,13 @@ class ProgramBatchTest {
       assertTrue(bench.takeOne(ClientMessage.Refused.class).message().contains("upgrade finish"));
     }
   }
+
+  @Test
+  void aProgramIsTakenBackFromAServerThatIsDown() {
+    TxnId txn = refusedBecauseOf(C);
+    bench.takeOne(SequencerMessage.HandOn.class);
+    bench.down(C);
+    bench.pass(10_000);
+    assertEquals(List.of(txn), programs(bench.part(LOW)));
+  }
 }

@@ -363,4 +363,33 @@ class ReadTest {
             1, List.of(Reading.Range.point(key("b"))), Reading.Mode.NEAREST, 3_000_000));
     return life.takeOne(ParticipantMessage.ReadRequest.class).id();
   }
+
+  @Test
+  void aServerThatIsDownComesLastUntilItIsHeard() {
+    Router router = bench.coordinator.router();
+    List<NodeId> before = router.nearest(LOW, 0);
+    read(Reading.Mode.NEAREST, Reading.Range.point(key("b")));
+    Effects.Send first = requests().getFirst();
+    bench.down(first.to());
+    assertEquals(first.to(), router.nearest(LOW, 0).getLast());
+    bench.pass(20_000);
+    assertEquals(before.get(1), requests().getFirst().to());
+    reply(first, false);
+    assertEquals(before, router.nearest(LOW, 0));
+  }
+
+  @Test
+  void aStrictReadGoesToTheSuccessorUntilItLeads() {
+    read(Reading.Mode.STRICT, Reading.Range.point(key("b")));
+    long id = ((ParticipantMessage.ReadRequest) requests().getFirst().message()).id();
+    bench.down(A);
+    bench.pass(20_000);
+    Ballot next = new Ballot(2, C);
+    bench.from(C, new CoordinatorMessage.PromisedTo(LOW, SilentReplicas.PROBE_ID, next, 0));
+    for (int i = 0; i < 3; i++) {
+      bench.pass(20_000);
+      assertEquals(List.of(C), requests().stream().map(Effects.Send::to).toList());
+      bench.from(C, new CoordinatorMessage.NotLeader(LOW, next, Optional.empty(), id));
+    }
+  }
 }

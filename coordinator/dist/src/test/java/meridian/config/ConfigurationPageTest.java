@@ -31,7 +31,7 @@ class ConfigurationPageTest {
       shards.count | alternatively, the number of equal ranges of printable keys, as in release 0.1.0
       shards.replicas | replicas per shard; odd; the default is 1 below three nodes
       directory | an odd number of nodes that store the shard map: `[1, 2, 3]` | `replicas` nodes
-      leaders.follow-load | move leaders towards their load
+      leaders.follow-load | move leaders towards their load | true in new clusters that span regions
       leaders.gather | [gather leaders](../operate/leaders.md) on one of several nearby servers
       leaders.pin | fixed leaders, regardless of load: `[s1=n2]`
       clocks.bound | maximum skew that you guarantee among servers and coordinators: `10ms`

@@ -44,7 +44,7 @@ import meridian.shard.Layout;
 ///   spread: 6         # cuts where people's keys lie; or: split: [g, n, t]
 ///   replicas: 3
 /// directory: [1, 2, 3] # who keeps the shard map; as many as `replicas` if not said
-/// leaders:            # see Leaders; if not said they stay where they are
+/// leaders:            # see Leaders
 ///   follow-load: true
 /// clocks:             # see Clocks; if not said they may be as wrong as they like
 ///   bound: 10ms
@@ -343,7 +343,7 @@ public record ClusterFile(
       String name, List<Cluster.Member> nodes, List<Key> splits, int replicas) {
     List<NodeId> directory = Placement.members(nodes, 0, replicas);
     return new ClusterFile(
-        name, nodes, Placement.of(nodes, splits, replicas, directory), Leaders.STAY);
+        name, nodes, Placement.of(nodes, splits, replicas, directory), Leaders.DEFAULT);
   }
 
   public ClusterFile withLedger() {
@@ -415,7 +415,7 @@ public record ClusterFile(
   public long hash() {
     StringBuilder text = new StringBuilder(canonical());
     nodes.forEach(node -> text.append(asCompared(node)).append('\n'));
-    text.append(leaders.toYaml()).append(Clocks.toYaml(clocks));
+    text.append(leaders.asCompared()).append(Clocks.toYaml(clocks));
     return hash(text.toString());
   }
 

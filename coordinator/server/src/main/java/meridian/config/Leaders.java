@@ -25,7 +25,12 @@ import meridian.shard.Layout;
 /// @param followLoad whether leaders move to where their load is
 /// @param pins who is to lead whatever the load
 /// @param gather whether leaders gather among nearby servers
-public record Leaders(boolean followLoad, SortedMap<ShardId, NodeId> pins, boolean gather) {
+/// @param isFollowLoadSet whether `followLoad` is explicit, and so overrides the cluster's default
+public record Leaders(
+    boolean followLoad, SortedMap<ShardId, NodeId> pins, boolean gather, boolean isFollowLoadSet) {
+  /// Of a file that says nothing about leaders.
+  public static final Leaders DEFAULT = new Leaders(false, new TreeMap<>(), true, false);
+
   public static final Leaders STAY = new Leaders(false, new TreeMap<>());
 
   private static final Pattern PIN = Pattern.compile("s?(\\d{1,9})=n?(\\d{1,9})");
@@ -38,8 +43,12 @@ public record Leaders(boolean followLoad, SortedMap<ShardId, NodeId> pins, boole
     this(followLoad, pins, true);
   }
 
+  public Leaders(boolean followLoad, SortedMap<ShardId, NodeId> pins, boolean gather) {
+    this(followLoad, pins, gather, true);
+  }
+
   static Leaders read(Section section) {
-    boolean followLoad = section.flag("follow-load", false);
+    Optional<Boolean> followLoad = section.flag("follow-load");
     boolean gather = section.flag("gather", true);
     SortedMap<ShardId, NodeId> pins = new TreeMap<>();
     for (String text : section.texts("pin")) {
@@ -54,7 +63,7 @@ public record Leaders(boolean followLoad, SortedMap<ShardId, NodeId> pins, boole
       }
     }
     section.end();
-    return new Leaders(followLoad, pins, gather);
+    return new Leaders(followLoad.orElse(false), pins, gather, followLoad.isPresent());
   }
 
   /// What is wrong with the pins in a cluster of this layout.
@@ -82,17 +91,23 @@ public record Leaders(boolean followLoad, SortedMap<ShardId, NodeId> pins, boole
 
   /// As it stands in a cluster file, if it says anything.
   String toYaml() {
-    if (equals(STAY)) {
-      return "";
-    }
+    return equals(DEFAULT) ? "" : toYaml(isFollowLoadSet);
+  }
+
+  /// The text that servers hash. It must read as in earlier releases, where an omitted
+  /// `follow-load` was false.
+  String asCompared() {
+    return equals(DEFAULT) || equals(STAY) ? "" : toYaml(true);
+  }
+
+  private String toYaml(boolean hasFollowLoad) {
     String pinned =
         pins.entrySet().stream()
             .map(pin -> pin.getKey() + "=" + pin.getValue())
             .collect(Collectors.joining(", "));
-    // Servers compare a hash of this text, so the default must read as in earlier releases.
-    return "leaders: {follow-load: "
-        + followLoad
-        + ", pin: ["
+    return "leaders: {"
+        + (hasFollowLoad ? "follow-load: " + followLoad + ", " : "")
+        + "pin: ["
         + pinned
         + (gather ? "]" : "], gather: false")
         + "}\n";

@@ -5,11 +5,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import meridian.directory.ClusterMap;
 import meridian.directory.Refused;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.shard.Layout;
+import meridian.storage.Feature;
 
 /// What of the cluster file an operator can change while the cluster runs.
 public final class LiveSettings {
@@ -55,10 +57,31 @@ public final class LiveSettings {
             .map(Boolean::valueOf)
             .orElse(ofFile.followLoad()),
         pins,
-        Optional.ofNullable(settings.get(GATHER)).map(Boolean::valueOf).orElse(ofFile.gather()));
+        Optional.ofNullable(settings.get(GATHER)).map(Boolean::valueOf).orElse(ofFile.gather()),
+        ofFile.isFollowLoadSet() || settings.containsKey(FOLLOW_LOAD));
+  }
+
+  /// Whether leaders follow their load although no setting says so (rule B13).
+  public static boolean followsLoadByDefault(
+      ClusterFile file, ClusterMap map, Predicate<Feature> isInUse) {
+    return isInUse.test(Feature.LOAD_FOLLOWING)
+        && !file.leaders().isFollowLoadSet()
+        && !map.wishes().settings().containsKey(FOLLOW_LOAD)
+        && map.nodes().values().stream().map(ClusterMap.Node::region).distinct().limit(2).count()
+            > 1;
   }
 
   /// All that is in force, by name.
+  public static SortedMap<String, String> inForce(
+      ClusterFile file, ClusterMap map, Predicate<Feature> isInUse) {
+    SortedMap<String, String> all = inForce(file, map);
+    if (followsLoadByDefault(file, map, isInUse)) {
+      all.put(FOLLOW_LOAD, "true");
+    }
+    return all;
+  }
+
+  /// The same without the defaults of new clusters.
   public static SortedMap<String, String> inForce(ClusterFile file, ClusterMap map) {
     Leaders leaders = leaders(file.leaders(), map.wishes().settings());
     SortedMap<String, String> all =

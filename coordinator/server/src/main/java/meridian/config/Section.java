@@ -108,16 +108,24 @@ public final class Section {
   }
 
   boolean flag(String key, boolean otherwise) {
+    return read(key, otherwise, Section::parseFlag, String::valueOf);
+  }
+
+  /// A flag, if it is set.
+  Optional<Boolean> flag(String key) {
     return read(
         key,
-        otherwise,
-        text ->
-            switch (text) {
-              case "true" -> true;
-              case "false" -> false;
-              default -> throw new IllegalArgumentException("expected true or false");
-            },
-        String::valueOf);
+        Optional.<Boolean>empty(),
+        text -> Optional.of(parseFlag(text)),
+        flag -> flag.map(String::valueOf).orElse("none"));
+  }
+
+  private static boolean parseFlag(String text) {
+    return switch (text) {
+      case "true" -> true;
+      case "false" -> false;
+      default -> throw new IllegalArgumentException("expected true or false");
+    };
   }
 
   /// A duration such as `80ms`, in microseconds; more than nothing.

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import meridian.admin.GatewayStatus;
 import meridian.commit.ParticipantMessage;
 import meridian.config.Leaders;
+import meridian.config.LiveSettings;
 import meridian.config.NodeConfig;
 import meridian.config.RoundTrips;
 import meridian.control.Chore;
@@ -235,6 +236,8 @@ public final class HostedNode {
         new DirectoryServices(vertx, features, config.rights(), group.backoff(vertx));
     MapKeeper map = new MapKeeper(config, features);
     shards.followListing(map::listsSelf);
+    shards.followLoadByDefault(
+        () -> LiveSettings.followsLoadByDefault(config.cluster(), map.map(), features::isInUse));
     // A new sibling has no map yet.
     MapKeeper listing = first.equals(self) ? map : group.first().map();
     shards.clusterClock().groupBy(first, id -> listing.serverOf(features.serverOf(id)));

@@ -145,7 +145,8 @@ final class ShardRoutes {
       keeper.note("an operator has set " + wanted);
     }
 
-    return new TreeMap<>(LiveSettings.inForce(node.config().cluster(), after));
+    return new TreeMap<>(
+        LiveSettings.inForce(node.config().cluster(), after, node.server().features()::isInUse));
   }
 
   private String automation(AutomationSettings request) throws Refused {

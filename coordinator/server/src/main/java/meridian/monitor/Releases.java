@@ -24,6 +24,7 @@ public final class Releases {
       case CONFIGURATIONS -> "servers can join, and replicas can move";
       case MIGRATIONS -> "shards can split and merge";
       case CLOCK_RULES -> "the clock bound can change while the cluster runs";
+      case LOAD_FOLLOWING -> "leaders follow their load across regions by default";
       case AUTOMATION -> "automation is on by default";
       case BOUNDED_BATCHES -> "a program that is too large for its batch runs in another";
       case HANDING_ON -> "coordinators forward programs to each other";

@@ -1,6 +1,7 @@
 package meridian.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import meridian.directory.ClusterMap;
+import meridian.directory.Wishes;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import org.junit.jupiter.api.Test;
@@ -36,8 +39,40 @@ class LeadersTest {
   }
 
   @Test
-  void leadersStayIfNothingIsSaid() throws Exception {
-    assertEquals(Leaders.STAY, read("").leaders());
+  void newClustersFollowTheLoadUnlessASettingSaysOtherwise() throws Exception {
+    ClusterFile file = read("");
+    var nodes = new TreeMap<NodeId, ClusterMap.Node>();
+    file.nodes()
+        .forEach(
+            node ->
+                nodes.put(
+                    node.id(),
+                    new ClusterMap.Node(
+                        node.id(), node.region(), node.address(), 0, ClusterMap.State.IN)));
+    var shards = new TreeMap<ShardId, ClusterMap.Shard>();
+    file.layout().shards().forEach(shard -> shards.put(shard.id(), new ClusterMap.Shard(shard, 0)));
+    var map = new ClusterMap(0, nodes, shards);
+    assertEquals("true", LiveSettings.inForce(file, map, _ -> true).get("leaders.follow-load"));
+    assertFalse(LiveSettings.followsLoadByDefault(file, map, used -> !used.isOnlyForNewClusters()));
+    assertFalse(
+        LiveSettings.followsLoadByDefault(read("leaders: {follow-load: false}\n"), map, _ -> true));
+    var off =
+        new Wishes(
+            map.automation(),
+            new TreeMap<>(),
+            new TreeMap<>(Map.of("leaders.follow-load", "false")));
+    assertFalse(LiveSettings.followsLoadByDefault(file, map.with(off), _ -> true));
+  }
+
+  @Test
+  void anExplicitFalseReachesJoiningServersAndKeepsTheHashOfEarlierReleases() throws Exception {
+    for (String pin : new String[] {"pin: []", "pin: [s1=n2]"}) {
+      ClusterFile omitted = read("leaders: {" + pin + "}\n");
+      ClusterFile explicit = read("leaders: {follow-load: false, " + pin + "}\n");
+      assertEquals(omitted.hash(), explicit.hash());
+      assertEquals(omitted, read(omitted.leaders().toYaml()));
+      assertEquals(explicit, read(explicit.leaders().toYaml()));
+    }
   }
 
   @Test

@@ -35,7 +35,12 @@ import picocli.CommandLine.Spec;
 /// `meridian bench`: measures a cluster, and a peer in turn with it.
 @Command(
     name = "bench",
-    subcommands = {BackupBenchCommand.class, ChangesBenchCommand.class, YcsbCommand.class},
+    subcommands = {
+      BackupBenchCommand.class,
+      ChangesBenchCommand.class,
+      FailoverBenchCommand.class,
+      YcsbCommand.class
+    },
     mixinStandardHelpOptions = true,
     description = {
       "Measures a cluster's throughput, latency and cost per transaction.",

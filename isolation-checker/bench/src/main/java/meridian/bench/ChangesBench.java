@@ -40,7 +40,7 @@ record ChangesBench(Duration warmUp, Duration period, Path parent, Progress prog
   private static final Duration CHANGE_MAX = Duration.ofMinutes(30);
 
   /// The server that joins is in iowa.
-  private static final Variant FAR_APART =
+  static final Variant FAR_APART =
       new Variant(
           Electorates.USUAL,
           true,

@@ -111,10 +111,12 @@ final class ServerProcesses implements Target {
         Files.writeString(
             folder.resolve("cluster.yaml"), "ledger: true\n", StandardOpenOption.APPEND);
       }
-      if (variant.shape().spread()) {
+      if (variant.shape().spread() || (variant.delays() && file.federation().isEmpty())) {
+        // Latencies are compared with a bound for fixed leaders.
         Files.writeString(
             folder.resolve("cluster.yaml"),
-            "leaders: {gather: false}\n",
+            "leaders: {follow-load: false%s}\n"
+                .formatted(variant.shape().spread() ? ", gather: false" : ""),
             StandardOpenOption.APPEND);
       }
       if (variant.secure()) {

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.model.Invariant;
 import meridian.sim.Chance;
+import meridian.sim.ClosedPorts;
 import meridian.sim.Trace;
 import meridian.sim.World;
 import meridian.simulate.Episodes.Kind;
@@ -46,6 +47,9 @@ public final class ControlSimulation {
     ControlCluster cluster =
         new ControlCluster(
             seed, ControlPlan.draw(chance), printer.map(Trace::to).orElseGet(Trace::silent));
+    if (seed > PINNED_SEEDS) {
+      cluster.world().observe(new ClosedPorts(cluster.world()));
+    }
     try {
       play(
           cluster,

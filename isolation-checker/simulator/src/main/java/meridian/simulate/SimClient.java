@@ -171,6 +171,7 @@ final class SimClient implements Node {
       case Input.Mapped mapped -> {}
       case Input.Measured measured -> {}
       case Input.Receiving receiving -> {}
+      case Input.Down down -> {}
       case Input.RoomLeft left -> {}
     }
     sql.proceed();

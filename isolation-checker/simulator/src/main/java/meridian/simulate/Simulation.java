@@ -14,6 +14,7 @@ import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.participant.Settings;
 import meridian.sim.Chance;
+import meridian.sim.ClosedPorts;
 import meridian.sim.FaultPlan;
 import meridian.sim.Trace;
 import meridian.sim.World;
@@ -173,6 +174,9 @@ public final class Simulation {
     this.world = cluster.world();
     this.oracles = cluster.oracles();
     world.observe(handovers);
+    if (options.isSwarm() && options.seed() > Swarm.PINNED_SEEDS) {
+      world.observe(new ClosedPorts(world));
+    }
     this.troubles = new Troubles(world, plan, cluster);
     this.changes = new Changes(cluster);
     this.ledger =

@@ -24,7 +24,7 @@ public final class Swarm {
   private static final long LEDGER_CONTROL_EVERY = 100;
 
   /// Tests and mutants rely on the runs of the seeds up to this one.
-  private static final long PINNED_SEEDS = 1_000;
+  static final long PINNED_SEEDS = 1_000;
 
   /// The workloads of later seeds, by their remainder.
   private static final Map<Long, String> LATER_WORKLOADS =

@@ -252,6 +252,7 @@ public final class NodeServer {
             this::deliverFromNode,
             this::measured,
             this::receiving,
+            this::down,
             setup.certificates,
             setup.claims,
             fatal);
@@ -514,6 +515,10 @@ public final class NodeServer {
 
   private void receiving(NodeId from) {
     driver.receiving(from);
+  }
+
+  private void down(NodeId server) {
+    driver.down(server);
   }
 
   private void deliverFromClient(NodeId from, Stamp sent, Message message, int sizeBytes) {

@@ -5,6 +5,7 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.common.GrpcStatus;
+import java.net.ConnectException;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +38,9 @@ final class PeerDialler {
   private Optional<Attempt> attempt = Optional.empty();
   private boolean closed;
 
+  /// Until then a refusal may only mean that the server is still starting.
+  private boolean wasConnected;
+
   PeerDialler(
       Peers peers,
       Cluster.Member member,
@@ -67,11 +71,15 @@ final class PeerDialler {
         .timeout(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS)
         .onSuccess(this::reached)
         .onFailure(
-            failure ->
-                failed(
-                    failure instanceof TimeoutException
-                        ? "it does not answer"
-                        : dial.whyNotReached(failure)));
+            failure -> {
+              if (wasConnected && !closed && failure instanceof ConnectException) {
+                peers.refused(member);
+              }
+              failed(
+                  failure instanceof TimeoutException
+                      ? "it does not answer"
+                      : dial.whyNotReached(failure));
+            });
   }
 
   /// Whether it calls this server, at the address where that is now.
@@ -145,6 +153,7 @@ final class PeerDialler {
         over(complaint.get());
       } else {
         link = Optional.of(peers.openedDialled(us, frame.hello().orElseThrow(), stream));
+        wasConnected = true;
         peers.review();
       }
     }

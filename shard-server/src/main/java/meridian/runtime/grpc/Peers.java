@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
@@ -63,6 +64,7 @@ final class Peers {
   private final Delivery delivery;
   private final ObjLongConsumer<NodeId> measured;
   private final Consumer<NodeId> receiving;
+  private final Consumer<NodeId> down;
   private final Optional<Certificates> certificates;
   private final Handshake handshake;
   private final Rejections rejections;
@@ -84,6 +86,7 @@ final class Peers {
 
   /// @param measured told how long a node took to answer, in microseconds
   /// @param receiving told repeatedly while a large frame from a node arrives
+  /// @param down told repeatedly while a server that was connected refuses connections
   Peers(
       PeerFrame.Hello us,
       Features features,
@@ -93,6 +96,7 @@ final class Peers {
       Delivery delivery,
       ObjLongConsumer<NodeId> measured,
       Consumer<NodeId> receiving,
+      Consumer<NodeId> down,
       Optional<Certificates> certificates,
       NodeClaims claims,
       NodeDriver.Fatal fatal) {
@@ -104,6 +108,7 @@ final class Peers {
     this.delivery = delivery;
     this.measured = measured;
     this.receiving = receiving;
+    this.down = down;
     this.certificates = certificates;
     this.handshake = new Handshake(us, certificates, claims);
     this.rejections = new Rejections(us.node(), features.greeting().isNew());
@@ -374,6 +379,23 @@ final class Peers {
       status.put(node, new PeerStatus(node, before.region(), false, Optional.empty(), why));
     }
     rejections.failed(node, why, diallers.size(), System.nanoTime()).ifPresent(this::stop);
+  }
+
+  /// A server that was connected has refused a connection. It is alive if a stream from it remains
+  /// (rule B11).
+  void refused(Cluster.Member server) {
+    NodeId id = server.id();
+    Runnable report =
+        () -> {
+          if (links(id).findAny().isEmpty()
+              && !wan.isCut(us.node(), id)
+              && !wan.isCut(id, us.node())) {
+            down.accept(id);
+          }
+        };
+    // Emulated distance must also delay the close, the connection request and its refusal.
+    long delayNanos = 3 * wan.oneWayNanos(server.region(), us.region());
+    var _ = loop.nettyEventLoop().schedule(report, delayNanos, TimeUnit.NANOSECONDS);
   }
 
   private PeerLink opened(

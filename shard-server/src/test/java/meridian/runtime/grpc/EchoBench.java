@@ -147,6 +147,7 @@ final class EchoBench {
         case Input.Mapped mapped -> {}
         case Input.Measured measured -> {}
         case Input.Receiving receiving -> {}
+        case Input.Down down -> {}
         case Input.Flushed flushed -> {}
         case Input.RoomLeft left -> {}
       }

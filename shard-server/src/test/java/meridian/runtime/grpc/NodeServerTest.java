@@ -389,4 +389,32 @@ class NodeServerTest {
     var versions = Collections.nCopies(mebibytes, version);
     return new RepairRow(new ShardId(1), 1, new SnapshotRow(Key.utf8("k"), versions), Probe.CLOCK);
   }
+
+  /// Rule B11.
+  @Test
+  void aServerIsDownOnlyIfItRefusesConnectionsAndHasNoStream() throws Exception {
+    NodeServer a = nodes.start(A, probeA);
+    NodeServer b = nodes.start(B, probeB);
+    Relay relay = new Relay(b.port());
+    try (relay) {
+      var relayed = new Cluster.Member(B, Nodes.region(B), Nodes.HOST, relay.port());
+      a.join(new Cluster(List.of(relayed))).await(10, TimeUnit.SECONDS);
+      Nodes.await(() -> a.counters().get(Meter.STREAMS_OPENED) >= 1);
+      relay.reset(); // The only stream breaks.
+      Nodes.await(() -> a.counters().get(Meter.STREAMS_OPENED) >= 2);
+      b.join(new Cluster(List.of(Nodes.member(a)))).await(10, TimeUnit.SECONDS);
+      Nodes.await(() -> a.counters().get(Meter.STREAMS_OPENED) >= 3);
+    }
+    relay.reset(); // Only one direction is cut.
+    Nodes.await(
+        () ->
+            a.peers().values().stream()
+                .anyMatch(peer -> peer.trouble().contains("Connection refused")));
+    probeB.say(A, message(1));
+    probeA.hears(B, message(1));
+    assertEquals(List.of(), List.copyOf(probeA.down));
+
+    b.close().await(10, TimeUnit.SECONDS);
+    Nodes.await(() -> probeA.down.contains(B));
+  }
 }

@@ -39,6 +39,9 @@ final class Probe implements Node {
   /// The sender of a large message, once for each report of its progress.
   final BlockingQueue<NodeId> progress = new LinkedBlockingQueue<>();
 
+  /// The servers that were reported as down.
+  final BlockingQueue<NodeId> down = new LinkedBlockingQueue<>();
+
   /// What the next tick throws.
   volatile Optional<RuntimeException> broken = Optional.empty();
 
@@ -88,6 +91,7 @@ final class Probe implements Node {
       case Input.Mapped mapped -> {}
       case Input.Measured measured -> lastMeasured = Optional.of(measured);
       case Input.Receiving receiving -> progress.add(receiving.from());
+      case Input.Down report -> down.add(report.server());
       case Input.Flushed flushed -> {}
       case Input.RoomLeft left -> {}
     }

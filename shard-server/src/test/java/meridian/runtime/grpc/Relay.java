@@ -5,6 +5,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
@@ -17,6 +19,8 @@ final class Relay implements AutoCloseable {
   private final ServerSocket front;
   private final int port;
   private final ReentrantReadWriteLock moving = new ReentrantReadWriteLock();
+
+  private final Queue<Socket> callers = new ConcurrentLinkedQueue<>();
 
   private volatile int bytesPerMillisecond = Integer.MAX_VALUE;
 
@@ -48,10 +52,18 @@ final class Relay implements AutoCloseable {
     moving.writeLock().unlock();
   }
 
+  /// Breaks the connections that are open.
+  void reset() throws IOException {
+    for (Socket caller : callers) {
+      caller.close();
+    }
+  }
+
   private void accept() {
     try {
       while (true) {
         Socket caller = front.accept();
+        callers.add(caller);
         Socket called = new Socket();
         called.setReceiveBufferSize(BUFFER_BYTES);
         called.connect(new InetSocketAddress(Nodes.HOST, port));

@@ -139,7 +139,7 @@ public final class FederatedNode implements Node {
       case Input.Deliver deliver -> deliver(deliver, now, out);
       case Input.Flushed flushed -> replica(flushed.shard()).ifPresent(FederatedReplica::flushed);
       case Input.Tick _, Input.Measured _ -> coordinator.step(input, now, out);
-      case Input.Mapped _, Input.Receiving _, Input.RoomLeft _ -> {}
+      case Input.Mapped _, Input.Receiving _, Input.Down _, Input.RoomLeft _ -> {}
     }
   }
 
