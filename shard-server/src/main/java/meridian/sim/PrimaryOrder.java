@@ -1,5 +1,6 @@
 package meridian.sim;
 
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -66,7 +67,7 @@ final class PrimaryOrder {
 
     Appended own =
         Invariant.present(
-            byOrigin.getOrDefault(origin, Map.of()).get(entry.slot()),
+            byOrigin.getOrDefault(origin, Collections.emptySortedMap()).get(entry.slot()),
             "local primary order: %s chose %s, which its leader never appended",
             shard,
             entry);
