@@ -3,6 +3,7 @@ package meridian.runtime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.log.LogEntry;
 import meridian.model.Key;
@@ -33,6 +34,15 @@ record Prefetch(
     return switch (message) {
       case ParticipantMessage.ReadRequest m -> Optional.of(ofRead(m));
       case ParticipantMessage.PrepareTxn m -> Optional.of(ofPart(m.part()));
+      case LeaderlessMessage.Propose m -> Optional.of(ofPart(m.part()));
+      case LeaderlessMessage.PreAccept m -> Optional.of(ofPart(m.part()));
+      case LeaderlessMessage.QuorumRead m ->
+          Optional.of(
+              new Prefetch(
+                  m.shard(),
+                  List.of(Reading.Range.point(m.key())),
+                  Timestamp.MAX,
+                  OVERHEAD_BYTES + m.key().size()));
       case PaxosMessage.Accept m -> Optional.of(ofAccept(m));
       default -> Optional.empty();
     };

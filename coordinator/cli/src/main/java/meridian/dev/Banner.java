@@ -87,7 +87,10 @@ final class Banner {
 
   /// What a client on this machine connects to, with all that lets it in.
   static String uri(DevCluster cluster) {
-    String endpoints = endpoints(cluster);
+    return uri(cluster, endpoints(cluster));
+  }
+
+  static String uri(DevCluster cluster, String endpoints) {
     return Security.of(cluster.plan().data())
         .map(security -> security.uri(endpoints))
         .orElse(endpoints);

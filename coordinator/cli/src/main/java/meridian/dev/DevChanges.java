@@ -12,10 +12,12 @@ import meridian.config.Contents;
 import meridian.directory.ClusterMap;
 import meridian.directory.MapText;
 import meridian.directory.Planner;
+import meridian.directory.PolicyChange;
 import meridian.directory.Refused;
 import meridian.directory.Watched;
 import meridian.exit.ExitCode;
 import meridian.host.MapKeeper;
+import meridian.model.Key;
 import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -106,6 +108,27 @@ final class DevChanges {
 
   Table merge(ShardId one, ShardId other) {
     return change(keeper -> cut(keeper, map -> keeper.splitPlanner(map).merge(one, other)));
+  }
+
+  Table policy(String text, String mode) {
+    return change(
+        keeper -> {
+          Key prefix = KeyText.parse(text);
+          boolean isLeaderless = PolicyChange.parseCommitMode(mode);
+          var change = new PolicyChange(prefix, Optional.empty(), Optional.of(isLeaderless));
+          keeper.policies().set(change, false);
+          await(() -> new Planner(keeper.map(), keeper::isUp).isMet(change.policyIn(keeper.map())));
+          ShardId shard = keeper.map().shardMap().owner(prefix).id();
+          await(
+              () ->
+                  cluster
+                      .leader(shard)
+                      .flatMap(cluster::node)
+                      .flatMap(node -> node.view().replica(shard))
+                      .filter(replica -> replica.isLeaderless() == isLeaderless)
+                      .isPresent());
+          return "%s is %s".formatted(shard, isLeaderless ? "leaderless" : "leader-based");
+        });
   }
 
   private static String cut(MapKeeper keeper, Watched.Change<ClusterMap, Refused> change)

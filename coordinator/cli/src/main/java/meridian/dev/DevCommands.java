@@ -10,13 +10,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import meridian.client.Meridian;
+import meridian.client.MeridianException;
+import meridian.client.Options;
+import meridian.directory.Policy;
 import meridian.exit.ExitCode;
+import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.runtime.Cluster;
 import meridian.shell.ClusterCommands;
+import meridian.shell.KeyText;
 import meridian.shell.ShellError;
 import meridian.shell.Table;
 import meridian.storage.StoreUnusable;
@@ -35,6 +41,13 @@ final class DevCommands implements ClusterCommands {
           new Command("\\drain", "\\drain NODE", "moves all replicas of a node to others"),
           new Command("\\split", "\\split SHARD KEY", "splits a shard at a key"),
           new Command("\\merge", "\\merge SHARD SHARD", "merges two adjacent shards"),
+          new Command(
+              "\\policy", "\\policy PREFIX MODE", "sets the commit mode: leader or leaderless"),
+          new Command(
+              "\\workload",
+              "\\workload NODE PREFIX...",
+              "keeps writing to prefixes through a node"),
+          new Command("\\gaps", "\\gaps", "ends the workload, and charts its commits"),
           new Command("\\kill", "\\kill NODE", "crashes a node; its files stay"),
           new Command("\\restart", "\\restart NODE", "starts a killed node from its files"),
           new Command("\\pause", "\\pause NODE", "suspends a node"),
@@ -51,6 +64,7 @@ final class DevCommands implements ClusterCommands {
   private final DevCluster cluster;
   private final Tables tables;
   private final DevChanges changes;
+  private volatile Optional<PrefixWorkload> workload = Optional.empty();
 
   DevCommands(DevCluster cluster) {
     this.cluster = cluster;
@@ -91,6 +105,17 @@ final class DevCommands implements ClusterCommands {
               arguments,
               2,
               () -> changes.merge(shard(arguments.get(0)), shard(arguments.get(1))));
+      case "\\policy" ->
+          with(name, arguments, 2, () -> changes.policy(arguments.get(0), arguments.get(1)));
+      case "\\workload" ->
+          with(
+              name,
+              arguments,
+              Math.max(2, arguments.size()),
+              () ->
+                  startWorkload(
+                      node(arguments.getFirst()), arguments.subList(1, arguments.size())));
+      case "\\gaps" -> with(name, arguments, 0, this::gaps);
       case "\\kill" -> with(name, arguments, 1, () -> kill(node(arguments.get(0))));
       case "\\restart" -> with(name, arguments, 1, () -> restart(node(arguments.get(0))));
       case "\\pause" -> with(name, arguments, 1, () -> pause(node(arguments.get(0)), true));
@@ -121,10 +146,12 @@ final class DevCommands implements ClusterCommands {
   public List<String> choices(String name, List<String> argumentsSoFar) {
     Stream<String> nodes = cluster.members().stream().map(member -> member.id().toString());
     return switch (name) {
-      case "\\kill", "\\restart", "\\pause", "\\resume", "\\clock", "\\drain" ->
+      case "\\kill", "\\restart", "\\pause", "\\resume", "\\clock", "\\drain", "\\workload" ->
           argumentsSoFar.isEmpty() ? nodes.toList() : List.of();
       case "\\partition" -> Stream.concat(nodes, regions().stream().map(RegionId::name)).toList();
       case "\\lie" -> argumentsSoFar.isEmpty() ? nodes.toList() : List.of("garbage", "off");
+      case "\\policy" ->
+          argumentsSoFar.size() == 1 ? List.of(Policy.LEADER, Policy.LEADERLESS) : List.of();
       case "\\add" -> regions().stream().map(RegionId::name).toList();
       case "\\split", "\\merge" -> shards().stream().map(shard -> shard.id().toString()).toList();
       case "\\leader", "\\pin", "\\move" ->
@@ -182,7 +209,53 @@ final class DevCommands implements ClusterCommands {
     }
   }
 
+  private Table startWorkload(NodeId node, List<String> texts) {
+    List<Key> prefixes;
+    try {
+      prefixes = texts.stream().map(KeyText::parse).toList();
+    } catch (IllegalArgumentException malformed) {
+      throw usage(String.valueOf(malformed.getMessage()));
+    }
+    Cluster.Member member =
+        cluster.members().stream()
+            .filter(any -> any.id().equals(node) && cluster.node(node).isPresent())
+            .findFirst()
+            .orElseThrow(() -> failed(node + " is down"));
+    workload.ifPresent(PrefixWorkload::stop);
+    try {
+      Options options = Options.defaults().withRegion(member.region().name());
+      var started =
+          new PrefixWorkload(
+              Meridian.connect(Banner.uri(cluster, member.address().toString()), options),
+              prefixes);
+      workload = Optional.of(started);
+      started.start();
+    } catch (MeridianException unreachable) {
+      throw failed(String.valueOf(unreachable.getMessage()));
+    }
+    List<List<String>> rows = new ArrayList<>();
+    for (Key prefix : prefixes) {
+      ShardId shard = cluster.map().shardMap().owner(prefix).id();
+      rows.add(
+          List.of(
+              prefix.toString(),
+              shard.toString(),
+              cluster.leader(shard).map(NodeId::toString).orElse("none")));
+    }
+    return Table.of(List.of("writing to", "shard", "leader"), rows);
+  }
+
+  private Table gaps() {
+    return workload
+        .filter(PrefixWorkload::isRunning)
+        .orElseThrow(() -> failed("no workload is running: start one with \\workload"))
+        .finish();
+  }
+
   private Table kill(NodeId node) {
+    if (cluster.node(node).isPresent()) {
+      workload.ifPresent(PrefixWorkload::markKill);
+    }
     if (!cluster.kill(node)) {
       throw failed(node + " is down already");
     }

@@ -113,6 +113,9 @@ final class Tables {
               shard.id().toString(),
               shard.id().equals(ShardId.DIRECTORY) ? "(shard map)" : shard.range().describe(),
               leader.map(NodeId::toString).orElse("none")
+                  + (leading.filter(NodeView.Replica::isLeaderless).isPresent()
+                      ? " (leaderless)"
+                      : "")
                   + leading
                       .flatMap(NodeView.Replica::pinned)
                       .map(p -> " (pinned " + p + ")")

@@ -118,6 +118,7 @@ class DevChangesTest {
       says("1ms to 250ms", admin(cluster, ExitCode.USAGE, "settings clocks.bound=1s"));
       assertThrows(PermanentException.class, () -> db.get(KEY, ReadOptions.NOW));
       assertFalse(admin(cluster, 0, "settings clocks.bound=10ms").contains("changing"));
+      says("clock bound", admin(cluster, ExitCode.USAGE, "policy a --commit leaderless"));
       assertEquals(2, db.add(KEY, 1));
       // The map and the procedures share the node's one client of the directory.
       db.procedures().create(Procedure.parse("after() { add \"a\" 1 }"));
@@ -131,6 +132,10 @@ class DevChangesTest {
       says("none", admin(cluster, 0, "settings clocks.bound=none"));
       assertThrows(PermanentException.class, () -> db.get(KEY, ReadOptions.NOW));
       says("\"s3\",\"none\"", admin(cluster, 0, "shards --format csv"));
+      // The prefix is empty, so no shard splits.
+      admin(cluster, 0, "policy  --commit leaderless --no-wait");
+      says("leaderless", admin(cluster, 0, "policy"));
+      says("leaderless policy", admin(cluster, ExitCode.USAGE, "settings clocks.bound=10ms"));
     }
   }
 }

@@ -12,6 +12,7 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.directory.Reports;
 import meridian.model.Key;
@@ -42,6 +43,12 @@ public final class Traffic {
       count(m.shard(), m.part()::keys);
     } else if (message instanceof ParticipantMessage.ReadRequest m) {
       count(m.shard(), () -> m.ranges().stream().map(Reading.Range::keys));
+    } else if (message instanceof LeaderlessMessage.Propose m) {
+      count(m.shard(), m.part()::keys);
+    } else if (message instanceof LeaderlessMessage.PreAccept m) {
+      count(m.shard(), m.part()::keys);
+    } else if (message instanceof LeaderlessMessage.QuorumRead m) {
+      count(m.shard(), () -> Stream.of(KeyRange.point(m.key())));
     }
   }
 

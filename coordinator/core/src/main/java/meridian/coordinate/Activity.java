@@ -1,5 +1,6 @@
 package meridian.coordinate;
 
+import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.model.Message;
 import meridian.node.Now;
@@ -46,6 +47,9 @@ final class Activity {
       return read.mode() != Reading.Mode.NEAREST;
     }
     return message instanceof ParticipantMessage.PrepareTxn
+        || message instanceof LeaderlessMessage.Propose
+        || message instanceof LeaderlessMessage.PreAccept
+        || message instanceof LeaderlessMessage.QuorumRead
         || message instanceof ClientMessage.Commit
         || message instanceof ClientMessage.Execute;
   }

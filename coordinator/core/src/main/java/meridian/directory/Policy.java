@@ -20,6 +20,9 @@ public record Policy(
     int replicas,
     boolean survivesRegion,
     boolean isLeaderless) {
+  public static final String LEADER = "leader";
+  public static final String LEADERLESS = "leaderless";
+
   public Policy {
     regions = List.copyOf(regions);
   }
@@ -27,6 +30,10 @@ public record Policy(
   /// A policy for leader-based shards.
   public Policy(Key prefix, List<RegionId> regions, int replicas, boolean survivesRegion) {
     this(prefix, regions, replicas, survivesRegion, false);
+  }
+
+  public String commitMode() {
+    return isLeaderless ? LEADERLESS : LEADER;
   }
 
   KeyRange keys() {

@@ -85,15 +85,30 @@ public sealed interface ClusterRequest extends Request {
   /// Cancels the current split or merge.
   record CancelSplit(@Query.Flag boolean dry) implements ClusterRequest {}
 
-  /// Requires either `remove`, or `replicas` and `survivesRegion`.
+  /// Requires either `remove`, or one or both of `commit` and a placement. A placement requires
+  /// `replicas` and `survivesRegion`.
+  ///
+  /// @param commit `leader` or `leaderless`
   record SetPolicy(
       String prefix,
       @WireName("region") List<String> regions,
       Optional<Integer> replicas,
       Optional<Boolean> survivesRegion,
+      Optional<String> commit,
       @Query.Flag boolean remove,
       @Query.Flag boolean dry)
-      implements ClusterRequest {}
+      implements ClusterRequest {
+    /// Leaves the commit mode unchanged.
+    public SetPolicy(
+        String prefix,
+        List<String> regions,
+        Optional<Integer> replicas,
+        Optional<Boolean> survivesRegion,
+        boolean remove,
+        boolean dry) {
+      this(prefix, regions, replicas, survivesRegion, Optional.empty(), remove, dry);
+    }
+  }
 
   /// @param set assignments of the form `NAME=VALUE`; none to read the settings
   record Settings(List<String> set, @Query.Flag boolean dry) implements ClusterRequest {

@@ -52,6 +52,7 @@ public record ClusterStatus(
   /// @param lag by member that reported, the chosen log entries that it has not applied
   /// @param load recent requests per second
   /// @param changes moves, splits and merges in progress
+  /// @param leaderless present during a leaderless period
   public record Shard(
       String shard,
       String keys,
@@ -60,5 +61,19 @@ public record ClusterStatus(
       SortedMap<String, Long> lag,
       long bytes,
       long load,
-      List<String> changes) {}
+      List<String> changes,
+      Optional<Boolean> leaderless) {
+    /// A leader-based shard.
+    public Shard(
+        String shard,
+        String keys,
+        List<String> members,
+        Optional<String> leader,
+        SortedMap<String, Long> lag,
+        long bytes,
+        long load,
+        List<String> changes) {
+      this(shard, keys, members, leader, lag, bytes, load, changes, Optional.empty());
+    }
+  }
 }

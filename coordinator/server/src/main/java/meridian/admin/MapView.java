@@ -65,8 +65,18 @@ public record MapView(
   }
 
   /// The placement policy of a hexadecimal prefix.
+  ///
+  /// @param commit `leader` or `leaderless`; absent if the server predates commit modes
   public record Placement(
-      String prefix, List<String> regions, int replicas, boolean survivesRegion) {}
+      String prefix,
+      List<String> regions,
+      int replicas,
+      boolean survivesRegion,
+      Optional<String> commit) {
+    public Placement(String prefix, List<String> regions, int replicas, boolean survivesRegion) {
+      this(prefix, regions, replicas, survivesRegion, Optional.empty());
+    }
+  }
 
   public Optional<Shard> shard(String name) {
     return shards.stream().filter(any -> any.shard().equals(name)).findFirst();

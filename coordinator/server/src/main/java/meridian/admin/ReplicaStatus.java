@@ -3,6 +3,8 @@ package meridian.admin;
 import java.util.Optional;
 
 /// One replica. Only [NodeShards] includes the keys and the size.
+///
+/// @param leaderless present during a leaderless period
 public record ReplicaStatus(
     int shard,
     long leader,
@@ -16,4 +18,37 @@ public record ReplicaStatus(
     long lag,
     Optional<String> keys,
     Optional<Long> storedBytes,
-    Optional<Boolean> isAllCounted) {}
+    Optional<Boolean> isAllCounted,
+    Optional<Boolean> leaderless) {
+  /// Of a leader-based shard.
+  public ReplicaStatus(
+      int shard,
+      long leader,
+      boolean leads,
+      boolean leaderReached,
+      boolean waitsForAllNodes,
+      String ballot,
+      long slotLast,
+      long chosen,
+      long applied,
+      long lag,
+      Optional<String> keys,
+      Optional<Long> storedBytes,
+      Optional<Boolean> isAllCounted) {
+    this(
+        shard,
+        leader,
+        leads,
+        leaderReached,
+        waitsForAllNodes,
+        ballot,
+        slotLast,
+        chosen,
+        applied,
+        lag,
+        keys,
+        storedBytes,
+        isAllCounted,
+        Optional.empty());
+  }
+}

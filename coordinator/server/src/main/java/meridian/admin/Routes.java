@@ -234,7 +234,7 @@ public final class Routes {
           AUDITED,
           ClusterRequest.SetPolicy.class,
           Format.TEXT,
-          "Set placement");
+          "Set placement or commit mode");
   public static final Route<ClusterRequest.Settings, SortedMap<String, String>> SETTINGS =
       add(
           "POST",

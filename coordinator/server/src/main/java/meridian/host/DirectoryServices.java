@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.config.RightsConfig;
 import meridian.control.FeedAdmin;
+import meridian.control.PolicyAdmin;
 import meridian.login.AccessHandler;
 import meridian.login.Audit;
 import meridian.login.Logins;
@@ -35,6 +36,7 @@ public final class DirectoryServices implements AutoCloseable {
   private final CompletableFuture<Overseer> overseer = new CompletableFuture<>();
   private final ProcedureHandler procedures;
   private final MetadataHandler metadata;
+  private final CompletableFuture<PolicyAdmin> policies = new CompletableFuture<>();
   private final CompletableFuture<FeedAdmin> feeds = new CompletableFuture<>();
   private final RequestExecutor feedRequests =
       new RequestExecutor("feeds", ChangeFeed.COUNT_MAX, this::send);
@@ -51,7 +53,10 @@ public final class DirectoryServices implements AutoCloseable {
     this.audit = new Audit(config.audit());
     this.logins = new Logins(vertx, store, audit, config.staleAfter(), backoff);
     this.procedures = new ProcedureHandler(store::database, features::isInUse);
-    this.metadata = new MetadataHandler(new MetadataStore(store, node::join));
+    this.metadata =
+        new MetadataHandler(
+            new MetadataStore(
+                store, node::join, policy -> policies.join().checkCommitMode(policy)));
   }
 
   private void send(NodeId client, ClientMessage.Reply reply) {
@@ -59,7 +64,8 @@ public final class DirectoryServices implements AutoCloseable {
   }
 
   /// The node listens.
-  void begin(NodeServer server, Overseer passesOn, FeedAdmin feedAdmin) {
+  void begin(NodeServer server, Overseer passesOn, FeedAdmin feedAdmin, PolicyAdmin policyAdmin) {
+    policies.complete(policyAdmin);
     feeds.complete(feedAdmin);
     node.complete(server);
     overseer.complete(passesOn);

@@ -112,7 +112,7 @@ public final class HostedNode {
     this.server = server;
     this.overseer = overseer;
     this.directory = directory;
-    directory.begin(server, overseer, map.feedAdmin());
+    directory.begin(server, overseer, map.feedAdmin(), map.policies());
     this.map = map;
     map.begin(server, () -> overseer.view().replicas(), this::tellAll, overseer.census());
     if (config.node().isPresent()) {

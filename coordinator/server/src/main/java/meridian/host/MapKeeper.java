@@ -14,6 +14,7 @@ import meridian.control.FeedAdmin;
 import meridian.control.FeedSync;
 import meridian.control.LocalMap;
 import meridian.control.MapSync;
+import meridian.control.PolicyAdmin;
 import meridian.control.Traffic;
 import meridian.directory.ClusterMap;
 import meridian.directory.Events;
@@ -73,6 +74,10 @@ public final class MapKeeper implements AutoCloseable {
 
   public FeedAdmin feedAdmin() {
     return new FeedAdmin(host);
+  }
+
+  public PolicyAdmin policies() {
+    return new PolicyAdmin(host, local);
   }
 
   public FeedSync feeds() {

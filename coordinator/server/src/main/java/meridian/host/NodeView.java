@@ -70,6 +70,7 @@ public record NodeView(
   /// @param pinned who is to lead whatever the load
   /// @param configuration who the members are
   /// @param isSettled whether this replica leads them, and nothing depends on those before any more
+  /// @param isLeaderless whether its applied state is in a leaderless period
   public record Replica(
       ShardId shard,
       KeyRange range,
@@ -86,7 +87,46 @@ public record NodeView(
       Optional<NodeId> pinned,
       Configuration configuration,
       boolean isSettled,
-      Changes changes) {
+      Changes changes,
+      boolean isLeaderless) {
+    /// Of a leader-based shard.
+    public Replica(
+        ShardId shard,
+        KeyRange range,
+        Ballot ballot,
+        boolean serves,
+        boolean isNewcomer,
+        long slotLast,
+        long chosen,
+        long applied,
+        long lag,
+        long unflushedBytes,
+        long damagesMet,
+        long repairsStored,
+        Optional<NodeId> pinned,
+        Configuration configuration,
+        boolean isSettled,
+        Changes changes) {
+      this(
+          shard,
+          range,
+          ballot,
+          serves,
+          isNewcomer,
+          slotLast,
+          chosen,
+          applied,
+          lag,
+          unflushedBytes,
+          damagesMet,
+          repairsStored,
+          pinned,
+          configuration,
+          isSettled,
+          changes,
+          false);
+    }
+
     public List<NodeId> members() {
       return configuration.members();
     }
@@ -138,7 +178,8 @@ public record NodeView(
               serves && replica.participant().isSpent(),
               replica.obstacleToLeading(),
               lastParticipant(replica),
-              replica.shardState().hasLifetimes()));
+              replica.shardState().hasLifetimes()),
+          replica.shardState().leaderless().isPresent());
     }
 
     private static ShardId lastParticipant(ShardReplica replica) {

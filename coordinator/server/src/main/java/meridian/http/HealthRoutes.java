@@ -185,7 +185,8 @@ public final class HealthRoutes {
         replica.lag(),
         keys,
         size.map(StoredBytes.Amount::bytes),
-        size.map(StoredBytes.Amount::isAll));
+        size.map(StoredBytes.Amount::isAll),
+        replica.isLeaderless() ? Optional.of(true) : Optional.empty());
   }
 
   private static NodeShards shards(NodeGroup group, User user) {

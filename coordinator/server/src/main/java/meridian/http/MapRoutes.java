@@ -111,6 +111,7 @@ final class MapRoutes {
         MapJson.hex(policy.prefix()),
         policy.regions().stream().map(RegionId::name).toList(),
         policy.replicas(),
-        policy.survivesRegion());
+        policy.survivesRegion(),
+        Optional.of(policy.commitMode()));
   }
 }

@@ -12,10 +12,11 @@ import meridian.config.Contents;
 import meridian.config.LiveClocks;
 import meridian.config.LiveSettings;
 import meridian.config.MapFile;
+import meridian.control.PolicyAdmin;
 import meridian.directory.Automation;
 import meridian.directory.ClusterMap;
 import meridian.directory.MapJson;
-import meridian.directory.Policy;
+import meridian.directory.PolicyChange;
 import meridian.directory.Refused;
 import meridian.directory.Watched;
 import meridian.host.HostedNode;
@@ -96,31 +97,37 @@ final class ShardRoutes {
     if (request.remove()
         && (!request.regions().isEmpty()
             || request.replicas().isPresent()
+            || request.commit().isPresent()
             || request.survivesRegion().isPresent())) {
       throw new Refused(
-          "'remove' removes the whole policy: omit 'region', 'replicas' and 'survivesRegion'");
+          "'remove' removes the whole policy: omit 'region', 'replicas', 'survivesRegion' and 'commit'");
     }
-    Optional<Policy> wanted =
-        request.remove()
-            ? Optional.empty()
-            : Optional.of(
-                new Policy(
-                    prefix,
-                    request.regions().stream().map(RegionId::new).toList(),
-                    request.replicas().orElseThrow(() -> Request.missing("replicas")),
-                    request.survivesRegion().orElseThrow(() -> Request.missing("survivesRegion"))));
-    if (wanted.isPresent()) {
-      keeper.planner().check(wanted.get());
-    }
-    change(request, map -> map.with(map.wishes().with(prefix, wanted)));
-    if (!request.dry()) {
-      keeper.note(
-          "an operator has %s the policy for %s"
-              .formatted(
-                  wanted.isPresent() ? "set" : "removed",
-                  prefix.size() == 0 ? "all keys" : prefix));
+    if (request.remove()) {
+      change(request, map -> map.with(map.wishes().with(prefix, Optional.empty())));
+      if (!request.dry()) {
+        keeper.note("an operator has removed the policy for " + PolicyAdmin.describe(prefix));
+      }
+    } else {
+      Optional<Boolean> isLeaderless = request.commit().map(PolicyChange::parseCommitMode);
+      keeper
+          .policies()
+          .set(new PolicyChange(prefix, placement(request), isLeaderless), request.dry());
     }
     return Handlers.ACCEPTED;
+  }
+
+  private static Optional<PolicyChange.Placement> placement(ClusterRequest.SetPolicy request) {
+    if (request.commit().isPresent()
+        && request.regions().isEmpty()
+        && request.replicas().isEmpty()
+        && request.survivesRegion().isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new PolicyChange.Placement(
+            request.regions().stream().map(RegionId::new).toList(),
+            request.replicas().orElseThrow(() -> Request.missing("replicas")),
+            request.survivesRegion().orElseThrow(() -> Request.missing("survivesRegion"))));
   }
 
   private SortedMap<String, String> settings(ClusterRequest.Settings request) throws Refused {
@@ -133,14 +140,21 @@ final class ShardRoutes {
       LiveSettings.check(parts[0], parts[1], keeper.map());
       wanted.put(parts[0], parts[1]);
     }
-    if (!request.dry()
-        && wanted.keySet().stream().anyMatch(name -> name.startsWith(LiveClocks.PREFIX))) {
+    boolean setsClocks =
+        wanted.keySet().stream().anyMatch(name -> name.startsWith(LiveClocks.PREFIX));
+    Watched.Change<ClusterMap, Refused> set =
+        map -> {
+          ClusterMap changed = map.with(map.wishes().with(wanted));
+          if (setsClocks) {
+            keeper.policies().checkClockBound(changed);
+          }
+          return changed;
+        };
+    if (!request.dry() && setsClocks) {
+      var _ = set.apply(keeper.map()); // A refused request enables no feature.
       keeper.use(Feature.CLOCK_RULES);
     }
-    ClusterMap after =
-        wanted.isEmpty()
-            ? keeper.map()
-            : change(request, map -> map.with(map.wishes().with(wanted)));
+    ClusterMap after = wanted.isEmpty() ? keeper.map() : change(request, set);
     if (!wanted.isEmpty() && !request.dry()) {
       keeper.note("an operator has set " + wanted);
     }

@@ -4,9 +4,11 @@ import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.directory.MapJson;
 import meridian.directory.MapRows;
+import meridian.directory.Policy;
 import meridian.directory.Refused;
 import meridian.login.UserRows;
 import meridian.model.Key;
@@ -132,7 +134,21 @@ record Family(Kind kind, String tag, String noun, Feature feature, Decoder decod
           needed.add(Feature.EXPIRY);
         }
       }
+      if (policy(row).filter(Policy::isLeaderless).isPresent()) {
+        needed.add(Feature.LEADERLESS);
+      }
       return needed;
+    } catch (BadMessage unreadable) {
+      throw unknown(row);
+    }
+  }
+
+  /// The policy in this row of the family, if it holds one.
+  Optional<Policy> policy(MetadataRow row) throws Refused {
+    try {
+      return decoder.decode(row.value()) instanceof Policy policy
+          ? Optional.of(policy)
+          : Optional.empty();
     } catch (BadMessage unreadable) {
       throw unknown(row);
     }

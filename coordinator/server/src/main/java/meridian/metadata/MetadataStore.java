@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
+import meridian.directory.Policy;
 import meridian.directory.Refused;
 import meridian.login.UserStore;
 import meridian.model.Key;
@@ -27,10 +28,21 @@ import meridian.txn.MetadataRow;
 /// Reads metadata from the directory, and restores it there. Methods wait for the directory, and
 /// throw a [meridian.client.MeridianException] if it cannot be reached.
 public final class MetadataStore {
+  /// Refuses a policy whose commit mode this cluster cannot have.
+  public interface PolicyCheck {
+    void check(Policy policy) throws Refused;
+  }
+
+  private final PolicyCheck policies;
   private final UserStore users;
   private final Supplier<NodeServer> node;
 
   public MetadataStore(UserStore users, Supplier<NodeServer> node) {
+    this(users, node, _ -> {});
+  }
+
+  public MetadataStore(UserStore users, Supplier<NodeServer> node, PolicyCheck policies) {
+    this.policies = policies;
     this.users = users;
     this.node = node;
   }
@@ -68,6 +80,10 @@ public final class MetadataStore {
       Family family = Family.of(row);
       kinds.add(family.kind());
       features.addAll(family.features(row));
+      Optional<Policy> policy = family.policy(row);
+      if (policy.isPresent()) {
+        policies.check(policy.get());
+      }
     }
     for (Feature feature : features) {
       requireUsable(feature);

@@ -2,6 +2,7 @@ package meridian.monitor;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -76,7 +77,10 @@ public final class ShardSummaries {
         lag,
         bytes.getOrDefault(shard.shard(), 0L),
         Math.round(load.getOrDefault(shard.shard(), 0.0)),
-        changes);
+        changes,
+        members.values().stream()
+            .max(Comparator.comparingLong(ReplicaStatus::applied))
+            .flatMap(ReplicaStatus::leaderless));
   }
 
   /// A leader that has lost its majority takes a while to notice, so its own claim is not enough.

@@ -112,6 +112,18 @@ public final class MetricCatalog {
           Metric.Type.COUNTER,
           "shard",
           "Deletions of expired keys since this replica became the leader");
+  public static final Metric LEADERLESS =
+      add(
+          "meridian_shard_leaderless",
+          Metric.Type.GAUGE,
+          "shard",
+          "1 while the shard commits without its leader");
+  public static final Metric LEADERLESS_PROPOSALS =
+      add(
+          "meridian_leaderless_proposals_total",
+          Metric.Type.COUNTER,
+          "outcome",
+          "Leaderless proposals: accepted by a majority, or refused and left to the leader");
   public static final Metric LEASES =
       add("meridian_leases", Metric.Type.GAUGE, "", "Leases in the shards that this server leads");
   public static final Metric WATCHES =

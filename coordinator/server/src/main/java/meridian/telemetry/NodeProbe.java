@@ -2,6 +2,7 @@ package meridian.telemetry;
 
 import java.util.List;
 import meridian.commit.CoordinatorMessage;
+import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.SequencerMessage;
 import meridian.model.NodeId;
@@ -55,7 +56,14 @@ final class NodeProbe implements Probe {
     compareClocks(from, delivery.sent().time());
     switch (delivery.message()) {
       case ClientMessage.Request request -> requests.requested(from, request, notes);
-      case CoordinatorMessage answer -> requests.answered(from, answer, notes);
+      case CoordinatorMessage answer -> requests.answered(from, answer.shard(), answer, notes);
+      case LeaderlessMessage.ToCoordinator answer ->
+          requests.answered(from, answer.shard(), answer, notes);
+      case LeaderlessMessage.PreAccept vote ->
+          replicas.requested(vote.shard(), new Subject.Txn(vote.part().txn()));
+      case LeaderlessMessage.ToReplica request ->
+          Subject.askedBy(request)
+              .ifPresent(subject -> replicaAsked(from, request.shard(), subject, notes));
       case ParticipantMessage request ->
           Subject.askedBy(request)
               .ifPresent(subject -> replicaAsked(from, request.shard(), subject, notes));
@@ -134,10 +142,18 @@ final class NodeProbe implements Probe {
               .replying(to, reply)
               .map(request -> recorder.record(request, reply))
               .orElse(List.of());
-      case CoordinatorMessage answer -> tracer.answering(to, answer);
+      case CoordinatorMessage answer -> tracer.answering(to, answer.shard(), answer);
+      case LeaderlessMessage.ToCoordinator answer -> {
+        replicas.answered(answer);
+        yield tracer.answering(to, answer.shard(), answer);
+      }
+      case LeaderlessMessage.ToReplica request ->
+          Subject.askedBy(request)
+              .map(subject -> requests.asking(to, request.shard(), request, subject))
+              .orElse(List.of());
       case ParticipantMessage request ->
           Subject.askedBy(request)
-              .map(subject -> requests.asking(to, request, subject))
+              .map(subject -> requests.asking(to, request.shard(), request, subject))
               .orElse(List.of());
       case SequencerMessage.HandOn program -> {
         requests.forwarding(to, program.request().txn());

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import meridian.admin.NodeStats;
+import meridian.commit.LeaderlessMessage;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.shard.ShardReplica;
@@ -29,10 +30,13 @@ final class ReplicaStats {
       long reads,
       long writes,
       long tombstones,
-      long expiredKeys) {}
+      long expiredKeys,
+      boolean isLeaderless) {}
 
   private final Supplier<Collection<ShardReplica>> replicas;
   private final AtomicLong elections = new AtomicLong();
+  private final AtomicLong accepted = new AtomicLong();
+  private final AtomicLong refused = new AtomicLong();
   private Map<ShardId, Counts> counts = Map.of();
   private volatile List<Sample> samples = List.of();
 
@@ -49,6 +53,14 @@ final class ReplicaStats {
       of.reads++;
     } else if (of.leads) {
       of.writes++;
+    }
+  }
+
+  void answered(LeaderlessMessage.ToCoordinator answer) {
+    if (answer instanceof LeaderlessMessage.Proven) {
+      accepted.incrementAndGet();
+    } else if (answer instanceof LeaderlessMessage.ProposalRefused) {
+      refused.incrementAndGet();
     }
   }
 
@@ -73,7 +85,8 @@ final class ReplicaStats {
               of.reads,
               of.writes,
               replica.shardState().versions().tombstones().stream().count(),
-              replica.participant().expiredKeys()));
+              replica.participant().expiredKeys(),
+              replica.shardState().leaderless().isPresent()));
     }
     counts = remaining;
     samples = taken;
@@ -85,7 +98,10 @@ final class ReplicaStats {
       String shard = Integer.toString(sample.shard.number());
       scrape.add(MetricCatalog.RANGE_TOMBSTONES, sample.tombstones, shard);
       scrape.add(MetricCatalog.EXPIRED_KEYS, sample.expiredKeys, shard);
+      scrape.add(MetricCatalog.LEADERLESS, sample.isLeaderless ? 1 : 0, shard);
     }
+    scrape.add(MetricCatalog.LEADERLESS_PROPOSALS, accepted.get(), "accepted");
+    scrape.add(MetricCatalog.LEADERLESS_PROPOSALS, refused.get(), "refused");
   }
 
   /// Any thread.

@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import meridian.commit.CoordinatorMessage;
+import meridian.commit.LeaderlessMessage;
+import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Span;
@@ -53,16 +55,22 @@ final class ReplicaTracer {
     }
     for (Effects.Send send : sends) {
       if (send.message() instanceof CoordinatorMessage answer) {
-        Subject.answeredBy(
-            answer,
-            (subject, _) ->
-                pending.computeIfPresent(
-                    new Id(send.to(), answer.shard(), subject), (_, times) -> times.ready()));
+        ready(send, answer.shard());
+      } else if (send.message() instanceof LeaderlessMessage.ToCoordinator answer) {
+        ready(send, answer.shard());
       }
     }
   }
 
-  List<TraceNote> answering(NodeId coordinator, CoordinatorMessage answer) {
+  private void ready(Effects.Send send, ShardId shard) {
+    Subject.answeredBy(
+        send.message(),
+        (subject, _) ->
+            pending.computeIfPresent(
+                new Id(send.to(), shard, subject), (_, times) -> times.ready()));
+  }
+
+  List<TraceNote> answering(NodeId coordinator, ShardId shard, Message answer) {
     if (pending.isEmpty()) {
       return List.of();
     }
@@ -70,26 +78,26 @@ final class ReplicaTracer {
     Subject.answeredBy(
         answer,
         (subject, _) -> {
-          Times times = pending.remove(new Id(coordinator, answer.shard(), subject));
+          Times times = pending.remove(new Id(coordinator, shard, subject));
           if (times != null) {
-            notes.add(new TraceNote(subject.context(), spans(subject, times)));
+            notes.add(new TraceNote(subject.context(), spans(workOf(subject, answer), times)));
           }
         });
     return notes;
   }
 
-  private List<Span> spans(Subject subject, Times times) {
+  private static String workOf(Subject subject, Message answer) {
+    if (answer instanceof LeaderlessMessage.Proven) {
+      return "validate and collect votes";
+    }
+    return subject instanceof Subject.Read ? "wait and read" : "lock and validate";
+  }
+
+  private List<Span> spans(String name, Times times) {
     long nowNanos = System.nanoTime();
     long readyNanos = times.readyNanos.orElse(nowNanos);
     long workMicros = (readyNanos - times.arrivedNanos) / 1_000;
-    Span work =
-        new Span(
-            0,
-            subject instanceof Subject.Read ? "wait and read" : "lock and validate",
-            node,
-            region,
-            0,
-            workMicros);
+    Span work = new Span(0, name, node, region, 0, workMicros);
     return times.readyNanos.isEmpty()
         ? List.of(work)
         : List.of(

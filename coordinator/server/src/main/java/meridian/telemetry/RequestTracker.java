@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Function;
-import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.model.BatchedProgram;
 import meridian.model.Key;
 import meridian.model.Message;
 import meridian.model.NodeId;
+import meridian.model.ShardId;
 import meridian.model.Span;
 import meridian.model.TxnId;
 import meridian.model.Write;
@@ -114,9 +114,9 @@ final class RequestTracker {
       if (request != null) {
         Subject.askedBy(effect).ifPresent(subject -> bind(subject, request));
       }
-    } else if (effect instanceof ParticipantMessage.ReadRequest next
-        && cause.message() instanceof CoordinatorMessage answer) {
-      Subject.answeredBy(answer, (subject, _) -> inherit(subject, new Subject.Read(next.id())));
+    } else if (effect instanceof ParticipantMessage.ReadRequest next) {
+      Subject.answeredBy(
+          cause.message(), (subject, _) -> inherit(subject, new Subject.Read(next.id())));
     }
   }
 
@@ -125,7 +125,7 @@ final class RequestTracker {
   }
 
   /// Returns the notes that ask the replica for its timeline, if the request is traced.
-  List<TraceNote> asking(NodeId replica, ParticipantMessage message, Subject subject) {
+  List<TraceNote> asking(NodeId replica, ShardId shard, Message message, Subject subject) {
     if (message instanceof ParticipantMessage.PrepareTxn prepare) {
       for (BatchedProgram program : prepare.part().programs()) {
         inherit(new Subject.Txn(program.txn()), subject);
@@ -133,13 +133,13 @@ final class RequestTracker {
     }
     boolean isTraced = false;
     for (TrackedRequest request : servedBy(subject)) {
-      request.timeline().asked(new Timeline.Target(subject, Optional.of(message.shard())), replica);
+      request.timeline().asked(new Timeline.Target(subject, Optional.of(shard)), replica);
       isTraced |= request.isTraced();
     }
     return isTraced ? TRACE_REQUEST : List.of();
   }
 
-  void answered(NodeId replica, CoordinatorMessage message, List<TraceNote> notes) {
+  void answered(NodeId replica, ShardId shard, Message message, List<TraceNote> notes) {
     Subject.answeredBy(
         message,
         (subject, answer) -> {
@@ -147,7 +147,7 @@ final class RequestTracker {
             request
                 .timeline()
                 .answered(
-                    new Timeline.Target(subject, Optional.of(message.shard())),
+                    new Timeline.Target(subject, Optional.of(shard)),
                     replica,
                     answer,
                     spansOf(subject, notes));

@@ -3,6 +3,7 @@ package meridian.telemetry;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import meridian.commit.CoordinatorMessage;
+import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.model.Message;
 import meridian.model.TxnId;
@@ -23,16 +24,17 @@ sealed interface Subject {
 
   /// The subject of a request for a vote or for rows.
   static Optional<Subject> askedBy(Message message) {
-    if (message instanceof ParticipantMessage.PrepareTxn prepare) {
-      return Optional.of(new Txn(prepare.part().txn()));
-    }
-    return message instanceof ParticipantMessage.ReadRequest read
-        ? Optional.of(new Read(read.id()))
-        : Optional.empty();
+    return switch (message) {
+      case ParticipantMessage.PrepareTxn m -> Optional.of(new Txn(m.part().txn()));
+      case ParticipantMessage.ReadRequest m -> Optional.of(new Read(m.id()));
+      case LeaderlessMessage.Propose m -> Optional.of(new Txn(m.part().txn()));
+      case LeaderlessMessage.QuorumRead m -> Optional.of(new Read(m.id()));
+      default -> Optional.empty();
+    };
   }
 
   /// Reports each subject that a message answers, with a short description of the answer.
-  static void answeredBy(CoordinatorMessage message, BiConsumer<Subject, String> answer) {
+  static void answeredBy(Message message, BiConsumer<Subject, String> answer) {
     switch (message) {
       case CoordinatorMessage.Voted m ->
           m.votes().forEach(vote -> answer.accept(new Txn(vote.txn()), describe(vote.choice())));
@@ -44,6 +46,12 @@ sealed interface Subject {
       case CoordinatorMessage.Status m -> answer.accept(new Txn(m.txn()), "status");
       case CoordinatorMessage.NotLeader m ->
           answer.accept(m.txn().<Subject>map(Txn::new).orElse(new Read(m.readId())), "not leader");
+      case LeaderlessMessage.Proven m ->
+          answer.accept(new Txn(m.subject().txn()), "yes (leaderless)");
+      case LeaderlessMessage.ProposalRefused m -> answer.accept(new Txn(m.txn()), "needs leader");
+      case LeaderlessMessage.QuorumReadReply m ->
+          answer.accept(new Read(m.reply().id()), "ok (leaderless)");
+      case LeaderlessMessage.QuorumReadRefused m -> answer.accept(new Read(m.id()), "needs leader");
       default -> {}
     }
   }

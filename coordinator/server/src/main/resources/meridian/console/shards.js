@@ -30,7 +30,7 @@ function heatMap(shards, intervals) {
 /** @type {Page} */
 export function shards(status, intervals) {
   const rows = status.shards.map((shard) => [
-    shard.shard,
+    shard.leaderless ? `${shard.shard} (leaderless)` : shard.shard,
     code(shard.keys),
     shard.leader ?? badge("unavailable", "none"),
     shard.members.map((node) => `${node}\u00a0(${shard.lag[node] ?? "unknown"})`).join(", "),

@@ -56,6 +56,7 @@ interface Shard {
   bytes: number;
   load: number;
   changes: string[];
+  leaderless?: boolean;
 }
 
 interface Status {

@@ -207,6 +207,9 @@ class HttpApiTest {
             new Refusal("/map/policy?prefix=61&remove=n", "", "is a flag"),
             new Refusal("/map/policy?prefix=61&remove&region=oregon", "", "whole policy"),
             new Refusal("/map/policy?prefix=61&remove=false", "", "is a flag"),
+            new Refusal("/map/policy?prefix=61&remove&commit=leader", "", "whole policy"),
+            new Refusal("/map/policy?prefix=61&commit=fast", "", "leader or leaderless"),
+            new Refusal("/map/policy?prefix=61&commit=leaderless", "", "3 or 5 replicas, not 1"),
             new Refusal("/users/ada/forbid", "{}", "nothing to revoke"),
             new Refusal("/roles/clerk/add", "{\"roles\":[\"a\"]}", "only users"))) {
       var response = send(request(port, "POST", each.uri(), each.body()));

@@ -201,6 +201,16 @@ public final class BenchCommand implements Callable<Integer> {
   private List<String> ledgers = List.of();
 
   @Option(
+      names = "--leaderless",
+      paramLabel = "MODE",
+      arity = "0..1",
+      split = ",",
+      fallbackValue = "on",
+      defaultValue = "off",
+      description = "Leaderless commits: on or off (default); each value gets its own cluster")
+  private List<String> leaderless = List.of();
+
+  @Option(
       names = "--tls",
       paramLabel = "FILES",
       description =
@@ -502,15 +512,18 @@ public final class BenchCommand implements Callable<Integer> {
         for (String isSecure : secure) {
           boolean users = isSecure.equals("users");
           for (String ledger : ledgers) {
-            variants.add(
-                new Variant(
-                    who,
-                    isOn("--delays", isFar),
-                    users || isOn("--secure", isSecure),
-                    users,
-                    isOn("--ledger", ledger),
-                    List.of(),
-                    Shape.USUAL));
+            for (String mode : leaderless) {
+              variants.add(
+                  new Variant(
+                      who,
+                      isOn("--delays", isFar),
+                      users || isOn("--secure", isSecure),
+                      users,
+                      isOn("--ledger", ledger),
+                      isOn("--leaderless", mode),
+                      List.of(),
+                      Shape.USUAL));
+            }
           }
         }
       }

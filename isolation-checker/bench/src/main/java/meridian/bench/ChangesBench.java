@@ -47,6 +47,7 @@ record ChangesBench(Duration warmUp, Duration period, Path parent, Progress prog
           false,
           false,
           false,
+          false,
           List.of(
               "oregon-belgium=80ms",
               "oregon-taiwan=100ms",

@@ -46,6 +46,8 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
           "off",
           "ledger",
           "off",
+          "leaderless",
+          "off",
           "isolation",
           Access.USUAL.isolation().label(),
           "reads",
@@ -149,12 +151,13 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
   }
 
   static String where(Variant variant) {
-    return ", electorate %s, delays %s%s%s%s"
+    return ", electorate %s, delays %s%s%s%s%s"
         .formatted(
             variant.electorate(),
             onOrOff(variant.delays()),
             variant.secure() ? ", secured by TLS" + (variant.users() ? " and users" : "") : "",
             variant.ledger() ? ", with the ledger" : "",
+            variant.leaderless() ? ", leaderless" : "",
             variant.shape().describe());
   }
 
@@ -260,6 +263,8 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
             .map(variant -> variant.users() ? "users" : onOrOff(variant.secure()))
             .orElse(""));
     fields.put("ledger", run.variant().map(variant -> onOrOff(variant.ledger())).orElse(""));
+    fields.put(
+        "leaderless", run.variant().map(variant -> onOrOff(variant.leaderless())).orElse(""));
     fields.put("isolation", run.access().map(access -> access.isolation().label()).orElse(""));
     fields.put("reads", run.access().map(access -> access.reads().title()).orElse(""));
     fields.put("clients", tally.clients());

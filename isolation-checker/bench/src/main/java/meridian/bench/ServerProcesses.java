@@ -126,6 +126,9 @@ final class ServerProcesses implements Target {
         start(node, ports.get(file.nodes().size() + node));
       }
       awaitReady();
+      if (variant.leaderless()) {
+        makeLeaderless();
+      }
       if (variant.users()) {
         addUsers();
       }
@@ -134,6 +137,26 @@ final class ServerProcesses implements Target {
       close();
       throw failure;
     }
+  }
+
+  private void makeLeaderless() throws CannotMeasure, IOException, InterruptedException {
+    repeat(
+        HttpRequest.newBuilder(health(0, "/map/policy?prefix=&commit=leaderless"))
+            .timeout(Duration.ofSeconds(START_SECONDS))
+            .POST(HttpRequest.BodyPublishers.noBody())
+            .build(),
+        "the leaderless policy cannot be set");
+    for (Child child : children) {
+      await(child, () -> isLeaderless(children.indexOf(child)));
+    }
+  }
+
+  private boolean isLeaderless(int node) {
+    return new JsonObject(asked(node, "/healthz"))
+        .getJsonArray("shards").stream()
+            .map(JsonObject.class::cast)
+            .allMatch(
+                shard -> shard.getInteger("shard") == 0 || shard.getBoolean("leaderless", false));
   }
 
   private void makeCertificates() throws IOException {
@@ -165,7 +188,6 @@ final class ServerProcesses implements Target {
     }
   }
 
-  /// Asks until a node does it, which it cannot before it has heard from the others.
   private void post(int node, Login who, String path, JsonObject body)
       throws CannotMeasure, IOException, InterruptedException {
     HttpRequest request =
@@ -174,6 +196,12 @@ final class ServerProcesses implements Target {
             .header("authorization", who.authorization())
             .POST(HttpRequest.BodyPublishers.ofString(body.encode()))
             .build();
+    repeat(request, "users cannot be added");
+  }
+
+  /// Asks until a node does it, which it cannot before it has heard from the others.
+  private void repeat(HttpRequest request, String failure)
+      throws CannotMeasure, IOException, InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
     while (true) {
       HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
@@ -181,7 +209,7 @@ final class ServerProcesses implements Target {
         return;
       }
       if (System.nanoTime() > end) {
-        throw new CannotMeasure("users cannot be added: " + answer.body());
+        throw new CannotMeasure(failure + ": " + answer.body());
       }
       Thread.sleep(LOOK_MILLIS);
     }

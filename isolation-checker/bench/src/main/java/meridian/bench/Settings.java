@@ -56,12 +56,17 @@ record Settings(
         && !(whose instanceof InProcesses
             && variants.stream().allMatch(Variant::suitsFederation))) {
       throw new IllegalArgumentException(
-          "--federation cannot be combined with --connect, --embedded, --secure, --ledger, --electorate, --spread, --retention or several --keys");
+          "--federation cannot be combined with --connect, --embedded, --secure, --ledger, --leaderless, --electorate, --spread, --retention or several --keys");
     }
     if ((!(whose instanceof InProcesses) || !peers.isEmpty())
         && variants.stream().anyMatch(Variant::ledger)) {
       throw new IllegalArgumentException(
           "--ledger cannot be combined with --connect, --embedded or --peer");
+    }
+    if (variants.stream().anyMatch(Variant::leaderless)
+        && (!(whose instanceof InProcesses) || !peers.isEmpty() || layout.replicas() == 1)) {
+      throw new IllegalArgumentException(
+          "--leaderless requires 3 or more server processes, and cannot be combined with --connect, --embedded or --peer");
     }
     if (record.isPresent() && variants.size() > 1) {
       throw new IllegalArgumentException("--record requires a single cluster");

@@ -13,6 +13,7 @@ import meridian.runtime.RegionMatrix;
 /// @param secure whether nodes and clients speak TLS
 /// @param users whether clients log in, as a user whose rights are checked
 /// @param ledger whether servers keep a signed history
+/// @param leaderless whether all keys have the leaderless policy
 /// @param roundTrips those that are not as measured, such as `oregon-taiwan=80ms`
 record Variant(
     String electorate,
@@ -20,6 +21,7 @@ record Variant(
     boolean secure,
     boolean users,
     boolean ledger,
+    boolean leaderless,
     List<String> roundTrips,
     Shape shape) {
   static final Variant USUAL = new Variant(Electorates.USUAL, false, false);
@@ -31,11 +33,11 @@ record Variant(
   }
 
   Variant(String electorate, boolean delays, boolean secure) {
-    this(electorate, delays, secure, false, false, List.of(), Shape.USUAL);
+    this(electorate, delays, secure, false, false, false, List.of(), Shape.USUAL);
   }
 
   Variant with(Shape other) {
-    return new Variant(electorate, delays, secure, users, ledger, roundTrips, other);
+    return new Variant(electorate, delays, secure, users, ledger, leaderless, roundTrips, other);
   }
 
   boolean suitsFederation() {

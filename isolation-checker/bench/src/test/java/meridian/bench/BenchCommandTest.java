@@ -90,6 +90,8 @@ final class BenchCommandTest {
     assertEquals(ExitCode.USAGE, run("--workload watch --rounds 0"));
     assertEquals(ExitCode.USAGE, run("--scale 2"));
     assertEquals(ExitCode.USAGE, run("--ledger --embedded"));
+    assertEquals(ExitCode.USAGE, run("--leaderless --embedded"));
+    assertEquals(ExitCode.USAGE, run("--leaderless --processes 1"));
     assertEquals(ExitCode.USAGE, run("changes --seconds 0"));
     assertEquals(ExitCode.USAGE, run("changes --data " + folder.resolve("missing")));
     assertEquals(

@@ -18,6 +18,8 @@ import meridian.config.LiveClocks;
 import meridian.config.MapFile;
 import meridian.directory.MapJson;
 import meridian.directory.MapText;
+import meridian.directory.Policy;
+import meridian.directory.PolicyChange;
 import meridian.exit.ExitCode;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
@@ -176,7 +178,7 @@ final class ShardCommands {
   @Command(
       name = "policy",
       description = {
-        "Sets the placement policy of a key prefix, or lists the policies.",
+        "Sets the placement or commit mode of a key prefix, or lists the policies.",
         "The longest prefix applies; '' stands for all keys and the directory.",
         "",
         "  meridian admin policy eu/ --regions belgium,frankfurt,london --survive region"
@@ -203,19 +205,28 @@ final class ShardCommands {
         description = "The failure to survive. Default: node.")
     private Optional<String> survive = Optional.empty();
 
+    @Option(
+        names = "--commit",
+        paramLabel = "leader|leaderless",
+        description =
+            "Whether commits need the shard's leader; leaderless is experimental. Alone, it keeps the placement. Default: unchanged.")
+    private Optional<String> commit = Optional.empty();
+
     @Option(names = "--remove", description = "Remove the policy without moving replicas.")
     private boolean removes;
 
     @Override
     void run() throws AdminException, InterruptedException {
-      boolean sets = !regions.isEmpty() || replicas.isPresent() || survive.isPresent();
+      boolean places = !regions.isEmpty() || replicas.isPresent() || survive.isPresent();
+      boolean sets = places || commit.isPresent();
+      boolean isLeaderless = commit.map(PolicyChange::parseCommitMode).orElse(false);
       if (prefix.isEmpty() && !sets && !removes) {
         list();
         return;
       }
       if (prefix.isEmpty() || sets == removes) {
         throw new IllegalArgumentException(
-            "expected a prefix, and either --remove or some of --regions, --replicas and --survive");
+            "expected a prefix, and either --remove or some of --regions, --replicas, --survive and --commit");
       }
       if (!List.of(NODE, REGION).contains(survive.orElse(NODE))) {
         throw new IllegalArgumentException("--survive expects node or region");
@@ -226,10 +237,15 @@ final class ShardCommands {
           new ClusterRequest.SetPolicy(
               MapJson.hex(key),
               regions,
-              removes ? Optional.empty() : Optional.of(replicas.orElse(3)),
-              removes ? Optional.empty() : Optional.of(survive.equals(Optional.of(REGION))),
+              places ? Optional.of(replicas.orElse(3)) : Optional.empty(),
+              places ? Optional.of(survive.equals(Optional.of(REGION))) : Optional.empty(),
+              commit,
               removes,
               isDry));
+      if (isLeaderless && map().policies().stream().anyMatch(policy -> policy.commit().isEmpty())) {
+        throw new IllegalArgumentException(
+            "this server's release ignores --commit, and sets only the placement: upgrade all servers");
+      }
       String what = "the policy for " + (key.size() == 0 ? "all keys" : key);
       boolean isMet = sets && await(what, map -> !map.unmetPolicies().contains(MapJson.hex(key)));
       say(
@@ -241,7 +257,8 @@ final class ShardCommands {
     private void list() throws AdminException, InterruptedException {
       MapView map = map();
       List<List<String>> table =
-          new ArrayList<>(List.of(List.of("prefix", "regions", "replicas", "survives", "met")));
+          new ArrayList<>(
+              List.of(List.of("prefix", "regions", "replicas", "survives", "met", "commit")));
       JsonArray json = new JsonArray();
       for (MapView.Placement policy : map.policies()) {
         boolean isMet = !map.unmetPolicies().contains(policy.prefix());
@@ -252,7 +269,8 @@ final class ShardCommands {
                 policy.regions().isEmpty() ? "any" : String.join(" ", policy.regions()),
                 String.valueOf(policy.replicas()),
                 policy.survivesRegion() ? REGION : NODE,
-                isMet ? "yes" : "not yet"));
+                isMet ? "yes" : "not yet",
+                policy.commit().orElse(Policy.LEADER)));
       }
       show(json.encodePrettily(), table);
     }

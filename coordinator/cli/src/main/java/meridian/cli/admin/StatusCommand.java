@@ -64,6 +64,8 @@ final class StatusCommand implements Callable<Integer> {
     private String keys = "";
     private String stored = "";
     private String leader = "none";
+    private long applied;
+    private boolean isLeaderless;
     private final List<String> replicas = new ArrayList<>();
 
     /// Prefers the leader's size, which is the most recent.
@@ -84,11 +86,20 @@ final class StatusCommand implements Callable<Integer> {
       } else if (leader.equals("none") && replica.leaderReached()) {
         leader = "n" + replica.leader();
       }
+      if (replica.applied() >= applied) {
+        applied = replica.applied();
+        isLeaderless = replica.leaderless().orElse(false);
+      }
       replicas.add(node + ":" + replica.lag());
     }
 
     List<String> row(int number) {
-      return List.of("s" + number, keys, stored, leader, String.join(" ", replicas));
+      return List.of(
+          "s" + number,
+          keys,
+          stored,
+          leader + (isLeaderless ? " (leaderless)" : ""),
+          String.join(" ", replicas));
     }
   }
 

@@ -78,7 +78,8 @@ final class StatusTables {
                 shard ->
                     List.of(
                         shard.shard(),
-                        shard.leader().orElse("none"),
+                        shard.leader().orElse("none")
+                            + (shard.leaderless().orElse(false) ? " (leaderless)" : ""),
                         Long.toString(shard.load()),
                         Contents.amount(new StoredBytes.Amount(shard.bytes(), true)),
                         shard.lag().values().stream().reduce(0L, Math::max).toString(),

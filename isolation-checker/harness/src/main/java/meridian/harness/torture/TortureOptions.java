@@ -72,6 +72,12 @@ final class TortureOptions {
   private boolean isOneRegion;
 
   @Option(
+      names = "--leaderless",
+      description =
+          "Give all keys the leaderless policy. Shards with many conflicts return to their leaders, so use a low --rate or few --clients.")
+  private boolean isLeaderless;
+
+  @Option(
       names = "--upgrade-from",
       paramLabel = "DIR",
       description =
@@ -330,7 +336,16 @@ final class TortureOptions {
   /// @param folder for its files
   /// @throws IOException if it does not start
   Target target(Path folder) throws IOException, InterruptedException {
-    return hasGateways ? GatewayTarget.start(cluster(folder), folder) : cluster(folder);
+    Target cluster = cluster(folder);
+    if (isLeaderless) {
+      try {
+        LeaderlessPolicy.set(cluster.endpoints(0).split(",", -1)[0]);
+      } catch (IOException | InterruptedException | RuntimeException failure) {
+        cluster.close();
+        throw failure;
+      }
+    }
+    return hasGateways ? GatewayTarget.start(cluster, folder) : cluster;
   }
 
   private Target cluster(Path folder) throws IOException, InterruptedException {
@@ -374,6 +389,12 @@ final class TortureOptions {
     federation.ifPresent(members -> checkFederation(members, ways > 0));
     if (isOneRegion && (!connect.isEmpty() || inProcess.isPresent() || upgradeFrom.isPresent())) {
       throw wrong("--one-region excludes --connect, --in-process and --upgrade-from");
+    }
+    if (isLeaderless && (!connect.isEmpty() || federation.isPresent() || upgradeFrom.isPresent())) {
+      throw wrong("--leaderless excludes --connect, --federation and --upgrade-from");
+    }
+    if (isLeaderless && processes.or(() -> inProcess).orElse(NODES_USUAL) < NODES_USUAL) {
+      throw wrong("--leaderless requires 3 or more nodes");
     }
     if (ways > 1) {
       throw wrong("use only one of --connect, --processes and --in-process");

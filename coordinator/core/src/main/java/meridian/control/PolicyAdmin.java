@@ -1,0 +1,95 @@
+package meridian.control;
+
+import java.util.Optional;
+import meridian.directory.ClusterMap;
+import meridian.directory.Policy;
+import meridian.directory.PolicyChange;
+import meridian.directory.Refused;
+import meridian.log.Period;
+import meridian.model.Key;
+import meridian.storage.Feature;
+
+/// Sets policies, and refuses leaderless ones that could not take effect. Safety does not depend on
+/// these checks: a leader begins no period in such cases (rule O15).
+public final class PolicyAdmin {
+  private final Host host;
+  private final LocalMap local;
+
+  public PolicyAdmin(Host host, LocalMap local) {
+    this.host = host;
+    this.local = local;
+  }
+
+  /// Tries the change on the local map first, so that an invalid request enables no feature.
+  public void set(PolicyChange change, boolean isDry) throws Refused {
+    Policy expected = change.policyIn(local.map());
+    checkCommitMode(expected);
+    // The commit mode of an existing policy can change while servers are down.
+    if (change.placement().isPresent()
+        || !local.map().wishes().policies().containsKey(change.prefix())) {
+      new Admin(host, local).planner().check(expected);
+    }
+    if (isDry) {
+      return;
+    }
+    if (expected.isLeaderless()) {
+      local.use(Feature.LEADERLESS);
+    }
+    local.use(Feature.MIGRATIONS);
+    local.change(
+        map -> {
+          Policy policy = change.policyIn(map);
+          checkCommitMode(policy, map);
+          return map.with(map.wishes().with(policy.prefix(), Optional.of(policy)));
+        });
+    local.note("an operator has set the policy for " + describe(change.prefix()));
+  }
+
+  public void checkCommitMode(Policy policy) throws Refused {
+    checkCommitMode(policy, local.map());
+  }
+
+  private void checkCommitMode(Policy policy, ClusterMap map) throws Refused {
+    if (!policy.isLeaderless()) {
+      return;
+    }
+    String subject = "leaderless commits for " + describe(policy.prefix());
+    if (!Period.isPossibleWith(policy.replicas())) {
+      throw new Refused(
+          "%s require 3 or 5 replicas, not %d: change --replicas, or use --commit leader"
+              .formatted(subject, policy.replicas()));
+    }
+    if (host.wantedClocks(map).isKnown()) {
+      throw new Refused(
+          subject
+              + " cannot be combined with a clock bound: run `meridian admin settings clocks.bound=none` first");
+    }
+    if (host.isInUse(Feature.LEADERLESS)) {
+      return;
+    }
+    // Only the operator may rule out a downgrade.
+    if (!host.isInUse(Feature.WATCHES)) {
+      throw new Refused(
+          subject + " require a finished upgrade: see `meridian admin upgrade finish`");
+    }
+    if (host.self().isEmpty()) {
+      throw new Refused(
+          "a standalone coordinator cannot set the first leaderless policy: connect to a server");
+    }
+  }
+
+  /// Refuses a map with new clock settings if it has both a bound and a leaderless policy.
+  public void checkClockBound(ClusterMap map) throws Refused {
+    for (Policy policy : map.wishes().policies().values()) {
+      if (policy.isLeaderless() && host.wantedClocks(map).isKnown()) {
+        throw new Refused(
+            "a clock bound cannot be combined with the leaderless policy for %s: run `meridian admin policy PREFIX --commit leader` first"
+                .formatted(describe(policy.prefix())));
+      }
+    }
+  }
+
+  public static String describe(Key prefix) {
+    return prefix.isEmpty() ? "all keys" : prefix.toString();
+  }
+}

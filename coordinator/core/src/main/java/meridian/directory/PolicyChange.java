@@ -1,0 +1,55 @@
+package meridian.directory;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.RegionId;
+
+/// Sets the placement of a prefix, its commit mode, or both. What is absent stays as it is for
+/// these keys.
+public record PolicyChange(
+    Key prefix, Optional<Placement> placement, Optional<Boolean> isLeaderless) {
+  /// See [Policy].
+  public record Placement(List<RegionId> regions, int replicas, boolean survivesRegion) {}
+
+  /// Whether a commit mode's name means leaderless.
+  public static boolean parseCommitMode(String name) {
+    return switch (name) {
+      case Policy.LEADERLESS -> true;
+      case Policy.LEADER -> false;
+      default ->
+          throw new IllegalArgumentException(
+              "the commit mode must be leader or leaderless, not '%s'".formatted(name));
+    };
+  }
+
+  /// The prefix's policy after this change.
+  public Policy policyIn(ClusterMap map) {
+    Policy present = map.wishes().policy(KeyRange.prefix(prefix)).orElseGet(() -> implicit(map));
+    Placement next =
+        placement.orElse(
+            new Placement(present.regions(), present.replicas(), present.survivesRegion()));
+    return new Policy(
+        prefix,
+        next.regions(),
+        next.replicas(),
+        next.survivesRegion(),
+        isLeaderless.orElse(present.isLeaderless()));
+  }
+
+  /// A policy that takes no replica from the shards that have none.
+  private Policy implicit(ClusterMap map) {
+    int replicas =
+        map.shardMap().overlapping(KeyRange.prefix(prefix)).stream()
+            .filter(shard -> map.wishes().policy(shard.range()).isEmpty())
+            .mapToInt(shard -> shard.replicas().size())
+            .max()
+            .orElse(map.directory().size());
+    return new Policy(
+        prefix,
+        List.of(),
+        prefix.isEmpty() ? Math.max(replicas, map.directory().size()) : replicas,
+        false);
+  }
+}
