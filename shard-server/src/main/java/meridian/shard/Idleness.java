@@ -1,5 +1,6 @@
 package meridian.shard;
 
+import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.log.Command;
 import meridian.model.Message;
@@ -27,7 +28,8 @@ final class Idleness {
     boolean isRoutine =
         message instanceof PaxosMessage.Accept
             || message instanceof PaxosMessage.Accepted
-            || message instanceof ParticipantMessage.Resolved
+            || message instanceof LeaderlessMessage.VoteReport
+|| message instanceof ParticipantMessage.Resolved
             || message instanceof ParticipantMessage.LoadReport
             || message instanceof ParticipantMessage.KeepPast;
     if (!isRoutine) {
@@ -36,7 +38,7 @@ final class Idleness {
   }
 
   void accepted(Command command) {
-    if (!(command instanceof Command.ClosedTimestamp || command instanceof Command.Collect)) {
+    if (!(command instanceof Command.ClosedTimestamp || command instanceof Command.Collect || command instanceof Command.ClaimPast)) {
       wake();
     }
   }

@@ -38,6 +38,7 @@ import meridian.shard.TransferBench.Letter;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
 
+
 /// Three or five nodes of one shard that A leads. Tests play the coordinators. Methods that take
 /// nodes deliver messages only among those, and drop the rest.
 final class LeaderlessBench {

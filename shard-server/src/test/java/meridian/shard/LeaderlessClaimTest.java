@@ -13,10 +13,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import meridian.commit.LeaderlessMessage.PreAcceptReply;
 import meridian.commit.LeaderlessMessage.VoteReport;
 import meridian.log.Command;
+import meridian.model.BatchedProgram;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Lifetime;
@@ -26,7 +28,10 @@ import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.paxos.PaxosMessage;
+import meridian.program.Program;
+import meridian.program.ProgramCall;
 import meridian.shard.TransferBench.Letter;
+import meridian.wire.ProgramCodec;
 import org.junit.jupiter.api.Test;
 
 /// How a leader avoids contradicting proofs that it has not seen (rules O4, O6 to O9, O14).
@@ -84,6 +89,44 @@ assertFalse(bench.votesFor(deletion, A));
 bench.prepare(deletion, bench.all);
 bench.assertCommitted(proven, A);
 assertEquals(Optional.empty(), bench.value(A));
+}
+
+@Test
+void aProofHoldsAtALeaderThatHasAppliedLessThanItsVoters() {
+var bench = LeaderlessBench.inPeriod(3);
+KeyRange range = KeyRange.from(Key.utf8("j"));
+var reads = List.of(new Observed(KeyRange.point(KEY), bench.net.slot(A)), new Observed(KeyRange.from(Key.utf8("x")), bench.net.slot(A)));
+bench.net.lost = is(PaxosMessage.Accepted.class).and(letter -> letter.to().equals(A) && !letter.from().equals(A));
+bench.prepare(bench.write(new Write.DeleteRange(range)), bench.all);
+bench.run(150, bench.all);
+assertTrue(bench.net.slot(B) > bench.net.slot(A));
+TxnPart proven = bench.prove(bench.part(bench.clock(), List.of(SHARD), reads, put("1")), B, C);
+bench.query(proven, bench.all);
+bench.heal();
+bench.run(500, bench.all);
+bench.assertCommitted(proven, A);
+}
+
+@Test
+void aProgramRunsOnAProvenWrite() {
+var bench = LeaderlessBench.inPeriod(3);
+bench.prove(bench.write(put("4")), B, C);
+TxnPart part = bench.part(bench.clock(), List.of(SHARD), List.of(new Observed(KeyRange.point(KEY), Observed.AT_VOTE)), new Write.Computed(KEY));
+var call = ProgramCall.of(Program.parse("put \"k\" (get \"k\" * 2)"), Map.of());
+bench.prepare(part.running(List.of(new BatchedProgram(part.txn(), List.of(SHARD), ProgramCodec.encode(call)))), bench.all);
+assertEquals(Optional.of(Value.number(8)), bench.value(A));
+}
+
+@Test
+void aWaiterKeepsItsClaim() {
+var bench = LeaderlessBench.inPeriod(3);
+TxnPart older = bench.write(put("1"), new Write.Delete(Key.utf8("other")));
+TxnPart holder = bench.prove(bench.ofTwoShards(put("2")), B, C);
+bench.prepare(older, bench.all);
+bench.run(800, bench.all);
+assertFalse(bench.votesFor(bench.write(new Write.Delete(Key.utf8("other"))), B));
+bench.commit(holder, bench.all);
+assertEquals(Optional.of(Value.utf8("1")), bench.value(A));
 }
 
 @Test

@@ -16,6 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.commit.LeaderlessMessage;
 import meridian.commit.LeaderlessMessage.VoteReport;
 import meridian.commit.ParticipantMessage;
@@ -36,6 +37,8 @@ import meridian.node.Room;
 import meridian.paxos.FastPath;
 import meridian.paxos.PaxosMessage;
 import meridian.shard.TransferBench.Letter;
+import meridian.state.ShardState;
+import meridian.storage.Version;
 import org.junit.jupiter.api.Test;
 
 /// When periods begin and end, and what they survive (rules O10, O11, O13, O15, O16).
@@ -176,13 +179,15 @@ bench.heal();
 bench.run(3_000, bench.all);
 assertFalse(bench.votesFor(bench.write(put("2")), B));
 
-TxnPart kept = bench.prove(bench.write(new Write.Delete(Key.utf8("a"))), B, C);
-bench.map = bench.replica(A).shardState().map().orElseThrow().planning(new Migrations.Plan(target, SHARD, keys, List.of()));
+Key low = Key.utf8("a");
+bench.prove(bench.write(new Write.Put(low, Value.utf8("2"))), B, C);
+bench.map = bench.replica(A).shardState().map().orElseThrow().planning(new Migrations.Plan(SHARD, target, bench.replica(A).group().keys(), List.of()));
 bench.setPolicy(true);
-bench.run(4_000, bench.all);
-bench.assertCommitted(kept, A);
-assertEquals(Optional.of(Value.utf8("1")), bench.value(A));
-bench.prove(bench.readThen(put("2")), B, C);
+bench.run(2_000, bench.all);
+ShardState merged = bench.net.machines.get(A).node.replica(target).orElseThrow().shardState();
+assertEquals(Optional.of(KeyRange.ALL), merged.ownership().keys());
+assertEquals(Optional.of(Value.utf8("1")), merged.latest(KEY).flatMap(Version::value));
+assertEquals(Optional.of(Value.utf8("2")), merged.latest(low).flatMap(Version::value));
 }
 
 @Test
@@ -194,6 +199,17 @@ bench.net.letters.add(new Letter(B, B, new PaxosMessage.Members(SHARD, KeyRange.
 bench.run(1_500, B);
 assertFalse(bench.isInPeriod(B));
 assertEquals(0, bench.voteCount(B));
+}
+
+@Test
+void aShardBecomesIdleWithinAPeriodAndStillRecordsProofs() {
+var bench = LeaderlessBench.inPeriod(3);
+bench.net.machines.values().forEach(machine -> machine.node.allowIdleShards(new IdleShards.Policy(1, 500_000)));
+bench.run(1_500, bench.all);
+assertTrue(Stream.of(bench.all).map(bench::replica).allMatch(ShardReplica::isIdle));
+TxnPart proven = bench.prove(bench.at(bench.clock(), bench.write(put("1"))), B, C);
+bench.run(700, bench.all);
+bench.assertCommitted(proven, A);
 }
 
 @Test

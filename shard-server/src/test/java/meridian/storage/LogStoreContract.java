@@ -4,21 +4,27 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import meridian.log.Ballot;
 import meridian.log.LogEntry;
+import meridian.log.Period;
+import meridian.log.Proposal;
+import meridian.log.Tentative;
 import meridian.model.Invariant;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.model.TxnPart;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+
 
 /// What every log store does.
 public abstract class LogStoreContract {
@@ -53,6 +59,25 @@ public abstract class LogStoreContract {
       }
     }
     assertTrue(model.logs().values().stream().anyMatch(log -> log.entries().size() > 3));
+  }
+
+  @Test
+  void keepsALeaderlessVoteAndItsProofAcrossBallotsAndCuts() {
+    TxnPart part = Samples.vote(random).part();
+    var ballot = new Ballot(7, new NodeId(2));
+    var dropped = new LogWrite.VoteDropped(SHARD, part.txn());
+    for (int slot = 1; slot <= 2; slot++) {
+      boolean isProven = slot == 2;
+      var proposal = new Proposal(new Period(3, 1), ballot.leader(), isProven);
+      var vote = new Tentative(Ballot.ZERO, part, Optional.of(proposal));
+      var cast = new LogWrite.Vote(SHARD, vote);
+      LogStore store = reopen();
+      store.commit(isProven ? List.of(dropped, cast) : List.of(cast));
+      store.commit(List.of(append(slot), new LogWrite.Ballots(SHARD, ballot, ballot), new LogWrite.Cut(SHARD, slot)));
+      assertEquals(List.of(vote), Samples.recovered(reopen(), SHARD).tentatives());
+    }
+    reopen().commit(List.of(dropped));
+    assertEquals(List.of(), Samples.recovered(reopen(), SHARD).tentatives());
   }
 
   @Test

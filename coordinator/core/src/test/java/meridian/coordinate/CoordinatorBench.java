@@ -170,7 +170,7 @@ final class CoordinatorBench {
     step(new Input.Down(server));
   }
 
-  private void step(Input input) {
+  void step(Input input) {
     Effects out = new Effects();
     coordinator.step(input, now(), out);
     coordinator.finish(now(), out);

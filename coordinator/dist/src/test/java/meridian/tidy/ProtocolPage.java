@@ -44,7 +44,7 @@ final class ProtocolPage {
   private static final Pattern CAUGHT_BY = Pattern.compile("(?m)^test: [\\w.]+\\.(\\w+)#(\\w+)$");
 
   private static final Pattern ROW = Pattern.compile("(?m)^\\| `(\\w+)` \\|.*\\| (yes|no) \\|$");
-  private static final Pattern WAITS = Pattern.compile("case (\\w+) m -> true;");
+  private static final Pattern WAITS = Pattern.compile("case (\\w+) [m_] -> true;");
 
   private ProtocolPage() {}
 
