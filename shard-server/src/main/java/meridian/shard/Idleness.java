@@ -29,7 +29,7 @@ final class Idleness {
         message instanceof PaxosMessage.Accept
             || message instanceof PaxosMessage.Accepted
             || message instanceof LeaderlessMessage.VoteReport
-|| message instanceof ParticipantMessage.Resolved
+            || message instanceof ParticipantMessage.Resolved
             || message instanceof ParticipantMessage.LoadReport
             || message instanceof ParticipantMessage.KeepPast;
     if (!isRoutine) {
@@ -38,7 +38,9 @@ final class Idleness {
   }
 
   void accepted(Command command) {
-    if (!(command instanceof Command.ClosedTimestamp || command instanceof Command.Collect || command instanceof Command.ClaimPast)) {
+    if (!(command instanceof Command.ClosedTimestamp
+        || command instanceof Command.Collect
+        || command instanceof Command.ClaimPast)) {
       wake();
     }
   }

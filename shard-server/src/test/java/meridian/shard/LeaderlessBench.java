@@ -7,6 +7,7 @@ import static meridian.shard.TransferBench.SHARD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +38,6 @@ import meridian.paxos.Log;
 import meridian.shard.TransferBench.Letter;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
-
 
 /// Three or five nodes of one shard that A leads. Tests play the coordinators. Methods that take
 /// nodes deliver messages only among those, and drop the rest.
@@ -82,7 +82,9 @@ final class LeaderlessBench {
   void setPolicy(boolean isLeaderless) {
     List<ShardId> shards = isLeaderless ? List.of(SHARD) : List.of();
     for (NodeId node : all) {
-      net.step(node, new Input.Mapped(map, List.of(A), Optional.empty(), Optional.empty(), Map.of(), shards));
+      net.step(
+          node,
+          new Input.Mapped(map, List.of(A), Optional.empty(), Optional.empty(), Map.of(), shards));
     }
   }
 
@@ -140,7 +142,10 @@ final class LeaderlessBench {
   }
 
   void query(TxnPart part, NodeId... nodes) {
-    send(new ParticipantMessage.QueryOrFence(SHARD, part.txn(), part.participants(), Participant.COORDINATOR), nodes);
+    send(
+        new ParticipantMessage.QueryOrFence(
+            SHARD, part.txn(), part.participants(), Participant.COORDINATOR),
+        nodes);
   }
 
   /// Proposes a part to one node, and returns whether that voted.
@@ -163,7 +168,8 @@ final class LeaderlessBench {
 
   /// The same after a read of `KEY` at A.
   TxnPart readThen(Write... writes) {
-    return part(clock(), List.of(SHARD), List.of(new Observed(KeyRange.point(KEY), net.slot(A))), writes);
+    return part(
+        clock(), List.of(SHARD), List.of(new Observed(KeyRange.point(KEY), net.slot(A))), writes);
   }
 
   /// A part that holds its locks until it is decided.
@@ -174,12 +180,21 @@ final class LeaderlessBench {
   TxnPart part(Timestamp begin, List<ShardId> participants, List<Observed> reads, Write... writes) {
     var txn = new TxnId(begin, 2, ++txns, 0);
     Timestamp ts = clock().plusMillis(LEAD_MILLIS + txns);
-    return TxnPart.of(txn, SHARD, ts, ts.plusMillis(10_000), COORDINATOR, participants, reads, List.of(writes));
+    return TxnPart.of(
+        txn, SHARD, ts, ts.plusMillis(10_000), COORDINATOR, participants, reads, List.of(writes));
   }
 
   /// The same part with another timestamp, as a second coordinator would send it.
   TxnPart at(Timestamp ts, TxnPart part) {
-    return TxnPart.of(part.txn(), SHARD, ts, part.deadline(), COORDINATOR, part.participants(), part.reads(), part.writes());
+    return TxnPart.of(
+        part.txn(),
+        SHARD,
+        ts,
+        part.deadline(),
+        COORDINATOR,
+        part.participants(),
+        part.reads(),
+        part.writes());
   }
 
   ShardReplica replica(NodeId node) {
@@ -204,11 +219,16 @@ final class LeaderlessBench {
 
   <T extends Command> Stream<T> logged(Class<T> kind, NodeId node) {
     Log log = replica(node).group().log();
-    return LongStream.rangeClosed(log.slotFirst(), log.slotLast()).mapToObj(slot -> log.get(slot).command()).filter(kind::isInstance).map(kind::cast);
+    return LongStream.rangeClosed(log.slotFirst(), log.slotLast())
+        .mapToObj(slot -> log.get(slot).command())
+        .filter(kind::isInstance)
+        .map(kind::cast);
   }
 
   Optional<Command.Vote> loggedVote(TxnPart part, NodeId node) {
-    return logged(Command.Vote.class, node).filter(vote -> vote.txn().equals(part.txn())).findFirst();
+    return logged(Command.Vote.class, node)
+        .filter(vote -> vote.txn().equals(part.txn()))
+        .findFirst();
   }
 
   Optional<Value> value(NodeId node) {
@@ -217,7 +237,9 @@ final class LeaderlessBench {
 
   /// The node has applied the commit, at the proposed timestamp.
   void assertCommitted(TxnPart part, NodeId node) {
-    assertEquals(Optional.of(new Decision.Commit(part.ts())), replica(node).shardState().versions().outcome(part.txn()).map(TxnRecord::decision));
+    assertEquals(
+        Optional.of(new Decision.Commit(part.ts())),
+        replica(node).shardState().versions().outcome(part.txn()).map(TxnRecord::decision));
   }
 
   void assertRefused(TxnPart part, NodeId node) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,8 +24,6 @@ import meridian.model.TxnPart;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
-
 
 /// What every log store does.
 public abstract class LogStoreContract {
@@ -73,7 +72,11 @@ public abstract class LogStoreContract {
       var cast = new LogWrite.Vote(SHARD, vote);
       LogStore store = reopen();
       store.commit(isProven ? List.of(dropped, cast) : List.of(cast));
-      store.commit(List.of(append(slot), new LogWrite.Ballots(SHARD, ballot, ballot), new LogWrite.Cut(SHARD, slot)));
+      store.commit(
+          List.of(
+              append(slot),
+              new LogWrite.Ballots(SHARD, ballot, ballot),
+              new LogWrite.Cut(SHARD, slot)));
       assertEquals(List.of(vote), Samples.recovered(reopen(), SHARD).tentatives());
     }
     reopen().commit(List.of(dropped));

@@ -12,6 +12,7 @@ import static meridian.coordinate.CoordinatorBench.key;
 import static meridian.coordinate.CoordinatorBench.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,10 +43,19 @@ import org.junit.jupiter.api.Test;
 class LeaderlessRoutingTest {
   private static final Period PERIOD = new Period(0, 5);
 
-  private final CoordinatorBench bench = new CoordinatorBench(CoordinatorLimits.DEFAULT, new TreeMap<>(Map.of(A, 100_000L, B, 1_000L, C, 50_000L)));
+  private final CoordinatorBench bench =
+      new CoordinatorBench(
+          CoordinatorLimits.DEFAULT, new TreeMap<>(Map.of(A, 100_000L, B, 1_000L, C, 50_000L)));
 
   LeaderlessRoutingTest() {
-    bench.step(new Input.Mapped(LAYOUT.map(), LAYOUT.directory(), Optional.empty(), Optional.empty(), Map.of(), List.of(LOW)));
+    bench.step(
+        new Input.Mapped(
+            LAYOUT.map(),
+            LAYOUT.directory(),
+            Optional.empty(),
+            Optional.empty(),
+            Map.of(),
+            List.of(LOW)));
   }
 
   private TxnPart propose(Write... writes) {
@@ -55,18 +65,25 @@ class LeaderlessRoutingTest {
   }
 
   private void prove(TxnPart part, long hash) {
-    bench.from(B, new Proven(LOW, new LeaderlessVote.Subject(part.txn(), hash, part.ts(), PERIOD, B)));
+    bench.from(
+        B, new Proven(LOW, new LeaderlessVote.Subject(part.txn(), hash, part.ts(), PERIOD, B)));
   }
 
   private long read() {
-    bench.from(CLIENT, new ClientMessage.Read(1, List.of(Reading.Range.point(key("a"))), Reading.Mode.STRICT, 3_000_000));
+    bench.from(
+        CLIENT,
+        new ClientMessage.Read(
+            1, List.of(Reading.Range.point(key("a"))), Reading.Mode.STRICT, 3_000_000));
     assertEquals(List.of(A, B, C), bench.receivers(QuorumRead.class));
     return bench.take(QuorumRead.class).getFirst().id();
   }
 
   private void answer(NodeId from, long id, Period period, int members, long slot) {
-    var page = new Reading.Page(LOW, GENERATION, slot, KeyRange.point(key("a")), List.of(), Optional.empty());
-    var reply = new CoordinatorMessage.ReadReply(LOW, id, List.of(page), true, Ballot.ZERO, Timestamp.ZERO);
+    var page =
+        new Reading.Page(
+            LOW, GENERATION, slot, KeyRange.point(key("a")), List.of(), Optional.empty());
+    var reply =
+        new CoordinatorMessage.ReadReply(LOW, id, List.of(page), true, Ballot.ZERO, Timestamp.ZERO);
     bench.from(from, new QuorumReadReply(period, members, reply));
   }
 

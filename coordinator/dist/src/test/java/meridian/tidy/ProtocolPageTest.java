@@ -70,7 +70,10 @@ class ProtocolPageTest {
       messages.putAll(ProtocolPage.messages(family, sources.getOrDefault(family, "")));
     }
     assertEquals(messages, ProtocolPage.messages(Files.readString(PAGE)));
-assertEquals(ProtocolPage.messages("ToReplica|ToCoordinator", sources.getOrDefault("LeaderlessMessage", "")), ProtocolPage.messages(Files.readString(PAGE.resolveSibling("leaderless.md"))));
+    assertEquals(
+        ProtocolPage.messages(
+            "ToReplica|ToCoordinator", sources.getOrDefault("LeaderlessMessage", "")),
+        ProtocolPage.messages(Files.readString(PAGE.resolveSibling("leaderless.md"))));
   }
 
   @Test
@@ -100,7 +103,9 @@ assertEquals(ProtocolPage.messages("ToReplica|ToCoordinator", sources.getOrDefau
   }
 
   private static String rulePages() throws IOException {
-    return Files.readString(PAGE) + Files.readString(PAGE.resolveSibling("leaderless.md")) + Files.readString(PAGE.resolveSibling("federation.md"));
+    return Files.readString(PAGE)
+        + Files.readString(PAGE.resolveSibling("leaderless.md"))
+        + Files.readString(PAGE.resolveSibling("federation.md"));
   }
 
   private static List<String> cited(String comment, List<String> rules) {
