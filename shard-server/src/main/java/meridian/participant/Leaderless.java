@@ -22,6 +22,9 @@ import meridian.storage.Tables;
 /// A replica's part in leaderless commits (rules O1 to O16). It passes inputs to the classes that
 /// implement them, and does nothing in a shard that has never had the policy.
 public final class Leaderless {
+  /// No pause follows a report of up to this size, since that would last until the next step.
+  private static final long SMALL_REPORT_BYTES = 1024;
+
   private final Settings settings;
   private final Group group;
   private final ShardState shardState;
@@ -122,6 +125,11 @@ public final class Leaderless {
     return votes.size();
   }
 
+  /// Whether this replica leads, and a claim waits for silent replicas (rule O8).
+  public boolean isInDoubt() {
+    return leader.filter(LeaderlessLeader::isInDoubt).isPresent();
+  }
+
   boolean defers(ParticipantMessage message, NodeId from, Effects out) {
     return leader.isPresent() && leader.get().defers(message, from, out);
   }
@@ -170,6 +178,8 @@ public final class Leaderless {
             shardState.shard(), ballot, group.log().slotLast(), claimed));
     // Reports repeat a vote until the log has it. After an election that could fill the link.
     long bytes = Loops.sum(claimed, vote -> Tables.sizeBytes(vote.part()));
-    nextReportMicros = now.monotonicMicros() + bytes / Settings.SLOW_LINK_BYTES_PER_MICRO;
+    if (bytes > SMALL_REPORT_BYTES) {
+      nextReportMicros = now.monotonicMicros() + bytes / Settings.SLOW_LINK_BYTES_PER_MICRO;
+    }
   }
 }

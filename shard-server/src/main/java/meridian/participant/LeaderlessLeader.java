@@ -82,6 +82,10 @@ final class LeaderlessLeader {
     return deferred.takeReady();
   }
 
+  boolean isInDoubt() {
+    return claims.oldestInDoubt().isPresent();
+  }
+
   /// Asks for a leader-based log, and returns whether it is one.
   boolean suspend(Now now) {
     periods.suspend(now);

@@ -10,8 +10,6 @@ import meridian.storage.Feature;
 
 /// Decides when a leader begins and ends leaderless periods (rules O9, O11, O13, O15).
 final class PeriodSwitch {
-  /// Of the last 64 votes, at most this many may have needed a claim.
-  private static final int CLAIMED_VOTES_MAX = 6;
 
   /// A busy shard stays leader-based for this many rounds of collection: a minute by default.
   private static final int BUSY_ROUNDS = 6;
@@ -72,7 +70,8 @@ final class PeriodSwitch {
     boolean isDoubtLong =
         claimInDoubt.isPresent()
             && now.monotonicMicros() - inDoubtSinceMicros >= settings.orphanMicros();
-    if (Long.bitCount(claimedVotes) > CLAIMED_VOTES_MAX || voter.hasReservations()) {
+    if (Long.bitCount(claimedVotes) > settings.budgets().claimedVotesMax()
+        || voter.hasReservations()) {
       suspend(BUSY_ROUNDS * settings.collectMicros(), now);
     } else if (isDoubtLong || voter.claims().isEnding()) {
       suspend(now);

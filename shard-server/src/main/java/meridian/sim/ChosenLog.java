@@ -190,6 +190,8 @@ public final class ChosenLog implements Observer {
         case LogWrite.Left w -> left(w, machine);
         case LogWrite.Lost w -> log(w.shard(), machine).apply(w);
         case LogWrite.Repaired w -> apply(w.shard(), machine, w, moved);
+        case LogWrite.Vote w when w.tentative().proposal().isPresent() ->
+            log(w.shard(), machine).apply(w);
         case LogWrite.Vote w -> {
           log(w.shard(), machine).apply(w);
           group(w.shard())
@@ -239,7 +241,7 @@ public final class ChosenLog implements Observer {
         DurableLog log = new DurableLog(left.getOrDefault(group.shard, RecoveredLog.EMPTY));
         group.logs.put(machine, log);
         group.votes.put(machine, new TreeMap<>());
-        log.votes().forEach(vote -> group.votes.get(machine).put(vote.part().txn(), vote));
+        fastVotes(log).forEach(vote -> group.votes.get(machine).put(vote.part().txn(), vote));
         group.passed.values().forEach(reached -> reached.remove(machine));
         Group.reached(group.passed, log.logBallot()).put(machine, log.slotLast());
       }
@@ -346,13 +348,18 @@ public final class ChosenLog implements Observer {
     // Whoever is asked again for the ballot that has begun may vote in it meanwhile.
     if (log.logBallot().equals(m.logBallot()) && m.ballot().isAbove(m.logBallot())) {
       Invariant.check(
-          log.votes().equals(m.tentatives()),
+          fastVotes(log).equals(m.tentatives()),
           "%s shows the votes %s in %s, it has %s",
           from,
           m.tentatives(),
           m.shard(),
-          log.votes());
+          fastVotes(log));
     }
+  }
+
+  /// Elections ignore leaderless votes.
+  private static List<Tentative> fastVotes(DurableLog log) {
+    return log.votes().stream().filter(vote -> vote.proposal().isEmpty()).toList();
   }
 
   private void apply(ShardId shard, NodeId machine, LogWrite write, SortedSet<ShardId> changed) {

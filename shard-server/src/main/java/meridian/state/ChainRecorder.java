@@ -110,6 +110,7 @@ public final class ChainRecorder {
           Command.Configure _,
           Command.Collect _,
           Command.Sweep _,
+          Command.OfLeaderless _,
           Command.StartChain _ -> {}
     }
   }

@@ -6,6 +6,15 @@ package meridian.validation;
 /// @param scanKeysMax most keys that one read request or one step of a validation visits (rules
 ///   S11, S12)
 /// @param horizonSamplesMax most points in the past that the horizon can move to (rule G5)
-public record Budgets(int scanKeysMax, int horizonSamplesMax) {
+/// @param claimedVotesMax most of a leaderless shard's last 64 votes that may need a claim (rule
+///   O15)
+public record Budgets(int scanKeysMax, int horizonSamplesMax, int claimedVotesMax) {
+  private static final int CLAIMED_VOTES_MAX = 6;
+
   public static final Budgets DEFAULT = new Budgets(ScanBudget.KEYS_MAX, 600);
+
+  /// With the default for leaderless shards.
+  public Budgets(int scanKeysMax, int horizonSamplesMax) {
+    this(scanKeysMax, horizonSamplesMax, CLAIMED_VOTES_MAX);
+  }
 }

@@ -36,6 +36,7 @@ public final class ExploreCommand implements Callable<Integer> {
       defaultValue = "one-shard",
       description = {
         "one-shard (the default), two-shards, or batch: a program over two shards.",
+        "leaderless: two conflicting transactions with different proposers.",
         "split, merge, members: such a change, and a transaction that is sent again to a coordinator with a stale map."
       })
   private String name = "one-shard";
@@ -45,7 +46,7 @@ public final class ExploreCommand implements Callable<Integer> {
       paramLabel = "N",
       description = {
         "How often a message may be delayed until no other is in flight. By default any",
-        "number in one-shard, 3 in two-shards and batch, and 0 in a change."
+        "number in one-shard, 3 in two-shards and batch, 1 in leaderless, and 0 in a change."
       })
   private Optional<Integer> preemptions = Optional.empty();
 
@@ -72,7 +73,7 @@ public final class ExploreCommand implements Callable<Integer> {
       paramLabel = "N",
       description = {
         "How often a server crashes, at any point, and loses unsynced writes.",
-        "By default 1 in one-shard and 0 in the others."
+        "By default 1 in one-shard and leaderless, and 0 in the others."
       })
   private Optional<Integer> crashes = Optional.empty();
 
@@ -98,9 +99,10 @@ public final class ExploreCommand implements Callable<Integer> {
   public Integer call() throws ReflectiveOperationException {
     check();
     boolean isSmall = name.equals("one-shard");
-    int most = preemptions.orElse(isSmall ? -1 : isChange() ? 0 : 3);
+    boolean isLeaderless = name.equals(Scenario.LEADERLESS);
+    int most = preemptions.orElse(isSmall ? -1 : isChange() ? 0 : isLeaderless ? 1 : 3);
     int changes = leaderChanges.orElse(isSmall ? 1 : 0);
-    int deaths = crashes.orElse(isSmall ? 1 : 0);
+    int deaths = crashes.orElse(isSmall || isLeaderless ? 1 : 0);
     PrintWriter out = spec.commandLine().getOut();
     Consumer<String> printer =
         line -> {

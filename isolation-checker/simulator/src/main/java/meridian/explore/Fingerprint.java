@@ -59,6 +59,7 @@ record Fingerprint(long high, long low) {
           "meridian.shard.LeaderMover.retryMicros",
           "meridian.coordinate.Coordinator.hints",
           "meridian.shard.LeaderPlacement",
+          "meridian.shard.LiveLayout.followsLoadByDefault",
           // Read when a replica checks its stored state, and there is none.
           "meridian.shard.Damage.scrubAtMicros",
           // Leaves out ticks only where a node has many replicas.

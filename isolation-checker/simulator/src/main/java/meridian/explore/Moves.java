@@ -3,13 +3,16 @@ package meridian.explore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
+import meridian.model.Invariant;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.node.Input;
 
 /// How the whole gets from one state to the next.
 ///
@@ -146,6 +149,9 @@ final class Moves {
                     new ParticipantMessage.Resolved(shard, shard, Timestamp.ZERO, Timestamp.ZERO)));
       }
     }
+    if (scenario.isLeaderless()) {
+      state = inPeriod(state);
+    }
     for (int i = 0; i < txns.size(); i++) {
       int coordinator = servers + i;
       for (ReplicaView held : leading(state)) {
@@ -157,6 +163,33 @@ final class Moves {
     }
     for (int server = 0; scenario.change().isPresent() && server < servers; server++) {
       state = lets(state, server, new Happening.Gets(scenario.change().get().order()));
+    }
+    return state;
+  }
+
+  /// All nodes know of the leaderless policy, and all replicas have applied the start of a period.
+  private State inPeriod(State before) {
+    var policy =
+        new Input.Mapped(
+            scenario.layout().map(),
+            scenario.layout().directory(),
+            Optional.empty(),
+            Optional.empty(),
+            Map.of(),
+            shards);
+    State state = before;
+    for (int place = 0; place < nodes.size(); place++) {
+      state = lets(state, place, new Happening.Gets(policy));
+    }
+    // At one tick the leader logs the start, and at the next it says that this is chosen.
+    state = settled(lets(state, 0, new Happening.Waits()));
+    state = settled(lets(state, 0, new Happening.Waits()));
+    for (int server = 0; server < servers; server++) {
+      ReplicaView held = state.locals()[server].held().getFirst();
+      Invariant.check(
+          held.isLeaderless() && held.chosen().equals(held.entries()),
+          "no period has begun: %s",
+          held);
     }
     return state;
   }

@@ -4,11 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import meridian.coordinate.Coordinator;
 import meridian.coordinate.CoordinatorLimits;
 import meridian.coordinate.Router;
 import meridian.log.Configuration;
 import meridian.log.LogEntry;
+import meridian.log.Tentative;
 import meridian.model.Hlc;
 import meridian.model.Invariant;
 import meridian.model.NodeId;
@@ -169,10 +171,10 @@ abstract sealed class NodeProcess {
 
     @Override
     List<ReplicaView> held() {
-      return node.replicas().stream().map(Server::held).toList();
+      return node.replicas().stream().map(this::held).toList();
     }
 
-    private static ReplicaView held(ShardReplica replica) {
+    private ReplicaView held(ShardReplica replica) {
       Acceptor acceptor = replica.replica().acceptor();
       List<LogEntry> entries =
           acceptor.log().from(acceptor.log().slotFirst(), Integer.MAX_VALUE, Long.MAX_VALUE);
@@ -183,8 +185,15 @@ abstract sealed class NodeProcess {
           replica.replica().leader().isPresent(),
           entries,
           replica.replica().applied(),
-          replica.tentatives(),
+          Stream.concat(replica.tentatives().stream(), leaderlessVotes(replica)).toList(),
           applied(replica.shardState(), replica.replica().membership().newest()));
+    }
+
+    private Stream<Tentative> leaderlessVotes(ShardReplica replica) {
+      return scenario.isLeaderless()
+          ? disk.of(replica.shard().id()).votes().stream()
+              .filter(vote -> vote.proposal().isPresent())
+          : Stream.empty();
     }
 
     private static ReplicaView.Applied applied(ShardState shardState, Configuration configuration) {
@@ -220,7 +229,9 @@ abstract sealed class NodeProcess {
       super(scenario);
       Timestamp floor = START.plusMillis(aheadMillis);
       TreeMap<NodeId, Long> distances = new TreeMap<>();
-      scenario.servers().forEach(server -> distances.put(server, Scenario.ROUND_TRIP_MICROS));
+      scenario
+          .servers()
+          .forEach(server -> distances.put(server, scenario.roundTripMicros(self, server)));
       this.coordinator =
           new Coordinator(
               self,

@@ -178,7 +178,9 @@ final class Oracle {
     Optional<LogEntry> vote = held.vote(txns.get(txn));
     Ballot proof = told.proof(txn, shard);
     if (vote.isEmpty()) {
-      return held.logBallot().isAbove(proof)
+      // A leaderless proof has no ballot, and a log may lack it until its period ends (rule O9).
+      boolean mayFollow = proof.equals(Ballot.ZERO) && held.isLeaderless();
+      return held.logBallot().isAbove(proof) && !mayFollow
           ? Optional.of(
               "a client was told that "
                   + name(txn)

@@ -5,6 +5,7 @@ import java.util.Optional;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Electorate;
+import meridian.log.LeaderlessState;
 import meridian.log.LogEntry;
 import meridian.log.Tentative;
 import meridian.model.Key;
@@ -20,7 +21,8 @@ import meridian.model.TxnPart;
 /// @param promised the ballot below which it accepts nothing
 /// @param entries the whole log, from slot 1 on
 /// @param applied the last slot that it knows to be chosen and has applied
-/// @param tentatives its votes on the fast path
+/// @param tentatives its votes on the fast path, and its durable leaderless votes, whose ballot is
+///   zero
 record ReplicaView(
     ShardId shard,
     Ballot promised,
@@ -65,6 +67,15 @@ record ReplicaView(
   boolean refuses(TxnId txn, Ballot proof) {
     return !logBallot.isBelow(proof)
         && vote(txn).filter(entry -> entry.command() instanceof Command.Fence).isPresent();
+  }
+
+  /// Whether its log ends within a leaderless period.
+  boolean isLeaderless() {
+    Optional<LeaderlessState> state = Optional.empty();
+    for (LogEntry entry : entries) {
+      state = LeaderlessState.after(state, entry);
+    }
+    return state.isPresent();
   }
 
   /// What it has applied.

@@ -98,6 +98,7 @@ record Scenario(
     }
   }
 
+  static final String LEADERLESS = "leaderless";
   static final long ROUND_TRIP_MICROS = 100_000;
   static final long TIMEOUT_MICROS = 60_000_000;
   private static final long EVER = Long.MAX_VALUE / 4;
@@ -114,7 +115,7 @@ record Scenario(
   }
 
   static List<String> names() {
-    return List.of("one-shard", "two-shards", "batch", "split", "merge", "members");
+    return List.of("one-shard", "two-shards", "batch", LEADERLESS, "split", "merge", "members");
   }
 
   /// @param preemptions nothing for any number of them
@@ -123,6 +124,7 @@ record Scenario(
       case "one-shard" -> oneShard(preemptions);
       case "two-shards" -> twoShards(preemptions);
       case "batch" -> batch(preemptions);
+      case LEADERLESS -> leaderless(preemptions);
       case "split" -> Change.split(preemptions);
       case "merge" -> Change.merge(preemptions);
       case "members" -> Change.members(preemptions);
@@ -148,6 +150,32 @@ record Scenario(
         preemptions,
         preemptions.isPresent(),
         Optional.empty());
+  }
+
+  /// The same shard in a leaderless period. T1 and T2 both read and write x, so only one may
+  /// commit. Their proposers are the two followers.
+  private static Scenario leaderless(Optional<Integer> preemptions) {
+    Scenario base = oneShard(preemptions);
+    var rival = new Wish(commit(2, List.of(read(1, X)), List.of(put(X, 2))), 20);
+    return new Scenario(
+        LEADERLESS,
+        base.layout,
+        List.of(base.wishes.getFirst(), rival),
+        1,
+        1,
+        preemptions,
+        base.slowAnswers,
+        Optional.empty());
+  }
+
+  boolean isLeaderless() {
+    return name.equals(LEADERLESS);
+  }
+
+  long roundTripMicros(NodeId coordinator, NodeId server) {
+    boolean isProposer =
+        isLeaderless() && servers().indexOf(server) == coordinators().indexOf(coordinator) + 1;
+    return isProposer ? ROUND_TRIP_MICROS / 2 : ROUND_TRIP_MICROS;
   }
 
   /// Two shards on the same three servers, led from different ones. T1 reads and writes a key of

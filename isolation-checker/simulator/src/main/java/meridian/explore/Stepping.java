@@ -3,6 +3,7 @@ package meridian.explore;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import meridian.commit.CoordinatorMessage;
+import meridian.commit.LeaderlessMessage;
 import meridian.log.Ballot;
 import meridian.model.Message;
 import meridian.model.Outcome;
@@ -127,6 +128,10 @@ final class Stepping {
         && m.message() instanceof CoordinatorMessage.Voted voted
         && voted.votes().stream().anyMatch(vote -> isAbout(vote.txn(), txn))) {
       return Optional.of(new Proof(moves.shard(voted.shard()), voted.ballot()));
+    }
+    if (happening instanceof Happening.Arrives m
+        && m.message() instanceof LeaderlessMessage.Proven proven) {
+      return Optional.of(new Proof(moves.shard(proven.shard()), Ballot.ZERO));
     }
     return Optional.empty();
   }

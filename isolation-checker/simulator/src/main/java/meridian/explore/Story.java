@@ -3,6 +3,7 @@ package meridian.explore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.log.Command;
 import meridian.log.Decision;
@@ -111,7 +112,8 @@ final class Story {
       case Command.Collect c -> "Collect";
       case Command.Remap r ->
           r.map().migrations().plan().isPresent() ? "Remap(planned)" : "Remap(ceded)";
-      case Command.OfLeaderless step -> step.toString();
+      case Command.ClaimTxn claim -> "Claim(" + name(claim.txn()) + ")";
+      case Command.OfLeaderless step -> step.getClass().getSimpleName();
       case Command.OfLedger step -> step.getClass().getSimpleName();
       case Command.Sweep s -> "Sweep(" + s.keys().size() + ")";
       case Command.Import i -> "Import(" + i.rows().size() + ")";
@@ -168,6 +170,12 @@ final class Story {
               + ", tentative votes on "
               + m.tentatives().stream().map(vote -> name(vote.part().txn())).toList()
               + ")";
+      case LeaderlessMessage.Propose m -> "Propose(" + name(m.part().txn()) + ")";
+      case LeaderlessMessage.PreAccept m -> "PreAccept(" + name(m.part().txn()) + ")";
+      case LeaderlessMessage.PreAcceptReply m ->
+          "PreAcceptReply(" + name(m.subject().txn()) + (m.hasVoted() ? ", yes)" : ", no)");
+      case LeaderlessMessage.VoteReport m ->
+          "VoteReport(" + m.votes().stream().map(vote -> name(vote.txn())).toList() + ")";
       default -> named(message.toString());
     };
   }

@@ -51,6 +51,7 @@ final class Ambush {
   private final Nemesis nemesis;
   private final Interference interference;
   private final Chance chance;
+  private final HiddenProofs hiddenProofs;
   private final Map<Mark, Trap> traps = new EnumMap<>(Mark.class);
   private boolean isActive;
   private long absentUntilMicros;
@@ -60,6 +61,7 @@ final class Ambush {
     this.plan = plan;
     this.nemesis = nemesis;
     this.interference = interference;
+    this.hiddenProofs = new HiddenProofs(world, plan, interference);
     this.chance = world.chance("ambush");
     for (Mark mark : Mark.values()) {
       Chance own = chance.split(mark.name());
@@ -88,6 +90,9 @@ final class Ambush {
     }
     if (isActive && mark == Mark.VERSION_REPAIRED && plan.has(Ingredient.AIMED_FAULTS)) {
       forceTransfer(machine);
+    }
+    if (isActive && mark == Mark.VOTE_PROVEN) {
+      hiddenProofs.proven(machine);
     }
     Trap trap = traps.get(mark);
     if (isActive && trap != null && world.nowMicros() >= trap.restsUntilMicros && chance.flip()) {

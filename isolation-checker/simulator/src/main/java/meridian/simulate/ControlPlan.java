@@ -2,6 +2,7 @@ package meridian.simulate;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import meridian.directory.ClockRows;
@@ -45,13 +46,19 @@ record ControlPlan(
   private static final long SECONDS = 1_000_000;
 
   static ControlPlan draw(Chance chance) {
-    int servers = chance.percent(70) ? 3 : 5;
-    int replicas = servers == 5 && chance.percent(30) ? 5 : 3;
+    return draw(chance, Optional.empty());
+  }
+
+  /// @param leaderless how many replicas shards have, if they get the leaderless policy
+  static ControlPlan draw(Chance chance, Optional<Integer> leaderless) {
+    int servers = chance.percent(70) ? leaderless.orElse(3) : 5;
+    int replicas = leaderless.orElse(servers == 5 && chance.percent(30) ? 5 : 3);
     Layout layout = layout(servers, replicas, chance.percent(15) ? 1 : replicas);
     Set<Ingredient> mix = Ingredient.draw(chance.split("mix"));
     // Episodes lose servers, and only when the cluster can bear it.
     mix.remove(Ingredient.LOST_SERVER);
-    Tuning tuning = tuning(chance);
+    Tuning tuning =
+        leaderless.isPresent() ? LeaderlessPolicy.tuning(tuning(chance), chance) : tuning(chance);
     long farMicros = chance.pick(List.of(1_000L, 10_000L, FAR_MICROS_MAX));
     return new ControlPlan(
         Founding.mapOf(servers, layout),

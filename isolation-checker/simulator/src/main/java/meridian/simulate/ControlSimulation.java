@@ -38,15 +38,22 @@ public final class ControlSimulation {
   /// @param printer told of every event, if there is one
   /// @throws SimulationFailed if anything was wrong
   public static Summary run(long seed, Optional<Consumer<String>> printer) {
-    return run(seed, false, printer);
+    return run(seed, false, Optional.empty(), printer);
   }
 
-  /// The same, optionally in a cluster that keeps a ledger.
-  static Summary run(long seed, boolean hasLedger, Optional<Consumer<String>> printer) {
+  /// The same, optionally in a cluster that keeps a ledger, or has leaderless shards of so many
+  /// replicas.
+  static Summary run(
+      long seed,
+      boolean hasLedger,
+      Optional<Integer> leaderless,
+      Optional<Consumer<String>> printer) {
     Chance chance = new Chance(seed).split("plan");
     ControlCluster cluster =
         new ControlCluster(
-            seed, ControlPlan.draw(chance), printer.map(Trace::to).orElseGet(Trace::silent));
+            seed,
+            ControlPlan.draw(chance, leaderless),
+            printer.map(Trace::to).orElseGet(Trace::silent));
     if (seed > PINNED_SEEDS) {
       cluster.world().observe(new ClosedPorts(cluster.world()));
     }
@@ -55,6 +62,7 @@ public final class ControlSimulation {
           cluster,
           chance,
           hasLedger ? Optional.of(new LedgerChecks(cluster)) : Optional.empty(),
+          leaderless.map(_ -> new LeaderlessPolicy(cluster)),
           hasWatchers(seed, cluster.plan()),
           seed > SEEDS_WITHOUT_SIBLINGS && seed % 3 != 0);
       long presents = cluster.oracles().promises().presents();
@@ -64,7 +72,10 @@ public final class ControlSimulation {
       throw new SimulationFailed(
           seed,
           String.valueOf(failure.getMessage()),
-          "meridian simulate --control --seed " + seed + (hasLedger ? " --workload ledger" : ""),
+          "meridian simulate --control --seed "
+              + seed
+              + (hasLedger ? " --workload ledger" : "")
+              + leaderless.map(replicas -> " --leaderless " + replicas).orElse(""),
           failure);
     } finally {
       cluster.close();
@@ -80,6 +91,7 @@ public final class ControlSimulation {
       ControlCluster cluster,
       Chance chance,
       Optional<LedgerChecks> ledger,
+      Optional<LeaderlessPolicy> leaderless,
       boolean hasWatchers,
       boolean hasSiblings) {
     Operator operator = new Operator(cluster, DEADLINE_MICROS);
@@ -139,6 +151,7 @@ public final class ControlSimulation {
       new SiblingEpisode(cluster, operator, episodes).play();
     }
     faults.stop();
+    leaderless.ifPresent(LeaderlessPolicy::stopSwitching);
     judge(cluster, operator);
     if (ledger.isPresent()) {
       operator.awaitNo(ledger.get()::unsettled);

@@ -41,6 +41,7 @@ import meridian.identity.Quarantine;
 import meridian.ledger.LedgerMessage;
 import meridian.model.Hlc;
 import meridian.model.NodeId;
+import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.net.HostPort;
 import meridian.node.ClockBound;
@@ -95,6 +96,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
   private List<LocalReplica> view = List.of();
   private long viewedMicros;
   private boolean syncsFeeds;
+  private Optional<List<ShardId>> leaderless = Optional.empty();
   private Now now;
 
   /// The map by which this process dials and accepts other servers.
@@ -460,7 +462,27 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     cluster.maps().followed(site.id(), map);
     cluster.oracles().mapped(map);
     peer.follow(map);
-    arrive(cluster.plan().mapped(map));
+    deliverMap();
+  }
+
+  /// Overrides the policies of the map, once the node follows its stored one.
+  void setLeaderless(List<ShardId> shards) {
+    if (!leaderless.equals(Optional.of(shards)) && followed.equals(local.map())) {
+      leaderless = Optional.of(shards);
+      deliverMap();
+    }
+  }
+
+  private void deliverMap() {
+    Input.Mapped mapped = cluster.plan().mapped(followed);
+    arrive(
+        new Input.Mapped(
+            mapped.map(),
+            mapped.directory(),
+            mapped.leading(),
+            mapped.clocks(),
+            mapped.configurations(),
+            leaderless.orElse(mapped.leaderless())));
   }
 
   @Override

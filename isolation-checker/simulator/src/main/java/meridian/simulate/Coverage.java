@@ -25,7 +25,10 @@ final class Coverage {
   }
 
   List<Mark> missedMarks() {
-    return Stream.of(Mark.values()).filter(mark -> !together.containsKey(mark)).toList();
+    return Stream.of(Mark.values())
+        .filter(mark -> !mark.isLeaderless() || together.containsKey(Mark.PERIOD_BEGUN))
+        .filter(mark -> !together.containsKey(mark))
+        .toList();
   }
 
   /// Pairs of which each mark was reached, but never both in one run.
@@ -46,7 +49,8 @@ final class Coverage {
     var text =
         new StringBuilder(
             "coverage: %d of %d marks, and %d of their %d pairs"
-                .formatted(reached, Mark.values().length, possible - pairs.size(), possible));
+                .formatted(
+                    reached, reached + missedMarks().size(), possible - pairs.size(), possible));
     missedMarks().forEach(mark -> text.append("\n  never reached: ").append(mark));
     pairs.stream()
         .limit(PAIRS_SHOWN_MAX)

@@ -72,7 +72,7 @@ interface Founding {
   }
 
   /// A map as an input of a node.
-  default Input mapped(ClusterMap map) {
+  default Input.Mapped mapped(ClusterMap map) {
     ClockRule rule = clockRule(map);
     Settings closing = tuning().under(rule.bound()).settings();
     var clocks = new Input.Mapped.Clocks(rule, closing.closedLagMillis(), closing.closeMicros());

@@ -10,15 +10,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
-import meridian.coordinate.Coordinator;
-import meridian.coordinate.CoordinatorLimits;
-import meridian.coordinate.CoordinatorNode;
-import meridian.coordinate.Router;
 import meridian.latency.LatencyKind;
 import meridian.latency.LatencyPlan;
 import meridian.latency.LatencyRow;
-import meridian.model.Hlc;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.Message;
@@ -31,14 +27,9 @@ import meridian.node.Input;
 import meridian.node.Node;
 import meridian.node.Now;
 import meridian.paxos.FastPath;
-import meridian.shard.PlacementPolicy;
 import meridian.shard.ShardNode;
-import meridian.shard.Tuning;
 import meridian.sim.Machine;
 import meridian.sim.Observer;
-import meridian.sim.SimClock;
-import meridian.sim.SimDisk;
-import meridian.sim.Trace;
 import meridian.sim.World;
 import meridian.txn.ClientMessage;
 
@@ -57,6 +48,7 @@ final class Latency {
   private final LatencyPlan plan;
   private final int replicas;
   private final FastPath fastPath;
+  private final boolean isLeaderless;
   private final World world;
   private final List<Prober> probers = new ArrayList<>();
   private final Optional<RegionId> loadFrom;
@@ -66,56 +58,30 @@ final class Latency {
   ///   they come from all, and leaders stay.
   Latency(
       LatencyPlan plan, int replicas, FastPath fastPath, Optional<RegionId> loadFrom, long seed) {
+    this(plan, replicas, fastPath, loadFrom, false, seed);
+  }
+
+  private Latency(
+      LatencyPlan plan,
+      int replicas,
+      FastPath fastPath,
+      Optional<RegionId> loadFrom,
+      boolean isLeaderless,
+      long seed) {
+    this.isLeaderless = isLeaderless;
     this.plan = plan;
     this.replicas = replicas;
     this.fastPath = fastPath;
     this.loadFrom = loadFrom;
-    this.world = new World(seed, new Cluster.ProductionWire(), plan::way, Trace.silent());
-    // As streams do: where nothing breaks, what was sent first arrives first.
-    world.network().keepOrder();
+    var cluster = new LatencyCluster(plan, fastPath, loadFrom.isPresent(), seed);
+    this.world = cluster.world();
     world.observe(messages);
     for (int region = 0; region < plan.regions.size(); region++) {
       int here = region;
-      add(LatencyPlan.server(region), this::server);
-      add(LatencyPlan.coordinator(region), this::coordinator);
       if (loadFrom.isEmpty() || loadFrom.get().equals(plan.regions.get(region))) {
-        add(LatencyPlan.client(region), boot -> prober(here));
+        cluster.add(LatencyPlan.client(region), boot -> prober(here));
       }
     }
-  }
-
-  private void add(NodeId id, Machine.Program program) {
-    world.add(id, new SimClock(0, 0), new SimDisk(new Disks(true)), program);
-  }
-
-  private Node server(Machine.Boot boot) {
-    PlacementPolicy placement =
-        PlacementPolicy.usual(loadFrom.isPresent(), plan.distances(), new TreeMap<>());
-    Tuning tuning =
-        Tuning.DEFAULT.withFastPath(fastPath.over(plan.distances())).withPlacement(placement);
-    return new ShardNode(
-        boot.id(),
-        plan.layout,
-        tuning,
-        new Hlc(Timestamp.ZERO, tuning.clockOffsetMillisMax()),
-        Timestamp.ZERO,
-        boot.log().recovered(),
-        boot.state(),
-        boot.chance(),
-        boot.now());
-  }
-
-  private Node coordinator(Machine.Boot boot) {
-    Hlc hlc = new Hlc(Timestamp.ZERO, Tuning.DEFAULT.clockOffsetMillisMax());
-    Router router = new Router(plan.layout, plan.distances(boot.id()));
-    Coordinator coordinator =
-        new Coordinator(
-            boot.id(),
-            plan.regions.get(plan.region(boot.id())),
-            hlc,
-            router,
-            CoordinatorLimits.DEFAULT);
-    return new CoordinatorNode(coordinator, hlc, plan.regions.size());
   }
 
   private Prober prober(int region) {
@@ -127,6 +93,9 @@ final class Latency {
   /// Rows for each region, number of shards, and kind of request.
   List<LatencyRow> run() {
     world.machines().forEach(Machine::boot);
+    if (isLeaderless) {
+      LatencyCluster.makeLeaderless(world, plan.layout);
+    }
     world.runUntil(SETTLED_AT);
     probers.forEach(prober -> prober.started = true);
     while (!probers.stream().allMatch(Prober::isDone)) {
@@ -136,6 +105,19 @@ final class Latency {
     List<LatencyRow> rows = new ArrayList<>();
     probers.forEach(prober -> rows.addAll(prober.rows()));
     return rows;
+  }
+
+  /// Leaderless shards are measured from their replicas' regions, with the requests that need no
+  /// leader.
+  private List<List<Integer>> measuredShards(LatencyKind kind, int region) {
+    if (!isLeaderless) {
+      return plan.runsOfShards(kind.where(region));
+    }
+    return plan.runsOfShards(Optional.of(region)).stream()
+        .filter(
+            shards ->
+                kind == LatencyKind.COMMIT || (kind == LatencyKind.READ && shards.size() == 1))
+        .toList();
   }
 
   /// Whoever leads, or is just about to in a new ballot.
@@ -157,7 +139,7 @@ final class Latency {
     @Override
     public void sent(NodeId from, NodeId to, Timestamp stamp, Message message) {
       boolean counts =
-          message instanceof ParticipantMessage
+          (message instanceof ParticipantMessage || message instanceof LeaderlessMessage)
               && !(message instanceof ParticipantMessage.MapRequest)
               && !(message instanceof ParticipantMessage.LoadReport)
               && plan.region(from) != plan.region(to);
@@ -192,7 +174,7 @@ final class Latency {
       this.region = region;
       for (LatencyKind kind : LatencyKind.values()) {
         for (int round = 0; round < WARM_UP + ROUNDS; round++) {
-          for (List<Integer> shards : plan.runsOfShards(kind.where(region))) {
+          for (List<Integer> shards : measuredShards(kind, region)) {
             questions.add(new Question(kind, shards, round >= WARM_UP));
           }
         }
@@ -293,6 +275,19 @@ final class Latency {
     public Timestamp clock(Now now) {
       return Timestamp.ZERO;
     }
+  }
+
+  /// Commits on 1 to 4 leaderless shards, and strict reads of one key.
+  ///
+  /// @throws IllegalArgumentException if there are fewer regions than replicas
+  static List<LatencyRow> leaderless(LatencyPlan.Regions where, int replicas, long seed) {
+    if (where.names().size() < replicas) {
+      throw new IllegalArgumentException(
+          "--leaderless %d needs as many regions, and --regions has %d"
+              .formatted(replicas, where.names().size()));
+    }
+    var plan = new LatencyPlan(where.matrix(), where.names(), replicas);
+    return new Latency(plan, replicas, FastPath.NEAREST, Optional.empty(), true, seed).run();
   }
 
   /// Everything, with and without a fast path: for every region, 1 to 4 participants, 3 and 5

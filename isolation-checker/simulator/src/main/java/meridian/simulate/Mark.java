@@ -40,7 +40,20 @@ enum Mark {
   STATE_ERASED,
   VERSION_REPAIRED,
   OUTCOME_REPAIRED,
-  LOG_REPAIRED;
+  LOG_REPAIRED,
+  PERIOD_BEGUN,
+  PRE_ACCEPT_SENT,
+  PRE_ACCEPT_ANSWERED,
+  VOTE_PROVEN,
+  TRANSACTION_CLAIMED,
+  VOTES_REPORTED,
+  PERIOD_ENDING,
+  PERIOD_ENDED;
+
+  /// Whether only runs with `--leaderless` can reach it.
+  boolean isLeaderless() {
+    return compareTo(PERIOD_BEGUN) >= 0;
+  }
 
   /// Under which a run counts it.
   String label() {

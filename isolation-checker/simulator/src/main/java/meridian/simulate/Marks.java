@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import meridian.commit.CoordinatorMessage;
+import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.SequencerMessage;
 import meridian.commit.TxnStatus;
@@ -59,6 +60,7 @@ final class Marks implements Observer {
       case ClientMessage.Commit m -> requested(m.txn(), to);
       case ClientMessage.Execute m -> requested(m.txn(), to);
       case ParticipantMessage.PrepareTxn m -> voteRequested(m.part(), from);
+      case LeaderlessMessage.Propose m -> voteRequested(m.part(), from);
       case PaxosMessage.Accept m -> entriesSent(m, from);
       default -> of(message).ifPresent(mark -> reached(mark, from));
     }
@@ -100,6 +102,10 @@ final class Marks implements Observer {
 
   private static Optional<Mark> of(LogEntry entry) {
     return switch (entry.command()) {
+      case Command.BeginLeaderless _ -> Optional.of(Mark.PERIOD_BEGUN);
+      case Command.ClaimTxn _ -> Optional.of(Mark.TRANSACTION_CLAIMED);
+      case Command.ClaimAll _ -> Optional.of(Mark.PERIOD_ENDING);
+      case Command.EndLeaderless _ -> Optional.of(Mark.PERIOD_ENDED);
       case Command.Configure _ -> Optional.of(Mark.CONFIGURATION_PROPOSED);
       case Command.Barrier b when b.ballot().configuration() > 0 && entry.slot() > 1 ->
           Optional.of(Mark.CONFIGURATION_BEGUN);
@@ -131,6 +137,11 @@ final class Marks implements Observer {
       case ParticipantMessage.CopyKeys _ -> Optional.of(Mark.KEYS_COPIED);
       case ParticipantMessage.KeysMigrated _ -> Optional.of(Mark.HEIR_TOLD);
       case CoordinatorMessage.MapReply _ -> Optional.of(Mark.OLD_MAP_CORRECTED);
+      case LeaderlessMessage.PreAccept _ -> Optional.of(Mark.PRE_ACCEPT_SENT);
+      case LeaderlessMessage.PreAcceptReply _ -> Optional.of(Mark.PRE_ACCEPT_ANSWERED);
+      case LeaderlessMessage.Proven _ -> Optional.of(Mark.VOTE_PROVEN);
+      case LeaderlessMessage.VoteReport m when !m.votes().isEmpty() ->
+          Optional.of(Mark.VOTES_REPORTED);
       case StateMessage.SnapshotOffer _ -> Optional.of(Mark.SNAPSHOT_OFFERED);
       case StateMessage.SnapshotChunk _ -> Optional.of(Mark.SNAPSHOT_PIECE_SENT);
       case StateMessage.RepairRow _ -> Optional.of(Mark.VERSION_REPAIRED);

@@ -37,6 +37,7 @@ final class Oracles {
   private final Promises promises = new Promises(versions, losses);
   private final WatchHistory watches = new WatchHistory(versions);
   private final Outcomes outcomes;
+  private final Proofs proofs;
   private final ChosenLog chosenLog;
   private final Replicas replicas;
   private final Clocks clocks;
@@ -48,9 +49,11 @@ final class Oracles {
     chosenLog.onRebuilt(this::cutAfter);
     this.world = world;
     this.outcomes = new Outcomes(chosenLog::members, losses);
+    this.proofs = new Proofs(chosenLog, outcomes, losses);
     this.replicas = new Replicas(world, versions);
     this.clocks = new Clocks(world);
     List.of(chosenLog, outcomes, clocks, replicas, new Claims(chosenLog)).forEach(world::observe);
+    world.observe(proofs);
     world.observe(new Transfers());
     world.observe(new PageSizes(tuning.settings().budgets().scanKeysMax()));
   }
@@ -59,6 +62,7 @@ final class Oracles {
     Chosen chosen = new Chosen(shard, entry);
     entries.add(chosen);
     outcomes.chosen(shard, entry);
+    proofs.chosen(shard, entry);
     apply(chosen);
   }
 
@@ -80,6 +84,8 @@ final class Oracles {
         .forEach(one -> (one.entry().slot() > slot ? lost : kept).add(one.entry().command()));
     entries.removeIf(one -> one.shard().equals(shard) && one.entry().slot() > slot);
     List<KeyRange> keys = outcomes.rebuilt(shard, kept, lost);
+    proofs.rebuilt(
+        shard, entries.stream().filter(one -> one.shard().equals(shard)).map(Chosen::entry));
     if (wasCeding(kept, lost)) {
       keys.forEach(losses::forget);
     }

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.commit.CoordinatorMessage;
+import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.TxnStatus;
 import meridian.log.Ballot;
@@ -318,6 +319,7 @@ public final class Outcomes implements Observer, ClientClaims {
   public void sent(NodeId from, NodeId to, Timestamp stamp, Message message) {
     switch (message) {
       case CoordinatorMessage.Voted m -> votes(m, from);
+      case LeaderlessMessage.Propose m -> name(txn(m.part().txn()), m.part());
       case ParticipantMessage.PrepareTxn m -> name(txn(m.part().txn()), m.part());
       case ParticipantMessage.Decided m when isChecked(m.txn()) ->
           check(txn(m.txn()), m.decision(), from + " to " + m.shard());
@@ -345,6 +347,16 @@ public final class Outcomes implements Observer, ClientClaims {
           .filter(any -> isChecked(vote.txn()))
           .ifPresent(ts -> chosenFast(m.shard(), txn(vote.txn()), vote.hash(), ts));
     }
+  }
+
+  /// A durable proof is the shard's YES, like the votes of a fast quorum (rule O3).
+  void proven(TxnPart part) {
+    chosenFast(part.shard(), txn(part.txn()), part.hash(), part.ts());
+  }
+
+  /// A rebuild has lost a proof that no log had (rule O13).
+  void loseProof(TxnPart part) {
+    txn(part.txn()).fast.remove(part.shard());
   }
 
   /// A fast quorum has voted. Where the log had the YES first this is no news.

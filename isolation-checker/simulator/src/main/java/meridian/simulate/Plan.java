@@ -74,6 +74,20 @@ record Plan(
             10);
   }
 
+  /// Draws a run whose shards can be leaderless: they have three or five replicas, and no clock
+  /// bound.
+  static Plan drawLeaderless(
+      Chance chance, Scale scale, Optional<Integer> servers, int replicas, Set<Ingredient> wanted) {
+    int spare = wanted.contains(Ingredient.MEMBER_CHANGES) ? 1 : 0;
+    int electors = chance.split("electors").pick(List.of(0, replicas / 2 + 1, replicas));
+    return draw(
+        chance,
+        new Scale(scale.shardsMax(), scale.farMicros(), 0),
+        Optional.of(servers.orElse(replicas + spare)),
+        Optional.of(new Simulation.Electors(replicas, electors)),
+        wanted);
+  }
+
   /// Draws a run.
   ///
   /// @param servers how many, if that is not to be drawn
@@ -155,6 +169,22 @@ record Plan(
   /// The same for clients of SQL, which are all strict, with shards that begin within their tables.
   Plan forTables(List<Key> cuts) {
     return withCuts(cuts, false);
+  }
+
+  Plan with(Tuning other) {
+    return new Plan(
+        servers,
+        coordinators,
+        clients,
+        delaysMicros,
+        layout,
+        other,
+        thinkMicrosMax,
+        mixesLevels,
+        clocks,
+        oneKeyShards,
+        mix,
+        isSwarm);
   }
 
   /// The same with shards that begin among a workload's keys.

@@ -30,6 +30,14 @@ final class Registers implements Workload {
             .toList());
   }
 
+  /// So many that most transactions have no conflict.
+  static Registers sparse() {
+    return new Registers(
+        IntStream.rangeClosed('a', 'z')
+            .mapToObj(letter -> Key.utf8((char) letter + "/register"))
+            .toList());
+  }
+
   /// One in each shard: whatever two transactions do there, they are in each other's way.
   static Registers onePerShard(ShardMap map) {
     return new Registers(

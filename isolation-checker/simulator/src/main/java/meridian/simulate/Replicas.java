@@ -234,7 +234,18 @@ final class Replicas implements Observer {
     return all().stream()
         .filter(replica -> replica.participant().undecided() > 0)
         .map(replica -> replica.participant().undecided() + " in " + replica.shard().id())
-        .findFirst();
+        .findFirst()
+        .or(() -> all().stream().flatMap(replica -> leaderlessLocks(replica).stream()).findFirst());
+  }
+
+  private static Optional<String> leaderlessLocks(ShardReplica replica) {
+    int votes = replica.participant().leaderless().voteCount();
+    int claims = replica.shardState().leaderless().map(state -> state.claims().size()).orElse(0);
+    return votes + claims == 0
+        ? Optional.empty()
+        : Optional.of(
+            "%d leaderless votes and %d claims in %s on %s"
+                .formatted(votes, claims, replica.shard().id(), replica.group().self()));
   }
 
   private List<ShardReplica> all() {

@@ -84,7 +84,8 @@ final class SeedRunner {
           aborts,
           unknowns,
           faults,
-          FederatedMark.report(counts).orElseGet(coverage::report),
+          LeaderlessCounts.report(counts)
+              + FederatedMark.report(counts).orElseGet(coverage::report),
           last.map(Summary::trace).orElse("none"));
     }
   }

@@ -11,6 +11,7 @@ import meridian.exit.ExitCode;
 import meridian.federation.membership.Configuration;
 import meridian.latency.LatencyPlan;
 import meridian.latency.LatencyRow;
+import meridian.log.Period;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -103,6 +104,17 @@ public final class SimulateCommand implements Callable<Integer> {
       })
   private List<String> electorates = List.of();
 
+  @Option(
+      names = "--leaderless",
+      paramLabel = "N",
+      arity = "0..1",
+      fallbackValue = "3",
+      description = {
+        "Give shards N replicas, 3 (the default) or 5, and switch their leaderless policy on and off.",
+        "With --latency it stays on. Example: meridian simulate --leaderless 5 --swarm --seeds 1..100"
+      })
+  private Optional<Integer> leaderless = Optional.empty();
+
   @Option(names = "--threads", paramLabel = "N", description = "Seeds to run in parallel.")
   private int threads = Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors());
 
@@ -179,12 +191,14 @@ public final class SimulateCommand implements Callable<Integer> {
       return FederatedSimulation.run(number, federation.get(), isSwarm, printer);
     }
     if (isControl) {
-      return ControlSimulation.run(number, workload.equals(LedgerChecks.WORKLOAD), printer);
+      return ControlSimulation.run(
+          number, workload.equals(LedgerChecks.WORKLOAD), leaderless, printer);
     }
-    var options = new Simulation.Options(number, workload, nodes, sizes, reshards, isSwarm);
+    var options =
+        new Simulation.Options(number, workload, nodes, sizes, reshards, isSwarm, leaderless);
     // A control run draws its own cluster and workload, so it cannot honor other options.
-    return options.equals(Simulation.Options.swarm(number))
-        ? Swarm.run(number, printer)
+    return options.equals(Simulation.Options.swarm(number, Simulation.Options.ALL, leaderless))
+        ? Swarm.run(number, leaderless, printer)
         : Simulation.run(options, printer);
   }
 
@@ -194,12 +208,7 @@ public final class SimulateCommand implements Callable<Integer> {
     }
     List<LatencyRow> rows;
     try {
-      LatencyPlan.Regions where = LatencyPlan.Regions.of(regions);
-      rows =
-          federation.isPresent()
-              ? FederatedLatency.table(federation.get(), regions, seed.orElse(1L))
-              : Latency.table(
-                  where, Optional.empty(), loadFrom.map(where::require), seed.orElse(1L));
+      rows = latencies();
     } catch (IllegalArgumentException badOption) {
       throw wrong(String.valueOf(badOption.getMessage()));
     }
@@ -210,6 +219,16 @@ public final class SimulateCommand implements Callable<Integer> {
     }
     out.flush();
     return ExitCode.OK;
+  }
+
+  private List<LatencyRow> latencies() {
+    LatencyPlan.Regions where = LatencyPlan.Regions.of(regions);
+    if (federation.isPresent()) {
+      return FederatedLatency.table(federation.get(), regions, seed.orElse(1L));
+    }
+    return leaderless.isPresent()
+        ? Latency.leaderless(where, leaderless.get(), seed.orElse(1L))
+        : Latency.table(where, Optional.empty(), loadFrom.map(where::require), seed.orElse(1L));
   }
 
   /// Seeds to run, both ends included, and for how long at most.
@@ -238,9 +257,25 @@ public final class SimulateCommand implements Callable<Integer> {
       }
     }
     federation.ifPresent(this::checkFederation);
-    requireWithin("--nodes", nodes.orElse(NODES_MIN), NODES_MIN, NODES_MAX);
+    leaderless.ifPresent(this::checkLeaderless);
+    nodes.ifPresent(
+        count -> requireWithin("--nodes", count, leaderless.orElse(NODES_MIN), NODES_MAX));
     requireWithin("--threads", threads, 1, THREADS_MAX);
     requireWithin("--minutes", minutes.orElse(1L), 1, Integer.MAX_VALUE);
+  }
+
+  private void checkLeaderless(int replicas) {
+    if (!Period.isPossibleWith(replicas)) {
+      throw wrong("--leaderless is %d: use 3 or 5".formatted(replicas));
+    }
+    for (String other : List.of("--federation", "--electorate", "--load-from")) {
+      if (spec.commandLine().getParseResult().hasMatchedOption(other)) {
+        throw wrong("--leaderless cannot be combined with %s: omit one".formatted(other));
+      }
+    }
+    if (format.equals("svg")) {
+      throw wrong("--leaderless has no heat map: use --format table or json");
+    }
   }
 
   private void checkFederation(int members) {

@@ -42,14 +42,27 @@ public final class Simulation {
   /// @param electors how large groups and electorates are, if the seed is not to say
   /// @param reshards whether shards split and merge, whatever the seed says
   /// @param isSwarm whether it is a short run with tiny limits
+  /// @param leaderless how many replicas shards have, if they get the leaderless policy
   public record Options(
       long seed,
       String workload,
       Optional<Integer> servers,
       Optional<Electors> electors,
       boolean reshards,
-      boolean isSwarm) {
+      boolean isSwarm,
+      Optional<Integer> leaderless) {
     public static final String ALL = "all";
+
+    /// A run with leader-based shards only.
+    public Options(
+        long seed,
+        String workload,
+        Optional<Integer> servers,
+        Optional<Electors> electors,
+        boolean reshards,
+        boolean isSwarm) {
+      this(seed, workload, servers, electors, reshards, isSwarm, Optional.empty());
+    }
 
     /// A full run.
     public Options(
@@ -65,6 +78,11 @@ public final class Simulation {
       return new Options(seed, ALL, Optional.empty(), Optional.empty(), false, true);
     }
 
+    static Options swarm(long seed, String workload, Optional<Integer> leaderless) {
+      return new Options(
+          seed, workload, Optional.empty(), Optional.empty(), false, true, leaderless);
+    }
+
     /// The command that runs just this.
     String command() {
       return "meridian simulate --seed "
@@ -72,6 +90,7 @@ public final class Simulation {
           + (workload.equals(ALL) ? "" : " --workload " + workload)
           + servers.map(count -> " --nodes " + count).orElse("")
           + electors.map(sizes -> " --electorate " + sizes).orElse("")
+          + leaderless.map(replicas -> " --leaderless " + replicas).orElse("")
           + (reshards ? " --reshard" : "")
           + (isSwarm ? " --swarm" : "");
     }
@@ -146,18 +165,13 @@ public final class Simulation {
   private final Troubles troubles;
   private final Changes changes;
   private final Optional<LedgerChecks> ledger;
+  private final Optional<LeaderlessPolicy> leaderless;
   private final Handovers handovers = new Handovers();
 
   private Simulation(Options options, Trace trace) {
     this.options = options;
     Chance chance = new Chance(options.seed()).split("plan");
-    Optional<Integer> servers =
-        options
-            .servers()
-            .or(() -> options.electors().map(sizes -> Math.max(SERVERS_MIN, sizes.replicas())));
-    Plan.Scale scale = options.isSwarm() ? Plan.Scale.SWARM : Plan.Scale.FULL;
-    Plan full = Plan.draw(chance, scale, servers, options.electors(), mix(options, chance));
-    Plan drawn = options.isSwarm() ? Swarm.of(full, chance.split("swarm")) : full;
+    Plan drawn = draw(options, chance);
     this.plan =
         switch (options.workload()) {
           case Tables.NAME -> drawn.forTables(Tables.cuts());
@@ -179,16 +193,38 @@ public final class Simulation {
     }
     this.troubles = new Troubles(world, plan, cluster);
     this.changes = new Changes(cluster);
+    this.leaderless = options.leaderless().map(_ -> new LeaderlessPolicy(cluster));
     this.ledger =
         options.workload().equals(LedgerChecks.WORKLOAD)
             ? Optional.of(new LedgerChecks(cluster))
             : Optional.empty();
   }
 
+  private static Plan draw(Options options, Chance chance) {
+    Optional<Integer> servers =
+        options
+            .servers()
+            .or(() -> options.electors().map(sizes -> Math.max(SERVERS_MIN, sizes.replicas())));
+    Plan.Scale scale = options.isSwarm() ? Plan.Scale.SWARM : Plan.Scale.FULL;
+    Set<Ingredient> mix = mix(options, chance);
+    Plan full =
+        options
+            .leaderless()
+            .map(replicas -> Plan.drawLeaderless(chance, scale, servers, replicas, mix))
+            .orElseGet(() -> Plan.draw(chance, scale, servers, options.electors(), mix));
+    Plan drawn = options.isSwarm() ? Swarm.of(full, chance.split("swarm")) : full;
+    return options.leaderless().isPresent()
+        ? drawn.with(LeaderlessPolicy.tuning(drawn.tuning(), chance))
+        : drawn;
+  }
+
   /// The other workloads rarely send a program across a split that a coordinator has missed, or
   /// right after an addition to its keys.
   private Workload oneOf(List<Workload> all, Chance chance) {
     boolean isFree = options.workload().equals(Options.ALL);
+    if (isFree && options.leaderless().isPresent() && chance.percent(30)) {
+      return Registers.sparse();
+    }
     if (isFree && plan.has(Ingredient.FAILOVERS)) {
       return Bank.ofPrograms();
     }
@@ -361,6 +397,7 @@ public final class Simulation {
       strikeFor(LONGER);
     }
     changes.end();
+    leaderless.ifPresent(LeaderlessPolicy::stopSwitching);
     troubles.heal();
     troubles.starveSplit(changes::isSplitOpen);
   }

@@ -51,16 +51,24 @@ public final class Swarm {
   ///
   /// @throws SimulationFailed if anything was wrong
   public static Summary run(long seed, Optional<Consumer<String>> printer) {
+    return run(seed, Optional.empty(), printer);
+  }
+
+  /// The same, optionally with leaderless shards of so many replicas.
+  static Summary run(long seed, Optional<Integer> leaderless, Optional<Consumer<String>> printer) {
+    boolean isPinned = seed <= PINNED_SEEDS && leaderless.isEmpty();
     String workload = LATER_WORKLOADS.get(seed % CONTROL_EVERY);
-    if (seed > PINNED_SEEDS && workload != null) {
-      return Simulation.run(
-          new Simulation.Options(seed, workload, Optional.empty(), Optional.empty(), false, true),
-          printer);
+    if (!isPinned && workload != null) {
+      return Simulation.run(Simulation.Options.swarm(seed, workload, leaderless), printer);
     }
     return seed % CONTROL_EVERY == 0
         ? ControlSimulation.run(
-            seed / CONTROL_EVERY, seed > PINNED_SEEDS && seed % LEDGER_CONTROL_EVERY == 0, printer)
-        : Simulation.run(Simulation.Options.swarm(seed), printer);
+            seed / CONTROL_EVERY,
+            !isPinned && seed % LEDGER_CONTROL_EVERY == 0,
+            leaderless,
+            printer)
+        : Simulation.run(
+            Simulation.Options.swarm(seed, Simulation.Options.ALL, leaderless), printer);
   }
 
   static Plan of(Plan full, Chance chance) {

@@ -46,6 +46,14 @@ class ExploreTest {
   }
 
   @Test
+  void leaderlessRivalsWithACrashAreExploredToTheirEndAndNothingIsWrong() {
+    Exploration.Result result = explored(Scenario.LEADERLESS, Optional.of(1), 0, 1);
+
+    assertEquals(Exploration.End.COMPLETE, result.end());
+    assertTrue(result.counts().settledEnds() > 100, result.counts()::toString);
+  }
+
+  @Test
   void whatASearchKeepsOfFaultsIsAllOfThem() {
     FaultsSpent spent =
         new FaultsSpent(1, 0b10101, 0b110, 2, 0b1000_0000_0100_0000_0000_0001, 3, 16, 2);

@@ -27,6 +27,7 @@ class SimulateCommandTest {
     "--minutes=0, --minutes is 0: use 1 to",
     "--threads=0, --threads is 0: use 1 to 64",
     "--nodes=2, --nodes is 2: use 3 to 9",
+    "--leaderless=4, --leaderless is 4: use 3 or 5",
     "--seeds=5..1, with A not above B: 5..1",
     "--seeds=5, with A not above B: 5",
     "--seed=x, is not a long",

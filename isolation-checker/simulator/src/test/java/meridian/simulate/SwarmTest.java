@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import meridian.sim.Chance;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,7 +78,9 @@ class SwarmTest {
     coverage.add(Map.of(Mark.HEIR_TOLD.label(), 1L, Mark.KEYS_COPIED.label(), 2L));
     coverage.add(Map.of(Mark.HEIR_TOLD.label(), 1L, Mark.STATE_ERASED.label(), 1L));
     assertEquals(List.of("keys copied + state erased"), coverage.missedPairs());
-    assertEquals(Mark.values().length - 3, coverage.missedMarks().size());
+    assertEquals(
+        Stream.of(Mark.values()).filter(mark -> !mark.isLeaderless()).count() - 3,
+        coverage.missedMarks().size());
     assertTrue(coverage.report().contains("never reached: batch sent"), coverage::report);
   }
 
