@@ -2,6 +2,7 @@ package meridian.coordinate;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.TxnStatus;
@@ -64,17 +65,16 @@ final class Canvass {
         : Math.min(2 * router.wayMicros(nearest.get(nearest.size() / 2)), PROOF_MICROS_MAX);
   }
 
-  /// Sends a part to the nearest replica if it can commit without the leader, and returns whether
-  /// it did.
-  boolean propose(TxnPart part, Now now, Effects out) {
+  /// Sends a part to the nearest replica if it can commit without the leader, and returns that
+  /// replica.
+  Optional<NodeId> propose(TxnPart part, Now now, Effects out) {
     if (!router.leaderless().isUsable(part.shard(), now) || !LeaderlessVote.isPossibleFor(part)) {
-      return false;
+      return Optional.empty();
     }
     load.asked(part.shard());
-    out.send(
-        router.nearest(part.shard(), now.monotonicMicros()).getFirst(),
-        new LeaderlessMessage.Propose(part));
-    return true;
+    NodeId proposer = router.nearest(part.shard(), now.monotonicMicros()).getFirst();
+    out.send(proposer, new LeaderlessMessage.Propose(part));
+    return Optional.of(proposer);
   }
 
   /// Asks the leader of a participant.

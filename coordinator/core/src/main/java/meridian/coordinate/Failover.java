@@ -76,7 +76,7 @@ final class Failover {
     boolean isDecided = txn.decision().isPresent();
     boolean hasAnswered =
         isDecided ? txn.acknowledged.contains(shard) : txn.votes.containsKey(shard);
-    boolean needsNoLeader = !isDecided && txn.proposed.contains(shard);
+    boolean needsNoLeader = !isDecided && awaitsProposer(txn, shard);
     if (hasAnswered || needsNoLeader || !findLeader(shard, now, out)) {
       return Step.WAIT;
     }
@@ -89,6 +89,12 @@ final class Failover {
     }
     boolean isLarge = isDecided && txn.decisionMicros() > 0;
     return isElecting(shard, now) && !isLarge ? Step.REPEAT : Step.WAIT;
+  }
+
+  /// A part that was sent again has gone to the leader.
+  private boolean awaitsProposer(TwoPhaseCommit txn, ShardId shard) {
+    NodeId proposer = txn.proposers.get(shard);
+    return proposer != null && txn.sends == 0 && !router.isDown(proposer);
   }
 
   void tick(Now now) {

@@ -101,7 +101,7 @@ final class QuorumReads {
     }
     read.refusers().add(from);
     boolean isNearest = router.nearest(m.shard(), now.monotonicMicros()).indexOf(from) == 0;
-    if (!isNearest && 2 * read.refusers().size() < read.question().shard().replicas().size()) {
+    if (!isNearest && canReachMajority(read)) {
       return Optional.empty();
     }
     if (!m.isLeaderless()) {
@@ -111,12 +111,26 @@ final class QuorumReads {
   }
 
   List<Fetch> tick(Now now) {
-    List<Long> late =
+    List<Long> failed =
         reads.entrySet().stream()
-            .filter(read -> read.getValue().dueMicros() <= now.monotonicMicros())
+            .filter(
+                read ->
+                    read.getValue().dueMicros() <= now.monotonicMicros()
+                        || !canReachMajority(read.getValue()))
             .map(Map.Entry::getKey)
             .toList();
-    return Loops.map(late, this::abandon);
+    return Loops.map(failed, this::abandon);
+  }
+
+  /// A replica that went down without an answer counts as a refusal (rule C19).
+  private boolean canReachMajority(Read read) {
+    List<NodeId> replicas = read.question().shard().replicas();
+    long possible =
+        replicas.stream()
+            .filter(node -> !read.refusers().contains(node))
+            .filter(node -> read.replies().containsKey(node) || !router.isDown(node))
+            .count();
+    return possible > replicas.size() / 2;
   }
 
   private Fetch abandon(long id) {

@@ -66,8 +66,8 @@ final class TwoPhaseCommit {
   /// Participants whose electorate was asked beside the leader.
   final TreeSet<ShardId> askedFast = new TreeSet<>();
 
-  /// Participants of which only a proposer was asked so far.
-  final TreeSet<ShardId> proposed = new TreeSet<>();
+  /// The proposer of each participant that was asked without its leader.
+  final Map<ShardId, NodeId> proposers = new TreeMap<>();
 
   /// The highest ballot of each participant that was heard of when its leader was last asked.
   final Map<ShardId, Ballot> askedIn = new TreeMap<>();

@@ -81,8 +81,9 @@ final class VoteCollector {
     txn.nextMicros = now.monotonicMicros() + lateness.micros() + txn.sendMicros;
     for (TxnPart part : txn.inOrderOfSending()) {
       boolean isSmall = txn.sendMicros == 0;
-      if (isSmall && canvass.propose(part, now, out)) {
-        txn.proposed.add(part.shard());
+      Optional<NodeId> proposer = isSmall ? canvass.propose(part, now, out) : Optional.empty();
+      if (proposer.isPresent()) {
+        txn.proposers.put(part.shard(), proposer.get());
       } else {
         ask(txn, part, now, out);
       }
@@ -157,7 +158,7 @@ final class VoteCollector {
     }
     TwoPhaseCommit txn = running.get(m.txn());
     if (txn != null
-        && txn.proposed.remove(m.shard())
+        && txn.proposers.remove(m.shard()) != null
         && txn.decision().isEmpty()
         && !txn.votes.containsKey(m.shard())) {
       ask(txn, Objects.requireNonNull(txn.parts.get(m.shard())), now, out);

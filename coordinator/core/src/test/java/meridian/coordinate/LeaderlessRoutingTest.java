@@ -135,6 +135,48 @@ class LeaderlessRoutingTest {
   }
 
   @Test
+  void aProposerThatIsDownIsReplacedByTheLeaderAtOnce() {
+    propose(put("a"));
+    bench.down(C);
+    bench.pass(20_000);
+    assertEquals(List.of(), bench.receivers(ParticipantMessage.PrepareTxn.class));
+    bench.down(B);
+    bench.pass(20_000);
+    bench.pass(20_000);
+    assertEquals(List.of(A), bench.receivers(ParticipantMessage.PrepareTxn.class));
+  }
+
+  @Test
+  void thePartOfASilentProposerFollowsAFailover() {
+    propose(put("a"));
+    bench.pass(2_000_000);
+    bench.down(A);
+    bench.from(
+        C, new CoordinatorMessage.PromisedTo(LOW, SilentReplicas.PROBE_ID, new Ballot(2, C), 0));
+    bench.sent.clear();
+    bench.pass(20_000);
+    assertEquals(List.of(C), bench.receivers(ParticipantMessage.PrepareTxn.class));
+  }
+
+  @Test
+  void aReplicaThatIsDownCountsAsRefusingARead() {
+    bench.from(A, new QuorumReadRefused(LOW, read(), true));
+    bench.down(C);
+    bench.pass(20_000);
+    assertEquals(List.of(A), bench.receivers(ParticipantMessage.ReadRequest.class));
+  }
+
+  @Test
+  void anAnswerStillCountsAfterItsReplicaGoesDown() {
+    long id = read();
+    answer(C, id, PERIOD, 3, 9);
+    bench.down(C);
+    bench.from(A, new QuorumReadRefused(LOW, id, true));
+    answer(B, id, PERIOD, 3, 9);
+    assertTrue(bench.takeOne(ClientMessage.ReadDone.class).strong());
+  }
+
+  @Test
   void aStrictReadTakesTheNewestAnswerOfAMajorityInOnePeriod() {
     long id = read();
     answer(B, id, PERIOD, 3, 9);
