@@ -42,7 +42,8 @@ record Prefetch(
                   m.shard(),
                   List.of(Reading.Range.point(m.key())),
                   Timestamp.MAX,
-                  OVERHEAD_BYTES + m.key().size()));
+                  OVERHEAD_BYTES + m.key().size(),
+                  false));
       case PaxosMessage.Accept m -> Optional.of(ofAccept(m));
       default -> Optional.empty();
     };
