@@ -2,10 +2,12 @@ package meridian.simulate;
 
 import static meridian.simulate.Operator.SECONDS;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.control.LocalReplica;
@@ -56,6 +58,11 @@ final class Episodes {
   private final Operator operator;
   private final ControlFaults faults;
   private final Chance chance;
+
+  /// No cell is hit twice: a store stops at a second flipped bit in its pointers or index (rule
+  /// M3).
+  private final Set<ByteBuffer> rotten = new HashSet<>();
+
   private final IdentityEpisodes disks;
 
   Episodes(ControlCluster cluster, Operator operator, ControlFaults faults) {
@@ -194,7 +201,7 @@ final class Episodes {
     operator.awaitRepairs();
     NodeId server = chance.pick(cluster.servers());
     for (long left = chance.between(1, 6); left > 0; left--) {
-      cluster.site(server).volume().stores().rot(chance, new HashSet<>());
+      cluster.site(server).volume().stores().rot(chance, rotten);
       cluster.count("rot");
     }
     if (chance.flip()) {
