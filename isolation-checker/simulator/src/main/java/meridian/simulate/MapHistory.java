@@ -124,7 +124,17 @@ final class MapHistory {
             .max()
             .orElse(0);
     long reached = stages.values().stream().reduce(0L, Math::max);
-    LongStream.rangeClosed(known + 1, reached).forEach(stage -> meanings.remove(planOf(stage)));
+    LongStream.rangeClosed(known + 1, reached).forEach(this::forgetPlan);
+  }
+
+  /// The number of a split's target is free again too, unless a survivor has a replica of it.
+  private void forgetPlan(long stage) {
+    if (meanings.remove(planOf(stage)) instanceof Migrations.Plan plan
+        && !plan.isMerge()
+        && cluster.replicas().noneMatch(replica -> replica.shard().id().equals(plan.target()))) {
+      meanings.keySet().removeIf(name -> name.endsWith(" of " + plan.target()));
+      cluster.oracles().loseTarget(plan.target());
+    }
   }
 
   private void means(NodeId by, String name, Object meaning) {

@@ -3,8 +3,10 @@ package meridian.simulate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import meridian.directory.ClusterMap;
 import meridian.directory.Rebuilds;
@@ -41,6 +43,9 @@ final class Oracles {
   private final ChosenLog chosenLog;
   private final Replicas replicas;
   private final Clocks clocks;
+
+  /// Targets of lost splits, whose numbers a later split may take.
+  private final Set<ShardId> lostTargets = new TreeSet<>();
 
   Oracles(World world, Layout layout, Tuning tuning) {
     SortedMap<ShardId, List<NodeId>> members = new TreeMap<>();
@@ -116,12 +121,20 @@ final class Oracles {
             one -> one instanceof Command.Remap(ShardMap map) ? Stream.of(map) : Stream.empty());
   }
 
+  /// No survivor of a rebuild knows of this shard. Its number is free if it has chosen nothing.
+  void loseTarget(ShardId target) {
+    if (entries.stream().noneMatch(one -> one.shard().equals(target))) {
+      lostTargets.add(target);
+    }
+  }
+
   /// A node is about to follow a map, which may have new groups and rebuilt ones.
   void mapped(ClusterMap map) {
     map.cuts()
         .migrations()
         .plan()
-        .filter(plan -> !plan.founders().isEmpty() && !chosenLog.has(plan.target()))
+        .filter(plan -> !plan.founders().isEmpty())
+        .filter(plan -> !chosenLog.has(plan.target()) || lostTargets.remove(plan.target()))
         .ifPresent(
             plan -> chosenLog.founded(plan.target(), Configuration.founding(plan.founders())));
     map.shards()
