@@ -8,7 +8,6 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.model.Invariant;
 import meridian.sim.Chance;
-import meridian.sim.ClosedPorts;
 import meridian.sim.Trace;
 import meridian.sim.World;
 import meridian.simulate.Episodes.Kind;
@@ -54,15 +53,18 @@ public final class ControlSimulation {
             seed,
             ControlPlan.draw(chance, leaderless),
             printer.map(Trace::to).orElseGet(Trace::silent));
-    if (seed > PINNED_SEEDS) {
-      cluster.world().observe(new ClosedPorts(cluster.world()));
+    if (seed > PINNED_SEEDS || leaderless.isPresent()) {
+      cluster.moveLeadersAsInNewClusters();
     }
+    leaderless.ifPresent(_ -> cluster.world().observe(new LeaderlessCounts(cluster)));
+    boolean storesPolicies = leaderless.isPresent() && seed % 2 == 0;
     try {
       play(
           cluster,
           chance,
           hasLedger ? Optional.of(new LedgerChecks(cluster)) : Optional.empty(),
-          leaderless.map(_ -> new LeaderlessPolicy(cluster)),
+          leaderless.filter(_ -> !storesPolicies).map(_ -> new LeaderlessPolicy(cluster)),
+          storesPolicies,
           hasWatchers(seed, cluster.plan()),
           seed > SEEDS_WITHOUT_SIBLINGS && seed % 3 != 0);
       long presents = cluster.oracles().promises().presents();
@@ -92,6 +94,7 @@ public final class ControlSimulation {
       Chance chance,
       Optional<LedgerChecks> ledger,
       Optional<LeaderlessPolicy> leaderless,
+      boolean storesPolicies,
       boolean hasWatchers,
       boolean hasSiblings) {
     Operator operator = new Operator(cluster, DEADLINE_MICROS);
@@ -115,6 +118,9 @@ public final class ControlSimulation {
     } else if (chance.percent(35)) {
       episodes.play(chance.pick(List.of(Kind.EMPTY_DISK, Kind.EMPTY_DISK, Kind.UNMOUNT)));
     }
+    Optional<PolicyEpisode> policies =
+        storesPolicies ? Optional.of(new PolicyEpisode(cluster, operator)) : Optional.empty();
+    policies.ifPresent(PolicyEpisode::begin);
     if (faults.sparesClocks()) {
       episodes.play(Kind.CLOCKS);
     }
@@ -141,6 +147,7 @@ public final class ControlSimulation {
         episodes.play(Kind.DAMAGE_DISK);
       }
       episodes.play(chance.pick(kinds));
+      policies.ifPresent(PolicyEpisode::change);
       operator.pause(chance.skewed(6 * SECONDS));
     }
     Chance disasters = chance.split("disaster");

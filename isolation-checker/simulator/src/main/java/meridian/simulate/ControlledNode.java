@@ -182,6 +182,10 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     server.shards().useOnly(this::isInUseByShards);
     server.shards().signWith(site.volume()::ledgerKey);
     server.shards().followRoster(peer.features()::hasReplacedDisk);
+    server
+        .shards()
+        .followLoadByDefault(
+            () -> cluster.followsLoadByDefault() && isInUse(Feature.LOAD_FOLLOWING));
     if (cluster.gathersLeaders()) {
       server.gatherLeaders(site.id(), new SimGathering(boot.chance().split("gathering")));
       server

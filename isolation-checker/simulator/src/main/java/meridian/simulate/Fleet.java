@@ -15,6 +15,7 @@ import meridian.model.NodeId;
 import meridian.net.HostPort;
 import meridian.node.Input;
 import meridian.shard.ShardReplica;
+import meridian.sim.ClosedPorts;
 import meridian.sim.Machine;
 import meridian.sim.Observer;
 import meridian.sim.Trace;
@@ -36,6 +37,8 @@ abstract sealed class Fleet implements Observer, Topology permits Cluster, Contr
   private final Interference interference;
   private final SortedMap<NodeId, Site> sites = new TreeMap<>();
   private final SortedMap<NodeId, ControlledNode> processes = new TreeMap<>();
+
+  private boolean followsLoadByDefault;
 
   Fleet(long seed, Founding plan, Set<Ingredient> mix, Trace trace) {
     this.mix = mix;
@@ -103,6 +106,16 @@ abstract sealed class Fleet implements Observer, Topology permits Cluster, Contr
         .map(process -> process.local().map())
         .max(Comparator.comparingLong(ClusterMap::changes))
         .orElseGet(plan()::firstMap);
+  }
+
+  /// Peers notice most crashes at once (rule B11), and leaders follow their load (rule B13).
+  void moveLeadersAsInNewClusters() {
+    world.observe(new ClosedPorts(world));
+    followsLoadByDefault = true;
+  }
+
+  boolean followsLoadByDefault() {
+    return followsLoadByDefault;
   }
 
   boolean gathersLeaders() {

@@ -15,7 +15,8 @@ import meridian.validation.Budgets;
 /// own time.
 ///
 /// It bypasses the directory. A policy there also fixes cuts and replica counts, and any change of
-/// the map rules out empty disks, so most other ingredients could not occur.
+/// the map rules out empty disks, so most other ingredients could not occur. [PolicyEpisode] uses
+/// the directory.
 final class LeaderlessPolicy {
   private static final long SECONDS = 1_000_000;
   private static final long POLL_MICROS = 100_000;
@@ -31,7 +32,6 @@ final class LeaderlessPolicy {
     this.fleet = fleet;
     this.chance = fleet.world().chance("leaderless policy");
     this.pauseMicrosMax = chance.pick(List.of(SECONDS, 4 * SECONDS, 20 * SECONDS));
-    fleet.world().observe(new LeaderlessCounts(fleet));
     redraw();
     publish();
   }

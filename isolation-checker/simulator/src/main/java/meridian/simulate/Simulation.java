@@ -14,7 +14,6 @@ import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.participant.Settings;
 import meridian.sim.Chance;
-import meridian.sim.ClosedPorts;
 import meridian.sim.FaultPlan;
 import meridian.sim.Trace;
 import meridian.sim.World;
@@ -188,11 +187,13 @@ public final class Simulation {
     this.world = cluster.world();
     this.oracles = cluster.oracles();
     world.observe(handovers);
-    if (options.isSwarm() && options.seed() > Swarm.PINNED_SEEDS) {
-      world.observe(new ClosedPorts(world));
+    if (options.leaderless().isPresent()
+        || (options.isSwarm() && options.seed() > Swarm.PINNED_SEEDS)) {
+      cluster.moveLeadersAsInNewClusters();
     }
     this.troubles = new Troubles(world, plan, cluster);
     this.changes = new Changes(cluster);
+    options.leaderless().ifPresent(_ -> world.observe(new LeaderlessCounts(cluster)));
     this.leaderless = options.leaderless().map(_ -> new LeaderlessPolicy(cluster));
     this.ledger =
         options.workload().equals(LedgerChecks.WORKLOAD)
