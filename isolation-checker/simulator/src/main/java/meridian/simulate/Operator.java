@@ -330,11 +330,25 @@ final class Operator {
 
   /// Waits until no replica lacks what it has promised, so that the cluster can bear a loss.
   void awaitIntactReplicas() {
-    await(
-        "intact replicas",
-        () ->
-            cluster.servers().stream().allMatch(id -> cluster.process(id).isPresent())
-                && cluster.replicas().allMatch(Operator::isIntact));
+    awaitNo(() -> stoppedServer().or(this::incompleteReplica));
+  }
+
+  private Optional<String> stoppedServer() {
+    return cluster.servers().stream()
+        .filter(id -> cluster.process(id).isEmpty())
+        .findFirst()
+        .map(id -> id + " to run");
+  }
+
+  private Optional<String> incompleteReplica() {
+    return cluster
+        .replicas()
+        .filter(one -> !isIntact(one))
+        .findFirst()
+        .map(
+            one ->
+                "an intact replica of %s on %s, at slot %d"
+                    .formatted(one.shard().id(), one.group().self(), one.shardState().slot()));
   }
 
   /// Waits until, in addition, all stored versions and outcomes can be read.

@@ -414,9 +414,12 @@ public final class Simulation {
     long scrubbedAtMost = world.nowMicros() + SCRUB_AT_MOST;
     // A returning replica gets as long for its state transfers as a new member does.
     long transferredAtMost = world.nowMicros() + CHANGES_AT_MOST;
+    Chance looks = world.chance("looks");
     boolean level = replicas.look();
     while (world.nowMicros() < settledAt && !(level && replicas.undecided().isEmpty())) {
-      runFor(20 * MILLIS);
+      // A busy shard also logs every 20 ms, so those looks may find a follower behind every time.
+      boolean isLate = settledAt - world.nowMicros() < SETTLE / 2;
+      runFor(isLate ? looks.between(MILLIS, 10 * MILLIS) : 20 * MILLIS);
       level = replicas.look();
       if ((world.nowMicros() < scrubbedAtMost && !replicas.areScrubbed())
           || (world.nowMicros() < transferredAtMost && !replicas.areWhole())) {
