@@ -13,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 final class MeasuredCommand implements AutoCloseable {
   private static final long LOOK_MILLIS = 50;
   private static final String PEAK = "VmHWM:";
+  private static final List<String> LIMITED_INLINING =
+      List.of("-XX:FreqInlineSize=50", "-XX:MaxInlineLevel=5", "-XX:InlineSmallCode=500");
 
   /// @param peakMegabytes of resident memory; only Linux tells it
   record Cost(double seconds, double cpuSeconds, OptionalDouble peakMegabytes) {}
@@ -22,10 +24,11 @@ final class MeasuredCommand implements AutoCloseable {
 
   MeasuredCommand(Path log, String cluster, List<String> arguments) throws IOException {
     List<String> command = new ArrayList<>(ServerProcesses.thisRelease());
-    // The launcher gives short-lived commands another collector and heap than servers and `bench`.
+    // The launcher gives short-lived commands other options than servers and `bench`.
     command.removeIf(
         option -> option.matches("-XX:(\\+Use\\w+GC|G1.*|MaxGCPause.*|MaxTenuring.*)"));
     command.addAll(1, List.of("-XX:+UseSerialGC", "-Xmx512m"));
+    command.addAll(1, LIMITED_INLINING);
     command.addAll(arguments);
     command.add("--connect=" + cluster);
     child = Child.start(command, log, false);
