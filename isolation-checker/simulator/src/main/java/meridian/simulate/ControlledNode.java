@@ -326,7 +326,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
   /// Here, messages that were sent to its last life can start it earlier.
   private boolean isWatchBeforeGreeting(Input.Deliver deliver) {
     return deliver.message() instanceof ClientMessage.Poll poll
-        && poll.stage() == ClientMessage.Poll.Stage.START
+        && poll.stage() != ClientMessage.Poll.Stage.CONTINUE
         && !site.id().isServer()
         && peer.features().greeting().inUse().isEmpty();
   }
