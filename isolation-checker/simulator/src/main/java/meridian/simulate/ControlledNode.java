@@ -315,20 +315,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
             && cluster.interference().losesOrders();
     boolean isLostBlock =
         site.losesBlocks() && deliver.message() instanceof LedgerMessage.BlocksReply;
-    return !isWithheld
-        && !isLost
-        && !isLostBlock
-        && !isWatchBeforeGreeting(deliver)
-        && cluster.carries(site.id(), deliver.from());
-  }
-
-  /// A real coordinator serves only after a server's greeting, which names the features in use.
-  /// Here, messages that were sent to its last life can start it earlier.
-  private boolean isWatchBeforeGreeting(Input.Deliver deliver) {
-    return deliver.message() instanceof ClientMessage.Poll poll
-        && poll.stage() != ClientMessage.Poll.Stage.CONTINUE
-        && !site.id().isServer()
-        && peer.features().greeting().inUse().isEmpty();
+    return !isWithheld && !isLost && !isLostBlock && cluster.carries(site.id(), deliver.from());
   }
 
   @Override

@@ -192,11 +192,6 @@ abstract sealed class Fleet implements Observer, Topology permits Cluster, Contr
     Optional.ofNullable(processes.remove(machine)).ifPresent(ControlledNode::kill);
   }
 
-  @Override
-  public void diskLost(NodeId machine) {
-    maps.diskLost(machine);
-  }
-
   /// Whether a machine exchanges messages with another. Clients need no greeting.
   boolean admits(NodeId one, NodeId other) {
     return !exists(one)

@@ -27,18 +27,11 @@ final class MapHistory {
   /// The highest stage of migrations that each node has followed.
   private final SortedMap<NodeId, Long> stages = new TreeMap<>();
 
-  /// Servers that may have confirmed the newest clock rule with a disk that they have lost since.
-  private final Set<NodeId> emptied = new TreeSet<>();
-
   private int generation;
   private ClockRule newest = ClockRule.UNCHANGED;
 
   MapHistory(Fleet cluster) {
     this.cluster = cluster;
-  }
-
-  void diskLost(NodeId server) {
-    emptied.add(server);
   }
 
   /// A node sends an order to change members.
@@ -113,7 +106,6 @@ final class MapHistory {
         cluster.servers().forEach(server -> checkWaits(server, rule));
       }
       newest = rule;
-      emptied.clear();
     }
   }
 
@@ -150,15 +142,13 @@ final class MapHistory {
     Invariant.check(first.equals(meaning), "%s was %s, and is %s at %s", name, first, meaning, by);
   }
 
-  /// After a restart a server must still wait for the bound. One that has joined or lost its disk
-  /// learns the rule from the first message that it gets (rule K7).
+  /// After a restart a server must still wait for the bound. One that has joined learns the rule
+  /// from the first message that it gets (rule K7).
   private void checkWaits(NodeId server, ClockRule reading) {
     ClusterMap first = cluster.plan().firstMap();
     ClockRule stored = ControlPlan.rule(cluster.site(server).load(first));
     Invariant.check(
-        first.node(server).isEmpty()
-            || emptied.contains(server)
-            || stored.bound().millis() >= reading.bound().millis(),
+        first.node(server).isEmpty() || stored.bound().millis() >= reading.bound().millis(),
         "reads go by %s while %s has %s on its disk",
         reading,
         server,
