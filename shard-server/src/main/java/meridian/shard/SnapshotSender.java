@@ -32,7 +32,7 @@ final class SnapshotSender {
   /// say that there are no keys.
   static final long NOT_TO_BE_HAD = 0;
 
-  /// A transfer must copy outcomes faster than a busy shard adds them (rule M13).
+  /// A busy shard has millions of outcomes, and a round trip carries only a few chunks (rule M13).
   private static final int OUTCOMES_PER_CHUNK = 8_000;
 
   private static final long RETAIN_MICROS = 10_000_000;
@@ -49,10 +49,13 @@ final class SnapshotSender {
   /// A follower's transfer.
   ///
   /// @param slot that it started from
+  /// @param outcomeLast the newest outcome that was stored when this sender joined the transfer.
+  ///   Later ones are in the log after `slot` (rule M13)
   /// @param unasked where the pieces begin that were sent and not asked for yet, in order
   /// @param next where the first piece begins that was not sent, unless all were
   private record Outgoing(
       long slot,
+      Optional<TxnId> outcomeLast,
       long askedMicros,
       List<StateMessage.Cursor> unasked,
       Optional<StateMessage.Cursor> next) {}
@@ -120,36 +123,44 @@ final class SnapshotSender {
       out.send(from, refusal(m, m.after()));
       return;
     }
-    Optional<Outgoing> before =
-        Optional.ofNullable(outgoing.get(from))
-            .filter(any -> any.slot() == m.slot() && any.unasked().contains(m.after()));
+    Optional<Outgoing> running =
+        Optional.ofNullable(outgoing.get(from)).filter(any -> any.slot() == m.slot());
+    Optional<TxnId> outcomeLast =
+        running.map(Outgoing::outcomeLast).orElseGet(() -> state.newestOutcome(shard));
+    Optional<Outgoing> before = running.filter(any -> any.unasked().contains(m.after()));
     // Damage may keep the piece from being read for a while, and the log must wait for that.
-    outgoing.put(from, new Outgoing(m.slot(), now.monotonicMicros(), List.of(), Optional.empty()));
+    outgoing.put(
+        from,
+        new Outgoing(m.slot(), outcomeLast, now.monotonicMicros(), List.of(), Optional.empty()));
     // Whoever asks for a piece a second time has lost it: then it is not among the unasked any
     // more.
     List<StateMessage.Cursor> unasked =
         new ArrayList<>(before.map(Outgoing::unasked).orElse(List.of()));
     unasked.subList(0, unasked.indexOf(m.after()) + 1).clear();
     Optional<StateMessage.Cursor> next =
-        before.isPresent() ? before.get().next() : send(m, m.after(), from, out);
+        before.isPresent() ? before.get().next() : send(m, m.after(), outcomeLast, from, out);
     int sent = before.isPresent() ? 0 : 1;
     for (;
         sent < PIECES_PER_FETCH_MAX && next.isPresent() && unasked.size() < m.piecesAhead();
         sent++) {
       StateMessage.Cursor begin = next.get();
-      next = send(m, begin, from, out);
+      next = send(m, begin, outcomeLast, from, out);
       unasked.add(begin);
     }
-    outgoing.put(from, new Outgoing(m.slot(), now.monotonicMicros(), unasked, next));
+    outgoing.put(from, new Outgoing(m.slot(), outcomeLast, now.monotonicMicros(), unasked, next));
   }
 
   /// @return where the next piece begins
   private Optional<StateMessage.Cursor> send(
-      StateMessage.SnapshotFetch m, StateMessage.Cursor begin, NodeId to, Effects out) {
+      StateMessage.SnapshotFetch m,
+      StateMessage.Cursor begin,
+      Optional<TxnId> outcomeLast,
+      NodeId to,
+      Effects out) {
     StateMessage.SnapshotChunk chunk =
         switch (begin) {
           case StateMessage.Cursor.Keys keys -> keysChunk(m, keys);
-          case StateMessage.Cursor.Outcomes outcomes -> outcomesChunk(m, outcomes);
+          case StateMessage.Cursor.Outcomes outcomes -> outcomesChunk(m, outcomes, outcomeLast);
         };
     out.send(to, chunk);
     return chunk.next();
@@ -167,11 +178,19 @@ final class SnapshotSender {
   }
 
   private StateMessage.SnapshotChunk outcomesChunk(
-      StateMessage.SnapshotFetch m, StateMessage.Cursor.Outcomes outcomes) {
+      StateMessage.SnapshotFetch m,
+      StateMessage.Cursor.Outcomes outcomes,
+      Optional<TxnId> outcomeLast) {
     Optional<TxnId> after = Optional.of(outcomes.after());
+    boolean isDone = outcomeLast.filter(last -> last.compareTo(outcomes.after()) > 0).isEmpty();
     FlushedRead<List<TxnRecord>> read =
         FlushedRead.of(
-            state, shard, () -> state.outcomesAfter(shard, after, OUTCOMES_PER_CHUNK, pieceBytes));
+            state,
+            shard,
+            () ->
+                isDone
+                    ? List.of()
+                    : state.outcomesAfter(shard, after, OUTCOMES_PER_CHUNK, pieceBytes));
     List<TxnRecord> records = read.result();
     Optional<StateMessage.Cursor> next =
         records.isEmpty()

@@ -411,14 +411,31 @@ class SnapshotReceiverTest {
     }
   }
 
-  /// A round trip takes 300 ms, and 10,000 transactions end in a second (rule M13).
+  /// Rule M13.
   @Test
-  void outcomesAreCopiedFasterThanABusyShardAddsThem() {
+  void manyOutcomesTakeFewRoundTrips() {
     bench.leaveBehind();
+    addOutcomes(50_000);
+    StateStore source = bench.machines.get(A).state;
+    TxnId newest = source.newestOutcome(SHARD).orElseThrow();
+
+    transferInTwentyRoundTrips(() -> {});
+
+    assertEquals(source.outcome(SHARD, newest), bench.machines.get(C).state.outcome(SHARD, newest));
+  }
+
+  /// A round trip carries four chunks of 8,000 outcomes at most (rule M13).
+  @Test
+  void aTransferEndsAlthoughOutcomesAreAddedFasterThanTheyAreCopied() {
+    bench.leaveBehind();
+    transferInTwentyRoundTrips(() -> addOutcomes(33_000));
+  }
+
+  private void transferInTwentyRoundTrips(Runnable beforeEach) {
     long goal = bench.slot(A);
     for (int trip = 0; bench.slot(C) < goal; trip++) {
       assertTrue(trip < 20, "the transfer does not end");
-      addOutcomes(3_000);
+      beforeEach.run();
       bench.micros += 300_000;
       List.of(A, B, C).forEach(node -> bench.step(node, new Input.Tick()));
       bench.deliver(letter -> !letter.to().equals(C));
