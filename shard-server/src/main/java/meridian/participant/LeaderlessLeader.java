@@ -59,7 +59,7 @@ final class LeaderlessLeader {
     if (request.committedAt().isEmpty()
         && claims.claim(request.claim(), out)
         && request.claim().hasKeys()) {
-      periods.voted(true);
+      periods.claimedFor(request.from());
     }
   }
 
@@ -68,7 +68,7 @@ final class LeaderlessLeader {
     if (!claims.record(vote, out)) {
       return List.of();
     }
-    periods.voted(false);
+    periods.votedWithoutClaim(vote.part().coordinator());
     return deferred.takeAll(vote.txn());
   }
 

@@ -1,8 +1,11 @@
 package meridian.participant;
 
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 import meridian.log.Command;
 import meridian.log.Period;
+import meridian.model.NodeId;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.state.ShardState;
@@ -14,6 +17,10 @@ final class PeriodSwitch {
   /// A busy shard stays leader-based for this many rounds of collection: a minute by default.
   private static final int BUSY_ROUNDS = 6;
 
+  /// How long coordinators get to notice a new period. They ask the leader until they have read the
+  /// policy, and for half a second after a refusal.
+  private static final long GRACE_MICROS = 2_000_000;
+
   private final Settings settings;
   private final Group group;
   private final ShardState shardState;
@@ -22,6 +29,11 @@ final class PeriodSwitch {
 
   /// One bit for each recent vote, set if it needed a claim.
   private long claimedVotes;
+
+  /// The end of the grace time while it lasts, and the coordinators that have committed in it.
+  private OptionalLong graceEndMicros = OptionalLong.empty();
+
+  private final Set<NodeId> informed = new TreeSet<>();
 
   private long suspendedUntilMicros;
   private OptionalLong claimInDoubt = OptionalLong.empty();
@@ -36,8 +48,17 @@ final class PeriodSwitch {
     this.resharding = resharding;
   }
 
-  void voted(boolean neededClaim) {
-    claimedVotes = (claimedVotes << 1) | (neededClaim ? 1 : 0);
+  void votedWithoutClaim(NodeId coordinator) {
+    claimedVotes <<= 1;
+    if (graceEndMicros.isPresent()) {
+      informed.add(coordinator);
+    }
+  }
+
+  void claimedFor(NodeId coordinator) {
+    if (graceEndMicros.isEmpty() || informed.contains(coordinator)) {
+      claimedVotes = (claimedVotes << 1) | 1;
+    }
   }
 
   /// Keeps the shard leader-based while the caller repeats its request.
@@ -58,11 +79,16 @@ final class PeriodSwitch {
       }
     } else if (group.hasLeaderlessPolicy().orElse(false) && !hasObstacle(now) && mayBegin()) {
       claimedVotes = 0;
+      informed.clear();
+      graceEndMicros = OptionalLong.of(now.monotonicMicros() + GRACE_MICROS);
       voter.append(new Command.BeginLeaderless(), out);
     }
   }
 
   private void watchPeriod(Now now) {
+    if (graceEndMicros.isPresent() && now.monotonicMicros() >= graceEndMicros.getAsLong()) {
+      graceEndMicros = OptionalLong.empty();
+    }
     if (!claimInDoubt.equals(voter.claims().oldestInDoubt())) {
       claimInDoubt = voter.claims().oldestInDoubt();
       inDoubtSinceMicros = now.monotonicMicros();

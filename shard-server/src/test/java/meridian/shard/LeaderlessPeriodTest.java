@@ -232,6 +232,19 @@ class LeaderlessPeriodTest {
   @Test
   void theSeventhClaimedVoteSuspendsPeriods() {
     var bench = LeaderlessBench.inPeriod(3);
+    bench.run(2_000, bench.all);
+    assertSeventhClaimEndsPeriod(bench);
+  }
+
+  @Test
+  void claimsCountAtOnceFromACoordinatorThatKnowsThePeriod() {
+    var bench = LeaderlessBench.inPeriod(3);
+    bench.prove(bench.write(put("0")), bench.all);
+    bench.run(50, bench.all);
+    assertSeventhClaimEndsPeriod(bench);
+  }
+
+  private static void assertSeventhClaimEndsPeriod(LeaderlessBench bench) {
     for (int claimed = 1; claimed <= 7; claimed++) {
       assertTrue(bench.isInPeriod(A));
       bench.prepare(bench.write(put("1")), bench.all);
@@ -239,6 +252,17 @@ class LeaderlessPeriodTest {
     }
     bench.run(2_500, bench.all);
     assertFalse(bench.isInPeriod(A));
+  }
+
+  @Test
+  void claimsFromBeforeCoordinatorsKnowThePeriodDoNotEndIt() {
+    var bench = LeaderlessBench.inPeriod(3);
+    for (int claimed = 1; claimed <= 10; claimed++) {
+      bench.prepare(bench.write(put("1")), bench.all);
+      bench.run(50, bench.all);
+    }
+    bench.run(2_500, bench.all);
+    assertTrue(bench.isInPeriod(A));
   }
 
   @Test
