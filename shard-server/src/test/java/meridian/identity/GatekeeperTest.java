@@ -277,6 +277,21 @@ class GatekeeperTest {
     }
   }
 
+  /// It serves clients only after servers' messages, so it refuses no feature that is in use.
+  @Test
+  void aCoordinatorAdmitsAServerOnlyWithItsFeatures() {
+    Run server = world.found().getFirst();
+    Greeting greeting = server.gate().greeting();
+    Gatekeeper coordinator = world.startCoordinator().gate();
+    assertTrue(greeting.uses(Feature.EXPIRY));
+    assertInstanceOf(Verdict.Wait.class, coordinator.verdict(server.id(), greeting));
+
+    coordinator.heard(server.id(), greeting);
+
+    assertEquals(Verdict.ADMIT, coordinator.verdict(server.id(), greeting));
+    assertEquals(greeting.inUse(), coordinator.greeting().inUse());
+  }
+
   @Test
   void aCoordinatorNoticesANewClusterWhoseFoundersItKnowsAsRetired() {
     List<Run> lost = world.found();

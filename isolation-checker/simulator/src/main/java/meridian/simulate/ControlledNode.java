@@ -315,7 +315,20 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
             && cluster.interference().losesOrders();
     boolean isLostBlock =
         site.losesBlocks() && deliver.message() instanceof LedgerMessage.BlocksReply;
-    return !isWithheld && !isLost && !isLostBlock && cluster.carries(site.id(), deliver.from());
+    return !isWithheld
+        && !isLost
+        && !isLostBlock
+        && !isRequestBeforeGreeting(deliver)
+        && cluster.carries(site.id(), deliver.from());
+  }
+
+  /// A standalone coordinator ignores clients until servers have told it the time. In production
+  /// their greetings precede that, and name the features in use. A swarm also delivers messages
+  /// without a stream, such as those for the process before a restart.
+  private boolean isRequestBeforeGreeting(Input.Deliver deliver) {
+    return deliver.message() instanceof ClientMessage.Request
+        && !site.id().isServer()
+        && !peer.features().isConfirmed();
   }
 
   @Override

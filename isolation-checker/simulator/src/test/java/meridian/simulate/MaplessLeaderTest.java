@@ -9,6 +9,7 @@ import java.util.List;
 import meridian.client.ReadOptions;
 import meridian.commit.ParticipantMessage;
 import meridian.directory.Automation;
+import meridian.identity.Dismissal;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -85,12 +86,28 @@ class MaplessLeaderTest {
     assertEquals(List.of(false, false), byClock.join());
   }
 
-  private void makeNewServerLead() {
+  /// So no server takes part after it has forgotten a bound that it confirmed (rules K8, N8).
+  @Test
+  void aFounderThatLosesItsDiskAfterABoundIsSetCannotReturn() {
+    beginReadsByTheClock();
+    cluster.world().machine(N4).loseDisk();
+    cluster.world().machine(N4).boot();
+
+    Volume empty = cluster.site(N4).volume();
+    operator.await("the dismissal", () -> empty.dismissal().isPresent());
+    assertEquals(Dismissal.Reason.EMPTY_DISK, empty.dismissal().orElseThrow().reason());
+  }
+
+  private void beginReadsByTheClock() {
     operator.awaitSetup();
     operator.stopClients();
     operator.change("no automation", map -> map.with(Automation.NONE));
     operator.setClockBound(10);
     operator.await("reads by the clock", () -> ControlPlan.rule(operator.map()).readsByClock());
+  }
+
+  private void makeNewServerLead() {
+    beginReadsByTheClock();
     handOver(N4);
     var partition = SimNetwork.Rule.apart(List.of(N6), operator.map().directory(), 0);
     cluster.world().network().add(partition);
