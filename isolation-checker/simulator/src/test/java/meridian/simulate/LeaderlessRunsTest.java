@@ -24,6 +24,14 @@ class LeaderlessRunsTest {
     }
   }
 
+  @Test
+  void aPolicyInTheDirectoryMakesShardsLeaderless() {
+    Summary run = run(3, 720);
+
+    assertTrue(run.counts().containsKey("fault: " + PolicyEpisode.SET));
+    assertTrue(run.counts().containsKey(LeaderlessCounts.Event.PROOFS.label()));
+  }
+
   private static Summary run(int replicas, long seed) {
     return Swarm.run(seed, Optional.of(replicas), Optional.empty());
   }
