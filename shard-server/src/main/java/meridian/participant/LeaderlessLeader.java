@@ -59,7 +59,7 @@ final class LeaderlessLeader {
     if (request.committedAt().isEmpty()
         && claims.claim(request.claim(), out)
         && request.claim().hasKeys()) {
-      periods.claimedFor(request.from());
+      periods.voted(true);
     }
   }
 
@@ -68,7 +68,7 @@ final class LeaderlessLeader {
     if (!claims.record(vote, out)) {
       return List.of();
     }
-    periods.votedWithoutClaim(vote.part().coordinator());
+    periods.voted(false);
     return deferred.takeAll(vote.txn());
   }
 

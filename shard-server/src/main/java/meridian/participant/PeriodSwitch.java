@@ -1,11 +1,8 @@
 package meridian.participant;
 
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeSet;
 import meridian.log.Command;
 import meridian.log.Period;
-import meridian.model.NodeId;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.state.ShardState;
@@ -17,7 +14,7 @@ final class PeriodSwitch {
   /// A busy shard stays leader-based for this many rounds of collection: a minute by default.
   private static final int BUSY_ROUNDS = 6;
 
-  /// How long coordinators get to notice a new period. They ask the leader until they have read the
+  /// How long coordinators get to notice a period. They ask the leader until they have read the
   /// policy, and for half a second after a refusal.
   private static final long GRACE_MICROS = 2_000_000;
 
@@ -30,10 +27,8 @@ final class PeriodSwitch {
   /// One bit for each recent vote, set if it needed a claim.
   private long claimedVotes;
 
-  /// The end of the grace time while it lasts, and the coordinators that have committed in it.
+  /// Empty until this leader has seen the current period, which may have begun just before it.
   private OptionalLong graceEndMicros = OptionalLong.empty();
-
-  private final Set<NodeId> informed = new TreeSet<>();
 
   private long suspendedUntilMicros;
   private OptionalLong claimInDoubt = OptionalLong.empty();
@@ -48,17 +43,8 @@ final class PeriodSwitch {
     this.resharding = resharding;
   }
 
-  void votedWithoutClaim(NodeId coordinator) {
-    claimedVotes <<= 1;
-    if (graceEndMicros.isPresent()) {
-      informed.add(coordinator);
-    }
-  }
-
-  void claimedFor(NodeId coordinator) {
-    if (graceEndMicros.isEmpty() || informed.contains(coordinator)) {
-      claimedVotes = (claimedVotes << 1) | 1;
-    }
+  void voted(boolean neededClaim) {
+    claimedVotes = (claimedVotes << 1) | (neededClaim ? 1 : 0);
   }
 
   /// Keeps the shard leader-based while the caller repeats its request.
@@ -78,16 +64,15 @@ final class PeriodSwitch {
         voter.claims().endPeriod(out);
       }
     } else if (group.hasLeaderlessPolicy().orElse(false) && !hasObstacle(now) && mayBegin()) {
-      claimedVotes = 0;
-      informed.clear();
-      graceEndMicros = OptionalLong.of(now.monotonicMicros() + GRACE_MICROS);
+      graceEndMicros = OptionalLong.empty();
       voter.append(new Command.BeginLeaderless(), out);
     }
   }
 
   private void watchPeriod(Now now) {
-    if (graceEndMicros.isPresent() && now.monotonicMicros() >= graceEndMicros.getAsLong()) {
-      graceEndMicros = OptionalLong.empty();
+    graceEndMicros = OptionalLong.of(graceEndMicros.orElse(now.monotonicMicros() + GRACE_MICROS));
+    if (now.monotonicMicros() < graceEndMicros.getAsLong()) {
+      claimedVotes = 0;
     }
     if (!claimInDoubt.equals(voter.claims().oldestInDoubt())) {
       claimInDoubt = voter.claims().oldestInDoubt();

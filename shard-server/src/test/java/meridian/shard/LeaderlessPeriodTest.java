@@ -233,18 +233,6 @@ class LeaderlessPeriodTest {
   void theSeventhClaimedVoteSuspendsPeriods() {
     var bench = LeaderlessBench.inPeriod(3);
     bench.run(2_000, bench.all);
-    assertSeventhClaimEndsPeriod(bench);
-  }
-
-  @Test
-  void claimsCountAtOnceFromACoordinatorThatKnowsThePeriod() {
-    var bench = LeaderlessBench.inPeriod(3);
-    bench.prove(bench.write(put("0")), bench.all);
-    bench.run(50, bench.all);
-    assertSeventhClaimEndsPeriod(bench);
-  }
-
-  private static void assertSeventhClaimEndsPeriod(LeaderlessBench bench) {
     for (int claimed = 1; claimed <= 7; claimed++) {
       assertTrue(bench.isInPeriod(A));
       bench.prepare(bench.write(put("1")), bench.all);

@@ -100,7 +100,8 @@ class OutcomeTransferTest {
   }
 
   private static boolean hasAskedForOutcomes(TransferBench bench) {
-    return bench.fetches().stream().anyMatch(m -> m.after() instanceof StateMessage.Cursor.Outcomes);
+    return bench.fetches().stream()
+        .anyMatch(m -> m.after() instanceof StateMessage.Cursor.Outcomes);
   }
 
   /// The other replica gets the requests, as after a change of source.
