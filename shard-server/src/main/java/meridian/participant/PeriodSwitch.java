@@ -30,6 +30,7 @@ final class PeriodSwitch {
   /// Empty until this leader has seen the current period, which may have begun just before it.
   private OptionalLong graceEndMicros = OptionalLong.empty();
 
+  private long busyUntilMicros;
   private long suspendedUntilMicros;
   private OptionalLong claimInDoubt = OptionalLong.empty();
   private long inDoubtSinceMicros;
@@ -49,14 +50,14 @@ final class PeriodSwitch {
 
   /// Keeps the shard leader-based while the caller repeats its request.
   void suspend(Now now) {
-    suspend(2 * settings.orphanMicros(), now);
-  }
-
-  private void suspend(long micros, Now now) {
-    suspendedUntilMicros = Math.max(suspendedUntilMicros, now.monotonicMicros() + micros);
+    suspendedUntilMicros = now.monotonicMicros() + 2 * settings.orphanMicros();
   }
 
   void tick(Now now, Effects out) {
+    if (!group.hasLeaderlessPolicy().orElse(true)) {
+      // Coordinators may have read of the policy's removal first, and so caused the claims.
+      busyUntilMicros = 0;
+    }
     if (voter.claims().areRequired()) {
       watchPeriod(now);
       // A leader that has not read the policies yet changes nothing.
@@ -83,7 +84,7 @@ final class PeriodSwitch {
             && now.monotonicMicros() - inDoubtSinceMicros >= settings.orphanMicros();
     if (Long.bitCount(claimedVotes) > settings.budgets().claimedVotesMax()
         || voter.hasReservations()) {
-      suspend(BUSY_ROUNDS * settings.collectMicros(), now);
+      busyUntilMicros = now.monotonicMicros() + BUSY_ROUNDS * settings.collectMicros();
     } else if (isDoubtLong || voter.claims().isEnding()) {
       suspend(now);
     }
@@ -91,7 +92,7 @@ final class PeriodSwitch {
 
   private boolean hasObstacle(Now now) {
     boolean hasClockBound = group.closing().closedLagMillis() <= 0;
-    return now.monotonicMicros() < suspendedUntilMicros
+    return now.monotonicMicros() < Math.max(busyUntilMicros, suspendedUntilMicros)
         || hasClockBound
         || resharding.mayRemap()
         || !group.withoutRoom().isEmpty();

@@ -68,6 +68,21 @@ class PeriodGraceTest {
     assertTrue(bench.isInPeriod(A));
   }
 
+  @Test
+  void claimsJustBeforeThePolicyIsRemovedDoNotDelayItsReturn() {
+    var bench = LeaderlessBench.inPeriod(3);
+    bench.run(2_000, bench.all);
+    askLeader(bench, 10, bench.all);
+    bench.setPolicy(false);
+    bench.run(2_500, bench.all);
+    assertFalse(bench.isInPeriod(A));
+
+    bench.setPolicy(true);
+    bench.run(500, bench.all);
+
+    assertTrue(bench.isInPeriod(A));
+  }
+
   private void askLeader(LeaderlessBench bench, int times, NodeId... nodes) {
     for (int i = 0; i < times; i++) {
       bench.prepare(freshWrite(bench), nodes);
