@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -120,6 +121,10 @@ class ConvergenceTest {
     committed.clear();
     bench.run(1_000_000, A, B, C);
     NodeId rotting = ALL.get(random.nextInt(3));
+    if (seed > 25) {
+      // Two flipped bits in the pointers of one version in a block cost the whole state (rule M3).
+      bench.machines.get(rotting).disk.spare(new HashSet<>());
+    }
     for (int phase = 0; phase < 10; phase++) {
       bench.usesBlocks = seed > 25 && phase >= seed % 4;
       NodeId absent = random.nextBoolean() ? ALL.get(random.nextInt(3)) : NodeId.NONE;
