@@ -2,7 +2,6 @@ package meridian.simulate;
 
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -144,21 +143,12 @@ final class MapHistory {
   }
 
   /// After a restart a server must still wait for the bound. One that has joined learns the rule
-  /// from the first message that it gets (rule K7). One that has lost the disk with which it
-  /// confirmed this bound cannot return (rule N8).
+  /// from the first message that it gets (rule K7).
   private void checkWaits(NodeId server, ClockRule reading) {
     ClusterMap first = cluster.plan().firstMap();
-    Site site = cluster.site(server);
-    ClockRule stored = ControlPlan.rule(site.load(first));
-    boolean hasLostIt =
-        site.lostMap(first).map(ControlPlan::rule).equals(Optional.of(newest))
-            && cluster
-                .process(server)
-                .filter(node -> node.peer().features().isConfirmed())
-                .isEmpty();
-    ClockRule confirmed = hasLostIt ? newest : stored;
+    ClockRule stored = ControlPlan.rule(cluster.site(server).load(first));
     Invariant.check(
-        first.node(server).isEmpty() || confirmed.bound().millis() >= reading.bound().millis(),
+        first.node(server).isEmpty() || stored.bound().millis() >= reading.bound().millis(),
         "reads go by %s while %s has %s on its disk",
         reading,
         server,

@@ -20,7 +20,6 @@ final class Site implements SimDisk.Stores {
   private final RegionId region;
   private final HostPort address;
   private Volume volume;
-  private Optional<Volume> lostVolume = Optional.empty();
   private Optional<SegmentedLog.Schedule> segments = Optional.empty();
   private boolean isMapFileBroken;
   private Optional<ShardId> withheld = Optional.empty();
@@ -70,11 +69,6 @@ final class Site implements SimDisk.Stores {
     return volume.loadMap(first);
   }
 
-  /// The map on the disk that was lost last, if one was.
-  Optional<ClusterMap> lostMap(ClusterMap first) {
-    return lostVolume.map(lost -> lost.loadMap(first));
-  }
-
   void store(ClusterMap map) {
     if (isMapFileBroken || refusesWrites) {
       throw new StoreUnusable("MAP cannot be written");
@@ -118,7 +112,6 @@ final class Site implements SimDisk.Stores {
 
   @Override
   public void wipe() {
-    lostVolume = Optional.of(volume);
     mount(new Volume());
   }
 
