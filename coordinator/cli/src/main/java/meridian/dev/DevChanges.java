@@ -2,7 +2,6 @@ package meridian.dev;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
@@ -67,9 +66,8 @@ final class DevChanges {
   }
 
   private static HostPort freeAddress() throws IOException {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return new HostPort(free.getInetAddress().getHostAddress(), free.getLocalPort());
-    }
+    return new HostPort(
+        InetAddress.getLoopbackAddress().getHostAddress(), FreePorts.take(1).getFirst());
   }
 
   Table move(ShardId shard, NodeId from, NodeId to) {

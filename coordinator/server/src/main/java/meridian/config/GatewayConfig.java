@@ -75,6 +75,7 @@ public record GatewayConfig(
     List<Endpoint> cluster = cluster(top);
     String region = top.text("region", "");
     GatewayConfig ports = read(top, TlsConfig.FILES);
+    new ListenAddresses(top).add(Optional.of(ports));
     if (!top.has(POSTGRES) && !top.has(HTTP)) {
       top.complain(
           POSTGRES,

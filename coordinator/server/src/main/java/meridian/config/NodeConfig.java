@@ -208,6 +208,11 @@ public record NodeConfig(
       RightsConfig rights = RightsConfig.read(top);
       TelemetryConfig telemetry = TelemetryConfig.read(top);
       Optional<GatewayConfig.Child> gateway = GatewayConfig.ofNode(top);
+      new ListenAddresses(top)
+          .add("listen", Optional.of(listen))
+          .add(FederatedConfig.PEER_LISTEN, federation.map(FederatedConfig::peerListen))
+          .add("health", health)
+          .add(gateway.map(GatewayConfig.Child::ports));
       NodeCount nodeCount = isServer && federation.isEmpty() ? NodeCount.read(top) : NodeCount.ONE;
       Section pace = top.below("tuning");
       Tuning tuning = tuning(pace);

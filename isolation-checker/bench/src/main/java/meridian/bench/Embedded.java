@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import meridian.config.ClusterFile;
 import meridian.dev.DevCluster;
 import meridian.dev.DevPlan;
+import meridian.dev.FreePorts;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -43,8 +44,7 @@ final class Embedded implements Target {
     Path folder = Folders.create(parent, "meridian-");
     Optional<DevCluster> started = Optional.empty();
     try {
-      ClusterFile file =
-          layout.write(folder, Folders.freePorts(layout.nodes()), delays.isPresent());
+      ClusterFile file = layout.write(folder, FreePorts.take(layout.nodes()), delays.isPresent());
       DevCluster cluster =
           DevCluster.start(new DevPlan(file, folder, delays, fastPath), NodeDriver.HALT);
       started = Optional.of(cluster);

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import meridian.dev.FreePorts;
 
 /// Three processes of etcd on loopback, with what etcd does by default, their files in a folder
 /// that is gone afterwards.
@@ -35,7 +36,7 @@ final class EtcdCluster implements Servers {
   static EtcdCluster start(Path program, Path parent)
       throws CannotMeasure, IOException, InterruptedException {
     List<String> urls =
-        Folders.freePorts(2 * NODES).stream().map(port -> "http://127.0.0.1:" + port).toList();
+        FreePorts.take(2 * NODES).stream().map(port -> "http://127.0.0.1:" + port).toList();
     List<String> clients = urls.subList(0, NODES);
     List<String> peers = urls.subList(NODES, 2 * NODES);
     EtcdCluster cluster = new EtcdCluster(Folders.create(parent, "etcd-"), List.copyOf(clients));

@@ -2,21 +2,17 @@ package meridian.bench;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/// Room for clusters that live as long as a measurement: folders and ports.
+/// The folders of clusters that live as long as a measurement.
 final class Folders {
   private static final int TRIES_MAX = 20;
   private static final Duration PAUSE = Duration.ofMillis(100);
@@ -44,21 +40,6 @@ final class Folders {
         delete(folder);
       } catch (UncheckedIOException stillInUse) {
         LockSupport.parkNanos(PAUSE.toNanos());
-      }
-    }
-  }
-
-  /// Ports that were free a moment ago, all different.
-  static List<Integer> freePorts(int count) throws IOException {
-    List<ServerSocket> open = new ArrayList<>();
-    try {
-      for (int i = 0; i < count; i++) {
-        open.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-      }
-      return open.stream().map(ServerSocket::getLocalPort).toList();
-    } finally {
-      for (ServerSocket socket : open) {
-        socket.close();
       }
     }
   }

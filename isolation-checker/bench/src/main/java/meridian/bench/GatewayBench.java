@@ -15,6 +15,7 @@ import meridian.bench.load.Records;
 import meridian.bench.load.Runner;
 import meridian.bench.load.Workload;
 import meridian.client.Options;
+import meridian.dev.FreePorts;
 import meridian.server.GatewaySupervisor;
 
 /// Compares a gateway with the JDBC driver, PostgreSQL and the Java client.
@@ -33,7 +34,7 @@ record GatewayBench(
   void run(List<Integer> clients, Path data)
       throws CannotMeasure, IOException, InterruptedException {
     progress.say("starting a gateway");
-    List<Integer> ports = Folders.freePorts(2);
+    List<Integer> ports = FreePorts.take(2);
     Child gateway =
         servers.startClient(
             GatewaySupervisor.READY,

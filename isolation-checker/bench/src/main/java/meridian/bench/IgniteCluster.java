@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import meridian.dev.FreePorts;
 
 /// Three Apache Ignite nodes on loopback, with one persistent table of three replicas. Unlike by
 /// default, they sync their Raft logs.
@@ -50,8 +51,7 @@ final class IgniteCluster implements Servers {
   /// Starts the nodes, and waits until the table exists.
   static IgniteCluster start(PeerBuild build, int partitions, Path parent)
       throws CannotMeasure, IOException, InterruptedException {
-    var cluster =
-        new IgniteCluster(Folders.create(parent, "ignite-"), Folders.freePorts(3 * NODES));
+    var cluster = new IgniteCluster(Folders.create(parent, "ignite-"), FreePorts.take(3 * NODES));
     try {
       for (int node = 0; node < NODES; node++) {
         cluster.startNode(build, node, partitions);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
+import meridian.dev.FreePorts;
 
 /// A PostgreSQL primary and two standbys on loopback. A commit waits for either standby's disk.
 final class PostgresCluster implements AutoCloseable {
@@ -22,7 +23,7 @@ final class PostgresCluster implements AutoCloseable {
 
   private final Path programs;
   private final Path folder;
-  private final List<Integer> ports = Folders.freePorts(SERVERS);
+  private final List<Integer> ports = FreePorts.take(SERVERS);
   private final List<Child> servers = new ArrayList<>();
 
   PostgresCluster(Path programs, Path parent) throws IOException {

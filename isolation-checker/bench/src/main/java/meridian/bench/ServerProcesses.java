@@ -27,6 +27,7 @@ import meridian.cert.Authority;
 import meridian.cli.admin.AdminCommand;
 import meridian.client.Login;
 import meridian.config.ClusterFile;
+import meridian.dev.FreePorts;
 import meridian.login.Secrets;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -86,7 +87,7 @@ final class ServerProcesses implements Target {
       List<String> meridian, ClusterSize layout, Variant variant, Path parent)
       throws CannotMeasure, IOException, InterruptedException {
     Path folder = Folders.create(parent, "meridian-");
-    List<Integer> ports = Folders.freePorts(2 * layout.nodes());
+    List<Integer> ports = FreePorts.take(2 * layout.nodes());
     ClusterFile file = layout.write(folder, ports, variant.delays());
     return new ServerProcesses(meridian, folder, file, ports, variant).startAll();
   }
@@ -99,8 +100,7 @@ final class ServerProcesses implements Target {
     ClusterFile file = layout.writeFederation(folder, members, variant.delays());
     List<Integer> ports =
         Stream.concat(
-                file.nodes().stream().map(Cluster.Member::port),
-                Folders.freePorts(members).stream())
+                file.nodes().stream().map(Cluster.Member::port), FreePorts.take(members).stream())
             .toList();
     return new ServerProcesses(thisRelease(), folder, file, ports, variant).startAll();
   }
@@ -288,7 +288,7 @@ final class ServerProcesses implements Target {
         Files.writeString(
             folder.resolve(name + ".yaml"),
             "data: %s\nlisten: 127.0.0.1:%d\ndelays: %s\n%s"
-                .formatted(name, Folders.freePorts(1).getFirst(), variant.delays(), roundTrips()));
+                .formatted(name, FreePorts.take(1).getFirst(), variant.delays(), roundTrips()));
     List<String> command = new ArrayList<>(meridian);
     command.addAll(
         List.of(

@@ -1,0 +1,21 @@
+package meridian.dev;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class FreePortsTest {
+  /// Linux repeats several ports in so many draws.
+  @Test
+  void separateCallsReturnDifferentPorts() throws IOException {
+    int calls = FreePorts.REMEMBERED_MAX / 2;
+    Set<Integer> ports = new HashSet<>();
+    for (int i = 0; i < calls; i++) {
+      ports.addAll(FreePorts.take(1));
+    }
+    assertEquals(calls, ports.size());
+  }
+}
