@@ -100,7 +100,7 @@ class ConvergenceTest {
   void replicasShowTheCommittedWritesThroughAbsencesRestartsAndDamage() {
     long pieces = 0;
     long repairs = 0;
-    for (long seed = 1; seed <= Integer.getInteger("convergence.seeds", 29); seed++) {
+    for (long seed = 1; seed <= Integer.getInteger("convergence.seeds", 31); seed++) {
       run(seed);
       pieces +=
           bench.delivered.stream()
@@ -121,8 +121,8 @@ class ConvergenceTest {
     committed.clear();
     bench.run(1_000_000, A, B, C);
     NodeId rotting = ALL.get(random.nextInt(3));
-    if (seed > 25) {
-      // Two flipped bits in the pointers of one version in a block cost the whole state (rule M3).
+    if (seed == 27) {
+      // It would flip two bits in one version's pointers, which costs the whole state (rule M3).
       bench.machines.get(rotting).disk.spare(new HashSet<>());
     }
     for (int phase = 0; phase < 10; phase++) {
