@@ -27,7 +27,8 @@ final class Connection {
     REFUSAL,
     PING,
     PONG,
-    ENVELOPE
+    ENVELOPE,
+    EXPRESS_HELLO
   }
 
   static final int ENVELOPE_BYTES_MAX = 2 * Limits.MESSAGE_BYTES_MAX;
@@ -62,6 +63,7 @@ final class Connection {
   private long backlogBytes;
   private int framesThisTurn;
   private long heardNanos = System.nanoTime();
+  private int envelopeBytesMax = CONTROL_BYTES_MAX;
   private boolean acceptsEnvelopes;
   private boolean isClosed;
 
@@ -91,7 +93,8 @@ final class Connection {
     return socket;
   }
 
-  void acceptEnvelopes() {
+  void acceptEnvelopes(int bytesMax) {
+    envelopeBytesMax = bytesMax;
     acceptsEnvelopes = true;
   }
 
@@ -138,7 +141,7 @@ final class Connection {
         ordinal < KINDS.size(), "check the peer port, and that both sides use TLS or neither");
     Kind kind = KINDS.get(ordinal);
     int length = header.i32();
-    int limit = kind == Kind.ENVELOPE && acceptsEnvelopes ? ENVELOPE_BYTES_MAX : CONTROL_BYTES_MAX;
+    int limit = kind == Kind.ENVELOPE ? envelopeBytesMax : CONTROL_BYTES_MAX;
     Formats.require(length > 0 && length <= limit, "its length is out of range");
     arriving = Optional.of(kind);
     piece = new byte[length];

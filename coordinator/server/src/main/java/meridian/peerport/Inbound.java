@@ -29,7 +29,7 @@ import meridian.peerport.Connection.Kind;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
 
-/// Accepts connections, and keeps the newest one of each authenticated peer.
+/// Accepts connections, and keeps the newest one of each authenticated peer and [Lane].
 final class Inbound {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final int CHALLENGE_BYTES = 32;
@@ -44,7 +44,9 @@ final class Inbound {
   /// The oldest first.
   private final SequencedSet<Session> handshakes = new LinkedHashSet<>();
 
-  private final Map<NodeId, Session> sessions = new HashMap<>();
+  private record Origin(NodeId peer, Lane lane) {}
+
+  private final Map<Origin, Session> sessions = new HashMap<>();
 
   /// The newest key change of each peer, in order of arrival.
   private final SequencedMap<NodeId, Rekey> rekeys = new LinkedHashMap<>();
@@ -84,7 +86,13 @@ final class Inbound {
   }
 
   void disconnect(NodeId peer) {
-    Optional.ofNullable(sessions.get(peer))
+    for (Lane lane : Lane.values()) {
+      disconnect(new Origin(peer, lane));
+    }
+  }
+
+  private void disconnect(Origin origin) {
+    Optional.ofNullable(sessions.get(origin))
         .ifPresent(session -> session.connection.close("superseded"));
   }
 
@@ -101,6 +109,7 @@ final class Inbound {
     private final String host;
     private final Connection connection;
     private Optional<Peer> peer = Optional.empty();
+    private Lane lane = Lane.MAIN;
     private boolean isRefused;
 
     Session(NetSocket socket, Optional<SSLContext> tls) {
@@ -139,7 +148,8 @@ final class Inbound {
 
     private void receive(Kind kind, byte[] content) {
       if (peer.isEmpty()) {
-        Formats.require(kind == Kind.HELLO, "expected a hello");
+        lane = kind == Lane.EXPRESS.hello ? Lane.EXPRESS : Lane.MAIN;
+        Formats.require(kind == lane.hello, "expected a hello");
         var hello = Decoder.decode(content, PeerAuthenticator.Hello::read);
         peers
             .apply(hello.from())
@@ -168,11 +178,12 @@ final class Inbound {
     }
 
     private void admit(Peer proven) {
-      disconnect(proven.id());
+      var origin = new Origin(proven.id(), lane);
+      disconnect(origin);
       handshakes.remove(this);
-      sessions.put(proven.id(), this);
+      sessions.put(origin, this);
       peer = Optional.of(proven);
-      connection.acceptEnvelopes();
+      connection.acceptEnvelopes(lane.envelopeBytesMax);
     }
 
     private void review() {
@@ -202,7 +213,7 @@ final class Inbound {
 
     private void forget() {
       handshakes.remove(this);
-      peer.ifPresent(known -> sessions.remove(known.id(), this));
+      peer.ifPresent(known -> sessions.remove(new Origin(known.id(), lane), this));
     }
   }
 }

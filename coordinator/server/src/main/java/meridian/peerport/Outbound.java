@@ -7,6 +7,7 @@ import io.vertx.core.net.NetSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import javax.net.ssl.SSLHandshakeException;
 import meridian.chain.Decoder;
@@ -24,10 +25,12 @@ final class Outbound {
   private static final int PING_TICKS = 5;
   private static final int RETRY_TICKS_MAX = 10;
 
+  private final Lane lane;
   private final Peer peer;
   private final PeerAuthenticator authenticator;
   private final NetClient client;
   private final LongSupplier delayNanos;
+  private final LongConsumer whenSettled;
   private Optional<Connection> connection = Optional.empty();
   private boolean isDialling;
   private boolean hasGreeted;
@@ -36,7 +39,17 @@ final class Outbound {
   private int ticksLeft;
   private volatile PeerStatus status;
 
-  Outbound(Peer peer, PeerAuthenticator authenticator, NetClient client, LongSupplier delayNanos) {
+  /// @param whenSettled gets a `System.nanoTime`; all that was sent until then has arrived or is
+  ///   lost
+  Outbound(
+      Lane lane,
+      Peer peer,
+      PeerAuthenticator authenticator,
+      NetClient client,
+      LongSupplier delayNanos,
+      LongConsumer whenSettled) {
+    this.lane = lane;
+    this.whenSettled = whenSettled;
     this.peer = peer;
     this.authenticator = authenticator;
     this.client = client;
@@ -110,7 +123,7 @@ final class Outbound {
     Connection open = connection.orElseThrow();
     if (kind == Kind.CHALLENGE && !hasGreeted) {
       hasGreeted = true;
-      open.send(Kind.HELLO, Encoder.encode(authenticator.hello(peer.id(), content)::write));
+      open.send(lane.hello, Encoder.encode(authenticator.hello(peer.id(), content)::write));
       ping();
     } else if (kind == Kind.PONG) {
       measured(Decoder.decode(content, Decoder::i64));
@@ -125,13 +138,15 @@ final class Outbound {
   /// @param sentNanos zero in a keepalive that answers no ping
   private void measured(long sentNanos) {
     if (sentNanos != 0) {
+      whenSettled.accept(sentNanos);
       failures = 0;
       long micros = Math.max(0, System.nanoTime() - sentNanos + 2 * delayNanos.getAsLong()) / 1_000;
       status = new PeerStatus(peer.id(), peer.region(), true, Optional.of(micros), "");
     }
   }
 
-  private void ping() {
+  /// The answer shows that all earlier envelopes have arrived.
+  void ping() {
     ticksLeft = PING_TICKS;
     flush();
     connection.ifPresent(
@@ -141,9 +156,10 @@ final class Outbound {
   private void lost(String why) {
     connection = Optional.empty();
     hasGreeted = false;
+    whenSettled.accept(System.nanoTime());
     failures = Math.min(failures + 1, RETRY_TICKS_MAX);
     ticksLeft = failures;
-    if (!isClosed && !why.equals(status.trouble())) {
+    if (lane == Lane.MAIN && !isClosed && !why.equals(status.trouble())) {
       LOG.log(
           System.Logger.Level.INFO,
           "{0} has no connection to {1}: {2}",
@@ -154,12 +170,13 @@ final class Outbound {
     status = new PeerStatus(peer.id(), peer.region(), false, Optional.empty(), why);
   }
 
-  /// Queues an envelope, and returns the meter that counts what became of it.
+  boolean hasGreeted() {
+    return hasGreeted;
+  }
+
+  /// Queues an envelope after the greeting, and returns the meter that counts what became of it.
   Meter send(byte[] body) {
-    if (!hasGreeted) {
-      return Meter.DROPPED_NO_ROUTE;
-    }
-    if (body.length > Connection.ENVELOPE_BYTES_MAX) {
+    if (body.length > lane.envelopeBytesMax) {
       return Meter.DROPPED_TOO_LARGE;
     }
     return connection.orElseThrow().add(Kind.ENVELOPE, body)

@@ -38,7 +38,7 @@ public final class PeerPort implements Outbox {
   private final Meters meters;
   private final NetClient client;
   private final Inbound inbound;
-  private final SortedMap<NodeId, Outbound> outbound = new ConcurrentSkipListMap<>();
+  private final SortedMap<NodeId, Link> outbound = new ConcurrentSkipListMap<>();
   private final List<Long> timers = new ArrayList<>();
   private Optional<NetServer> server = Optional.empty();
   private Optional<Credentials> presented = Optional.empty();
@@ -61,7 +61,7 @@ public final class PeerPort implements Outbox {
     this.inbound =
         new Inbound(
             authenticator,
-            id -> Optional.ofNullable(outbound.get(id)).map(Outbound::peer),
+            id -> Optional.ofNullable(outbound.get(id)).map(Link::peer),
             receiver.andThen(
                 (_, body) -> {
                   meters.add(Meter.MESSAGES_RECEIVED, 1);
@@ -81,8 +81,7 @@ public final class PeerPort implements Outbox {
             listening -> {
               server = Optional.of(listening);
               timers.add(
-                  vertx.setPeriodic(
-                      1, TICK_MILLIS, _ -> outbound.values().forEach(Outbound::tick)));
+                  vertx.setPeriodic(1, TICK_MILLIS, _ -> outbound.values().forEach(Link::tick)));
               timers.add(vertx.setPeriodic(REVIEW_MILLIS, _ -> review()));
             })
         .mapEmpty();
@@ -90,7 +89,7 @@ public final class PeerPort implements Outbox {
 
   /// Replaces the other servers. Those that have changed or left are disconnected.
   public void setPeers(List<Peer> peers) {
-    for (Outbound link : List.copyOf(outbound.values())) {
+    for (Link link : List.copyOf(outbound.values())) {
       if (!peers.contains(link.peer())) {
         link.close();
         outbound.remove(link.peer().id());
@@ -100,9 +99,7 @@ public final class PeerPort implements Outbox {
     for (Peer peer : peers) {
       outbound.computeIfAbsent(
           peer.id(),
-          _ ->
-              new Outbound(
-                  peer, authenticator, client, () -> wan.oneWayNanos(region, peer.region())));
+          _ -> new Link(peer, authenticator, client, () -> wan.oneWayNanos(region, peer.region())));
     }
     updateTls();
   }
@@ -121,14 +118,14 @@ public final class PeerPort implements Outbox {
 
   private void updateTls() {
     presented = authenticator.certificates().map(Certificates::current);
-    tls = authenticator.serverContext(outbound.values().stream().map(Outbound::peer).toList());
+    tls = authenticator.serverContext(outbound.values().stream().map(Link::peer).toList());
   }
 
   /// The stamp stays here: no organization can move another's clock.
   @Override
   public void send(NodeId to, Stamp stamp, Message message) {
     byte[] body = ((Envelope) message).body();
-    Outbound link = outbound.get(to);
+    Link link = outbound.get(to);
     if (link == null) {
       meters.add(Meter.DROPPED_NO_ROUTE, 1);
       return;
@@ -143,17 +140,17 @@ public final class PeerPort implements Outbox {
 
   @Override
   public void flush() {
-    outbound.values().forEach(Outbound::flush);
+    outbound.values().forEach(Link::flush);
   }
 
   /// Any thread may call.
   public List<PeerStatus> status() {
-    return outbound.values().stream().map(Outbound::status).toList();
+    return outbound.values().stream().map(Link::status).toList();
   }
 
   public Future<Void> close() {
     timers.forEach(vertx::cancelTimer);
-    outbound.values().forEach(Outbound::close);
+    outbound.values().forEach(Link::close);
     inbound.close();
     return client
         .close()

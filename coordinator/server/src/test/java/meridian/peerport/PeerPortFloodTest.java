@@ -92,6 +92,23 @@ class PeerPortFloodTest {
     }
   }
 
+  @Test
+  void theExpressConnectionTakesNoLargeEnvelope() throws Exception {
+    Vertx vertx = NodeServer.vertx(1);
+    var received = new Semaphore(0);
+    try (Socket socket = connect(listen(vertx, received), Kind.EXPRESS_HELLO)) {
+      int limit = Lane.EXPRESS.envelopeBytesMax;
+      socket.getOutputStream().write(header(Kind.ENVELOPE, limit).raw(new byte[limit]).toBytes());
+      assertTrue(received.tryAcquire(30, TimeUnit.SECONDS));
+      socket.getOutputStream().write(header(Kind.ENVELOPE, limit + 1).toBytes());
+      long start = System.nanoTime();
+      socket.getInputStream().readAllBytes();
+      assertTrue(System.nanoTime() - start < TimeUnit.SECONDS.toNanos(9), "closed only as silent");
+    } finally {
+      vertx.close().await();
+    }
+  }
+
   static void main() throws Exception {
     Vertx vertx = NodeServer.vertx(1);
     List<Socket> sockets = new ArrayList<>();
@@ -99,10 +116,10 @@ class PeerPortFloodTest {
       var received = new Semaphore(0);
       HostPort address = listen(vertx, received);
       for (int i = 0; i < 6; i++) {
-        sockets.add(connect(address));
+        sockets.add(connect(address, Kind.HELLO));
         sendLargest(sockets.getLast(), Connection.ENVELOPE_BYTES_MAX - CHUNK.length);
       }
-      sockets.add(connect(address));
+      sockets.add(connect(address, Kind.HELLO));
       Socket socket = sockets.getLast();
       // The answers are never read.
       byte[] ping = header(Kind.PING, 1024).raw(new byte[1024]).toBytes();
@@ -138,13 +155,13 @@ class PeerPortFloodTest {
     return address;
   }
 
-  private static Socket connect(HostPort address) throws IOException {
+  private static Socket connect(HostPort address, Kind greeting) throws IOException {
     var socket = new Socket(address.host(), address.port());
     var in = new DataInputStream(socket.getInputStream());
     in.skipNBytes(1);
     byte[] hello =
         Encoder.encode(FAULTY.hello(LISTENER.self(), in.readNBytes(in.readInt()))::write);
-    socket.getOutputStream().write(header(Kind.HELLO, hello.length).raw(hello).toBytes());
+    socket.getOutputStream().write(header(greeting, hello.length).raw(hello).toBytes());
     return socket;
   }
 

@@ -12,8 +12,10 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -26,6 +28,7 @@ import meridian.chain.Encoder;
 import meridian.chain.Hash;
 import meridian.chain.Signer;
 import meridian.federated.MemberFiles;
+import meridian.federation.node.LinkRouter;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.net.HostPort;
@@ -164,6 +167,53 @@ class PeerPortTest {
   }
 
   @Test
+  void smallEnvelopesOvertakeAStalledLargeOneWhoseCopiesAreDropped() throws Exception {
+    listen(Optional.empty());
+    var proxy = new StallingProxy(vertx, address);
+    address = proxy.address();
+    PeerPort caller = call(Hash.ZERO, signer(2), Optional.empty());
+    await(caller, PeerStatus::connected);
+    assertEquals(1, proxy.connections());
+    proxy.stallFirst();
+
+    String large = "n2:" + LinkRouter.LARGE_BYTES;
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+    do {
+      assertTrue(System.nanoTime() < deadline, "no small envelope arrives");
+      send(caller, LinkRouter.LARGE_BYTES, 1);
+      LockSupport.parkNanos(50_000_000);
+    } while (received.isEmpty());
+    assertEquals(Set.of("n2:1"), Set.copyOf(received));
+
+    // The last of these takes the main connection, after all copies that were queued.
+    send(caller, LinkRouter.LARGE_BYTES, LinkRouter.LARGE_BYTES + 1);
+    proxy.resumeFirst();
+    await(caller, _ -> received.contains("n2:" + (LinkRouter.LARGE_BYTES + 1)));
+    assertEquals(1, Collections.frequency(received, large));
+
+    // Once it is acknowledged, a copy is sent again.
+    await(
+        caller,
+        _ -> {
+          send(caller, LinkRouter.LARGE_BYTES);
+          return Collections.frequency(received, large) > 1;
+        });
+  }
+
+  private void send(PeerPort from, int... sizes) {
+    onLoop()
+        .map(
+            _ -> {
+              IntStream.of(sizes)
+                  .forEach(
+                      size -> from.send(LISTENER, Stamp.NONE, new Envelope(new byte[size], false)));
+              from.flush();
+              return from;
+            })
+        .await();
+  }
+
+  @Test
   void envelopesArriveInOrderAndNoiseOnlyClosesItsConnection() throws Exception {
     listen(Optional.empty());
     PeerPort caller = call(Hash.ZERO, signer(2), Optional.empty());
@@ -180,15 +230,8 @@ class PeerPortTest {
         }
       }
     }
-    List<Integer> sizes =
-        IntStream.rangeClosed(1, 1_000).mapToObj(i -> i == 500 ? 3 << 20 : i).toList();
-    onLoop()
-        .onSuccess(
-            _ -> {
-              sizes.forEach(
-                  size -> caller.send(LISTENER, Stamp.NONE, new Envelope(new byte[size], false)));
-              caller.flush();
-            });
+    int[] sizes = IntStream.rangeClosed(1, 1_000).map(i -> i == 500 ? 3 << 20 : i).toArray();
+    send(caller, sizes);
     for (int size : sizes) {
       assertEquals("n2:" + size, received.poll(30, TimeUnit.SECONDS));
     }

@@ -70,6 +70,11 @@ final class OwnRequests {
       return Optional.of(
           AbortReason.of(AbortReason.Kind.TOO_OLD, "it began before the shard's watermark"));
     }
+    if (SubmissionPool.hasExpired(request, sizeBytes(request), now)) {
+      return Optional.of(
+          AbortReason.of(
+              AbortReason.Kind.TOO_OLD, "its deadline has passed: allow more time, or write less"));
+    }
     if (SubmissionPool.isEarly(request, now)) {
       return Optional.of(
           AbortReason.of(

@@ -111,6 +111,7 @@ final class RunningReplica {
   }
 
   void advance(Now now) {
+    pool.dropExpired(now);
     fastPath.submitted(own.send(agreement.leader(), now), agreement.leader());
     agreement.tick(now);
     fastPath.advance(agreement, pool, own, now);

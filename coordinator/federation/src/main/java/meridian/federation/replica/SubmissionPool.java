@@ -20,6 +20,7 @@ import meridian.federation.validate.Validator;
 import meridian.model.Limits;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
+import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.node.Now;
 
@@ -35,6 +36,14 @@ final class SubmissionPool {
   /// Bounds the signatures that a faulty peer can have checked in vain.
   private static final long PENALTY_MICROS = 100_000;
 
+  /// Above the size of any request of the fast path, whose votes oblige the leader to log it.
+  private static final long EXPIRING_BYTES_MIN = 64 * 1024;
+
+  /// The deadline of a strict read's vote is its timestamp, and the read waits for some seconds.
+  private static final long GRACE_MILLIS = 10_000;
+
+  private static final long EXPIRY_CHECK_MICROS = 100_000;
+
   private final Validator validator;
   private final MemoryBudget budget;
   private final Map<NodeId, SubmissionQueue> direct = new TreeMap<>();
@@ -45,6 +54,7 @@ final class SubmissionPool {
 
   private final Map<NodeId, Long> ignoredUntilMicros = new TreeMap<>();
   private boolean hasChanged;
+  private long expiryCheckMicros;
 
   SubmissionPool(Validator validator, MemoryBudget budget) {
     this.budget = budget;
@@ -55,6 +65,26 @@ final class SubmissionPool {
     return request
         .time()
         .isAfter(Timestamp.ofMicros(now.wallMicros()).plusMillis(AHEAD_MILLIS_MAX));
+  }
+
+  /// A block with a large part may take longer to send than any view lasts. By the chain's time
+  /// that part would never become obsolete, since no block commits (rule V7).
+  static boolean hasExpired(Request request, long bytes, Now now) {
+    return bytes >= EXPIRING_BYTES_MIN
+        && request instanceof Request.Vote(TxnPart part)
+        && part.deadline().plusMillis(GRACE_MILLIS).isBefore(Timestamp.ofMicros(now.wallMicros()));
+  }
+
+  private static boolean hasExpired(Submission submission, long bytes, Now now) {
+    return submission instanceof SignedRequest signed && hasExpired(signed.request(), bytes, now);
+  }
+
+  void dropExpired(Now now) {
+    if (now.monotonicMicros() >= expiryCheckMicros) {
+      expiryCheckMicros = now.monotonicMicros() + EXPIRY_CHECK_MICROS;
+      queues()
+          .forEach(queue -> queue.removeIf(item -> hasExpired(item.submission, item.bytes, now)));
+    }
   }
 
   void receive(NodeId from, ReplicaMessage.Submit message, Now now) {
@@ -79,7 +109,7 @@ final class SubmissionPool {
   }
 
   private void receive(Submission submission, long bytes, SubmissionQueue queue, Now now) {
-    if (queue.get(submission.id()).isPresent()) {
+    if (queue.get(submission.id()).isPresent() || hasExpired(submission, bytes, now)) {
       return;
     }
     Formats.require(validator.admission().admits(submission), "a submission is not admissible");

@@ -20,6 +20,9 @@ final class PieceFetcher {
   private static final long RETRY_MICROS = 1_000_000;
   private static final long STALL_MICROS = 20_000_000;
 
+  /// Once peers have confirmed a hash, the piece exists, and its body may be on a slow link.
+  private static final long TRANSIT_MICROS = 300_000_000;
+
   private final ShardId shard;
   private final List<NodeId> peers;
   private final int weakQuorum;
@@ -99,9 +102,16 @@ final class PieceFetcher {
   Recovery.Progress progress(Now now) {
     boolean isRefused = refusers.size() >= weakQuorum;
     // For one piece, peers may have to skip all rows that were written during the transfer.
-    long patienceMicros = STALL_MICROS + (sinceMicros - startMicros);
+    long patienceMicros =
+        STALL_MICROS + (sinceMicros - startMicros) + (isConfirmed() ? TRANSIT_MICROS : 0);
     return now.monotonicMicros() - sinceMicros > (isRefused ? RETRY_MICROS : patienceMicros)
         ? Recovery.Progress.STALLED
         : Recovery.Progress.RUNNING;
+  }
+
+  private boolean isConfirmed() {
+    List<Hash> offered =
+        hashes.keySet().stream().filter(peer -> !refusers.contains(peer)).map(hashes::get).toList();
+    return offered.stream().anyMatch(hash -> Collections.frequency(offered, hash) >= weakQuorum);
   }
 }

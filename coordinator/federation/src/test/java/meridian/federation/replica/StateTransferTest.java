@@ -374,6 +374,22 @@ class StateTransferTest {
   }
 
   @Test
+  void aTransferWaitsForTheBodyOfAConfirmedPiece() {
+    net.drops =
+        packet ->
+            packet.message() instanceof ReplicaMessage.StateReply(_, PieceReply reply)
+                && reply.query() instanceof Query.VersionRows
+                && reply.body().isPresent();
+    site.replica.transferState(CONFIGURATION);
+    net.run(2_000);
+    net.skip(30_000);
+    net.drops = _ -> false;
+    net.run(3_000);
+    assertRestored();
+    assertEquals(1, checkpointsRead());
+  }
+
+  @Test
   void aRestartRightAfterTheErasureResumesTheTransfer() {
     net.drops = StateTransferTest::asksForVersions;
     site.replica.transferState(CONFIGURATION);

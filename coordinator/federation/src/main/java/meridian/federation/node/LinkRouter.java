@@ -1,0 +1,65 @@
+package meridian.federation.node;
+
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.zip.CRC32C;
+
+/// Keeps large envelopes from blocking the link to one peer (rule V6).
+///
+/// Replicas repeat requests by timers, so on a slow link copies would queue faster than they leave,
+/// and votes would wait behind all of them.
+public final class LinkRouter {
+  /// The size from which an envelope counts as large.
+  public static final int LARGE_BYTES = 64 * 1024;
+
+  /// Longer than a wide-area round trip, so that a healthy link keeps the order of its envelopes.
+  static final long OVERDUE_MICROS = 500_000;
+
+  /// A faulty peer may never acknowledge anything.
+  static final int TRACKED_MAX = 1_024;
+
+  public enum Route {
+    MAIN,
+
+    /// A second connection, on which a small envelope overtakes the large ones.
+    EXPRESS,
+
+    /// An identical envelope is still in transit.
+    DROP
+  }
+
+  /// When each unacknowledged large envelope was sent, by its fingerprint.
+  private final SequencedMap<Long, Long> inTransit = new LinkedHashMap<>();
+
+  /// Chooses the route, and assumes that the caller takes it.
+  public Route route(byte[] envelope, long micros) {
+    if (envelope.length < LARGE_BYTES) {
+      return isCongested(micros) ? Route.EXPRESS : Route.MAIN;
+    }
+    if (inTransit.putIfAbsent(fingerprint(envelope), micros) != null) {
+      return Route.DROP;
+    }
+    if (inTransit.size() > TRACKED_MAX) {
+      inTransit.pollFirstEntry();
+    }
+    return Route.MAIN;
+  }
+
+  private boolean isCongested(long micros) {
+    return !inTransit.isEmpty() && micros - inTransit.firstEntry().getValue() > OVERDUE_MICROS;
+  }
+
+  /// A collision only loses an envelope, and the protocol tolerates that.
+  private static long fingerprint(byte[] envelope) {
+    var checksum = new CRC32C();
+    checksum.update(envelope);
+    return ((long) envelope.length << Integer.SIZE) | checksum.getValue();
+  }
+
+  /// Everything that took the main connection up to this time has arrived, or is lost.
+  public void acknowledge(long sentMicros) {
+    while (!inTransit.isEmpty() && inTransit.firstEntry().getValue() <= sentMicros) {
+      inTransit.pollFirstEntry();
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package meridian.peerport;
+
+import io.vertx.core.net.NetClient;
+import java.util.function.LongSupplier;
+import meridian.federation.node.LinkRouter;
+import meridian.runtime.Meter;
+import meridian.runtime.PeerStatus;
+
+/// Sends envelopes to one peer, on the connections that a [LinkRouter] chooses.
+final class Link {
+  private final LinkRouter router = new LinkRouter();
+  private final Outbound main;
+  private final Outbound express;
+  private boolean wasCongested;
+  private boolean needsAcknowledgement;
+
+  Link(Peer peer, PeerAuthenticator authenticator, NetClient client, LongSupplier delayNanos) {
+    this.main =
+        new Outbound(
+            Lane.MAIN,
+            peer,
+            authenticator,
+            client,
+            delayNanos,
+            nanos -> router.acknowledge(nanos / 1_000));
+    this.express = new Outbound(Lane.EXPRESS, peer, authenticator, client, delayNanos, _ -> {});
+  }
+
+  Peer peer() {
+    return main.peer();
+  }
+
+  /// Any thread may call.
+  PeerStatus status() {
+    return main.status();
+  }
+
+  void tick() {
+    main.tick();
+    if (wasCongested) {
+      express.tick();
+    }
+  }
+
+  /// Queues an envelope, and returns the meter that counts what became of it.
+  Meter send(byte[] body) {
+    if (!main.hasGreeted()) {
+      return Meter.DROPPED_NO_ROUTE;
+    }
+    return switch (router.route(body, System.nanoTime() / 1_000)) {
+      case MAIN -> {
+        needsAcknowledgement |= body.length >= LinkRouter.LARGE_BYTES;
+        yield main.send(body);
+      }
+      case EXPRESS -> {
+        wasCongested = true;
+        yield (express.status().connected() ? express : main).send(body);
+      }
+      case DROP -> Meter.DROPPED_QUEUE_FULL;
+    };
+  }
+
+  void flush() {
+    main.flush();
+    express.flush();
+    if (needsAcknowledgement) {
+      needsAcknowledgement = false;
+      main.ping();
+    }
+  }
+
+  void close() {
+    main.close();
+    express.close();
+  }
+}
