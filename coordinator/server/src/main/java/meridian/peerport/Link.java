@@ -8,10 +8,14 @@ import meridian.runtime.PeerStatus;
 
 /// Sends envelopes to one peer, on the connections that a [LinkRouter] chooses.
 final class Link {
+  /// The express connection is dialled only this long after congestion: an earlier release would
+  /// refuse it forever.
+  private static final int DIAL_TICKS = 100;
+
   private final LinkRouter router = new LinkRouter();
   private final Outbound main;
   private final Outbound express;
-  private boolean wasCongested;
+  private int dialTicksLeft;
   private boolean needsAcknowledgement;
 
   Link(Peer peer, PeerAuthenticator authenticator, NetClient client, LongSupplier delayNanos) {
@@ -37,7 +41,8 @@ final class Link {
 
   void tick() {
     main.tick();
-    if (wasCongested) {
+    dialTicksLeft = Math.max(0, dialTicksLeft - 1);
+    if (dialTicksLeft > 0 || express.hasConnection()) {
       express.tick();
     }
   }
@@ -53,7 +58,7 @@ final class Link {
         yield main.send(body);
       }
       case EXPRESS -> {
-        wasCongested = true;
+        dialTicksLeft = DIAL_TICKS;
         yield (express.status().connected() ? express : main).send(body);
       }
       case DROP -> Meter.DROPPED_QUEUE_FULL;

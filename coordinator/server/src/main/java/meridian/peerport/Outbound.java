@@ -170,6 +170,10 @@ final class Outbound {
     status = new PeerStatus(peer.id(), peer.region(), false, Optional.empty(), why);
   }
 
+  boolean hasConnection() {
+    return connection.isPresent();
+  }
+
   boolean hasGreeted() {
     return hasGreeted;
   }

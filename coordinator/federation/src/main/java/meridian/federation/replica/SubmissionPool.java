@@ -37,7 +37,7 @@ final class SubmissionPool {
   private static final long PENALTY_MICROS = 100_000;
 
   /// Above the size of any request of the fast path, whose votes oblige the leader to log it.
-  private static final long EXPIRING_BYTES_MIN = 64 * 1024;
+  private static final long EXPIRING_BYTES_MIN = 16 * 1024;
 
   /// The deadline of a strict read's vote is its timestamp, and the read waits for some seconds.
   private static final long GRACE_MILLIS = 10_000;

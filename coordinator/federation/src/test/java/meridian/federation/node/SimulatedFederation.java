@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -22,12 +23,16 @@ import meridian.model.Key;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.Outcome;
+import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.model.Write;
+import meridian.node.Effects;
 import meridian.node.Envelope;
+import meridian.node.ForwardingNode;
 import meridian.node.Input;
+import meridian.node.Now;
 import meridian.node.Stamp;
 import meridian.sim.Machine;
 import meridian.sim.Observer;
@@ -52,10 +57,19 @@ public final class SimulatedFederation {
   private final Map<NodeId, ByzantineFault> faults = new TreeMap<>();
   private final Map<Long, ClientMessage.Reply> replies = new TreeMap<>();
   private final Map<NodeId, ServerIdentity> identities = new TreeMap<>();
+  private final Map<NodeId, ShardId> deposing = new TreeMap<>();
   private long lastId;
+  private long skippedMicros;
 
   public SimulatedFederation(Configuration first) {
-    world.network().keepOrder();
+    this(first, true);
+  }
+
+  /// @param keepsOrder false lets a [SlowLink]'s small envelopes overtake its large ones
+  public SimulatedFederation(Configuration first, boolean keepsOrder) {
+    if (keepsOrder) {
+      world.network().keepOrder();
+    }
     world.observe(
         new Observer() {
           @Override
@@ -93,18 +107,47 @@ public final class SimulatedFederation {
     world
         .add(
             identity.self(),
-            new SimClock(0, 0),
+            new SimClock(0, skippedMicros),
             new SimDisk(new FederatedDisk()),
             boot ->
-                new ByzantineNode(
-                    new FederatedNode(
-                        identities.getOrDefault(boot.id(), identity),
-                        (RecordStore) boot.log(),
-                        boot.state(),
-                        CoordinatorLimits.DEFAULT,
-                        new SplittableRandom(boot.life())),
-                    () -> faults.getOrDefault(boot.id(), ByzantineFault.OFF)))
+                new Operated(
+                    boot.id(),
+                    new ByzantineNode(
+                        new FederatedNode(
+                            identities.getOrDefault(boot.id(), identity),
+                            (RecordStore) boot.log(),
+                            boot.state(),
+                            CoordinatorLimits.DEFAULT,
+                            new SplittableRandom(boot.life())),
+                        () -> faults.getOrDefault(boot.id(), ByzantineFault.OFF)),
+                    deposing))
         .boot();
+  }
+
+  private record Operated(NodeId id, ByzantineNode node, Map<NodeId, ShardId> deposing)
+      implements ForwardingNode {
+    @Override
+    public void step(Input input, Now now, Effects out) {
+      node.step(input, now, out);
+    }
+
+    @Override
+    public void finish(Now now, Effects out) {
+      Optional.ofNullable(deposing.remove(id))
+          .flatMap(node.node()::replica)
+          .ifPresent(replica -> replica.depose(now, out));
+      node.finish(now, out);
+    }
+  }
+
+  public void depose(int server, ShardId shard) {
+    deposing.put(new NodeId(server), shard);
+  }
+
+  /// Steps all wall clocks forward.
+  public void skip(long millis) {
+    skippedMicros += 1_000 * millis;
+    identities.keySet().forEach(id -> world.machine(id).clock().step(1_000 * millis));
   }
 
   public World world() {
@@ -116,7 +159,7 @@ public final class SimulatedFederation {
   }
 
   public FederatedNode node(int server) {
-    return ((ByzantineNode) machine(server).node().orElseThrow()).node();
+    return ((Operated) machine(server).node().orElseThrow()).node().node();
   }
 
   public void lie(int server, ByzantineFault fault) {
@@ -139,7 +182,7 @@ public final class SimulatedFederation {
   }
 
   public Timestamp now() {
-    return Timestamp.ofMicros(SimClock.EPOCH_MICROS + world.nowMicros());
+    return Timestamp.ofMicros(SimClock.EPOCH_MICROS + skippedMicros + world.nowMicros());
   }
 
   public TxnId newTxn() {

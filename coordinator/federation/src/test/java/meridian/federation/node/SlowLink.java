@@ -1,7 +1,7 @@
 package meridian.federation.node;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalLong;
 
 /// One direction of a slow link between peer ports. Each of its two connections keeps the order of
@@ -14,7 +14,7 @@ public final class SlowLink {
 
   private final long bytesPerSecond;
   private final LinkRouter router = new LinkRouter();
-  private final Deque<Ping> pings = new ArrayDeque<>();
+  private final List<Ping> pings = new ArrayList<>();
   private long lastMicros;
   private long mainFreeMicros;
   private long expressFreeMicros;
@@ -38,6 +38,7 @@ public final class SlowLink {
       case EXPRESS -> {
         carriedBytes += envelope.length;
         mainFreeMicros += transitMicros; // The connections share the bandwidth.
+        pings.replaceAll(ping -> new Ping(ping.sentMicros, ping.dueMicros + transitMicros));
         expressFreeMicros = Math.max(micros, expressFreeMicros) + transitMicros;
         yield OptionalLong.of(expressFreeMicros);
       }

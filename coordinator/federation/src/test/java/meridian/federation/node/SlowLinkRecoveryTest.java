@@ -32,7 +32,7 @@ class SlowLinkRecoveryTest {
   private static final int SECONDS_MAX = 600;
 
   private final SimulatedFederation federation =
-      new SimulatedFederation(TestFederation.configuration(4));
+      new SimulatedFederation(TestFederation.configuration(4), false);
   private final Map<Long, SlowLink> linksFrom = new TreeMap<>();
 
   @Test
