@@ -565,7 +565,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <groups>slow</groups>
+              <groups>slow &amp; !extended</groups>
               <!-- A class can have quick tests too, whose report must not be overwritten. -->
               <reportNameSuffix>slow</reportNameSuffix>
             </configuration>

@@ -36,6 +36,9 @@ final class PieceFetcher {
   private long retryAtMicros;
   private int source;
 
+  /// Whether the current query has had its piece. A repair asks again if that did not help.
+  private boolean isDelivered;
+
   PieceFetcher(Committee committee, NodeId self, Recovery.Environment environment) {
     this.shard = committee.shard();
     this.peers = committee.replicas().stream().filter(replica -> !replica.equals(self)).toList();
@@ -51,6 +54,7 @@ final class PieceFetcher {
     if (!current.equals(Optional.of(query))) {
       current = Optional.of(query);
       sinceMicros = now.monotonicMicros();
+      isDelivered = false;
       hashes.clear();
       refusers.clear();
       dropBodies();
@@ -60,6 +64,7 @@ final class PieceFetcher {
       if (Collections.frequency(hashes.values(), hashes.get(body.getKey())) >= weakQuorum) {
         Piece piece = Decoder.decode(body.getValue().unsafeBytes(), Piece::read);
         dropBodies();
+        isDelivered = true;
         return Optional.of(piece);
       }
     }
@@ -103,15 +108,16 @@ final class PieceFetcher {
     boolean isRefused = refusers.size() >= weakQuorum;
     // For one piece, peers may have to skip all rows that were written during the transfer.
     long patienceMicros =
-        STALL_MICROS + (sinceMicros - startMicros) + (isConfirmed() ? TRANSIT_MICROS : 0);
+        STALL_MICROS + (sinceMicros - startMicros) + (isInTransit() ? TRANSIT_MICROS : 0);
     return now.monotonicMicros() - sinceMicros > (isRefused ? RETRY_MICROS : patienceMicros)
         ? Recovery.Progress.STALLED
         : Recovery.Progress.RUNNING;
   }
 
-  private boolean isConfirmed() {
+  private boolean isInTransit() {
     List<Hash> offered =
         hashes.keySet().stream().filter(peer -> !refusers.contains(peer)).map(hashes::get).toList();
-    return offered.stream().anyMatch(hash -> Collections.frequency(offered, hash) >= weakQuorum);
+    return !isDelivered
+        && offered.stream().anyMatch(hash -> Collections.frequency(offered, hash) >= weakQuorum);
   }
 }

@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
 import java.util.function.IntConsumer;
 import meridian.federation.membership.TestFederation;
 import meridian.model.*;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.Test;
 @Tag("extended")
 class SlowLinkLoadTest {
   private static final NodeId CLIENT = new NodeId(1L << 41);
-  private static final BiPredicate<Long, Long> ONE = (from, to) -> from == 3 || to == 3;
+  private static final long BYTES_PER_SECOND = 60_000;
 
   private record Sent(int second, List<Write> writes) {}
 
@@ -55,7 +54,7 @@ class SlowLinkLoadTest {
   @Test
   void oneHugeTransactionAcrossShards() {
     federation.machine(4).crash();
-    limit(60_000, ONE);
+    limitThirdServer();
     run(
         "across",
         240,
@@ -69,7 +68,7 @@ class SlowLinkLoadTest {
   @Test
   void aBurstOfPartsThatFillsABlock() {
     federation.machine(4).crash();
-    limit(60_000, ONE);
+    limitThirdServer();
     run("burst", 240, this::burst);
   }
 
@@ -155,7 +154,7 @@ class SlowLinkLoadTest {
         });
   }
 
-  private void limit(long bytesPerSecond, BiPredicate<Long, Long> isSlow) {
+  private void limitThirdServer() {
     federation.run(15_000);
     federation
         .world()
@@ -164,13 +163,13 @@ class SlowLinkLoadTest {
             (from, to, message) -> {
               if (!(message instanceof Envelope envelope)
                   || from.equals(to)
-                  || !isSlow.test(from.number(), to.number())) {
+                  || (from.number() != 3 && to.number() != 3)) {
                 return List.of(0L);
               }
               long now = federation.world().nowMicros();
               return links
                   .computeIfAbsent(
-                      List.of(from.number(), to.number()), _ -> new SlowLink(bytesPerSecond))
+                      List.of(from.number(), to.number()), _ -> new SlowLink(BYTES_PER_SECOND))
                   .send(envelope.body(), now)
                   .stream()
                   .mapToObj(due -> due - now)

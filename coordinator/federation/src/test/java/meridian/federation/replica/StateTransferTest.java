@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import meridian.chain.Encoder;
 import meridian.chain.Hash;
 import meridian.federation.agreement.BlockStore;
 import meridian.federation.replica.TestReplicas.Packet;
@@ -23,6 +24,7 @@ import meridian.federation.transfer.PieceReply;
 import meridian.federation.transfer.Query;
 import meridian.model.Key;
 import meridian.model.Limits;
+import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
@@ -201,6 +203,31 @@ class StateTransferTest {
     countFor(2_000);
     assertRestored();
     assertFalse(hasTransferred());
+  }
+
+  @Test
+  void aRepairThatDoesNotHelpBecomesATransferAfter20Seconds() {
+    byte[] empty = new Encoder().i32(0).flag(false).toBytes(); // No items, and no next query.
+    net.forges =
+        packet ->
+            packet.message() instanceof ReplicaMessage.StateReply(ShardId shard, PieceReply reply)
+                    && reply.query() instanceof Query.OneVersion
+                ? new Packet(
+                    packet.from(),
+                    packet.to(),
+                    new ReplicaMessage.StateReply(
+                        shard,
+                        new PieceReply(
+                            reply.query(), Hash.of(empty), Optional.of(Value.wrap(empty)))))
+                : packet;
+    assertTrue(site.disk.corruptVersion(S1, A, new Random(1)));
+    site.restart();
+    countFor(2_000);
+    assertFalse(hasTransferred());
+    net.skip(20_000);
+    net.run(3_000);
+    assertTrue(hasTransferred());
+    assertRestored();
   }
 
   private static boolean asksForVersions(Packet packet) {
