@@ -42,6 +42,7 @@ final class ClusterSender {
   private final ReplicaHost host;
   private final ReceiptInbox inbox;
   private final HeaderTree headers;
+  private final ReceiptCache relayed;
 
   /// Of the last applied block that has its own.
   private Optional<QuorumCertificate> certificate = Optional.empty();
@@ -65,6 +66,7 @@ final class ClusterSender {
     this.validator = validator;
     this.pool = pool;
     this.host = host;
+    this.relayed = budget.relayed();
     this.inbox = new ReceiptInbox(validator, pool, budget);
   }
 
@@ -166,31 +168,52 @@ final class ClusterSender {
   /// This shard's receipts for some transactions, from as many blocks as one step may read.
   private List<ProvenReceipt> stored(List<TxnId> txns) {
     Map<Long, SortedSet<TxnId>> byHeight = new LinkedHashMap<>();
+    List<ProvenReceipt> found = new ArrayList<>();
     for (TxnId txn : txns) {
       validator
           .index()
           .get(ChainIndex.receipt(txn))
-          .ifPresent(row -> byHeight.computeIfAbsent(row.height(), _ -> new TreeSet<>()).add(txn));
+          .ifPresent(
+              row ->
+                  cached(txn, row.height())
+                      .ifPresentOrElse(
+                          found::add,
+                          () ->
+                              byHeight
+                                  .computeIfAbsent(row.height(), _ -> new TreeSet<>())
+                                  .add(txn)));
     }
-    List<ProvenReceipt> found = new ArrayList<>();
     long bytes = 0;
     for (var wanted : byHeight.entrySet()) {
       Optional<CommittedBlock> block =
           bytes < Contents.BYTES_MAX ? host.committed(wanted.getKey()) : Optional.empty();
       if (block.isPresent()) {
         bytes += block.get().block().sizeBytes();
-        ProvenReceipt.allIn(withCurrentProof(block.get())).stream()
-            .filter(proven -> wanted.getValue().contains(proven.receipt().txn()))
-            .forEach(found::add);
+        for (ProvenReceipt proven : ProvenReceipt.allIn(withCurrentProof(block.get()))) {
+          if (wanted.getValue().contains(proven.receipt().txn())) {
+            relayed.put(proven);
+            found.add(proven);
+          }
+        }
       }
     }
     return found;
   }
 
+  private Optional<ProvenReceipt> cached(TxnId txn, long height) {
+    return relayed
+        .get(host.shard(), txn)
+        .filter(proven -> proven.proof().header().height() == height)
+        .filter(proven -> newerCertificate(proven.proof()).isEmpty());
+  }
+
+  private Optional<QuorumCertificate> newerCertificate(CommitProof old) {
+    return certificate.filter(newest -> newest.view().configuration() > old.configuration());
+  }
+
   /// Other shards reject the certificates of old configurations (rule D4).
   private CommittedBlock withCurrentProof(CommittedBlock old) {
-    return certificate
-        .filter(newest -> newest.view().configuration() > old.proof().configuration())
+    return newerCertificate(old.proof())
         .flatMap(newest -> headers.prove(old.block().header(), newest))
         .map(proof -> new CommittedBlock(old.block(), proof))
         .orElse(old);

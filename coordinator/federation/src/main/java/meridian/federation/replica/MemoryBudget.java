@@ -26,6 +26,7 @@ public final class MemoryBudget {
   private final ArchiveBudget archives = new ArchiveBudget();
   private final PieceBudget receivedPieces = new PieceBudget();
   private final PieceBudget servedPieces = new PieceBudget();
+  private final ReceiptCache relayed = new ReceiptCache();
   private final ShardUsage unflushed = new ShardUsage();
   private final Map<Integer, ShardUsage> receipts = new TreeMap<>();
   private final Map<NodeId, Long> repliedBytes = new TreeMap<>();
@@ -59,6 +60,10 @@ public final class MemoryBudget {
 
   PieceBudget servedPieces() {
     return servedPieces;
+  }
+
+  ReceiptCache relayed() {
+    return relayed;
   }
 
   /// Applied state that is not stored yet.

@@ -12,6 +12,7 @@ import static meridian.federation.validate.TestParts.payment;
 import static meridian.federation.validate.TestParts.running;
 import static meridian.federation.validate.TestParts.signed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import meridian.chain.Encoder;
 import meridian.chain.InvalidChain;
 import meridian.federation.agreement.AgreementMessage;
 import meridian.federation.agreement.AgreementMessage.Status;
+import meridian.federation.entry.ProvenReceipt;
 import meridian.federation.replica.TestReplicas.Packet;
 import meridian.federation.validate.Mutations;
 import meridian.model.Key;
@@ -135,6 +137,26 @@ class FederatedReplicaTest {
     net.assertEverywhere(-5, S1, "b");
     net.assertEverywhere(1, S1, "a");
     net.assertEverywhere(5, S2, "y");
+  }
+
+  @Test
+  void aReceiptIsProvenOnceForAllItsRepetitions() {
+    net.drops = packet -> packet.message() instanceof ReplicaMessage.Relay;
+    pay();
+    net.run(500);
+    List<ProvenReceipt> repeated = new ArrayList<>();
+    net.drops =
+        packet -> {
+          if (packet.message() instanceof ReplicaMessage.Relay relay
+              && packet.from() == 1
+              && relay.source().equals(S1)) {
+            repeated.addAll(relay.receipts());
+          }
+          return packet.message() instanceof ReplicaMessage.Relay;
+        };
+    net.run(4_500);
+    assertTrue(repeated.size() > 1);
+    repeated.forEach(proven -> assertSame(repeated.getFirst(), proven));
   }
 
   @Test
