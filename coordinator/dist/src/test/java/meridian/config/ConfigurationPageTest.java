@@ -51,7 +51,7 @@ class ConfigurationPageTest {
       join | comma-separated addresses of running servers, for a new server
       replaces | lost server that an empty data directory replaces: `n3`, or `auto` to match by address
       listen | `HOST:PORT`, IPv6 as `[::1]:7101`; required for coordinators | from cluster file
-      health | `HOST:PORT` for `/healthz` and `/metrics`
+      health | `HOST:PORT` for `/healthz` and `/metrics`; must differ from `listen`
       tls | certificates: `certs/node1`, or `{ca: FILE, cert: FILE, key: FILE}`
       health-tls | use TLS on the health address
       health-token-file | file with the health address's [token](../operate/security.md#protect-the-health-address)
