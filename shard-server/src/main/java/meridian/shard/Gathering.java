@@ -7,6 +7,7 @@ import java.util.Optional;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.node.Effects;
+import meridian.node.NearbyServers;
 import meridian.node.Now;
 import meridian.paxos.Distances;
 import meridian.paxos.ServerMessage.ServerLoad;

@@ -9,6 +9,7 @@ import meridian.log.Electorate;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.node.Effects;
+import meridian.node.NearbyServers;
 import meridian.node.Now;
 import meridian.node.Room;
 import meridian.paxos.Leader;

@@ -63,6 +63,7 @@ import meridian.telemetry.Telemetry;
 /// server does, and its peer port serves the replicas. Any thread may call.
 public final class FederatedServer implements AutoCloseable {
   private static final long FOLLOW_MILLIS = 100;
+  private static final long ROUND_TRIP_MILLIS = 500;
 
   private final NodeConfig config;
   private final ServerIdentity identity;
@@ -225,8 +226,19 @@ public final class FederatedServer implements AutoCloseable {
     server.sendEnvelopesThrough(peerPort);
     server.admission((_, _) -> Future.failedFuture("--join is " + FederatedConfig.JOIN_REFUSAL));
     dialOwnServers(identity.member());
-    long timer = server.loop().setPeriodic(FOLLOW_MILLIS, _ -> followConfiguration());
+    repeat(vertx, FOLLOW_MILLIS, this::followConfiguration);
+    repeat(vertx, ROUND_TRIP_MILLIS, this::reportRoundTrips);
+  }
+
+  private void repeat(Vertx vertx, long millis, Runnable action) {
+    long timer = server.loop().setPeriodic(millis, _ -> action.run());
     closers.push(() -> vertx.cancelTimer(timer));
+  }
+
+  private void reportRoundTrips() {
+    for (PeerStatus peer : peerPort.status()) {
+      peer.rttMicros().ifPresent(micros -> server.driver().measured(peer.node(), micros));
+    }
   }
 
   private void followConfiguration() {

@@ -57,6 +57,7 @@ final class FederatedCluster {
   }
 
   private Node wrap(FederatedNode honest, Machine.Boot boot) {
+    reportRoundTrips(honest, boot);
     Node node =
         isHonest(boot.id())
             ? honest
@@ -65,6 +66,16 @@ final class FederatedCluster {
         ? new TwinRouting(
             node, boot.id(), twinned, () -> plan.seed() + world.nowMicros() / TWIN_EPOCH_MICROS)
         : node;
+  }
+
+  /// Round trips are measured outside the protocol. Every fifth seed understates them, as a faulty
+  /// peer or a change of routes can.
+  private void reportRoundTrips(FederatedNode node, Machine.Boot boot) {
+    boolean isUnderstated = plan.isSwarm() && plan.seed() % 5 == 0;
+    for (NodeId peer : servers()) {
+      long micros = isUnderstated ? 0 : 2 * plan.oneWayMicros(boot.id(), peer);
+      node.replicas().forEach(replica -> replica.measured(peer, micros));
+    }
   }
 
   /// The second machine of a Byzantine server, which the first call creates.

@@ -20,14 +20,13 @@ import meridian.federation.node.ServerIdentity;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.Value;
-// `i`,
 import meridian.sim.Chance;
 import meridian.sim.SimNetwork;
 import meridian.simulate.byzantine.AttackKind;
 import meridian.simulate.byzantine.SharedKeys;
 
 /// The members of a simulated federation, and which of them are Byzantine. Member `i` runs server
-/// and the numbers of its other machines also end in `i`.
+/// `i`, and the numbers of its other machines also end in `i`.
 ///
 /// @param faulty the servers of the Byzantine members
 /// @param delays between the members' first servers

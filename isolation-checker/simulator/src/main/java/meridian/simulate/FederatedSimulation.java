@@ -14,10 +14,10 @@ import meridian.sim.Machine;
 import meridian.sim.Tally;
 import meridian.sim.Trace;
 import meridian.sim.World;
-// faults.
 import meridian.simulate.byzantine.AttackKind;
 
 /// One run of a federation: production servers and clients, with Byzantine members and ordinary
+/// faults.
 public final class FederatedSimulation {
   private static final long SECONDS = 1_000_000;
   private static final long POLL_MICROS = 100_000;

@@ -1,5 +1,6 @@
 package meridian.federation.membership;
 
+import java.util.Optional;
 import meridian.chain.Encoder;
 import meridian.chain.Hash;
 import meridian.chain.PublicKey;
@@ -10,18 +11,34 @@ import meridian.model.Value;
 /// (rule A6).
 ///
 /// @param federation the hash of the federation's first configuration
-public record SigningDomain(Hash federation, SignatureScheme scheme) {
+public record SigningDomain(
+    Hash federation, SignatureScheme scheme, Optional<SignatureCache> cache) {
   private static final byte[] PREFIX = Formats.utf8("meridian-federation-1");
+
+  public SigningDomain(Hash federation, SignatureScheme scheme) {
+    this(federation, scheme, Optional.empty());
+  }
+
+  /// The same domain for a single thread that meets signatures repeatedly.
+  public SigningDomain withCache() {
+    return new SigningDomain(federation, scheme, Optional.of(new SignatureCache()));
+  }
 
   /// Signs a statement.
   ///
   /// @param purpose names the kind of statement, such as `request`
   public Value sign(Signer signer, String purpose, byte[] statement) {
-    return signer.sign(message(purpose, statement));
+    byte[] message = message(purpose, statement);
+    Value signature = signer.sign(message);
+    cache.ifPresent(known -> known.add(signer.publicKey(), message, signature));
+    return signature;
   }
 
   public boolean verifies(PublicKey key, String purpose, byte[] statement, Value signature) {
-    return scheme.verifies(key, message(purpose, statement), signature);
+    byte[] message = message(purpose, statement);
+    return cache.isPresent()
+        ? cache.get().verifies(scheme, key, message, signature)
+        : scheme.verifies(key, message, signature);
   }
 
   private byte[] message(String purpose, byte[] statement) {

@@ -23,6 +23,7 @@ import meridian.federation.block.Evidence;
 import meridian.federation.entry.ConfigurationChange;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
+import meridian.federation.membership.SigningDomain;
 import meridian.federation.proxy.HeightMessage;
 import meridian.federation.proxy.RequestProxy;
 import meridian.federation.replica.ConfigurationLog;
@@ -101,10 +102,11 @@ public final class FederatedNode implements Node {
     this.sync = new ConfigurationSync(identity, seed, configurations());
     this.policy = new ClientPolicy(identity.first(), identity.member().number());
     var budget = new MemoryBudget();
+    SigningDomain domain = identity.domain().withCache();
     for (ShardId shard : identity.shards()) {
       var replica =
           new FederatedReplica(
-              identity.domain(),
+              domain,
               identity.first(),
               shard,
               identity.self(),
@@ -138,6 +140,9 @@ public final class FederatedNode implements Node {
     switch (input) {
       case Input.Deliver deliver -> deliver(deliver, now, out);
       case Input.Flushed flushed -> replica(flushed.shard()).ifPresent(FederatedReplica::flushed);
+      case Input.Measured(NodeId peer, long micros)
+          when peer.isServer() && identity.member().server(peer).isEmpty() ->
+          replicas.values().forEach(replica -> replica.measured(peer, micros));
       case Input.Tick _, Input.Measured _ -> coordinator.step(input, now, out);
       case Input.Mapped _, Input.Receiving _, Input.Down _, Input.RoomLeft _ -> {}
     }

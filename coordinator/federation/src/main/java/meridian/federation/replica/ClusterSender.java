@@ -1,28 +1,23 @@
 package meridian.federation.replica;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import meridian.federation.block.CommitProof;
 import meridian.federation.block.CommittedBlock;
-import meridian.federation.block.Contents;
-import meridian.federation.block.QuorumCertificate;
 import meridian.federation.entry.MemberIds;
 import meridian.federation.entry.ProvenReceipt;
 import meridian.federation.entry.Submission;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
 import meridian.federation.validate.BlockEffects;
-import meridian.federation.validate.ChainIndex;
 import meridian.federation.validate.Validator;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -41,11 +36,7 @@ final class ClusterSender {
   private final SubmissionPool pool;
   private final ReplicaHost host;
   private final ReceiptInbox inbox;
-  private final HeaderTree headers;
-  private final ReceiptCache relayed;
-
-  /// Of the last applied block that has its own.
-  private Optional<QuorumCertificate> certificate = Optional.empty();
+  private final ReceiptProver prover;
 
   /// The numbers of the members that lead this shard and the others.
   private final Map<ShardId, Integer> leaders = new TreeMap<>();
@@ -62,18 +53,16 @@ final class ClusterSender {
       HeaderTree headers,
       ReplicaHost host,
       MemoryBudget budget) {
-    this.headers = headers;
+
     this.validator = validator;
     this.pool = pool;
     this.host = host;
-    this.relayed = budget.relayed();
+    this.prover = new ReceiptProver(validator.index(), headers, host, budget);
     this.inbox = new ReceiptInbox(validator, pool, budget);
   }
 
   void applied(CommittedBlock committed, BlockEffects effects) {
-    if (committed.proof().path().isEmpty()) {
-      certificate = Optional.of(committed.proof().certificate());
-    }
+    prover.applied(committed.proof());
     effects.ended().forEach(inbox::drop);
     SortedMap<ShardId, List<ProvenReceipt>> outgoing = new TreeMap<>();
     for (ProvenReceipt proven : ProvenReceipt.allIn(committed)) {
@@ -111,7 +100,7 @@ final class ClusterSender {
     leaders.put(relay.source(), relay.leader());
     relay.receipts().forEach(proven -> inbox.receive(proven, host.now()));
     relay.head().ifPresent(head -> pool.addProof(0, new Submission.Settled(head), host.now()));
-    relay(relay.source(), stored(relay.wanted()));
+    relay.wanted().forEach(txn -> prover.request(txn, List.of(relay.source())));
   }
 
   void tick(NodeId leader, Now now) {
@@ -124,6 +113,7 @@ final class ClusterSender {
       inbox.expire(now);
       askAgain();
     }
+    prover.advance(now).forEach(this::relay);
   }
 
   /// Takes turns among each member's overdue transactions, so that those which wait for an
@@ -148,75 +138,12 @@ final class ClusterSender {
   private void ask(List<TxnId> txns) {
     SortedMap<ShardId, List<TxnId>> wanted = new TreeMap<>();
     for (TxnId txn : txns) {
-      Objects.requireNonNull(validator.state().prepared().get(txn))
-          .part()
-          .participants()
-          .forEach(shard -> wanted.computeIfAbsent(shard, _ -> new ArrayList<>()).add(txn));
+      List<ShardId> participants =
+          Objects.requireNonNull(validator.state().prepared().get(txn)).part().participants();
+      prover.request(txn, participants);
+      participants.forEach(shard -> wanted.computeIfAbsent(shard, _ -> new ArrayList<>()).add(txn));
     }
-    List<ProvenReceipt> votes = stored(txns);
-    wanted.forEach(
-        (shard, some) -> {
-          relay(
-              shard,
-              votes.stream()
-                  .filter(vote -> vote.receipt().participants().contains(shard))
-                  .toList());
-          send(shard, List.of(), some, Optional.empty());
-        });
-  }
-
-  /// This shard's receipts for some transactions, from as many blocks as one step may read.
-  private List<ProvenReceipt> stored(List<TxnId> txns) {
-    Map<Long, SortedSet<TxnId>> byHeight = new LinkedHashMap<>();
-    List<ProvenReceipt> found = new ArrayList<>();
-    for (TxnId txn : txns) {
-      validator
-          .index()
-          .get(ChainIndex.receipt(txn))
-          .ifPresent(
-              row ->
-                  cached(txn, row.height())
-                      .ifPresentOrElse(
-                          found::add,
-                          () ->
-                              byHeight
-                                  .computeIfAbsent(row.height(), _ -> new TreeSet<>())
-                                  .add(txn)));
-    }
-    long bytes = 0;
-    for (var wanted : byHeight.entrySet()) {
-      Optional<CommittedBlock> block =
-          bytes < Contents.BYTES_MAX ? host.committed(wanted.getKey()) : Optional.empty();
-      if (block.isPresent()) {
-        bytes += block.get().block().sizeBytes();
-        for (ProvenReceipt proven : ProvenReceipt.allIn(withCurrentProof(block.get()))) {
-          if (wanted.getValue().contains(proven.receipt().txn())) {
-            relayed.put(proven);
-            found.add(proven);
-          }
-        }
-      }
-    }
-    return found;
-  }
-
-  private Optional<ProvenReceipt> cached(TxnId txn, long height) {
-    return relayed
-        .get(host.shard(), txn)
-        .filter(proven -> proven.proof().header().height() == height)
-        .filter(proven -> newerCertificate(proven.proof()).isEmpty());
-  }
-
-  private Optional<QuorumCertificate> newerCertificate(CommitProof old) {
-    return certificate.filter(newest -> newest.view().configuration() > old.configuration());
-  }
-
-  /// Other shards reject the certificates of old configurations (rule D4).
-  private CommittedBlock withCurrentProof(CommittedBlock old) {
-    return newerCertificate(old.proof())
-        .flatMap(newest -> headers.prove(old.block().header(), newest))
-        .map(proof -> new CommittedBlock(old.block(), proof))
-        .orElse(old);
+    wanted.forEach((shard, some) -> send(shard, List.of(), some, Optional.empty()));
   }
 
   private void announce(Optional<CommitProof> head) {

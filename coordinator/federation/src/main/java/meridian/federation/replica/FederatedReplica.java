@@ -141,6 +141,11 @@ public final class FederatedReplica {
     step(now, out, () -> running.advance(now));
   }
 
+  /// Reports a round trip to a server of another member.
+  public void measured(NodeId peer, long roundTripMicros) {
+    running.batching().measured(peer, roundTripMicros);
+  }
+
   /// Asks for another leader.
   public void depose(Now now, Effects out) {
     step(now, out, () -> running.agreement().requestViewChange(now));

@@ -2,7 +2,9 @@ package meridian.federation.replica;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import meridian.federation.agreement.BlockBudget;
 import meridian.federation.agreement.ShardUsage;
@@ -27,6 +29,7 @@ public final class MemoryBudget {
   private final PieceBudget receivedPieces = new PieceBudget();
   private final PieceBudget servedPieces = new PieceBudget();
   private final ReceiptCache relayed = new ReceiptCache();
+  private final Set<ShardId> provingShards = new TreeSet<>();
   private final ShardUsage unflushed = new ShardUsage();
   private final Map<Integer, ShardUsage> receipts = new TreeMap<>();
   private final Map<NodeId, Long> repliedBytes = new TreeMap<>();
@@ -42,6 +45,7 @@ public final class MemoryBudget {
     Optional.ofNullable(pools.get(shard)).ifPresent(SubmissionPool::clear);
     servedPieces.release(shard);
     blocks.release(shard);
+    provingShards.remove(shard);
     unflushed.set(shard, 0);
     receipts.values().forEach(usage -> usage.set(shard, 0));
   }
@@ -64,6 +68,11 @@ public final class MemoryBudget {
 
   ReceiptCache relayed() {
     return relayed;
+  }
+
+  /// The shards whose [ReceiptProver] is at its limit.
+  Set<ShardId> provingShards() {
+    return provingShards;
   }
 
   /// Applied state that is not stored yet.

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.chain.Hash;
+import meridian.federation.agreement.Agreement;
 import meridian.federation.entry.Request;
 import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.Submission;
@@ -25,6 +26,7 @@ final class OwnRequests {
 
   private final Validator validator;
   private final SubmissionPool pool;
+  private final Batching batching;
   private final ReplicaHost host;
   private final Map<Hash, Request> unsigned = new LinkedHashMap<>();
   private long unsignedBytes;
@@ -38,9 +40,10 @@ final class OwnRequests {
   private Timestamp keptBefore = Timestamp.MAX;
   private long renewAtMicros;
 
-  OwnRequests(Validator validator, SubmissionPool pool, ReplicaHost host) {
+  OwnRequests(Validator validator, SubmissionPool pool, Batching batching, ReplicaHost host) {
     this.validator = validator;
     this.pool = pool;
+    this.batching = batching;
     this.host = host;
   }
 
@@ -98,12 +101,14 @@ final class OwnRequests {
   }
 
   /// Returns the requests that it has sent for the first time.
-  List<SignedRequest> send(NodeId leader, Now now) {
+  List<SignedRequest> send(Agreement agreement, Now now) {
+    NodeId leader = agreement.leader();
     renewClaim(now);
     resend(leader, now);
-    if (unsigned.isEmpty()) {
+    if (unsigned.isEmpty() || batching.delaysRequests(agreement, validator.tipHeight(), now)) {
       return List.of();
     }
+    batching.signed(agreement, now);
     List<Request> requests = List.copyOf(unsigned.values());
     List<SignedRequest> signed = new ArrayList<>();
     for (int i = 0; i < requests.size(); i += SignedRequest.BATCH_MAX) {

@@ -30,6 +30,7 @@ final class RunningReplica {
   private final FederatedReplica.Listener listener;
   private final SubmissionPool pool;
   private final OwnRequests own;
+  private final Batching batching;
   private final HeaderTree headers;
   private final ConfigurationLog configurations;
   private final ClusterSender relays;
@@ -52,7 +53,8 @@ final class RunningReplica {
     this.listener = listener;
     this.pool = new SubmissionPool(validator, budget);
     budget.register(host.shard(), pool);
-    this.own = new OwnRequests(validator, pool, host);
+    this.batching = new Batching(host.self());
+    this.own = new OwnRequests(validator, pool, batching, host);
     this.headers = new HeaderTree(records, host.shard());
     this.configurations = new ConfigurationLog(records);
     this.relays = new ClusterSender(validator, pool, headers, host, budget);
@@ -74,10 +76,11 @@ final class RunningReplica {
                 validator,
                 pool,
                 own,
+                batching,
                 fastPath.voter(),
                 keeper,
                 host,
-                () -> agreement().leader(),
+                this::agreement,
                 this::apply),
             host,
             budget.blocks());
@@ -112,7 +115,7 @@ final class RunningReplica {
 
   void advance(Now now) {
     pool.dropExpired(now);
-    fastPath.submitted(own.send(agreement.leader(), now), agreement.leader());
+    fastPath.submitted(own.send(agreement, now), agreement.leader());
     agreement.tick(now);
     fastPath.advance(agreement, pool, own, now);
     relays.tick(agreement.leader(), now);
@@ -168,6 +171,10 @@ final class RunningReplica {
 
   FastPath fastPath() {
     return fastPath;
+  }
+
+  Batching batching() {
+    return batching;
   }
 
   OwnRequests own() {

@@ -7,6 +7,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import meridian.chain.Hash;
 import meridian.chain.InvalidChain;
+import meridian.federation.agreement.Agreement;
 import meridian.federation.agreement.Application;
 import meridian.federation.block.Block;
 import meridian.federation.block.ChainHead;
@@ -39,10 +40,11 @@ final class ShardApplication implements Application {
   private final Validator validator;
   private final SubmissionPool pool;
   private final OwnRequests own;
+  private final Batching batching;
   private final FastVoter fastVoter;
   private final StateKeeper keeper;
   private final ReplicaHost host;
-  private final Supplier<NodeId> leader;
+  private final Supplier<Agreement> agreement;
   private final BiConsumer<CommittedBlock, ChainHead> applier;
   private long retryAtMicros;
   private boolean wasLastFull;
@@ -51,23 +53,30 @@ final class ShardApplication implements Application {
       Validator validator,
       SubmissionPool pool,
       OwnRequests own,
+      Batching batching,
       FastVoter fastVoter,
       StateKeeper keeper,
       ReplicaHost host,
-      Supplier<NodeId> leader,
+      Supplier<Agreement> agreement,
       BiConsumer<CommittedBlock, ChainHead> applier) {
     this.validator = validator;
     this.pool = pool;
     this.own = own;
+    this.batching = batching;
     this.fastVoter = fastVoter;
     this.keeper = keeper;
     this.host = host;
-    this.leader = leader;
+    this.agreement = agreement;
     this.applier = applier;
   }
 
   @Override
   public Optional<Contents> propose(Header parent, Timestamp time, boolean evenIfEmpty) {
+    if (!evenIfEmpty
+        && !wasLastFull
+        && batching.delaysBlock(agreement.get(), parent.height(), host.now())) {
+      return Optional.empty();
+    }
     long micros = host.now().monotonicMicros();
     if (!pool.takeChanged() && !evenIfEmpty && !wasLastFull && micros < retryAtMicros) {
       return Optional.empty();
@@ -76,7 +85,11 @@ final class ShardApplication implements Application {
     BlockBuilder block = validator.begin(time);
     new BlockFiller(validator, block, host.now()).fill(pool, wasLastFull);
     wasLastFull = block.isFull();
-    return block.isEmpty() && !evenIfEmpty ? Optional.empty() : Optional.of(block.finish());
+    if (block.isEmpty() && !evenIfEmpty) {
+      return Optional.empty();
+    }
+    batching.proposed(host.now());
+    return Optional.of(block.finish());
   }
 
   @Override
@@ -139,7 +152,7 @@ final class ShardApplication implements Application {
     List<NodeId> receivers =
         new ArrayList<>(
             isForeign && isPart
-                ? List.of(leader.get())
+                ? List.of(agreement.get().leader())
                 : validator.admission().committee().replicas());
     receivers.removeIf(receiver -> !item.trySend(receiver, host.now()));
     host.send(receivers, isForeign, List.of(item.submission));

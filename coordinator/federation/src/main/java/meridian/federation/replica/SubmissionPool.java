@@ -122,7 +122,9 @@ final class SubmissionPool {
   /// later.
   void addProof(int member, Submission submission, Now now) {
     SubmissionQueue queue = queue(proofs, member);
-    if (queue.hasRoom(0) && validator.admission().admits(submission)) {
+    if (queue.hasRoom(0)
+        && queue.get(submission.id()).isEmpty()
+        && validator.admission().admits(submission)) {
       long bytes = Encoder.encode(submission::write).length;
       if (budget.allowsProofs(member, queue.heapBytes() + SubmissionQueue.EXPANSION_MAX * bytes)) {
         add(submission, bytes, queue, now);

@@ -154,13 +154,18 @@ final class TestReplicas {
 
   void run(long durationMillis) {
     for (long end = millis + durationMillis; millis < end; millis += TICK_MILLIS) {
-      do {
-        while (!network.isEmpty()) {
-          deliver(network.remove());
-        }
-        sites.forEach(Site::endTurn);
-      } while (!network.isEmpty());
+      settle();
     }
+  }
+
+  /// Delivers all messages without letting time pass.
+  void settle() {
+    do {
+      while (!network.isEmpty()) {
+        deliver(network.remove());
+      }
+      sites.forEach(Site::endTurn);
+    } while (!network.isEmpty());
   }
 
   private void deliver(Packet packet) {

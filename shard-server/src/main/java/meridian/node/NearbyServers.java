@@ -1,12 +1,12 @@
-package meridian.shard;
+package meridian.node;
 
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import meridian.model.NodeId;
 
-/// The servers that are so near that it hardly matters to any client which of them leads.
-final class NearbyServers {
+/// The servers whose distance from this one is negligible.
+public final class NearbyServers {
   /// Queues delay answers, so one quick answer proves nearness, and only many slow ones in a row
   /// disprove it.
   static final int SLOW_ANSWERS_MAX = 120;
@@ -19,12 +19,12 @@ final class NearbyServers {
   private final Map<NodeId, Long> configuredMicros;
   private final Map<NodeId, Integer> slowAnswers = new TreeMap<>();
 
-  NearbyServers(long nearMicros, Map<NodeId, Long> configuredMicros) {
+  public NearbyServers(long nearMicros, Map<NodeId, Long> configuredMicros) {
     this.nearMicros = nearMicros;
     this.configuredMicros = configuredMicros;
   }
 
-  void measured(NodeId node, long roundTripMicros) {
+  public void measured(NodeId node, long roundTripMicros) {
     if (!node.isServer() || configuredMicros.getOrDefault(node, 0L) > nearMicros) {
       return;
     }
@@ -39,11 +39,11 @@ final class NearbyServers {
     }
   }
 
-  boolean contains(NodeId node) {
+  public boolean contains(NodeId node) {
     return slowAnswers.containsKey(node);
   }
 
-  Set<NodeId> all() {
+  public Set<NodeId> all() {
     return slowAnswers.keySet();
   }
 }

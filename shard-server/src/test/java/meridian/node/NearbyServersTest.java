@@ -1,4 +1,4 @@
-package meridian.shard;
+package meridian.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,0 +1,42 @@
+package meridian.federation.membership;
+
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.chain.PublicKey;
+import meridian.model.Value;
+
+/// The latest signatures that a server has made or found valid. The commit votes of one shard
+/// return in the receipts for its other shards, and its own requests return in blocks.
+public final class SignatureCache {
+  static final int ENTRIES_MAX = 4_096;
+
+  private final SequencedSet<Hash> valid = new LinkedHashSet<>();
+
+  SignatureCache() {}
+
+  boolean verifies(SignatureScheme scheme, PublicKey key, byte[] message, Value signature) {
+    Hash name = nameOf(key, message, signature);
+    if (!valid.contains(name) && !scheme.verifies(key, message, signature)) {
+      return false;
+    }
+    add(name);
+    return true;
+  }
+
+  void add(PublicKey key, byte[] message, Value signature) {
+    add(nameOf(key, message, signature));
+  }
+
+  private void add(Hash name) {
+    valid.addLast(name);
+    if (valid.size() > ENTRIES_MAX) {
+      valid.removeFirst();
+    }
+  }
+
+  private static Hash nameOf(PublicKey key, byte[] message, Value signature) {
+    return Hash.of(new Encoder().value(key.bytes()).value(signature).toBytes(), message);
+  }
+}

@@ -1,0 +1,83 @@
+package meridian.federation.replica;
+
+import static meridian.federation.validate.TestParts.BOTH;
+import static meridian.federation.validate.TestParts.S1;
+import static meridian.federation.validate.TestParts.S2;
+import static meridian.federation.validate.TestParts.part;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import meridian.federation.entry.ProvenReceipt;
+import meridian.federation.entry.Receipt;
+import meridian.model.Key;
+import meridian.model.TxnId;
+import meridian.model.Write;
+import org.junit.jupiter.api.Test;
+
+/// Rule Z3 with many undecided transactions, each in a block of its own.
+class ReceiptBacklogTest {
+  private static final int TRANSACTIONS = 150;
+
+  private final TestReplicas net = new TestReplicas(BOTH);
+  private final List<ProvenReceipt> relayed = new ArrayList<>();
+
+  /// Loses all receipts, and records those of member 1 in shard 1.
+  private void prepare(int transactions) {
+    net.drops =
+        packet -> {
+          if (packet.message() instanceof ReplicaMessage.Relay relay
+              && packet.from() == 1
+              && relay.source().equals(S1)) {
+            relayed.addAll(relay.receipts());
+          }
+          return packet.message() instanceof ReplicaMessage.Relay;
+        };
+    for (int i = 0; i < transactions; i++) {
+      TxnId txn = net.id(1);
+      net.submit(part(txn, S1, BOTH, List.of(), List.of(new Write.Add(Key.utf8("a" + i), 1))));
+      net.submit(part(txn, S2, BOTH, List.of(), List.of(new Write.Add(Key.utf8("z" + i), 1))));
+      net.settle();
+    }
+  }
+
+  @Test
+  void aBacklogIsProvenAtALimitedRateAndThenDecided() {
+    prepare(TRANSACTIONS);
+    Set<TxnId> proven = new TreeSet<>();
+    for (int tick = 0; tick < 60; tick++) {
+      relayed.clear();
+      int before = proven.size();
+      net.run(50);
+      relayed.forEach(receipt -> proven.add(receipt.receipt().txn()));
+      assertTrue(proven.size() - before <= 51, "over 1,000 blocks per second");
+    }
+    assertEquals(TRANSACTIONS, proven.size());
+    net.drops = _ -> false;
+    net.run(1_500);
+    net.assertEverywhere(1, S1, "a" + (TRANSACTIONS - 1));
+    net.assertEverywhere(1, S2, "z0");
+  }
+
+  @Test
+  void theCacheDistinguishesHeightsAndEvictsTheOldestReceipt() {
+    prepare(1);
+    ProvenReceipt first = relayed.getFirst();
+    Receipt vote = first.receipt();
+    long height = first.proof().header().height();
+    var cache = new ReceiptCache();
+    cache.put(first);
+    assertEquals(Optional.of(first), cache.get(S1, height, vote.txn()));
+    assertEquals(Optional.empty(), cache.get(S1, height + 1, vote.txn()));
+    for (long bytes = 0; bytes < 8 << 20; bytes += first.sizeBytes()) {
+      var other = new Receipt(net.id(1), vote.participants(), vote.plan(), vote.vote());
+      cache.put(new ProvenReceipt(other, 0, List.of(), first.proof()));
+      assertTrue(cache.get(S1, height, other.txn()).isPresent());
+    }
+    assertEquals(Optional.empty(), cache.get(S1, height, vote.txn()));
+  }
+}
