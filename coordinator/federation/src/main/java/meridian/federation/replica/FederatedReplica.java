@@ -183,7 +183,7 @@ public final class FederatedReplica {
     Recovery current = recovery.get();
     Recovery.Progress progress = current.advance(now);
     if (progress == Recovery.Progress.STALLED && current instanceof Repair) {
-      recovery = Optional.of(transfer(running.validator().admission().committee(), now));
+      recovery = Optional.of(transfer(newestCommittee(), now));
     } else if (progress != Recovery.Progress.RUNNING) {
       if (progress == Recovery.Progress.FINISHED && current instanceof StateTransfer) {
         transferFrom = Optional.empty();
@@ -192,6 +192,17 @@ public final class FederatedReplica {
       recovery = Optional.empty();
       running = load();
     }
+  }
+
+  /// The peers of the applied configuration may have left while this replica was damaged.
+  private Committee newestCommittee() {
+    Committee applied = running.validator().admission().committee();
+    var log = new ConfigurationLog(records);
+    return log.get(log.lastNumber())
+        .map(ProvenConfiguration::configuration)
+        .filter(newest -> newest.number() > applied.configuration().number())
+        .map(newest -> new Committee(domain, newest, host.shard()))
+        .orElse(applied);
   }
 
   private Recovery transfer(Committee committee, Now now) {

@@ -92,8 +92,12 @@ final class PieceFetcher {
         return;
       }
       refusers.remove(from);
-      // The first hash stands, so that a peer cannot attach its body to the hash of others.
-      Hash named = hashes.computeIfAbsent(from, _ -> reply.hash());
+      // An honest peer changes its answer to a repair when it collects the record. A faulty one
+      // must not attach its earlier body to the hash of others.
+      Hash named = reply.hash();
+      if (!named.equals(hashes.put(from, named))) {
+        bodies.remove(from);
+      }
       reply
           .body()
           .filter(body -> Hash.of(body.unsafeBytes()).equals(named))

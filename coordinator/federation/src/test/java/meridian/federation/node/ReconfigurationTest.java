@@ -37,6 +37,7 @@ import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.node.Input;
 import meridian.node.Stamp;
+import meridian.storage.CorruptRecord;
 import org.junit.jupiter.api.Test;
 
 class ReconfigurationTest {
@@ -113,6 +114,28 @@ class ReconfigurationTest {
     federation.machine(5).crash();
     federation.machine(5).boot();
     assertServes(5);
+  }
+
+  @Test
+  void aDamagedReplicaTransfersItsStateFromTheNewestMembers() {
+    var shard = new ShardId(1);
+    federation.put(1, "old", "a", "z");
+    federation.drop(
+        (to, message) ->
+            to.number() == 3
+                && message instanceof ReplicaMessage lost
+                && lost.shard().equals(shard));
+    startFifth();
+    enact(1, 2, 3, 5);
+    federation.run(10_000);
+    federation.machine(4).crash();
+    federation.lie(2, ByzantineFault.SILENT);
+    FederatedReplica replica = federation.node(3).replica(shard).orElseThrow();
+    replica.damaged(new CorruptRecord(shard, "tables"));
+    federation.drop((_, _) -> false);
+    federation.run(10_000);
+    assertTrue(replica.isAvailable());
+    assertServes(3);
   }
 
   @Test

@@ -62,6 +62,22 @@ class TransferMemoryTest {
   }
 
   @Test
+  void aChangedAnswerReplacesBothHashAndBody() {
+    var now = new Now(0, 0);
+    byte[] old = Encoder.encode(new Piece().add(new byte[1])::write);
+    byte[] empty = Encoder.encode(new Piece()::write);
+    var fetcher =
+        new PieceFetcher(TestParts.committee(TestParts.S1), new NodeId(1), new Silence(budget));
+    assertEquals(Optional.empty(), fetcher.poll(QUERY, now));
+    fetcher.receive(PEER, new PieceReply(QUERY, Hash.of(old), Optional.of(Value.wrap(old))));
+    fetcher.receive(PEER, new PieceReply(QUERY, Hash.of(empty), Optional.empty()));
+    fetcher.receive(new NodeId(3), new PieceReply(QUERY, Hash.of(empty), Optional.empty()));
+    assertEquals(Optional.empty(), fetcher.poll(QUERY, now));
+    fetcher.receive(PEER, new PieceReply(QUERY, Hash.of(empty), Optional.of(Value.wrap(empty))));
+    assertEquals(List.of(), fetcher.poll(QUERY, now).orElseThrow().items());
+  }
+
+  @Test
   void aQueryWaitsForTheScansOfOtherShards() {
     List<PieceReply> replies = new ArrayList<>();
     var server = new StateServer(TestChain.validator(TestParts.S1), records, budget);
