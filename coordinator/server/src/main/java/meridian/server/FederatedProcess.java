@@ -10,6 +10,7 @@ import meridian.config.GatewayConfig;
 import meridian.config.NodeConfig;
 import meridian.exit.ExitCode;
 import meridian.federated.FederatedServer;
+import meridian.federated.HeapEstimate;
 import meridian.http.FederationRoutes;
 import meridian.http.HttpApi;
 import meridian.net.HostPort;
@@ -66,6 +67,10 @@ public record FederatedProcess(NodeConfig config, PrintWriter out) {
                 "meridian: health at %s://%s/healthz%n",
                 config.tls().health() ? "https" : "http",
                 new HostPort(config.health().orElseThrow().host(), api.port())));
+    new HeapEstimate(
+            node.access().view().configuration().faultsMax(), node.identity().shards().size())
+        .warning(Runtime.getRuntime().maxMemory())
+        .ifPresent(warning -> out.println("meridian: warning: " + warning));
     out.flush();
   }
 

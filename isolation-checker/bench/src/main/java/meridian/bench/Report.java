@@ -174,11 +174,15 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
         ratio.logRecords().isPresent()
             ? " and %+.1f log records per transaction".formatted(ratio.logRecords().getAsDouble())
             : "";
-    return "%s: %.2f times the throughput at 1/%.1f of the median latency, %.2f times the p99%s%s, against %s"
+    String latency =
+        ratio.latency() >= 1
+            ? "1/%.1f of".formatted(ratio.latency())
+            : "%.1f times".formatted(1 / ratio.latency());
+    return "%s: %.2f times the throughput at %s the median latency, %.2f times the p99%s%s, against %s"
         .formatted(
             what(ratio.kind()),
             ratio.throughput(),
-            ratio.latency(),
+            latency,
             ratio.p99(),
             servers,
             records,
