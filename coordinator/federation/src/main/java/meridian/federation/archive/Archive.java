@@ -95,7 +95,9 @@ public final class Archive {
     while (!open.isComplete() && open.nextHeight() <= host.applied().height()) {
       Optional<CommittedBlock> next = host.committed(open.nextHeight());
       if (next.isEmpty()) {
-        return fetcher.fetch(open.from(), now);
+        Optional<Segment> fetched = fetcher.fetch(open.from(), now);
+        fetched.ifPresent(host::restore);
+        return fetched;
       }
       open.add(next.get());
     }

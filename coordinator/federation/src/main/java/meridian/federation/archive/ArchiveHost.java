@@ -26,6 +26,9 @@ public interface ArchiveHost {
   /// A block that is still stored individually.
   Optional<CommittedBlock> committed(long height);
 
+  /// Stores what other shards may still need of a segment that a state transfer has skipped.
+  void restore(Segment segment);
+
   /// Deletes the individual blocks of a segment, unless a restart or another shard may need them.
   boolean tryRelease(Segment segment);
 

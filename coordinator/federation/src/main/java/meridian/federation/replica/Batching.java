@@ -48,12 +48,14 @@ final class Batching {
   /// Whether this server waits to sign its requests. A follower sends one batch with each commit
   /// vote, which is just in time for the next block.
   boolean delaysRequests(Agreement agreement, long tipHeight, Now now) {
+    if (now.monotonicMicros() >= batchDueMicros) {
+      return false;
+    }
     if (agreement.leader().equals(self)) {
       return delaysBlock(agreement, tipHeight, now);
     }
     long certified = agreement.certifiedHeight();
     return (tipHeight > certified || certified == batchHeight)
-        && now.monotonicMicros() < batchDueMicros
         && nearby.contains(agreement.leader())
         && hasNearbyQuorum(agreement);
   }

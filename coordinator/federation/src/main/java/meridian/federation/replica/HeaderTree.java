@@ -7,6 +7,7 @@ import meridian.chain.Encoder;
 import meridian.chain.Frontier;
 import meridian.chain.Hash;
 import meridian.chain.MerkleTree;
+import meridian.federation.block.Block;
 import meridian.federation.block.ChainHead;
 import meridian.federation.block.CommitProof;
 import meridian.federation.block.Header;
@@ -49,9 +50,24 @@ public final class HeaderTree {
     }
   }
 
+  /// Adds the headers of consecutive blocks that a state transfer has skipped.
+  void restore(Frontier before, List<Block> blocks) {
+    putPeaks(before);
+    Frontier history = before;
+    for (Block block : blocks) {
+      Hash hash = block.header().hash();
+      history = history.append(hash);
+      putLast(hash, history);
+    }
+  }
+
   void append(ChainHead head) {
-    nodes.put(name(head.height(), head.height() + 1), head.header().hash().bytes());
-    putPeak(head.history().size(), head.history().peaks().getLast());
+    putLast(head.header().hash(), head.history());
+  }
+
+  private void putLast(Hash header, Frontier history) {
+    nodes.put(name(history.size() - 1, history.size()), header.bytes());
+    putPeak(history.size(), history.peaks().getLast());
   }
 
   private void putPeak(long end, Hash peak) {

@@ -56,9 +56,13 @@ final class OwnRequests {
         validator.admission().refusal(host.self(), request).or(() -> obstacle(request, now));
     if (refusal.isEmpty()) {
       unsigned.put(id, request);
-      unsignedBytes += sizeBytes(request) + SubmissionQueue.OVERHEAD_BYTES;
+      unsignedBytes += queuedBytes(request);
     }
     return refusal;
+  }
+
+  private static long queuedBytes(Request request) {
+    return sizeBytes(request) + SubmissionQueue.OVERHEAD_BYTES;
   }
 
   /// At least what the leader counts, so that it has room for whatever is queued here.
@@ -135,6 +139,7 @@ final class OwnRequests {
     unsigned
         .values()
         .removeIf(request -> validator.admission().refusal(host.self(), request).isPresent());
+    unsignedBytes = unsigned.values().stream().mapToLong(OwnRequests::queuedBytes).sum();
   }
 
   private void resend(NodeId leader, Now now) {

@@ -1,8 +1,7 @@
 package meridian.federation.replica;
 
-import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.SequencedMap;
+import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.federation.agreement.ShardUsage;
@@ -24,6 +23,8 @@ final class ReceiptInbox {
   /// they cannot keep a prepared transaction from its decision.
   static final long MEMBER_BYTES_MAX = 16L * 1024 * 1024;
 
+  /// For receipts that precede this shard's vote. Those of a prepared transaction stay, since busy
+  /// shards may repeat theirs at different times.
   private static final long KEEP_MICROS = 3_000_000;
 
   private record Gathered(long sinceMicros, SortedMap<ShardId, ProvenReceipt> receipts) {}
@@ -31,7 +32,10 @@ final class ReceiptInbox {
   private final Validator validator;
   private final SubmissionPool pool;
   private final MemoryBudget budget;
-  private final SequencedMap<TxnId, Gathered> gathered = new LinkedHashMap<>();
+
+  /// By member, the oldest transaction first.
+  private final Map<Integer, NavigableMap<TxnId, Gathered>> gathered = new TreeMap<>();
+
   private final Map<Integer, Long> bytesByMember = new TreeMap<>();
 
   ReceiptInbox(Validator validator, SubmissionPool pool, MemoryBudget budget) {
@@ -55,21 +59,33 @@ final class ReceiptInbox {
       }
     }
     Gathered known =
-        gathered.computeIfAbsent(txn, _ -> new Gathered(now.monotonicMicros(), new TreeMap<>()));
+        gatheredOf(txn)
+            .computeIfAbsent(txn, _ -> new Gathered(now.monotonicMicros(), new TreeMap<>()));
     if (known.receipts.putIfAbsent(proven.shard(), proven) == null) {
       charge(member, proven.sizeBytes());
     }
     decideIfPossible(txn, now);
-    long limit = isPrepared ? MEMBER_BYTES_MAX : MEMBER_BYTES_MAX / 2;
-    if (bytesByMember.getOrDefault(member, 0L) > ShardUsage.RESERVED_BYTES
-        && budget.receipts(member).total() > limit) {
+    if (!isPrepared && exceeds(member, MEMBER_BYTES_MAX / 2)) {
       drop(txn);
     }
+    // The youngest go first, so that the oldest transaction completes its set.
+    while (exceeds(member, MEMBER_BYTES_MAX)) {
+      drop(gatheredOf(txn).lastKey());
+    }
+  }
+
+  private boolean exceeds(int member, long limit) {
+    return bytesByMember.getOrDefault(member, 0L) > ShardUsage.RESERVED_BYTES
+        && budget.receipts(member).total() > limit;
+  }
+
+  private NavigableMap<TxnId, Gathered> gatheredOf(TxnId txn) {
+    return gathered.computeIfAbsent(MemberIds.memberOf(txn), _ -> new TreeMap<>());
   }
 
   void decideIfPossible(TxnId txn, Now now) {
     Tables.Prepared prepared = validator.state().prepared().get(txn);
-    Gathered known = gathered.get(txn);
+    Gathered known = gatheredOf(txn).get(txn);
     if (prepared != null && known != null) {
       Decisions.decisive(prepared.part(), known.receipts.values())
           .ifPresent(
@@ -81,7 +97,7 @@ final class ReceiptInbox {
   }
 
   void drop(TxnId txn) {
-    Gathered known = gathered.remove(txn);
+    Gathered known = gatheredOf(txn).remove(txn);
     if (known != null) {
       known
           .receipts
@@ -91,10 +107,13 @@ final class ReceiptInbox {
   }
 
   void expire(Now now) {
-    while (!gathered.isEmpty()
-        && now.monotonicMicros() - gathered.firstEntry().getValue().sinceMicros > KEEP_MICROS) {
-      drop(gathered.firstEntry().getKey());
-    }
+    gathered.values().stream()
+        .flatMap(ofMember -> ofMember.entrySet().stream())
+        .filter(entry -> now.monotonicMicros() - entry.getValue().sinceMicros > KEEP_MICROS)
+        .map(Map.Entry::getKey)
+        .filter(txn -> !validator.state().prepared().containsKey(txn))
+        .toList()
+        .forEach(this::drop);
   }
 
   private void charge(int member, long bytes) {

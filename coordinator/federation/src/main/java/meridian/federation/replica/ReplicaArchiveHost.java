@@ -4,10 +4,12 @@ import java.util.List;
 import java.util.Optional;
 import meridian.chain.Decoder;
 import meridian.federation.agreement.AgreementMessage;
+import meridian.federation.agreement.AgreementRecord;
 import meridian.federation.archive.ArchiveBudget;
 import meridian.federation.archive.ArchiveHost;
 import meridian.federation.archive.ArchiveMessage;
 import meridian.federation.archive.Segment;
+import meridian.federation.block.Block;
 import meridian.federation.block.CommitProof;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.block.Header;
@@ -64,8 +66,22 @@ record ReplicaArchiveHost(
   }
 
   @Override
+  public void restore(Segment segment) {
+    new HeaderTree(records, host.shard()).restore(segment.before(), segment.blocks());
+    for (CommittedBlock committed : segment.committed()) {
+      Block block = committed.block();
+      if (block.height() <= applied().height()
+          && !isSettled(block)
+          && !host.blocks().has(block.height())) {
+        host.persist(new AgreementRecord.Committed(committed));
+      }
+    }
+  }
+
+  @Override
   public boolean tryRelease(Segment segment) {
-    if (segment.through() >= flushedHeight() || !isSettled(segment)) {
+    if (segment.through() >= flushedHeight()
+        || !segment.blocks().stream().allMatch(this::isSettled)) {
       return false;
     }
     segment.blocks().forEach(block -> host.blocks().delete(block.height()));
@@ -80,9 +96,8 @@ record ReplicaArchiveHost(
         : manifests.load(first).map(manifest -> manifest.validator().head().height()).orElse(0L);
   }
 
-  private boolean isSettled(Segment segment) {
-    return segment.blocks().stream()
-        .flatMap(block -> block.entries().stream())
+  private boolean isSettled(Block block) {
+    return block.entries().stream()
         .filter(Receipt::isReceipt)
         .map(leaf -> Decoder.decode(leaf.unsafeBytes(), Receipt::read))
         .allMatch(receipt -> validator.settlement().covers(receipt.txn(), receipt.participants()));

@@ -112,6 +112,9 @@ final class TestArchives {
     }
 
     @Override
+    public void restore(Segment segment) {}
+
+    @Override
     public boolean tryRelease(Segment segment) {
       blocks.headMap(segment.through() + 1).clear();
       return true;

@@ -66,4 +66,20 @@ public final class TestFederation {
             .map(replica -> vote.sign(committee, replica, signer(replica.number())))
             .toList());
   }
+
+  /// Four members with a server for each shard of keys, so that receipts cross the network. Member
+  /// m has the servers m, 10 + m and so on.
+  public static Configuration withServerPerShard(Key... splits) {
+    List<Member> members =
+        IntStream.rangeClosed(1, 4)
+            .mapToObj(number -> member(number).withServers(servers(number, splits.length + 1)))
+            .toList();
+    return new Configuration("test", 0, 1, members, List.of(), List.of(), List.of(splits), false);
+  }
+
+  private static List<Server> servers(int member, int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> member(10 * i + member).servers().getFirst())
+        .toList();
+  }
 }

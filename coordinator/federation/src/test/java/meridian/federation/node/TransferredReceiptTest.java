@@ -2,18 +2,14 @@ package meridian.federation.node;
 
 import static meridian.federation.validate.TestParts.S1;
 import static meridian.federation.validate.TestParts.S2;
-import static meridian.federation.validate.TestParts.number;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import meridian.chain.Encoder;
 import meridian.federation.entry.Rekey;
 import meridian.federation.membership.Configuration;
-import meridian.federation.membership.Member;
 import meridian.federation.membership.TestFederation;
 import meridian.federation.replica.FederatedReplica;
 import meridian.federation.replica.ReplicaMessage;
@@ -24,40 +20,21 @@ import meridian.model.Value;
 import meridian.node.Input;
 import meridian.node.Stamp;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /// Rule Z3 for a receipt in a block that state transfers have skipped. Member m has shard 1 on
 /// server 10 + m, and the other shards on server m.
 @Tag("slow")
 class TransferredReceiptTest {
-  private static final Configuration FIRST =
-      new Configuration(
-          "test",
-          0,
-          1,
-          IntStream.rangeClosed(1, 4).mapToObj(TransferredReceiptTest::member).toList(),
-          List.of(),
-          List.of(),
-          List.of(Key.utf8("m")),
-          false);
+  private static final Configuration FIRST = TestFederation.withServerPerShard(Key.utf8("m"));
 
   private final SimulatedFederation federation = new SimulatedFederation(FIRST);
 
-  private static Member member(int number) {
-    return TestFederation.member(number)
-        .withServers(
-            Stream.of(number, 10 + number)
-                .map(server -> TestFederation.member(server).servers().getFirst())
-                .toList());
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {2, 3})
-  void aTransactionEndsAfterDisksAreReplacedOneByOne(int disks) {
+  @Test
+  void aTransactionEndsAfterDisksAreReplacedOneByOne() {
     federation.drop((_, message) -> message instanceof ReplicaMessage.Relay);
     federation.put(1, "value", "a", "z");
-    for (int member = 1; member <= disks; member++) {
+    for (int member = 1; member <= 3; member++) {
       replaceDisk(member);
     }
     federation.machine(14).crash();

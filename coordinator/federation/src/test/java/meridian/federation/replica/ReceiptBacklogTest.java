@@ -14,9 +14,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import meridian.federation.entry.ProvenReceipt;
 import meridian.federation.entry.Receipt;
+import meridian.federation.membership.TestFederation;
+import meridian.federation.node.SimulatedFederation;
 import meridian.model.Key;
+import meridian.model.ShardId;
 import meridian.model.TxnId;
 import meridian.model.Write;
+import meridian.state.ShardState;
 import org.junit.jupiter.api.Test;
 
 /// Rule Z3 with many undecided transactions, each in a block of its own.
@@ -61,6 +65,26 @@ class ReceiptBacklogTest {
     net.run(1_500);
     net.assertEverywhere(1, S1, "a" + (TRANSACTIONS - 1));
     net.assertEverywhere(1, S2, "z0");
+  }
+
+  @Test
+  void theReceiptsOfATransactionMayArriveFarApart() {
+    var federation =
+        new SimulatedFederation(TestFederation.withServerPerShard(Key.utf8("m"), Key.utf8("t")));
+    federation.drop((_, message) -> message instanceof ReplicaMessage.Relay);
+    federation.put(1, "value", "a", "n", "z");
+    ShardState state = federation.node(11).replica(S1).orElseThrow().state();
+    for (int source = 2; source <= 3; source++) {
+      var open = new ShardId(source);
+      federation.drop((_, message) -> message instanceof ReplicaMessage.Relay);
+      federation.run(5_000);
+      assertEquals(1, state.prepared().size());
+      federation.drop(
+          (_, message) ->
+              message instanceof ReplicaMessage.Relay relay && !relay.source().equals(open));
+      federation.run(1_500);
+    }
+    assertEquals(0, state.prepared().size());
   }
 
   @Test
