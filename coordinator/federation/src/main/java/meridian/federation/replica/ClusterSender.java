@@ -59,6 +59,7 @@ final class ClusterSender {
     this.host = host;
     this.prover = new ReceiptProver(validator.index(), headers, host, budget);
     this.inbox = new ReceiptInbox(validator, pool, budget);
+    budget.register(host.shard(), inbox);
   }
 
   void applied(CommittedBlock committed, BlockEffects effects) {

@@ -62,6 +62,7 @@ public final class FederatedReplica {
   private boolean isNew;
 
   private Optional<Recovery> recovery = Optional.empty();
+  private int failedRepairs;
 
   /// The configuration whose replicas are to supply the state, until they have done so.
   private Optional<Configuration> transferFrom = Optional.empty();
@@ -183,7 +184,7 @@ public final class FederatedReplica {
     Recovery current = recovery.get();
     Recovery.Progress progress = current.advance(now);
     if (progress == Recovery.Progress.STALLED && current instanceof Repair) {
-      recovery = Optional.of(transfer(newestCommittee(), now));
+      recovery = Optional.of(transfer(nextSources(), now));
     } else if (progress != Recovery.Progress.RUNNING) {
       if (progress == Recovery.Progress.FINISHED && current instanceof StateTransfer) {
         transferFrom = Optional.empty();
@@ -194,14 +195,16 @@ public final class FederatedReplica {
     }
   }
 
-  /// The peers of the applied configuration may have left while this replica was damaged.
-  private Committee newestCommittee() {
+  /// Tries the configurations in turn, from the newest back to the applied one. Earlier peers may
+  /// have left, but a halted shard has not reached its later ones.
+  private Committee nextSources() {
     Committee applied = running.validator().admission().committee();
     var log = new ConfigurationLog(records);
-    return log.get(log.lastNumber())
-        .map(ProvenConfiguration::configuration)
-        .filter(newest -> newest.number() > applied.configuration().number())
-        .map(newest -> new Committee(domain, newest, host.shard()))
+    int oldest = applied.configuration().number();
+    int newest = Math.max(oldest, log.lastNumber());
+    int number = newest - Math.floorMod(failedRepairs++, newest - oldest + 1);
+    return log.get(number)
+        .map(proven -> new Committee(domain, proven.configuration(), host.shard()))
         .orElse(applied);
   }
 

@@ -1,5 +1,6 @@
 package meridian.federation.replica;
 
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +25,7 @@ public final class MemoryBudget {
   private static final long REPLY_BYTES_MAX = 16L * 1024 * 1024;
 
   private final Map<ShardId, SubmissionPool> pools = new TreeMap<>();
+  private final Map<ShardId, ReceiptInbox> inboxes = new TreeMap<>();
   private final BlockBudget blocks = new BlockBudget();
   private final ArchiveBudget archives = new ArchiveBudget();
   private final PieceBudget receivedPieces = new PieceBudget();
@@ -40,12 +42,21 @@ public final class MemoryBudget {
     pools.put(shard, pool);
   }
 
+  void register(ShardId shard, ReceiptInbox inbox) {
+    inboxes.put(shard, inbox);
+  }
+
+  Collection<ReceiptInbox> inboxes() {
+    return inboxes.values();
+  }
+
   /// Forgets a replica that has stopped, which would otherwise hold up the others.
   void release(ShardId shard) {
     Optional.ofNullable(pools.get(shard)).ifPresent(SubmissionPool::clear);
     servedPieces.release(shard);
     blocks.release(shard);
     provingShards.remove(shard);
+    inboxes.remove(shard);
     unflushed.set(shard, 0);
     receipts.values().forEach(usage -> usage.set(shard, 0));
   }

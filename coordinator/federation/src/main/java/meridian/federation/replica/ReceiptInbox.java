@@ -1,7 +1,9 @@
 package meridian.federation.replica;
 
+import java.util.Comparator;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.federation.agreement.ShardUsage;
@@ -70,8 +72,18 @@ final class ReceiptInbox {
     }
     // The youngest go first, so that the oldest transaction completes its set.
     while (exceeds(member, MEMBER_BYTES_MAX)) {
-      drop(gatheredOf(txn).lastKey());
+      ReceiptInbox holder = largestWithSeveralSets(txn).orElse(this);
+      holder.drop(holder.gatheredOf(txn).lastKey());
     }
+  }
+
+  /// A shard that waits for an unavailable one must not keep the member's budget from the others.
+  private Optional<ReceiptInbox> largestWithSeveralSets(TxnId txn) {
+    int member = MemberIds.memberOf(txn);
+    return budget.inboxes().stream()
+        .filter(
+            inbox -> inbox.exceeds(member, MEMBER_BYTES_MAX) && inbox.gatheredOf(txn).size() > 1)
+        .max(Comparator.comparingLong(inbox -> inbox.bytesByMember.getOrDefault(member, 0L)));
   }
 
   private boolean exceeds(int member, long limit) {
@@ -86,7 +98,7 @@ final class ReceiptInbox {
   void decideIfPossible(TxnId txn, Now now) {
     Tables.Prepared prepared = validator.state().prepared().get(txn);
     Gathered known = gatheredOf(txn).get(txn);
-    if (prepared != null && known != null) {
+    if (prepared != null && known != null && pool.hasRoomForProof(MemberIds.memberOf(txn))) {
       Decisions.decisive(prepared.part(), known.receipts.values())
           .ifPresent(
               decide -> {

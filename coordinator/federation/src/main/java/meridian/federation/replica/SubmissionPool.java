@@ -118,6 +118,10 @@ final class SubmissionPool {
     }
   }
 
+  boolean hasRoomForProof(int member) {
+    return queue(proofs, member).hasRoom(0);
+  }
+
   /// Queues what this replica has assembled from relayed proofs. What does not fit is relayed again
   /// later.
   void addProof(int member, Submission submission, Now now) {

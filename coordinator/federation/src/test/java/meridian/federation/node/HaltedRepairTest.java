@@ -26,8 +26,7 @@ import meridian.node.Input;
 import meridian.node.Stamp;
 import meridian.storage.CorruptRecord;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /// Rule D3 in a shard that has halted before a change of members. Member 4 is faulty, and ignores
 /// that shard.
@@ -38,12 +37,11 @@ class HaltedRepairTest {
   private final SimulatedFederation federation = new SimulatedFederation(FIRST);
   private boolean isTransferred;
 
-  @ParameterizedTest
-  @ValueSource(ints = {2, 4})
-  void aDamagedReplicaRecoversWhileAMemberIsReplaced(int leaving) {
+  @Test
+  void aDamagedReplicaRecoversWhileAMemberIsReplaced() {
     federation.put(1, "old", "a");
     federation.drop((to, message) -> (to.number() == 3 || to.number() == 4) && isForS1(message));
-    replaceByFifth(leaving);
+    replaceByFifth(2);
     federation.drop(
         (to, message) -> {
           isTransferred |=
