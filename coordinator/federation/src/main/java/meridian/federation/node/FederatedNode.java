@@ -262,9 +262,8 @@ public final class FederatedNode implements Node {
   public List<Configuration> peerConfigurations() {
     SortedMap<Integer, Configuration> inUse = new TreeMap<>();
     replicas.values().stream()
-        .filter(replica -> !replica.needsState())
-        .map(replica -> replica.agreement().committee().configuration())
-        .forEach(applied -> inUse.put(applied.number(), applied));
+        .flatMap(replica -> replica.peerConfiguration().stream())
+        .forEach(needed -> inUse.put(needed.number(), needed));
     inUse.putIfAbsent(sync.contacts().number(), sync.contacts());
     return List.copyOf(inUse.values());
   }

@@ -62,7 +62,7 @@ public final class FederatedReplica {
   private boolean isNew;
 
   private Optional<Recovery> recovery = Optional.empty();
-  private int failedRepairs;
+  private int transferAttempts;
 
   /// The configuration whose replicas are to supply the state, until they have done so.
   private Optional<Configuration> transferFrom = Optional.empty();
@@ -173,10 +173,8 @@ public final class FederatedReplica {
   }
 
   private void recover(Now now) {
-    if (recovery.isEmpty()) {
-      recovery =
-          transferFrom.map(
-              configuration -> transfer(new Committee(domain, configuration, host.shard()), now));
+    if (recovery.isEmpty() && transferFrom.isPresent()) {
+      recovery = Optional.of(transfer(nextSources(), now));
     }
     if (recovery.isEmpty()) {
       return;
@@ -188,6 +186,7 @@ public final class FederatedReplica {
     } else if (progress != Recovery.Progress.RUNNING) {
       if (progress == Recovery.Progress.FINISHED && current instanceof StateTransfer) {
         transferFrom = Optional.empty();
+        transferAttempts = 0;
       }
       budget.receivedPieces().release(host.shard());
       recovery = Optional.empty();
@@ -195,17 +194,16 @@ public final class FederatedReplica {
     }
   }
 
-  /// Tries the configurations in turn, from the newest back to the applied one. Earlier peers may
-  /// have left, but a halted shard has not reached its later ones.
+  /// Tries the configurations in turn, from the newest back to that of this replica's last state.
+  /// Earlier peers may have left, but a halted shard has not reached its later ones. Keys before
+  /// that state may have leaked.
   private Committee nextSources() {
-    Committee applied = running.validator().admission().committee();
-    var log = new ConfigurationLog(records);
-    int oldest = applied.configuration().number();
-    int newest = Math.max(oldest, log.lastNumber());
-    int number = newest - Math.floorMod(failedRepairs++, newest - oldest + 1);
-    return log.get(number)
-        .map(proven -> new Committee(domain, proven.configuration(), host.shard()))
-        .orElse(applied);
+    Configuration applied = running.validator().admission().committee().configuration();
+    Configuration known = transferFrom.orElse(applied);
+    int newest = Math.max(known.number(), new ConfigurationLog(records).lastNumber());
+    int oldest = Math.max(applied.number(), manifests.latestConfiguration().orElse(known).number());
+    int number = newest - Math.floorMod(transferAttempts++, Math.max(0, newest - oldest) + 1);
+    return new Committee(domain, configuration(number).orElse(known), host.shard());
   }
 
   private Recovery transfer(Committee committee, Now now) {
@@ -216,12 +214,14 @@ public final class FederatedReplica {
     return new StateTransfer(committee, since, host.self(), reader, records, host, now);
   }
 
+  private Optional<Configuration> configuration(int number) {
+    return number == 0
+        ? Optional.of(first)
+        : new ConfigurationLog(records).get(number).map(ProvenConfiguration::configuration);
+  }
+
   private boolean isVoterIn(int number) {
-    Optional<Configuration> configuration =
-        number == 0
-            ? Optional.of(first)
-            : new ConfigurationLog(records).get(number).map(ProvenConfiguration::configuration);
-    return configuration
+    return configuration(number)
         .filter(found -> found.hasVoter(host.self(), host.signer().publicKey()))
         .isPresent();
   }
@@ -233,6 +233,14 @@ public final class FederatedReplica {
   public void transferState(Configuration current) {
     isNew = false;
     transferFrom = Optional.of(current);
+  }
+
+  /// The configuration whose servers this replica must reach, unless it waits to be admitted.
+  public Optional<Configuration> peerConfiguration() {
+    if (recovery.isPresent() && recovery.get() instanceof StateTransfer transfer) {
+      return Optional.of(transfer.sources());
+    }
+    return needsState() ? Optional.empty() : Optional.of(agreement().committee().configuration());
   }
 
   /// Whether the replica waits for a state transfer, or is in one.

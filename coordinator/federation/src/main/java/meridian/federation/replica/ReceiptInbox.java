@@ -98,12 +98,13 @@ final class ReceiptInbox {
   void decideIfPossible(TxnId txn, Now now) {
     Tables.Prepared prepared = validator.state().prepared().get(txn);
     Gathered known = gatheredOf(txn).get(txn);
-    if (prepared != null && known != null && pool.hasRoomForProof(MemberIds.memberOf(txn))) {
+    if (prepared != null && known != null) {
       Decisions.decisive(prepared.part(), known.receipts.values())
           .ifPresent(
               decide -> {
-                pool.addProof(MemberIds.memberOf(txn), decide, now);
-                drop(txn);
+                if (pool.addProof(MemberIds.memberOf(txn), decide, now)) {
+                  drop(txn);
+                }
               });
     }
   }

@@ -118,22 +118,25 @@ final class SubmissionPool {
     }
   }
 
-  boolean hasRoomForProof(int member) {
-    return queue(proofs, member).hasRoom(0);
-  }
-
   /// Queues what this replica has assembled from relayed proofs. What does not fit is relayed again
   /// later.
-  void addProof(int member, Submission submission, Now now) {
+  ///
+  /// @return false if there is no room
+  boolean addProof(int member, Submission submission, Now now) {
     SubmissionQueue queue = queue(proofs, member);
-    if (queue.hasRoom(0)
-        && queue.get(submission.id()).isEmpty()
-        && validator.admission().admits(submission)) {
-      long bytes = Encoder.encode(submission::write).length;
-      if (budget.allowsProofs(member, queue.heapBytes() + SubmissionQueue.EXPANSION_MAX * bytes)) {
-        add(submission, bytes, queue, now);
-      }
+    if (queue.get(submission.id()).isPresent()) {
+      return true;
     }
+    if (!queue.hasRoom(0)) {
+      return false;
+    }
+    long bytes = Encoder.encode(submission::write).length;
+    boolean fits =
+        budget.allowsProofs(member, queue.heapBytes() + SubmissionQueue.EXPANSION_MAX * bytes);
+    if (fits && validator.admission().admits(submission)) {
+      add(submission, bytes, queue, now);
+    }
+    return fits;
   }
 
   void add(Submission submission, long bytes, SubmissionQueue queue, Now now) {

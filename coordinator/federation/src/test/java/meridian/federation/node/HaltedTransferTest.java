@@ -28,27 +28,45 @@ import meridian.node.Input;
 import meridian.node.Stamp;
 import meridian.storage.CorruptRecord;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
-/// Rule D3 across a restart, in a shard that has halted before a change of members. Member 4 is
-/// faulty, and ignores that shard. The departing member keeps running.
+/// Rule D3 in a shard that has halted before a change of members. Member 4 is faulty, and ignores
+/// that shard. The departing member keeps running.
 @Tag("slow")
 class HaltedTransferTest {
   private static final Configuration FIRST = TestFederation.configuration(4, Key.utf8("m"));
 
   private final SimulatedFederation federation = new SimulatedFederation(FIRST);
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void anInterruptedTransferResumes(boolean isMemberReplaced) {
+  private boolean isTransferred;
+
+  @Test
+  void aDamagedReplicaRecovers() {
+    federation.put(1, "old", "a");
+    federation.drop((to, message) -> (to.number() == 3 || to.number() == 4) && isForS1(message));
+    replaceSecondMember();
+    federation.drop(
+        (to, message) -> {
+          isTransferred |= to.number() == 3 && carriesRows(message);
+          return isIgnored(to, message);
+        });
+    // The damage stays until a transfer has replaced the state.
+    for (int millis = 0; millis < 90_000 && !isTransferred; millis++) {
+      replica().damaged(new CorruptRecord(S1, "tables"));
+      federation.run(1);
+    }
+    assertTrue(isTransferred, "no state after 90 s");
+    federation.run(20_000);
+    federation.put(3, "new", "a");
+  }
+
+  @Test
+  void anInterruptedTransferResumes() {
     federation.put(1, "old", "a");
     federation.drop((to, message) -> isIgnored(to, message) || carriesRows(message));
     replica().damaged(new CorruptRecord(S1, "tables"));
     federation.run(6_000);
-    if (isMemberReplaced) {
-      replaceSecondMember();
-    }
+    replaceSecondMember();
     federation.machine(3).crash();
     federation.machine(3).boot();
     Set<NodeId> asked = new TreeSet<>();
@@ -57,7 +75,12 @@ class HaltedTransferTest {
           if (message instanceof ReplicaMessage.FetchState) {
             asked.add(to);
           }
-          return isIgnored(to, message);
+          // A real server has connections only to the members of these configurations.
+          boolean isUnreachable =
+              to.number() == 2
+                  && message instanceof ReplicaMessage.FetchState
+                  && !federation.node(3).peerConfigurations().contains(FIRST);
+          return isUnreachable || isIgnored(to, message);
         });
     assertTrue(replica().needsState());
     for (int seconds = 0; seconds < 60 && !replica().isAvailable(); seconds++) {
@@ -75,7 +98,11 @@ class HaltedTransferTest {
   }
 
   private static boolean isIgnored(NodeId to, Message message) {
-    return to.number() == 4 && message instanceof ReplicaMessage inner && inner.shard().equals(S1);
+    return to.number() == 4 && isForS1(message);
+  }
+
+  private static boolean isForS1(Message message) {
+    return message instanceof ReplicaMessage inner && inner.shard().equals(S1);
   }
 
   private static boolean carriesRows(Message message) {

@@ -135,11 +135,13 @@ class ReceiptInboxTest {
   }
 
   @Test
-  void shardsWithOneSetEachLeaveRoomForAnother() {
-    for (int shard = 9; shard < 25; shard++) {
-      new Shard(shard).receiveIncompleteSet();
+  void noShardLosesItsOnlySetToAnother() {
+    List<Shard> shards = IntStream.range(9, 25).mapToObj(Shard::new).toList();
+    List<TxnId> held = shards.stream().map(Shard::receiveIncompleteSet).toList();
+    one.receiveIncompleteSet();
+    for (int i = 0; i < shards.size(); i++) {
+      assertTrue(shards.get(i).dropIfHeld(held.get(i)));
     }
-    assertTrue(one.dropIfHeld(one.receiveIncompleteSet()), "the only set of a shard was dropped");
   }
 
   @Test
