@@ -262,8 +262,9 @@ public final class FederatedNode implements Node {
   public List<Configuration> peerConfigurations() {
     SortedMap<Integer, Configuration> inUse = new TreeMap<>();
     replicas.values().stream()
-        .flatMap(replica -> replica.peerConfiguration().stream())
-        .forEach(needed -> inUse.put(needed.number(), needed));
+        .filter(replica -> !replica.needsState())
+        .map(replica -> replica.agreement().committee().configuration())
+        .forEach(applied -> inUse.put(applied.number(), applied));
     inUse.putIfAbsent(sync.contacts().number(), sync.contacts());
     return List.copyOf(inUse.values());
   }

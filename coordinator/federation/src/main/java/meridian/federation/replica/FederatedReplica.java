@@ -62,7 +62,9 @@ public final class FederatedReplica {
   private boolean isNew;
 
   private Optional<Recovery> recovery = Optional.empty();
-  private int transferAttempts;
+
+  /// Whose replicas the current recovery asks.
+  private Configuration sources;
 
   /// The configuration whose replicas are to supply the state, until they have done so.
   private Optional<Configuration> transferFrom = Optional.empty();
@@ -80,6 +82,7 @@ public final class FederatedReplica {
       Listener listener) {
     this.domain = domain;
     this.first = first;
+    this.sources = first;
     this.records = records;
     this.reader = reader;
     this.budget = budget;
@@ -174,19 +177,19 @@ public final class FederatedReplica {
 
   private void recover(Now now) {
     if (recovery.isEmpty() && transferFrom.isPresent()) {
-      recovery = Optional.of(transfer(nextSources(), now));
+      recovery = Optional.of(transfer(chooseSources(), now));
     }
     if (recovery.isEmpty()) {
       return;
     }
     Recovery current = recovery.get();
-    Recovery.Progress progress = current.advance(now);
+    Recovery.Progress progress = hasSourceLeft() ? Recovery.Progress.STALLED : current.advance(now);
     if (progress == Recovery.Progress.STALLED && current instanceof Repair) {
-      recovery = Optional.of(transfer(nextSources(), now));
+      recovery = Optional.of(transfer(chooseSources(), now));
     } else if (progress != Recovery.Progress.RUNNING) {
       if (progress == Recovery.Progress.FINISHED && current instanceof StateTransfer) {
         transferFrom = Optional.empty();
-        transferAttempts = 0;
+        isNew = false;
       }
       budget.receivedPieces().release(host.shard());
       recovery = Optional.empty();
@@ -194,16 +197,23 @@ public final class FederatedReplica {
     }
   }
 
-  /// Tries the configurations in turn, from the newest back to that of this replica's last state.
-  /// Earlier peers may have left, but a halted shard has not reached its later ones. Keys before
-  /// that state may have leaked.
-  private Committee nextSources() {
-    Configuration applied = running.validator().admission().committee().configuration();
-    Configuration known = transferFrom.orElse(applied);
-    int newest = Math.max(known.number(), new ConfigurationLog(records).lastNumber());
-    int oldest = Math.max(applied.number(), manifests.latestConfiguration().orElse(known).number());
-    int number = newest - Math.floorMod(transferAttempts++, Math.max(0, newest - oldest) + 1);
-    return new Committee(domain, configuration(number).orElse(known), host.shard());
+  /// Only the newest members are trusted for state. A departed one and f faulty ones could
+  /// otherwise confirm false values (rule D3).
+  private Committee chooseSources() {
+    sources =
+        newest(transferFrom.orElse(running.validator().admission().committee().configuration()));
+    return new Committee(domain, sources, host.shard());
+  }
+
+  private Configuration newest(Configuration known) {
+    int last = new ConfigurationLog(records).lastNumber();
+    return last > known.number() ? configuration(last).orElseThrow() : known;
+  }
+
+  /// Key changes do not count, since a faulty member could restart every long transfer with them.
+  private boolean hasSourceLeft() {
+    Configuration newest = newest(sources);
+    return sources.members().stream().anyMatch(member -> newest.member(member.number()).isEmpty());
   }
 
   private Recovery transfer(Committee committee, Now now) {
@@ -235,14 +245,6 @@ public final class FederatedReplica {
     transferFrom = Optional.of(current);
   }
 
-  /// The configuration whose servers this replica must reach, unless it waits to be admitted.
-  public Optional<Configuration> peerConfiguration() {
-    if (recovery.isPresent() && recovery.get() instanceof StateTransfer transfer) {
-      return Optional.of(transfer.sources());
-    }
-    return needsState() ? Optional.empty() : Optional.of(agreement().committee().configuration());
-  }
-
   /// Whether the replica waits for a state transfer, or is in one.
   public boolean needsState() {
     return isNew || transferFrom.isPresent();
@@ -262,10 +264,7 @@ public final class FederatedReplica {
   /// Reports damage that a reader of the state has met.
   public void damaged(CorruptRecord damage) {
     if (!isRecovering()) {
-      recovery =
-          Optional.of(
-              new Repair(
-                  damage, running.validator().admission().committee(), host.self(), reader, host));
+      recovery = Optional.of(new Repair(damage, chooseSources(), host.self(), reader, host));
     }
   }
 

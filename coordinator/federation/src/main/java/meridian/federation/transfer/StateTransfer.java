@@ -9,7 +9,6 @@ import meridian.chain.Encoder;
 import meridian.federation.agreement.AgreementMessage.Status;
 import meridian.federation.entry.Request;
 import meridian.federation.membership.Committee;
-import meridian.federation.membership.Configuration;
 import meridian.federation.validate.ChainIndex;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
@@ -72,11 +71,6 @@ public final class StateTransfer implements Recovery {
     this.issued = Timestamp.ofMicros(now.wallMicros());
     this.next = Optional.of(new Query.ManifestBytes(issued, 0));
     retain(now);
-  }
-
-  /// The configuration whose replicas supply the state.
-  public Configuration sources() {
-    return committee.configuration();
   }
 
   /// Handles a peer's status, and returns the reply to it, if one is due.

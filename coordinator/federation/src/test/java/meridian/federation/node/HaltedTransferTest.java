@@ -1,5 +1,6 @@
 package meridian.federation.node;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static meridian.federation.membership.TestFederation.member;
 import static meridian.federation.membership.TestFederation.memberSigner;
 import static meridian.federation.membership.TestFederation.signer;
@@ -7,94 +8,179 @@ import static meridian.federation.validate.TestParts.S1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import meridian.chain.Encoder;
+import meridian.chain.Hash;
 import meridian.federation.entry.Approval;
+import meridian.federation.entry.Rekey;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.SignatureScheme;
 import meridian.federation.membership.TestFederation;
 import meridian.federation.replica.FederatedReplica;
 import meridian.federation.replica.ReplicaMessage;
+import meridian.federation.transfer.PieceReply;
 import meridian.federation.transfer.Query;
 import meridian.model.Key;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Value;
+import meridian.node.Envelope;
 import meridian.node.Input;
 import meridian.node.Stamp;
 import meridian.storage.CorruptRecord;
+import meridian.testbed.FederatedDisk;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Rule D3 in a shard that has halted before a change of members. Member 4 is faulty, and ignores
-/// that shard. The departing member keeps running.
+/// Rule D3 across a change of members. Member 4 is faulty, and may halt a shard by ignoring it. The
+/// departing member keeps running.
 @Tag("slow")
 class HaltedTransferTest {
   private static final Configuration FIRST = TestFederation.configuration(4, Key.utf8("m"));
 
   private final SimulatedFederation federation = new SimulatedFederation(FIRST);
 
-  private boolean isTransferred;
-
+  /// Until then three of the four members are faulty or without state, and only the departed member
+  /// could confirm the state.
   @Test
-  void aDamagedReplicaRecovers() {
-    federation.put(1, "old", "a");
-    federation.drop((to, message) -> (to.number() == 3 || to.number() == 4) && isForS1(message));
-    replaceSecondMember();
-    federation.drop(
-        (to, message) -> {
-          isTransferred |= to.number() == 3 && carriesRows(message);
-          return isIgnored(to, message);
-        });
-    // The damage stays until a transfer has replaced the state.
-    for (int millis = 0; millis < 90_000 && !isTransferred; millis++) {
-      replica().damaged(new CorruptRecord(S1, "tables"));
-      federation.run(1);
-    }
-    assertTrue(isTransferred, "no state after 90 s");
-    federation.run(20_000);
-    federation.put(3, "new", "a");
-  }
-
-  @Test
-  void anInterruptedTransferResumes() {
+  void anInterruptedTransferResumesWhenASecondMemberAnswers() {
     federation.put(1, "old", "a");
     federation.drop((to, message) -> isIgnored(to, message) || carriesRows(message));
-    replica().damaged(new CorruptRecord(S1, "tables"));
+    replica(3).damaged(new CorruptRecord(S1, "tables"));
     federation.run(6_000);
     replaceSecondMember();
     federation.machine(3).crash();
     federation.machine(3).boot();
-    Set<NodeId> asked = new TreeSet<>();
-    federation.drop(
-        (to, message) -> {
-          if (message instanceof ReplicaMessage.FetchState) {
-            asked.add(to);
-          }
-          // A real server has connections only to the members of these configurations.
-          boolean isUnreachable =
-              to.number() == 2
-                  && message instanceof ReplicaMessage.FetchState
-                  && !federation.node(3).peerConfigurations().contains(FIRST);
-          return isUnreachable || isIgnored(to, message);
-        });
-    assertTrue(replica().needsState());
-    for (int seconds = 0; seconds < 60 && !replica().isAvailable(); seconds++) {
-      federation.run(1_000);
-    }
-    assertTrue(federation.node(2).replica(S1).orElseThrow().isAvailable());
-    assertTrue(replica().isAvailable(), "no state after 60 s from " + asked);
+    federation.drop(HaltedTransferTest::isIgnored);
+    federation.run(25_000);
+    assertTrue(replica(3).needsState());
+    federation.drop((_, _) -> false);
+    awaitState(3, 60);
     federation.run(20_000);
     assertEquals(List.of("old"), federation.get(3, "a"));
     federation.put(3, "new", "a");
   }
 
-  private FederatedReplica replica() {
-    return federation.node(3).replica(S1).orElseThrow();
+  @Test
+  void aDepartingServerWithANewKeyRecovers() {
+    federation.put(1, "old", "a");
+    replaceDisk(2);
+    federation.run(3_000);
+    assertTrue(replica(2).isAvailable());
+    federation.drop((to, message) -> (to.number() == 2 || to.number() == 4) && isForS1(message));
+    replaceSecondMember();
+    restartWithDamagedTables(2);
+    federation.drop(HaltedTransferTest::isIgnored);
+    awaitState(2, 40);
+  }
+
+  /// Servers 1 and 5 could supply the state at once. Server 4 confirms each piece just in time.
+  @Test
+  void aTransferRestartsWhenOneOfItsSourcesDeparts() {
+    federation.put(1, "old", "a");
+    federation.machine(3).crash();
+    replaceSecondMember();
+    federation.run(5_000);
+    assertTrue(replica(5).isAvailable());
+    long start = federation.world().nowMicros();
+    Map<Query, Long> dueMicros = new HashMap<>();
+    dropPieces(
+        (from, reply) -> {
+          long now = federation.world().nowMicros();
+          return from.number() == 4
+              && now < dueMicros.computeIfAbsent(reply.query(), _ -> 2 * now - start + 15_000_000);
+        });
+    restartWithDamagedTables(3);
+    awaitState(3, 70);
+  }
+
+  /// Server 2 lies only after the shard has left its configuration.
+  @Test
+  void aRetiredMemberCannotConfirmFalseState() {
+    federation.put(1, "old", "a");
+    federation.drop((to, message) -> to.number() == 3 && isForS1(message));
+    replaceSecondMember();
+    federation.run(5_000);
+    assertTrue(replica(5).isAvailable());
+    dropPieces(
+        (_, reply) -> {
+          reply.body().ifPresent(body -> forge(reply.query(), body));
+          return true;
+        });
+    restartWithDamagedTables(3);
+    federation.run(23_000);
+    federation.drop((_, _) -> false);
+    awaitState(3, 60);
+    assertEquals(List.of("old"), federation.get(3, "a"));
+  }
+
+  private void forge(Query query, Value body) {
+    byte[] bytes =
+        new String(body.unsafeBytes(), ISO_8859_1).replace("old", "bad").getBytes(ISO_8859_1);
+    var reply = new PieceReply(query, Hash.of(bytes), Optional.of(Value.wrap(bytes)));
+    deliver(2, 3, new ReplicaMessage.StateReply(S1, reply));
+    deliver(4, 3, new ReplicaMessage.StateReply(S1, reply));
+  }
+
+  /// Selects the lost replies by their sender and content.
+  private void dropPieces(BiPredicate<NodeId, PieceReply> isLost) {
+    federation
+        .world()
+        .network()
+        .tamper(
+            (from, _, message) ->
+                message instanceof Envelope envelope
+                        && Envelopes.open(envelope) instanceof ReplicaMessage.StateReply state
+                        && isLost.test(from, state.reply())
+                    ? List.of()
+                    : List.of(0L));
+  }
+
+  private void awaitState(int server, int secondsMax) {
+    for (int seconds = 0; seconds < secondsMax && !replica(server).isAvailable(); seconds++) {
+      federation.run(1_000);
+    }
+    assertTrue(replica(server).isAvailable(), "unavailable after " + secondsMax + " s");
+  }
+
+  private void restartWithDamagedTables(int server) {
+    if (federation.machine(server).isUp()) {
+      federation.machine(server).crash();
+    }
+    var disk = (FederatedDisk) federation.machine(server).disk().stores();
+    assertTrue(disk.state().corruptTables(S1, new SplittableRandom(1)));
+    federation.machine(server).boot();
+  }
+
+  private void replaceDisk(int server) {
+    var key = signer(10 + server);
+    federation.replaceDisk(server, key);
+    var domain = TestFederation.domain(FIRST);
+    var rekey = Rekey.sign(domain, new NodeId(server), key, federation.now(), memberSigner(server));
+    submit(List.of(Value.wrap(Encoder.encode(rekey::write))));
+  }
+
+  private void submit(List<Value> changes) {
+    NodeId leader =
+        federation.node(1).replica(ShardId.DIRECTORY).orElseThrow().agreement().leader();
+    deliver(4, (int) leader.number(), new ReplicaMessage.Submit(ShardId.DIRECTORY, true, changes));
+  }
+
+  private void deliver(int from, int to, Message message) {
+    federation
+        .machine(to)
+        .arrive(new Input.Deliver(new NodeId(from), Stamp.NONE, Envelopes.wrap(message)));
+  }
+
+  private FederatedReplica replica(int server) {
+    return federation.node(server).replica(S1).orElseThrow();
   }
 
   private static boolean isIgnored(NodeId to, Message message) {
@@ -114,14 +200,9 @@ class HaltedTransferTest {
     federation.add(
         new ServerIdentity(FIRST, SignatureScheme.SIMULATED, member(5), new NodeId(5), signer(5)));
     Configuration next = FIRST.successor(List.of(member(1), member(3), member(4), member(5)));
-    List<Value> approvals =
-        IntStream.rangeClosed(1, 3).mapToObj(member -> approval(next, member)).toList();
-    var submit = new ReplicaMessage.Submit(ShardId.DIRECTORY, true, approvals);
-    federation
-        .machine(1)
-        .arrive(new Input.Deliver(new NodeId(2), Stamp.NONE, Envelopes.wrap(submit)));
+    submit(IntStream.rangeClosed(1, 3).mapToObj(member -> approval(next, member)).toList());
     federation.run(1_000);
-    assertEquals(next, federation.node(3).configuration());
+    assertTrue(federation.node(1).configuration().memberOf(new NodeId(5)).isPresent());
   }
 
   private Value approval(Configuration next, int member) {
