@@ -68,6 +68,13 @@ public record FederatedView(
               + node.configuration().number()
               + " lacks this server's key: it was removed, or waits for approvals, for a key change (one per member in 10 minutes), or for peers whose current keys are in its cluster file");
     }
+    int proven = node.configurations().lastNumber();
+    if (node.replicas().stream().anyMatch(one -> one.knownConfiguration().number() > proven)) {
+      return Optional.of(
+          "the proof of configuration "
+              + (proven + 1)
+              + " is missing: check the connections to the other members");
+    }
     return node.replicas().stream()
         .flatMap(one -> trouble(one, now).map(why -> one.state().shard() + " " + why).stream())
         .findFirst();

@@ -34,6 +34,11 @@ final class ConfigurationSync {
 
   private final Configuration seed;
   private Configuration latest;
+
+  /// Ahead of `latest` if a state transfer has skipped configurations whose proofs are still
+  /// missing.
+  private Configuration newest;
+
   private long stepAtMicros;
   private long fetchAtMicros;
 
@@ -42,6 +47,7 @@ final class ConfigurationSync {
     this.seed = seed;
     this.log = log;
     this.latest = identity.first();
+    this.newest = latest;
     readLog();
   }
 
@@ -55,7 +61,7 @@ final class ConfigurationSync {
 
   /// Whose servers to ask. Those of the configurations before this server's key may be gone.
   Configuration contacts() {
-    return isAdmitted() ? latest : seed;
+    return isAdmitted() ? newest : seed;
   }
 
   void receive(NodeId from, ConfigurationMessage message) {
@@ -84,6 +90,7 @@ final class ConfigurationSync {
     if (now.monotonicMicros() >= stepAtMicros) {
       stepAtMicros = now.monotonicMicros() + STEP_MICROS;
       readLog();
+      replicas.forEach(replica -> learn(replica.knownConfiguration()));
       fetch(now, out);
       serve(out);
       replicas.forEach(replica -> update(replica, now, out));
@@ -96,6 +103,14 @@ final class ConfigurationSync {
       latest = log.get(last).orElseThrow().configuration();
       offers.clear();
       fetchAtMicros = 0;
+      learn(latest);
+    }
+  }
+
+  private void learn(Configuration configuration) {
+    if (configuration.number() > newest.number()) {
+      newest = configuration;
+      offers.clear();
     }
   }
 
@@ -124,7 +139,7 @@ final class ConfigurationSync {
   private void update(FederatedReplica replica, Now now, Effects out) {
     int applied = replica.agreement().committee().configuration().number();
     if (replica.needsState() && isAdmitted()) {
-      replica.transferState(latest);
+      replica.transferState(newest);
     } else if (applied < latest.number()) {
       log.get(applied + 1).ifPresent(next -> replica.submit(next, now, out));
     }

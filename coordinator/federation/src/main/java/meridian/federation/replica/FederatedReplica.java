@@ -14,6 +14,7 @@ import meridian.federation.entry.ProvenConfiguration;
 import meridian.federation.entry.Request;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Member;
 import meridian.federation.membership.SigningDomain;
 import meridian.federation.transfer.Manifest;
 import meridian.federation.transfer.ManifestStore;
@@ -183,7 +184,8 @@ public final class FederatedReplica {
       return;
     }
     Recovery current = recovery.get();
-    Recovery.Progress progress = hasSourceLeft() ? Recovery.Progress.STALLED : current.advance(now);
+    Recovery.Progress progress =
+        haveMembersChanged() ? Recovery.Progress.STALLED : current.advance(now);
     if (progress == Recovery.Progress.STALLED && current instanceof Repair) {
       recovery = Optional.of(transfer(chooseSources(), now));
     } else if (progress != Recovery.Progress.RUNNING) {
@@ -200,8 +202,7 @@ public final class FederatedReplica {
   /// Only the newest members are trusted for state. A departed one and f faulty ones could
   /// otherwise confirm false values (rule D3).
   private Committee chooseSources() {
-    sources =
-        newest(transferFrom.orElse(running.validator().admission().committee().configuration()));
+    sources = newest(knownConfiguration());
     return new Committee(domain, sources, host.shard());
   }
 
@@ -210,14 +211,21 @@ public final class FederatedReplica {
     return last > known.number() ? configuration(last).orElseThrow() : known;
   }
 
-  /// Key changes do not count, since a faulty member could restart every long transfer with them.
-  private boolean hasSourceLeft() {
-    Configuration newest = newest(sources);
-    return sources.members().stream().anyMatch(member -> newest.member(member.number()).isEmpty());
+  /// A departure ends the trust in a source, and an addition may raise f. Key changes do not count,
+  /// since a faulty member could restart every long transfer with them.
+  private boolean haveMembersChanged() {
+    return !memberNumbers(newest(sources)).equals(memberNumbers(sources));
+  }
+
+  private static List<Integer> memberNumbers(Configuration configuration) {
+    return configuration.members().stream().map(Member::number).sorted().toList();
   }
 
   private Recovery transfer(Committee committee, Now now) {
     int since = committee.configuration().number();
+    while (since > 0 && !isVoterIn(since)) {
+      since--; // A departing server is needed until its shard has switched.
+    }
     while (since > 0 && isVoterIn(since - 1)) {
       since--;
     }
@@ -243,6 +251,11 @@ public final class FederatedReplica {
   public void transferState(Configuration current) {
     isNew = false;
     transferFrom = Optional.of(current);
+  }
+
+  /// A state transfer can take this beyond the server's [ConfigurationLog].
+  public Configuration knownConfiguration() {
+    return transferFrom.orElse(running.validator().admission().committee().configuration());
   }
 
   /// Whether the replica waits for a state transfer, or is in one.

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 class HaltedTransferTest {
   private static final Configuration FIRST = TestFederation.configuration(4, Key.utf8("m"));
 
-  private final SimulatedFederation federation = new SimulatedFederation(FIRST);
+  private SimulatedFederation federation = new SimulatedFederation(FIRST);
 
   /// Until then three of the four members are faulty or without state, and only the departed member
   /// could confirm the state.
@@ -121,6 +121,102 @@ class HaltedTransferTest {
     assertEquals(List.of("old"), federation.get(3, "a"));
   }
 
+  /// Server 3 reaches the new configuration by transfers, so its log lacks it. Server 2 lies only
+  /// after all replicas vote in that configuration.
+  @Test
+  void aRetiredMemberIsNoSourceAfterATransferSkippedItsDeparture() {
+    skipDepartureByTransfers();
+    dropFrom(
+        (from, message) -> {
+          if (message instanceof ReplicaMessage.StateReply(_, PieceReply reply)) {
+            reply.body().ifPresent(body -> forge(reply.query(), body));
+            return true;
+          }
+          return isWithheldOffer(from, message);
+        });
+    restartWithDamagedTables(3);
+    federation.run(5_000);
+    federation.drop((_, _) -> false);
+    awaitState(3, 60);
+    assertEquals(List.of("old"), federation.get(3, "a"));
+  }
+
+  @Test
+  void aServerLearnsTheConfigurationThatItsTransfersSkipped() {
+    skipDepartureByTransfers();
+    federation.machine(2).crash();
+    federation.run(5_000);
+    assertEquals(1, federation.node(3).configuration().number());
+  }
+
+  /// Seven members tolerate two faulty ones. Both lie only after the seventh has its state.
+  @Test
+  void aTransferNeedsMoreConfirmationsOnceTheFederationHasGrown() {
+    Configuration six = TestFederation.configuration(6, Key.utf8("m"));
+    federation = new SimulatedFederation(six);
+    federation.put(1, "old", "a");
+    federation.drop((to, message) -> to.number() == 3 && carriesRows(message));
+    restartWithDamagedTables(3);
+    federation.run(1_000);
+    federation.add(
+        new ServerIdentity(six, SignatureScheme.SIMULATED, member(7), new NodeId(7), signer(7)));
+    Configuration seven =
+        six.successor(IntStream.rangeClosed(1, 7).mapToObj(TestFederation::member).toList());
+    submit(IntStream.rangeClosed(1, 4).mapToObj(member -> approval(seven, member)).toList());
+    awaitState(7, 12);
+    assertEquals(2, federation.node(3).configuration().faultsMax());
+    dropPieces(
+        (_, reply) -> {
+          reply.body().ifPresent(body -> forge(reply.query(), body));
+          return true;
+        });
+    federation.run(3_000);
+    federation.drop((_, _) -> false);
+    awaitState(3, 60);
+    assertEquals(List.of("old"), federation.get(3, "a"));
+  }
+
+  /// Servers 1 and 3 are among the newest members, and have the state.
+  @Test
+  void aDepartingServerRecoversAfterAnotherMemberChangesItsKey() {
+    federation.put(1, "old", "a");
+    federation.drop((to, message) -> (to.number() == 2 || to.number() == 4) && isForS1(message));
+    replaceSecondMember();
+    federation.run(3_000);
+    replaceDisk(4);
+    federation.run(3_000);
+    assertEquals(2, federation.node(2).configuration().number());
+    restartWithDamagedTables(2);
+    federation.drop(HaltedTransferTest::isIgnored);
+    awaitState(2, 70);
+  }
+
+  private void skipDepartureByTransfers() {
+    federation.put(1, "old", "a");
+    federation.machine(3).crash();
+    replaceSecondMember();
+    federation.run(5_000);
+    dropFrom(HaltedTransferTest::isWithheldOffer);
+    var disk = (FederatedDisk) federation.machine(3).disk().stores();
+    for (ShardId shard : federation.node(1).identity().shards()) {
+      assertTrue(disk.state().corruptTables(shard, new SplittableRandom(1)));
+    }
+    federation.machine(3).boot();
+    federation.run(8_000);
+    for (int server : List.of(1, 3, 4, 5)) {
+      for (FederatedReplica replica : federation.node(server).replicas()) {
+        assertTrue(replica.isAvailable() && replica.agreement().isVoting());
+        assertEquals(1, replica.agreement().committee().configuration().number());
+      }
+    }
+  }
+
+  /// Server 4 withholds its offers, and those of server 2 are lost until it retires.
+  private static boolean isWithheldOffer(NodeId from, Message message) {
+    return message instanceof ConfigurationMessage.Offer
+        && (from.number() == 2 || from.number() == 4);
+  }
+
   private void forge(Query query, Value body) {
     byte[] bytes =
         new String(body.unsafeBytes(), ISO_8859_1).replace("old", "bad").getBytes(ISO_8859_1);
@@ -131,14 +227,18 @@ class HaltedTransferTest {
 
   /// Selects the lost replies by their sender and content.
   private void dropPieces(BiPredicate<NodeId, PieceReply> isLost) {
+    dropFrom(
+        (from, message) ->
+            message instanceof ReplicaMessage.StateReply state && isLost.test(from, state.reply()));
+  }
+
+  private void dropFrom(BiPredicate<NodeId, Message> isLost) {
     federation
         .world()
         .network()
         .tamper(
             (from, _, message) ->
-                message instanceof Envelope envelope
-                        && Envelopes.open(envelope) instanceof ReplicaMessage.StateReply state
-                        && isLost.test(from, state.reply())
+                message instanceof Envelope envelope && isLost.test(from, Envelopes.open(envelope))
                     ? List.of()
                     : List.of(0L));
   }
@@ -206,9 +306,8 @@ class HaltedTransferTest {
   }
 
   private Value approval(Configuration next, int member) {
-    var approval =
-        Approval.sign(
-            TestFederation.domain(FIRST), next, member, federation.now(), memberSigner(member));
+    var domain = federation.node(1).identity().domain();
+    var approval = Approval.sign(domain, next, member, federation.now(), memberSigner(member));
     return Value.wrap(Encoder.encode(approval::write));
   }
 }
