@@ -57,7 +57,8 @@ final class RekeyCommand extends FederationSubcommand {
 
   @Override
   int run() throws IOException {
-    Member member = key.ownerIn(FederatedConfig.configurationIn(cluster));
+    Configuration current = FederatedConfig.configurationIn(cluster);
+    Member member = key.ownerIn(current);
     List<Long> own = member.servers().stream().map(server -> server.id().number()).toList();
     if (!own.contains((long) node)) {
       throw new IllegalArgumentException(
@@ -79,6 +80,9 @@ final class RekeyCommand extends FederationSubcommand {
     note(
         "The key takes effect when the server starts with --data %s. Put it into later cluster files, and leave the first one unchanged."
             .formatted(data));
+    note(
+        "The new disk will trust the members in its --cluster file. Check that these are the current ones: "
+            + String.join(", ", current.members().stream().map(Member::name).toList()));
     return ExitCode.OK;
   }
 }

@@ -72,14 +72,17 @@ final class ConfigurationSync {
     }
   }
 
-  /// A proof alone is not enough, since the keys of an old configuration may have leaked.
+  /// A proof alone is not enough, since the keys of an old configuration may have leaked. Peers
+  /// have already confirmed the configuration of transferred state.
   private void consider(ProvenConfiguration proven, Member sender) {
     if (proven.configuration().number() != latest.number() + 1) {
       return;
     }
     Hash hash = proven.configuration().hash();
     offers.put(sender.name(), hash);
-    boolean isConfirmed = Collections.frequency(offers.values(), hash) > contacts().faultsMax();
+    boolean isConfirmed =
+        proven.configuration().equals(newest)
+            || Collections.frequency(offers.values(), hash) > contacts().faultsMax();
     if (isConfirmed && proven.follows(identity.domain(), latest)) {
       log.append(proven);
       readLog();
@@ -137,6 +140,7 @@ final class ConfigurationSync {
   }
 
   private void update(FederatedReplica replica, Now now, Effects out) {
+    replica.learn(newest);
     int applied = replica.agreement().committee().configuration().number();
     if (replica.needsState() && isAdmitted()) {
       replica.transferState(newest);

@@ -67,6 +67,9 @@ public final class FederatedReplica {
   /// Whose replicas the current recovery asks.
   private Configuration sources;
 
+  /// The newest configuration that this replica has learned of.
+  private Configuration learned;
+
   /// The configuration whose replicas are to supply the state, until they have done so.
   private Optional<Configuration> transferFrom = Optional.empty();
 
@@ -84,6 +87,7 @@ public final class FederatedReplica {
     this.domain = domain;
     this.first = first;
     this.sources = first;
+    this.learned = first;
     this.records = records;
     this.reader = reader;
     this.budget = budget;
@@ -202,19 +206,30 @@ public final class FederatedReplica {
   /// Only the newest members are trusted for state. A departed one and f faulty ones could
   /// otherwise confirm false values (rule D3).
   private Committee chooseSources() {
-    sources = newest(knownConfiguration());
+    sources = newest();
     return new Committee(domain, sources, host.shard());
   }
 
-  private Configuration newest(Configuration known) {
+  /// Reports an authentic configuration, whose members replace earlier ones as sources of state.
+  public void learn(Configuration configuration) {
+    if (configuration.number() > learned.number()) {
+      learned = configuration;
+    }
+  }
+
+  private Configuration newest() {
+    learn(knownConfiguration());
     int last = new ConfigurationLog(records).lastNumber();
-    return last > known.number() ? configuration(last).orElseThrow() : known;
+    if (last > learned.number()) {
+      learn(configuration(last).orElseThrow());
+    }
+    return learned;
   }
 
   /// A departure ends the trust in a source, and an addition may raise f. Key changes do not count,
   /// since a faulty member could restart every long transfer with them.
   private boolean haveMembersChanged() {
-    return !memberNumbers(newest(sources)).equals(memberNumbers(sources));
+    return !memberNumbers(newest()).equals(memberNumbers(sources));
   }
 
   private static List<Integer> memberNumbers(Configuration configuration) {

@@ -58,6 +58,7 @@ public final class SimulatedFederation {
   private final Map<Long, ClientMessage.Reply> replies = new TreeMap<>();
   private final Map<NodeId, ServerIdentity> identities = new TreeMap<>();
   private final Map<NodeId, ShardId> deposing = new TreeMap<>();
+  private final Map<NodeId, Configuration> seeds = new TreeMap<>();
   private long lastId;
   private long skippedMicros;
 
@@ -103,6 +104,12 @@ public final class SimulatedFederation {
   }
 
   public void add(ServerIdentity identity) {
+    add(identity, identity.first());
+  }
+
+  /// @param seed the server's `--cluster` file
+  public void add(ServerIdentity identity, Configuration seed) {
+
     identities.put(identity.self(), identity);
     world
         .add(
@@ -115,6 +122,7 @@ public final class SimulatedFederation {
                     new ByzantineNode(
                         new FederatedNode(
                             identities.getOrDefault(boot.id(), identity),
+                            seeds.getOrDefault(boot.id(), seed),
                             (RecordStore) boot.log(),
                             boot.state(),
                             CoordinatorLimits.DEFAULT,
@@ -138,6 +146,11 @@ public final class SimulatedFederation {
           .ifPresent(replica -> replica.depose(now, out));
       node.finish(now, out);
     }
+  }
+
+  /// Replaces a server's `--cluster` file, from its next start on.
+  public void setSeed(NodeId server, Configuration seed) {
+    seeds.put(server, seed);
   }
 
   public void depose(int server, ShardId shard) {

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 /// Rule D3 across a change of members. Member 4 is faulty, and may halt a shard by ignoring it. The
 /// departing member keeps running.
 @Tag("slow")
-class HaltedTransferTest {
+class StateSourcesTest {
   private static final Configuration FIRST = TestFederation.configuration(4, Key.utf8("m"));
 
   private SimulatedFederation federation = new SimulatedFederation(FIRST);
@@ -58,7 +58,7 @@ class HaltedTransferTest {
     replaceSecondMember();
     federation.machine(3).crash();
     federation.machine(3).boot();
-    federation.drop(HaltedTransferTest::isIgnored);
+    federation.drop(StateSourcesTest::isIgnored);
     federation.run(25_000);
     assertTrue(replica(3).needsState());
     federation.drop((_, _) -> false);
@@ -77,7 +77,7 @@ class HaltedTransferTest {
     federation.drop((to, message) -> (to.number() == 2 || to.number() == 4) && isForS1(message));
     replaceSecondMember();
     restartWithDamagedTables(2);
-    federation.drop(HaltedTransferTest::isIgnored);
+    federation.drop(StateSourcesTest::isIgnored);
     awaitState(2, 40);
   }
 
@@ -187,8 +187,116 @@ class HaltedTransferTest {
     federation.run(3_000);
     assertEquals(2, federation.node(2).configuration().number());
     restartWithDamagedTables(2);
-    federation.drop(HaltedTransferTest::isIgnored);
+    federation.drop(StateSourcesTest::isIgnored);
     awaitState(2, 70);
+  }
+
+  /// Servers 1, 2 and 3 are honest and have the state, and servers 1 and 2 have the proof.
+  @Test
+  void aNewcomerJoinsAfterTransfersSkippedItsAdmission() {
+    federation.put(1, "old", "a");
+    federation.machine(3).crash();
+    Configuration next = changeMembers(1, 3, 4, 5);
+    dropFrom(StateSourcesTest::isWithheldOffer);
+    bootWithAllTablesDamaged(3);
+    federation.run(10_000);
+    assertTrue(federation.node(3).replicas().stream().allMatch(FederatedReplica::isAvailable));
+    federation.machine(4).crash();
+    federation.drop((_, _) -> false);
+    federation.add(newcomer(5), next);
+    awaitState(5, 60);
+    federation.put(1, "new", "a");
+  }
+
+  /// The new disk has the current cluster file. With the first one, it would trust servers 2 and 4.
+  @Test
+  void retiredMembersCannotGiveANewDiskFalseState() {
+    Configuration six = TestFederation.configuration(6, Key.utf8("m"));
+    // The retired keys and the stolen key of server 3 certify another history.
+    federation = new SimulatedFederation(six);
+    federation.drop((to, _) -> to.number() == 1 || to.number() == 5);
+    federation.run(8_000);
+    List.of(2, 3, 6).forEach(server -> deliver(4, server, submission(List.of(rekey(3)))));
+    federation.run(3_000);
+    var fork =
+        new ConfigurationMessage.Offer(federation.node(2).configurations().get(1).orElseThrow());
+
+    federation = new SimulatedFederation(six);
+    federation.put(1, "old", "a");
+    federation.add(newcomer(7));
+    changeMembers(1, 2, 3, 4, 5, 7);
+    awaitState(7, 10);
+    changeMembers(1, 3, 4, 5, 7);
+    federation.setSeed(new NodeId(3), changeMembers(1, 3, 5, 7));
+    dropFrom(
+        (from, message) -> {
+          if (from.number() == 3 && message instanceof ConfigurationMessage.Fetch) {
+            deliver(2, 3, fork);
+            deliver(4, 3, fork);
+          } else if (isForS1(message)
+              && message instanceof ReplicaMessage.StateReply(_, PieceReply reply)) {
+            reply.body().ifPresent(body -> forge(reply.query(), body));
+            return carriesRows(message);
+          }
+          return false;
+        });
+    federation.replaceDisk(3, signer(13));
+    List.of(1, 7).forEach(server -> deliver(5, server, submission(List.of(rekey(3)))));
+    federation.run(10_000);
+    federation.drop((_, _) -> false);
+    awaitState(3, 30);
+    assertEquals(List.of("old"), federation.get(3, "a"));
+  }
+
+  /// Server 2 lies only after server 3 has learned of its departure from the state of shard 0.
+  @Test
+  void aTransferRestartsWhenAnotherShardRevealsADeparture() {
+    federation.put(1, "old", "a");
+    federation.machine(3).crash();
+    replaceSecondMember();
+    federation.run(5_000);
+    federation.drop((_, message) -> isOffer(message) || (isForS1(message) && carriesRows(message)));
+    bootWithAllTablesDamaged(3);
+    federation.run(5_000);
+    assertEquals(1, replica(3).knownConfiguration().number());
+    dropFrom(
+        (_, message) -> {
+          if (message instanceof ReplicaMessage.StateReply(_, PieceReply reply)) {
+            reply.body().ifPresent(body -> forge(reply.query(), body));
+            return true;
+          }
+          return isOffer(message);
+        });
+    federation.run(3_000);
+    federation.drop((_, _) -> false);
+    awaitState(3, 60);
+    assertEquals(List.of("old"), federation.get(3, "a"));
+  }
+
+  private Configuration changeMembers(int... numbers) {
+    Configuration current = federation.node(1).configuration();
+    Configuration next =
+        current.successor(IntStream.of(numbers).mapToObj(TestFederation::member).toList());
+    var approvals = current.members().stream().map(one -> approval(next, one.number())).toList();
+    deliver(4, 1, submission(approvals));
+    submit(approvals);
+    federation.run(5_000);
+    assertEquals(next, federation.node(1).configuration());
+    return next;
+  }
+
+  private ServerIdentity newcomer(int number) {
+    Configuration first = federation.node(1).identity().first();
+    return new ServerIdentity(
+        first, SignatureScheme.SIMULATED, member(number), new NodeId(number), signer(number));
+  }
+
+  private static boolean isOffer(Message message) {
+    return message instanceof ConfigurationMessage.Offer;
+  }
+
+  private static Message submission(List<Value> changes) {
+    return new ReplicaMessage.Submit(ShardId.DIRECTORY, true, changes);
   }
 
   private void skipDepartureByTransfers() {
@@ -196,12 +304,8 @@ class HaltedTransferTest {
     federation.machine(3).crash();
     replaceSecondMember();
     federation.run(5_000);
-    dropFrom(HaltedTransferTest::isWithheldOffer);
-    var disk = (FederatedDisk) federation.machine(3).disk().stores();
-    for (ShardId shard : federation.node(1).identity().shards()) {
-      assertTrue(disk.state().corruptTables(shard, new SplittableRandom(1)));
-    }
-    federation.machine(3).boot();
+    dropFrom(StateSourcesTest::isWithheldOffer);
+    bootWithAllTablesDamaged(3);
     federation.run(8_000);
     for (int server : List.of(1, 3, 4, 5)) {
       for (FederatedReplica replica : federation.node(server).replicas()) {
@@ -250,6 +354,14 @@ class HaltedTransferTest {
     assertTrue(replica(server).isAvailable(), "unavailable after " + secondsMax + " s");
   }
 
+  private void bootWithAllTablesDamaged(int server) {
+    var disk = (FederatedDisk) federation.machine(server).disk().stores();
+    for (ShardId shard : federation.node(1).identity().shards()) {
+      assertTrue(disk.state().corruptTables(shard, new SplittableRandom(1)));
+    }
+    federation.machine(server).boot();
+  }
+
   private void restartWithDamagedTables(int server) {
     if (federation.machine(server).isUp()) {
       federation.machine(server).crash();
@@ -260,17 +372,21 @@ class HaltedTransferTest {
   }
 
   private void replaceDisk(int server) {
+    federation.replaceDisk(server, signer(10 + server));
+    submit(List.of(rekey(server)));
+  }
+
+  private Value rekey(int server) {
     var key = signer(10 + server);
-    federation.replaceDisk(server, key);
-    var domain = TestFederation.domain(FIRST);
+    var domain = federation.node(1).identity().domain();
     var rekey = Rekey.sign(domain, new NodeId(server), key, federation.now(), memberSigner(server));
-    submit(List.of(Value.wrap(Encoder.encode(rekey::write))));
+    return Value.wrap(Encoder.encode(rekey::write));
   }
 
   private void submit(List<Value> changes) {
     NodeId leader =
         federation.node(1).replica(ShardId.DIRECTORY).orElseThrow().agreement().leader();
-    deliver(4, (int) leader.number(), new ReplicaMessage.Submit(ShardId.DIRECTORY, true, changes));
+    deliver(4, (int) leader.number(), submission(changes));
   }
 
   private void deliver(int from, int to, Message message) {
