@@ -210,6 +210,17 @@ class FederationTest {
             folder.resolve("org5/node5").toString()));
     assertEquals(Optional.empty(), federation.awaitReady());
 
+    contains(
+        "n2 had this key in configuration 0",
+        at(
+            federation,
+            new NodeId(4),
+            ExitCode.USAGE,
+            "federation approve --at",
+            folder.resolve("cluster.yaml"),
+            "--key",
+            folder.resolve("org4/member.key")));
+
     // The remaining quorum is a restarted server, the new disk and the new member.
     federation.kill(FIRST);
     federation.start(FIRST);

@@ -18,6 +18,7 @@ import meridian.federation.entry.Submission;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Proposals;
+import meridian.federation.membership.Server;
 import meridian.federation.node.FederatedNode;
 import meridian.federation.replica.FederatedReplica;
 import meridian.federation.validate.Governance;
@@ -79,6 +80,7 @@ final class ApprovalRoutes {
                     Proposals.refusal(committee.configuration(), approval.proposal())
                         .orElse("the approval lacks the signature of a voting member"));
               }
+              refuseUsedKeys(approval.proposal(), committee.configuration(), node);
               if (!replica
                   .governance()
                   .accepts(
@@ -88,6 +90,38 @@ final class ApprovalRoutes {
               }
             });
     return approval;
+  }
+
+  /// A server trusts the members of any configuration that has its key, and those of an earlier
+  /// membership may have departed (rule D7). Every quorum includes an honest member's approval.
+  private static void refuseUsedKeys(
+      Configuration proposal, Configuration current, FederatedNode node) {
+    List<Server> added =
+        proposal.members().stream()
+            .filter(member -> current.member(member.number()).isEmpty())
+            .flatMap(member -> member.servers().stream())
+            .toList();
+    for (int number = 0; number < current.number() && !added.isEmpty(); number++) {
+      Configuration earlier =
+          configuration(node, number)
+              .orElseThrow(
+                  () ->
+                      new IllegalArgumentException(
+                          "this server is still fetching earlier configurations: retry later"));
+      for (Server server : added) {
+        if (earlier.hasVoter(server.id(), server.key())) {
+          throw new IllegalArgumentException(
+              "%s had this key in configuration %d: create a new data directory for it with `meridian federation init`"
+                  .formatted(server.id(), number));
+        }
+      }
+    }
+  }
+
+  private static Optional<Configuration> configuration(FederatedNode node, int number) {
+    return number == 0
+        ? Optional.of(node.identity().first())
+        : node.configurations().get(number).map(ProvenConfiguration::configuration);
   }
 
   /// Each attempt runs at a later tick of the node.
@@ -145,19 +179,14 @@ final class ApprovalRoutes {
                 pending.add(
                     new FederationApprovals.Pending(
                         current.member(member).orElseThrow().name(), vote.proposal().toString())));
-    Optional<Configuration> approved =
-        governance.approved() == 0
-            ? Optional.of(first)
-            : node.configurations()
-                .get(governance.approved())
-                .map(ProvenConfiguration::configuration);
-    return approved.map(
-        base ->
-            new FederationApprovals(
-                first.hash().toString(),
-                Base64.getEncoder().encodeToString(Encoder.encode(base::write)),
-                governance.highestNumber(current),
-                pending));
+    return configuration(node, governance.approved())
+        .map(
+            base ->
+                new FederationApprovals(
+                    first.hash().toString(),
+                    Base64.getEncoder().encodeToString(Encoder.encode(base::write)),
+                    governance.highestNumber(current),
+                    pending));
   }
 
   private static <T> Future<T> failure(ErrorReason reason, String message) {
