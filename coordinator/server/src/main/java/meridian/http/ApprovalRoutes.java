@@ -41,14 +41,7 @@ final class ApprovalRoutes {
     return access
         .call((node, _, _) -> directory(node).flatMap(replica -> describe(node, replica)))
         .compose(
-            found ->
-                found
-                    .map(Future::succeededFuture)
-                    .orElseGet(
-                        () ->
-                            failure(
-                                ErrorReason.UNAVAILABLE,
-                                "this server is still fetching the state of s0: retry later")));
+            found -> found.map(Future::succeededFuture).orElseGet(ApprovalRoutes::unavailable));
   }
 
   /// Answers once the approval is logged, or a configuration has been approved since it was signed.
@@ -57,9 +50,13 @@ final class ApprovalRoutes {
       if (Decoder.decode(Base64.getDecoder().decode(base64), Submission::read)
           instanceof Approval approval) {
         return access
-            .call((node, now, _) -> checked(approval, node, now))
+            .call((node, now, _) -> check(approval, node, now))
             .compose(
-                _ -> await(approval, System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS)));
+                isChecked ->
+                    isChecked
+                        ? await(
+                            approval, System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS))
+                        : unavailable());
       }
       return failure(
           ErrorReason.INVALID_ARGUMENT, "expected an approval, but got another kind of entry");
@@ -69,7 +66,8 @@ final class ApprovalRoutes {
     }
   }
 
-  private static Approval checked(Approval approval, FederatedNode node, Now now) {
+  /// @return false if this server cannot check the approval now
+  private static boolean check(Approval approval, FederatedNode node, Now now) {
     directory(node)
         .filter(replica -> !isSettled(approval, replica.governance()))
         .ifPresent(
@@ -89,7 +87,7 @@ final class ApprovalRoutes {
                     "the approval is older than the member's last one, or ahead of this server: set the clocks, and retry");
               }
             });
-    return approval;
+    return directory(node).isPresent();
   }
 
   /// A server trusts the members of any configuration that has its key, and those of an earlier
@@ -187,6 +185,11 @@ final class ApprovalRoutes {
                     Base64.getEncoder().encodeToString(Encoder.encode(base::write)),
                     governance.highestNumber(current),
                     pending));
+  }
+
+  private static Future<FederationApprovals> unavailable() {
+    return failure(
+        ErrorReason.UNAVAILABLE, "this server is still fetching the state of s0: retry later");
   }
 
   private static <T> Future<T> failure(ErrorReason reason, String message) {

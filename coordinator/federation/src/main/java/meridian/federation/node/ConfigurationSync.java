@@ -39,6 +39,9 @@ final class ConfigurationSync {
   /// missing.
   private Configuration newest;
 
+  /// Stays set after a departure, since a shard may need this server until it has switched.
+  private boolean hasBeenAdmitted;
+
   private long stepAtMicros;
   private long fetchAtMicros;
 
@@ -48,6 +51,7 @@ final class ConfigurationSync {
     this.log = log;
     this.latest = identity.first();
     this.newest = latest;
+    this.hasBeenAdmitted = isAdmitted();
     readLog();
   }
 
@@ -61,7 +65,7 @@ final class ConfigurationSync {
 
   /// Whose servers to ask. Those of the configurations before this server's key may be gone.
   Configuration contacts() {
-    return isAdmitted() ? newest : seed;
+    return hasBeenAdmitted ? newest : seed;
   }
 
   void receive(NodeId from, ConfigurationMessage message) {
@@ -102,8 +106,9 @@ final class ConfigurationSync {
 
   private void readLog() {
     int last = log.lastNumber();
-    if (last > latest.number()) {
-      latest = log.get(last).orElseThrow().configuration();
+    while (last > latest.number()) {
+      latest = log.get(latest.number() + 1).orElseThrow().configuration();
+      hasBeenAdmitted |= isAdmitted();
       offers.clear();
       fetchAtMicros = 0;
       learn(latest);
@@ -142,7 +147,7 @@ final class ConfigurationSync {
   private void update(FederatedReplica replica, Now now, Effects out) {
     replica.learn(newest);
     int applied = replica.agreement().committee().configuration().number();
-    if (replica.needsState() && isAdmitted()) {
+    if (replica.needsState() && hasBeenAdmitted) {
       replica.transferState(newest);
     } else if (applied < latest.number()) {
       log.get(applied + 1).ifPresent(next -> replica.submit(next, now, out));

@@ -14,7 +14,6 @@ import meridian.federation.entry.ProvenConfiguration;
 import meridian.federation.entry.Request;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.Configuration;
-import meridian.federation.membership.Member;
 import meridian.federation.membership.SigningDomain;
 import meridian.federation.transfer.Manifest;
 import meridian.federation.transfer.ManifestStore;
@@ -56,6 +55,7 @@ public final class FederatedReplica {
   private final Listener listener;
   private final ReplicaHost host;
   private final ManifestStore manifests;
+  private final StateSources sources;
   private RunningReplica running;
   private boolean isStarted;
 
@@ -63,12 +63,6 @@ public final class FederatedReplica {
   private boolean isNew;
 
   private Optional<Recovery> recovery = Optional.empty();
-
-  /// Whose replicas the current recovery asks.
-  private Configuration sources;
-
-  /// The newest configuration that this replica has learned of.
-  private Configuration learned;
 
   /// The configuration whose replicas are to supply the state, until they have done so.
   private Optional<Configuration> transferFrom = Optional.empty();
@@ -86,8 +80,7 @@ public final class FederatedReplica {
       Listener listener) {
     this.domain = domain;
     this.first = first;
-    this.sources = first;
-    this.learned = first;
+    this.sources = new StateSources(first, new ConfigurationLog(records));
     this.records = records;
     this.reader = reader;
     this.budget = budget;
@@ -189,7 +182,7 @@ public final class FederatedReplica {
     }
     Recovery current = recovery.get();
     Recovery.Progress progress =
-        haveMembersChanged() ? Recovery.Progress.STALLED : current.advance(now);
+        sources.haveChanged() ? Recovery.Progress.STALLED : current.advance(now);
     if (progress == Recovery.Progress.STALLED && current instanceof Repair) {
       recovery = Optional.of(transfer(chooseSources(), now));
     } else if (progress != Recovery.Progress.RUNNING) {
@@ -203,37 +196,8 @@ public final class FederatedReplica {
     }
   }
 
-  /// Only the newest members are trusted for state. A departed one and f faulty ones could
-  /// otherwise confirm false values (rule D3).
   private Committee chooseSources() {
-    sources = newest();
-    return new Committee(domain, sources, host.shard());
-  }
-
-  /// Reports an authentic configuration, whose members replace earlier ones as sources of state.
-  public void learn(Configuration configuration) {
-    if (configuration.number() > learned.number()) {
-      learned = configuration;
-    }
-  }
-
-  private Configuration newest() {
-    learn(knownConfiguration());
-    int last = new ConfigurationLog(records).lastNumber();
-    if (last > learned.number()) {
-      learn(configuration(last).orElseThrow());
-    }
-    return learned;
-  }
-
-  /// A departure ends the trust in a source, and an addition may raise f. Key changes do not count,
-  /// since a faulty member could restart every long transfer with them.
-  private boolean haveMembersChanged() {
-    return !memberNumbers(newest()).equals(memberNumbers(sources));
-  }
-
-  private static List<Integer> memberNumbers(Configuration configuration) {
-    return configuration.members().stream().map(Member::number).sorted().toList();
+    return new Committee(domain, sources.choose(knownConfiguration()), host.shard());
   }
 
   private Recovery transfer(Committee committee, Now now) {
@@ -266,6 +230,11 @@ public final class FederatedReplica {
   public void transferState(Configuration current) {
     isNew = false;
     transferFrom = Optional.of(current);
+  }
+
+  /// Reports an authentic configuration, whose members replace earlier ones as sources of state.
+  public void learn(Configuration configuration) {
+    sources.learn(configuration);
   }
 
   /// A state transfer can take this beyond the server's [ConfigurationLog].

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.chain.Encoder;
 import meridian.chain.Hash;
 import meridian.federation.entry.Approval;
@@ -271,6 +272,46 @@ class StateSourcesTest {
     federation.drop((_, _) -> false);
     awaitState(3, 60);
     assertEquals(List.of("old"), federation.get(3, "a"));
+  }
+
+  /// Servers 1, 3 and 5 are a quorum of the new members, but shard 1 needs server 2 to switch. Its
+  /// cluster file has the earlier keys of servers 3 and 5.
+  @Test
+  void aDepartingServerWithoutStateKeepsTheCurrentKeysOfItsPeers() {
+    federation = new SimulatedFederation(TestFederation.configuration(5, Key.utf8("m")));
+    federation.put(1, "old", "a");
+    for (int server : List.of(3, 5)) {
+      replaceDisk(server);
+      federation.run(6_000);
+      assertTrue(replica(server).isAvailable());
+    }
+    federation.drop((to, message) -> (to.number() == 2 || to.number() == 4) && isForS1(message));
+    Configuration next = FIRST.successor(List.of(member(1), member(3), member(4), member(5)));
+    submit(IntStream.of(1, 2, 3, 5).mapToObj(member -> approval(next, member)).toList());
+    federation.run(2_000);
+    assertEquals(3, federation.node(2).configuration().number());
+    federation.machine(4).crash();
+    federation.machine(2).crash();
+    bootWithAllTablesDamaged(2);
+    federation
+        .world()
+        .network()
+        .tamper(
+            (from, to, _) -> knowsKey(from, to) && knowsKey(to, from) ? List.of(0L) : List.of());
+    awaitState(2, 60);
+    federation.run(35_000);
+    federation.put(1, "new", "a");
+  }
+
+  /// Models the handshake of the peer port.
+  private boolean knowsKey(NodeId server, NodeId peer) {
+    if (!Stream.of(server, peer)
+        .allMatch(id -> id.isServer() && federation.world().machine(id).isUp())) {
+      return true;
+    }
+    var key = federation.node((int) peer.number()).identity().signer().publicKey();
+    return federation.node((int) server.number()).peerConfigurations().stream()
+        .anyMatch(known -> known.hasVoter(peer, key));
   }
 
   private Configuration changeMembers(int... numbers) {
