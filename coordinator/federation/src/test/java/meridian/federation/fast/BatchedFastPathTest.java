@@ -74,7 +74,7 @@ class BatchedFastPathTest {
     load(20);
     federation.run(6_000);
     for (int server : HONEST) {
-      assertEquals(40 * HONEST.size(), number(replica(server).state(), "a"));
+      assertEquals(40L * HONEST.size(), number(replica(server).state(), "a"));
       assertEquals(
           List.of("fast", "fast"),
           SimulatedFederation.values(
