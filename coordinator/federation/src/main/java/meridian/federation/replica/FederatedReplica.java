@@ -226,7 +226,7 @@ public final class FederatedReplica {
   /// Fetches the current state instead of replaying the chain (rule D3). The replica then lacks the
   /// earlier blocks.
   ///
-  /// @param current must be authentic, and have this server's key
+  /// @param current must be authentic; it or an earlier one must have this server's key
   public void transferState(Configuration current) {
     isNew = false;
     transferFrom = Optional.of(current);
