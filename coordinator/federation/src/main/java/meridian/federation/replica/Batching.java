@@ -1,6 +1,6 @@
 package meridian.federation.replica;
 
-import java.util.Map;
+import java.util.Collections;
 import meridian.federation.agreement.Agreement;
 import meridian.model.NodeId;
 import meridian.node.NearbyServers;
@@ -18,7 +18,7 @@ final class Batching {
   private static final long BATCH_INTERVAL_MICROS_MAX = 50_000;
 
   private final NodeId self;
-  private final NearbyServers nearby = new NearbyServers(NEAR_MICROS, Map.of());
+  private final NearbyServers nearby = new NearbyServers(NEAR_MICROS, Collections.emptySortedMap());
 
   private long blockDueMicros;
   private long batchDueMicros;
