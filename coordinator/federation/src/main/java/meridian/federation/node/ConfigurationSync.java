@@ -2,17 +2,12 @@ package meridian.federation.node;
 
 import java.util.Collection;
 import java.util.Collections;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import meridian.chain.Hash;
-import meridian.chain.PublicKey;
 import meridian.federation.entry.ProvenConfiguration;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
-import meridian.federation.membership.Server;
 import meridian.federation.replica.ConfigurationLog;
 import meridian.federation.replica.FederatedReplica;
 import meridian.model.NodeId;
@@ -47,11 +42,6 @@ final class ConfigurationSync {
   /// Stays set after a departure, since a shard may need this server until it has switched.
   private boolean hasBeenAdmitted;
 
-  /// The seed's server keys that no logged configuration has had. They show that it is newer.
-  private final Set<PublicKey> unseenKeys = new LinkedHashSet<>();
-
-  private boolean hasNoState;
-
   private long stepAtMicros;
   private long fetchAtMicros;
 
@@ -61,8 +51,7 @@ final class ConfigurationSync {
     this.log = log;
     this.latest = identity.first();
     this.newest = latest;
-    unseenKeys.addAll(serverKeys(seed));
-    noteKeys();
+    this.hasBeenAdmitted = isAdmitted();
     readLog();
   }
 
@@ -74,11 +63,9 @@ final class ConfigurationSync {
     return latest.hasVoter(identity.self(), identity.signer().publicKey());
   }
 
-  /// Whose servers to ask. Those of the configurations before this server's key may be gone, and
-  /// peers may have changed their keys before a newcomer first starts.
+  /// Whose servers to ask. Those of the configurations before this server's key may be gone.
   Configuration contacts() {
-    boolean isBehindSeed = hasNoState && !unseenKeys.isEmpty();
-    return hasBeenAdmitted && !isBehindSeed ? newest : seed;
+    return hasBeenAdmitted ? newest : seed;
   }
 
   void receive(NodeId from, ConfigurationMessage message) {
@@ -111,7 +98,6 @@ final class ConfigurationSync {
       stepAtMicros = now.monotonicMicros() + STEP_MICROS;
       readLog();
       replicas.forEach(replica -> learn(replica.knownConfiguration()));
-      hasNoState = !replicas.isEmpty() && replicas.stream().allMatch(FederatedReplica::needsState);
       fetch(now, out);
       serve(out);
       replicas.forEach(replica -> update(replica, now, out));
@@ -122,23 +108,11 @@ final class ConfigurationSync {
     int last = log.lastNumber();
     while (last > latest.number()) {
       latest = log.get(latest.number() + 1).orElseThrow().configuration();
-      noteKeys();
+      hasBeenAdmitted |= isAdmitted();
       offers.clear();
       fetchAtMicros = 0;
       learn(latest);
     }
-  }
-
-  private void noteKeys() {
-    hasBeenAdmitted |= isAdmitted();
-    serverKeys(latest).forEach(unseenKeys::remove);
-  }
-
-  private static List<PublicKey> serverKeys(Configuration configuration) {
-    return configuration.members().stream()
-        .flatMap(member -> member.servers().stream())
-        .map(Server::key)
-        .toList();
   }
 
   private void learn(Configuration configuration) {

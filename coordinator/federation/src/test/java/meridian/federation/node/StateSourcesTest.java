@@ -285,7 +285,7 @@ class StateSourcesTest extends MembershipSchedules {
   /// Nobody lies. Server 5 has the current cluster file, but the configuration that admits it has
   /// the earlier keys of servers 2, 3 and 4.
   @Test
-  void aNewcomerKeepsTheCurrentKeysOfItsClusterFile() {
+  void aNewcomerThatHasMissedKeyChangesJoinsWithANewKey() {
     federation.put(1, "old", "a");
     changeMembers(1, 2, 3, 4, 5);
     for (int server : List.of(2, 3, 4)) {
@@ -303,6 +303,9 @@ class StateSourcesTest extends MembershipSchedules {
         .network()
         .tamper(
             (from, to, _) -> knowsKey(from, to) && knowsKey(to, from) ? List.of(0L) : List.of());
+    federation.run(3_000);
+    assertTrue(replica(5).needsState());
+    replaceDisk(5);
     awaitState(5, 40);
   }
 }
