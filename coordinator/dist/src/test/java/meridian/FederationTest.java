@@ -33,8 +33,14 @@ import meridian.client.ReadOptions;
 import meridian.dev.DevFederation;
 import meridian.dev.FederationPlan;
 import meridian.exit.ExitCode;
+import meridian.federated.FederatedDirectory;
+import meridian.federated.FederatedServer;
+import meridian.federated.KeyFile;
+import meridian.federated.NodeAccess;
 import meridian.federation.block.Evidence;
 import meridian.federation.block.EvidenceFile;
+import meridian.federation.entry.Rekey;
+import meridian.federation.membership.Configuration;
 import meridian.federation.node.ByzantineFault;
 import meridian.federation.node.ServerIdentity;
 import meridian.gateway.access.Callers;
@@ -168,6 +174,46 @@ class FederationTest {
       replaceFaultyMember(federation, patient);
     }
     assertEquals(List.of(), crashes);
+  }
+
+  @Test
+  void aServerLearnsOfAKeyChangeFromThePeerThatItRefuses() throws Exception {
+    init();
+    try (var federation = new DevFederation(folder, crashes::add)) {
+      federation.kill(THIRD);
+      Path data = folder.resolve("n1-new");
+      FederatedServer second = federation.server(SECOND);
+      Rekey rekey =
+          FederatedDirectory.replace(
+              data,
+              second.identity().domain(),
+              FIRST,
+              KeyFile.read(folder.resolve("org1/member.key")));
+      awaitChange(
+          second,
+          (node, now, out) -> {
+            node.submit(rekey, now, out);
+            return node.configuration();
+          });
+      federation.kill(FIRST);
+      federation.start(FIRST, Map.of("data", data.toString()));
+      awaitChange(federation.server(FIRST), (node, _, _) -> node.configuration());
+
+      List.of(SECOND, new NodeId(4)).forEach(federation::kill);
+      federation.start(THIRD);
+      awaitChange(federation.server(THIRD), (node, _, _) -> node.configuration());
+    }
+    assertEquals(List.of(), crashes);
+  }
+
+  private static void awaitChange(FederatedServer server, NodeAccess.Action<Configuration> poll) {
+    assertTimeoutPreemptively(
+        Duration.ofMinutes(1),
+        () -> {
+          while (server.access().call(poll).map(Configuration::number).otherwise(0).await() == 0) {
+            Thread.sleep(50);
+          }
+        });
   }
 
   private void replaceDisk(DevFederation federation) throws Exception {

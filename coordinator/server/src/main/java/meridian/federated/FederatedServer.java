@@ -28,6 +28,7 @@ import meridian.federation.membership.Member;
 import meridian.federation.membership.Server;
 import meridian.federation.membership.SignatureScheme;
 import meridian.federation.node.ByzantineNode;
+import meridian.federation.node.ConfigurationLookup;
 import meridian.federation.node.FederatedNode;
 import meridian.federation.node.ServerIdentity;
 import meridian.federation.replica.FederatedReplica;
@@ -80,6 +81,9 @@ public final class FederatedServer implements AutoCloseable {
 
   /// The configurations whose servers the peer port has. Only for the event loop.
   private List<Configuration> connected = List.of();
+
+  /// The lookup that the peer port runs. Only for the event loop.
+  private Optional<ConfigurationLookup> lookup = Optional.empty();
 
   private volatile Optional<GatewayStatus> gateway = Optional.empty();
 
@@ -227,6 +231,7 @@ public final class FederatedServer implements AutoCloseable {
     server.admission((_, _) -> Future.failedFuture("--join is " + FederatedConfig.JOIN_REFUSAL));
     dialOwnServers(identity.member());
     repeat(vertx, FOLLOW_MILLIS, this::followConfiguration);
+    repeat(vertx, FOLLOW_MILLIS, this::followLookup);
     repeat(vertx, ROUND_TRIP_MILLIS, this::reportRoundTrips);
   }
 
@@ -258,6 +263,26 @@ public final class FederatedServer implements AutoCloseable {
                       node.submit(rekey, now, out);
                       return rekey;
                     }));
+  }
+
+  private void followLookup() {
+    Optional<ConfigurationLookup> wanted = access.view().lookup();
+    if (!wanted.equals(lookup)) {
+      lookup = wanted;
+      wanted.ifPresentOrElse(this::startLookup, peerPort::endLookups);
+    }
+  }
+
+  private void startLookup(ConfigurationLookup wanted) {
+    peerPort.lookUp(
+        peersOf(wanted.sources()).stream().filter(peer -> wanted.asks(peer.id())).toList(),
+        wanted.request(),
+        reply ->
+            access.call(
+                (node, now, _) -> {
+                  node.onLookupReply(reply, now);
+                  return reply;
+                }));
   }
 
   private List<Peer> peersOfAll(List<Configuration> oldestFirst) {

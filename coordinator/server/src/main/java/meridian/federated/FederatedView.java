@@ -8,6 +8,7 @@ import meridian.admin.FederationStatus;
 import meridian.federation.agreement.Agreement;
 import meridian.federation.block.Evidence;
 import meridian.federation.membership.Configuration;
+import meridian.federation.node.ConfigurationLookup;
 import meridian.federation.node.FederatedNode;
 import meridian.federation.replica.FederatedReplica;
 import meridian.host.NodeView;
@@ -22,6 +23,7 @@ public record FederatedView(
     long takenMicros,
     Configuration configuration,
     List<Configuration> peerConfigurations,
+    Optional<ConfigurationLookup> lookup,
     List<FederationStatus.Shard> shards,
     List<Evidence> evidence,
     Optional<String> trouble,
@@ -38,6 +40,7 @@ public record FederatedView(
         now.monotonicMicros(),
         node.configuration(),
         node.peerConfigurations(),
+        node.lookup(),
         agreements.stream().map(FederatedView::shard).toList(),
         node.evidence(),
         trouble(node, now),
@@ -98,7 +101,7 @@ public record FederatedView(
             .plusMillis(BLOCK_AGE_MILLIS_MAX)
             .isBefore(Timestamp.ofMicros(now.wallMicros()))
         ? Optional.of(
-            "has applied no recent block: check the connections to the other members, and the clocks")
+            "has applied no recent block: check the connections to the other members, the clocks, and that --cluster has the current addresses and authorities")
         : Optional.empty();
   }
 }

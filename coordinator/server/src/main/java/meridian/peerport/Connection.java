@@ -28,14 +28,16 @@ final class Connection {
     PING,
     PONG,
     ENVELOPE,
-    EXPRESS_HELLO
+    EXPRESS_HELLO,
+    LOOKUP_HELLO
   }
 
   static final int ENVELOPE_BYTES_MAX = 2 * Limits.MESSAGE_BYTES_MAX;
+  static final int CONTROL_BYTES_MAX = 1024;
 
   private static final List<Kind> KINDS = List.of(Kind.values());
   private static final int HEADER_BYTES = 1 + Integer.BYTES;
-  private static final int CONTROL_BYTES_MAX = 1024;
+
   private static final int FRAMES_PER_TURN = 128;
   private static final long BACKLOG_BYTES_MAX = 16L << 20;
   private static final int WRITE_OVERHEAD_BYTES = 256;

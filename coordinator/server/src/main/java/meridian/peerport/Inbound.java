@@ -85,6 +85,17 @@ final class Inbound {
     return Optional.ofNullable(rekeys.pollFirstEntry()).map(Map.Entry::getValue);
   }
 
+  /// Answers a peer's [Lookup], and returns whether one was waiting.
+  boolean reply(NodeId peer, byte[] body) {
+    Session session = sessions.get(new Origin(peer, Lane.LOOKUP));
+    if (session == null || !session.hasRequest || session.hasReplied) {
+      return false;
+    }
+    session.hasReplied = true;
+    session.connection.send(Kind.ENVELOPE, body);
+    return true;
+  }
+
   void disconnect(NodeId peer) {
     for (Lane lane : Lane.values()) {
       disconnect(new Origin(peer, lane));
@@ -111,6 +122,8 @@ final class Inbound {
     private Optional<Peer> peer = Optional.empty();
     private Lane lane = Lane.MAIN;
     private boolean isRefused;
+    private boolean hasRequest;
+    private boolean hasReplied;
 
     Session(NetSocket socket, Optional<SSLContext> tls) {
       RANDOM.nextBytes(challenge);
@@ -148,8 +161,7 @@ final class Inbound {
 
     private void receive(Kind kind, byte[] content) {
       if (peer.isEmpty()) {
-        lane = kind == Lane.EXPRESS.hello ? Lane.EXPRESS : Lane.MAIN;
-        Formats.require(kind == lane.hello, "expected a hello");
+        lane = Lane.openedBy(kind);
         var hello = Decoder.decode(content, PeerAuthenticator.Hello::read);
         peers
             .apply(hello.from())
@@ -160,6 +172,7 @@ final class Inbound {
         connection.send(Kind.PONG, content);
       } else {
         Formats.require(kind == Kind.ENVELOPE, "expected an envelope");
+        hasRequest = true;
         receiver.accept(peer.orElseThrow().id(), content);
       }
     }

@@ -1,14 +1,18 @@
 package meridian.peerport;
 
+import java.util.stream.Stream;
+import meridian.chain.InvalidChain;
 import meridian.federation.node.LinkRouter;
 import meridian.peerport.Connection.Kind;
 
-/// The two connections that a server may have to a peer.
+/// The connections that a server may have to a peer.
 enum Lane {
   MAIN(Kind.HELLO, Connection.ENVELOPE_BYTES_MAX),
 
   /// Opened only once the main one has been congested. Earlier releases refuse its hello.
-  EXPRESS(Kind.EXPRESS_HELLO, LinkRouter.LARGE_BYTES);
+  EXPRESS(Kind.EXPRESS_HELLO, LinkRouter.LARGE_BYTES),
+  /// Carries a [Lookup] and its reply. Earlier releases refuse its hello too.
+  LOOKUP(Kind.LOOKUP_HELLO, Connection.CONTROL_BYTES_MAX);
 
   final Kind hello;
   final int envelopeBytesMax;
@@ -16,5 +20,13 @@ enum Lane {
   Lane(Kind hello, int envelopeBytesMax) {
     this.hello = hello;
     this.envelopeBytesMax = envelopeBytesMax;
+  }
+
+  /// @throws InvalidChain if the frame is no hello
+  static Lane openedBy(Kind kind) {
+    return Stream.of(values())
+        .filter(lane -> lane.hello == kind)
+        .findFirst()
+        .orElseThrow(() -> new InvalidChain("expected a hello"));
   }
 }

@@ -26,8 +26,10 @@ final class Link {
             authenticator,
             client,
             delayNanos,
-            nanos -> router.acknowledge(nanos / 1_000));
-    this.express = new Outbound(Lane.EXPRESS, peer, authenticator, client, delayNanos, _ -> {});
+            nanos -> router.acknowledge(nanos / 1_000),
+            _ -> {});
+    this.express =
+        new Outbound(Lane.EXPRESS, peer, authenticator, client, delayNanos, _ -> {}, _ -> {});
   }
 
   Peer peer() {

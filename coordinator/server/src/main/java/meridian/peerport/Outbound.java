@@ -7,11 +7,13 @@ import io.vertx.core.net.NetSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import javax.net.ssl.SSLHandshakeException;
 import meridian.chain.Decoder;
 import meridian.chain.Encoder;
+import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Formats;
 import meridian.net.NetworkErrors;
 import meridian.peerport.Connection.Kind;
@@ -25,12 +27,16 @@ final class Outbound {
   private static final int PING_TICKS = 5;
   private static final int RETRY_TICKS_MAX = 10;
 
+  /// A configuration, with room for its proof.
+  private static final int REPLY_BYTES_MAX = Configuration.BYTES_MAX + 64 * 1024;
+
   private final Lane lane;
   private final Peer peer;
   private final PeerAuthenticator authenticator;
   private final NetClient client;
   private final LongSupplier delayNanos;
   private final LongConsumer whenSettled;
+  private final Consumer<byte[]> replies;
   private Optional<Connection> connection = Optional.empty();
   private boolean isDialling;
   private boolean hasGreeted;
@@ -41,13 +47,16 @@ final class Outbound {
 
   /// @param whenSettled gets a `System.nanoTime`; all that was sent until then has arrived or is
   ///   lost
+  /// @param replies gets the envelopes that arrive on [Lane#LOOKUP]
   Outbound(
       Lane lane,
       Peer peer,
       PeerAuthenticator authenticator,
       NetClient client,
       LongSupplier delayNanos,
-      LongConsumer whenSettled) {
+      LongConsumer whenSettled,
+      Consumer<byte[]> replies) {
+    this.replies = replies;
     this.lane = lane;
     this.whenSettled = whenSettled;
     this.peer = peer;
@@ -123,8 +132,13 @@ final class Outbound {
     Connection open = connection.orElseThrow();
     if (kind == Kind.CHALLENGE && !hasGreeted) {
       hasGreeted = true;
+      if (lane == Lane.LOOKUP) {
+        open.acceptEnvelopes(REPLY_BYTES_MAX);
+      }
       open.send(lane.hello, Encoder.encode(authenticator.hello(peer.id(), content)::write));
       ping();
+    } else if (kind == Kind.ENVELOPE && lane == Lane.LOOKUP) {
+      replies.accept(content);
     } else if (kind == Kind.PONG) {
       measured(Decoder.decode(content, Decoder::i64));
     } else {

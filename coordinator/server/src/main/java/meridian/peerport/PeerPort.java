@@ -10,8 +10,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import meridian.federation.entry.Rekey;
+import meridian.federation.node.Envelopes;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -40,6 +42,7 @@ public final class PeerPort implements Outbox {
   private final Inbound inbound;
   private final SortedMap<NodeId, Link> outbound = new ConcurrentSkipListMap<>();
   private final List<Long> timers = new ArrayList<>();
+  private List<Lookup> lookups = List.of();
   private Optional<NetServer> server = Optional.empty();
   private Optional<Credentials> presented = Optional.empty();
   private Optional<SSLContext> tls = Optional.empty();
@@ -80,8 +83,7 @@ public final class PeerPort implements Outbox {
         .onSuccess(
             listening -> {
               server = Optional.of(listening);
-              timers.add(
-                  vertx.setPeriodic(1, TICK_MILLIS, _ -> outbound.values().forEach(Link::tick)));
+              timers.add(vertx.setPeriodic(1, TICK_MILLIS, _ -> tick()));
               timers.add(vertx.setPeriodic(REVIEW_MILLIS, _ -> review()));
             })
         .mapEmpty();
@@ -102,6 +104,34 @@ public final class PeerPort implements Outbox {
           _ -> new Link(peer, authenticator, client, () -> wan.oneWayNanos(region, peer.region())));
     }
     updateTls();
+  }
+
+  /// Replaces the lookups in progress (rule D10).
+  ///
+  /// @param replies gets at most one unauthenticated envelope from each source
+  public void lookUp(List<Peer> sources, Envelope request, Consumer<Envelope> replies) {
+    endLookups();
+    lookups =
+        sources.stream()
+            .map(
+                source ->
+                    new Lookup(
+                        source,
+                        authenticator,
+                        client,
+                        request.body(),
+                        body -> replies.accept(new Envelope(body, false))))
+            .toList();
+  }
+
+  public void endLookups() {
+    lookups.forEach(Lookup::close);
+    lookups = List.of();
+  }
+
+  private void tick() {
+    outbound.values().forEach(Link::tick);
+    lookups.forEach(Lookup::tick);
   }
 
   /// An unverified key change that a peer with a valid certificate has presented. Peers take turns.
@@ -131,11 +161,17 @@ public final class PeerPort implements Outbox {
       return;
     }
     Meter result =
-        wan.isCut(authenticator.self(), to) ? Meter.DROPPED_PARTITIONED : link.send(body);
+        wan.isCut(authenticator.self(), to) ? Meter.DROPPED_PARTITIONED : send(link, body);
     meters.add(result, 1);
     if (result == Meter.MESSAGES_SENT) {
       meters.add(Meter.BYTES_SENT, body.length);
     }
+  }
+
+  private Meter send(Link link, byte[] body) {
+    return Envelopes.isOffer(body) && inbound.reply(link.peer().id(), body)
+        ? Meter.MESSAGES_SENT
+        : link.send(body);
   }
 
   @Override
@@ -151,6 +187,7 @@ public final class PeerPort implements Outbox {
   public Future<Void> close() {
     timers.forEach(vertx::cancelTimer);
     outbound.values().forEach(Link::close);
+    endLookups();
     inbound.close();
     return client
         .close()

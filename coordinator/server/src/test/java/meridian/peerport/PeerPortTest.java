@@ -12,6 +12,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,8 @@ import meridian.chain.Encoder;
 import meridian.chain.Hash;
 import meridian.chain.Signer;
 import meridian.federated.MemberFiles;
+import meridian.federation.membership.Configuration;
+import meridian.federation.node.Envelopes;
 import meridian.federation.node.LinkRouter;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -148,6 +151,37 @@ class PeerPortTest {
     onLoop().onSuccess(_ -> listener.setPeers(List.of(rekeyed)));
     await(caller, status -> status.trouble().contains("lacks the key"));
     connectBesideTooManyHandshakes(genuine);
+  }
+
+  @Test
+  void aLookupGetsOneReplyAndNeedsOnlyTheRequestersKey() throws Exception {
+    var tls = certify(2, CALLER);
+    certify(3, new NodeId(3));
+    PeerPort listener = listen(certify(1, LISTENER));
+    var outdated =
+        new Peer(LISTENER, REGION, address, signer(9).publicKey(), peer(1, true).authorities());
+    PeerPort retired = call(Hash.ZERO, signer(8), tls);
+    PeerPort caller = call(Hash.ZERO, signer(2), tls);
+    BlockingQueue<Envelope> replies = new LinkedBlockingQueue<>();
+
+    onLoop()
+        .onSuccess(
+            _ -> retired.lookUp(List.of(outdated), new Envelope(new byte[1], false), replies::add));
+    await(retired, status -> status.trouble().contains("lacks the key"));
+    onLoop()
+        .onSuccess(
+            _ -> caller.lookUp(List.of(outdated), new Envelope(new byte[2], false), replies::add));
+    assertEquals("n2:2", received.poll(30, TimeUnit.SECONDS));
+
+    byte[] offer = Arrays.copyOf(new byte[] {9, 1}, Configuration.BYTES_MAX);
+    assertTrue(Envelopes.isOffer(offer));
+    for (byte[] body : List.of(new byte[3], offer, offer)) {
+      onLoop().onSuccess(_ -> listener.send(CALLER, Stamp.NONE, new Envelope(body, false)));
+    }
+    await(caller, _ -> !replies.isEmpty());
+    assertEquals(
+        List.of(offer.length), replies.stream().map(reply -> reply.body().length).toList());
+    assertEquals(List.of(), List.copyOf(received));
   }
 
   private void connectBesideTooManyHandshakes(Optional<Certificates> genuine) throws IOException {

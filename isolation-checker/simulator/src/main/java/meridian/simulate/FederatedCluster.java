@@ -20,6 +20,7 @@ import meridian.simulate.byzantine.Adversary;
 import meridian.simulate.byzantine.AttackKind;
 import meridian.simulate.byzantine.TwinRouting;
 import meridian.testbed.FederatedWire;
+import meridian.testbed.SimulatedPeerPorts;
 
 /// The servers of a simulated federation.
 final class FederatedCluster {
@@ -30,6 +31,7 @@ final class FederatedCluster {
   private final Map<NodeId, FederatedSite> sites = new TreeMap<>();
   private final Set<AttackKind> attacks = EnumSet.noneOf(AttackKind.class);
   private final Set<NodeId> twinned = new TreeSet<>();
+  private final SimulatedPeerPorts ports = new SimulatedPeerPorts();
   private long skippedMicros;
 
   FederatedCluster(FederatedPlan plan, Trace trace) {
@@ -62,6 +64,10 @@ final class FederatedCluster {
         isHonest(boot.id())
             ? honest
             : new Adversary(honest, attacks, boot.chance().split("attacks"), world.tally());
+    // In the other runs, removed members and retired keys can still send to every server.
+    if (plan.seed() % 2 == 0) {
+      node = ports.connect(honest, node);
+    }
     return plan.attacks().contains(AttackKind.TWINS)
         ? new TwinRouting(
             node, boot.id(), twinned, () -> plan.seed() + world.nowMicros() / TWIN_EPOCH_MICROS)

@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 import meridian.federation.block.Block;
 import meridian.federation.block.ChainHead;
 import meridian.federation.membership.Committee;
+import meridian.federation.membership.Configuration;
 import meridian.federation.membership.View;
 import meridian.model.NodeId;
 import meridian.node.Now;
@@ -26,6 +27,9 @@ public interface Agreement {
 
   /// Asks for another leader, which takes effect once f + 1 replicas do.
   void requestViewChange(Now now);
+
+  /// Reports the newest authentic configuration, whose replicas can also supply missed blocks.
+  void learn(Configuration newest);
 
   View view();
 

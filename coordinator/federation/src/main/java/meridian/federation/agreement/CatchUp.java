@@ -14,6 +14,7 @@ import meridian.federation.block.Block;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.block.Contents;
 import meridian.federation.membership.Committee;
+import meridian.federation.membership.Configuration;
 import meridian.model.NodeId;
 import meridian.node.Now;
 
@@ -52,6 +53,10 @@ final class CatchUp {
   private final Peers peers;
   private final Host host;
   private final Map<NodeId, Peer> progress = new TreeMap<>();
+
+  /// The replicas that have joined since the applied block. They may be the only ones that answer.
+  private List<NodeId> newcomers = List.of();
+
   private int lastAsked;
   private long askAtMicros;
   private Hash wanted = Hash.ZERO;
@@ -61,6 +66,27 @@ final class CatchUp {
     this.state = state;
     this.peers = peers;
     this.host = host;
+  }
+
+  void learn(Configuration newest) {
+    Committee committee = state.committee();
+    newcomers =
+        newest.members().stream()
+            .map(member -> member.serverOf(committee.shard()).id())
+            .filter(replica -> !committee.contains(replica))
+            .toList();
+  }
+
+  /// A server outside the committee can only supply committed blocks.
+  void fromNewcomer(NodeId from, AgreementMessage message, Now now) {
+    if (!newcomers.contains(from)) {
+      return;
+    }
+    if (message instanceof AgreementMessage.Status status) {
+      onStatus(from, status.height(), now);
+    } else if (message instanceof ChainReply(List<CommittedBlock> chain)) {
+      onChain(from, chain, now);
+    }
   }
 
   long peerHeight() {
@@ -81,7 +107,8 @@ final class CatchUp {
 
   /// Asks the peers in turn, so that a slow or silent one cannot hold the replica back.
   void tick(Now now) {
-    List<NodeId> replicas = state.committee().replicas();
+    List<NodeId> replicas = new ArrayList<>(state.committee().replicas());
+    replicas.addAll(newcomers);
     for (int tried = 0; tried < replicas.size() && now.monotonicMicros() >= askAtMicros; tried++) {
       lastAsked = (lastAsked + 1) % replicas.size();
       Peer peer = peer(replicas.get(lastAsked));

@@ -20,6 +20,7 @@ import meridian.federation.block.CommittedBlock;
 import meridian.federation.block.Evidence;
 import meridian.federation.block.SignedVote;
 import meridian.federation.membership.Committee;
+import meridian.federation.membership.Configuration;
 import meridian.federation.membership.SigningDomain;
 import meridian.federation.membership.View;
 import meridian.model.NodeId;
@@ -67,7 +68,11 @@ public final class PbftReplica implements Agreement {
 
   @Override
   public void receive(NodeId from, AgreementMessage message, Now now) {
-    if (!peers.admits(from, now)) {
+    if (peers.isPenalized(from, now)) {
+      return;
+    }
+    if (!state.committee().contains(from)) {
+      catchUp.fromNewcomer(from, message, now);
       return;
     }
     switch (message) {
@@ -106,6 +111,11 @@ public final class PbftReplica implements Agreement {
   @Override
   public void requestViewChange(Now now) {
     pacemaker.requestNextView(now);
+  }
+
+  @Override
+  public void learn(Configuration newest) {
+    catchUp.learn(newest);
   }
 
   @Override

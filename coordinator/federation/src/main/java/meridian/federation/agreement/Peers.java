@@ -37,9 +37,8 @@ final class Peers {
     }
   }
 
-  boolean admits(NodeId sender, Now now) {
-    return state.committee().contains(sender)
-        && now.monotonicMicros() >= ignoredUntil.getOrDefault(sender, Long.MIN_VALUE);
+  boolean isPenalized(NodeId sender, Now now) {
+    return now.monotonicMicros() < ignoredUntil.getOrDefault(sender, Long.MIN_VALUE);
   }
 
   /// Ignores the sender of a forgery for a while, which bounds the time that it can waste.

@@ -3,6 +3,7 @@ package meridian.federation.node;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import meridian.chain.Hash;
 import meridian.federation.entry.ProvenConfiguration;
@@ -15,21 +16,25 @@ import meridian.model.ShardId;
 import meridian.node.Effects;
 import meridian.node.Now;
 
-/// Keeps a server's [ConfigurationLog] complete, and brings its replicas up to date with it (rule
-/// D7).
+/// Keeps a server's [ConfigurationLog] complete, and brings its replicas up to date with it (rules
+/// D7, D10).
 final class ConfigurationSync {
   /// Also limits how often a peer is served.
   private static final long STEP_MICROS = 50_000;
 
   private static final long FETCH_MICROS = 1_000_000;
 
+  /// Idle leaders propose blocks too, so a replica with no newer block is stalled.
+  private static final long BLOCK_AGE_MILLIS_MAX = 3_000;
+
   private final ServerIdentity identity;
   private final ConfigurationLog log;
+  private final LookupSchedule lookups = new LookupSchedule();
 
   /// The configuration that each peer waits for.
   private final Map<NodeId, Integer> wanted = new TreeMap<>();
 
-  /// The successor of `latest` that each member has offered.
+  /// The successor of `latest` that each member of the cluster file has offered.
   private final Map<String, Hash> offers = new TreeMap<>();
 
   private final Configuration seed;
@@ -68,29 +73,43 @@ final class ConfigurationSync {
     return hasBeenAdmitted ? newest : seed;
   }
 
-  void receive(NodeId from, ConfigurationMessage message) {
-    switch (message) {
-      case ConfigurationMessage.Fetch(int number) -> wanted.put(from, number);
-      case ConfigurationMessage.Offer(ProvenConfiguration proven) ->
-          contacts().memberOf(from).ifPresent(member -> consider(proven, member));
-    }
+  Optional<ConfigurationLookup> lookup() {
+    return lookups.lookup(latest.number() + 1, newest, seed);
   }
 
-  /// A proof alone is not enough, since the keys of an old configuration may have leaked. Peers
-  /// have already confirmed the configuration of transferred state.
-  private void consider(ProvenConfiguration proven, Member sender) {
+  /// @return false if the message is forged
+  boolean receive(NodeId from, ConfigurationMessage message, Now now) {
+    return switch (message) {
+      case ConfigurationMessage.Fetch(int number) -> {
+        wanted.put(from, number);
+        yield true;
+      }
+      case ConfigurationMessage.Offer(ProvenConfiguration proven) ->
+          consider(proven, seed.memberOf(from), now);
+    };
+  }
+
+  /// An admitted server trusts the keys of its latest configuration, as its replicas do (rule A5).
+  /// A new disk also needs witnesses, since it starts from the first keys, which may have leaked.
+  ///
+  /// @param witness the member of the cluster file that has authenticated itself as the sender
+  /// @return false if the proof was checked, and is forged
+  boolean consider(ProvenConfiguration proven, Optional<Member> witness, Now now) {
     if (proven.configuration().number() != latest.number() + 1) {
-      return;
+      return true;
     }
+
     Hash hash = proven.configuration().hash();
-    offers.put(sender.name(), hash);
-    boolean isConfirmed =
-        proven.configuration().equals(newest)
-            || Collections.frequency(offers.values(), hash) > contacts().faultsMax();
-    if (isConfirmed && proven.follows(identity.domain(), latest)) {
+    witness.ifPresent(member -> offers.put(member.name(), hash));
+    if (hasBeenAdmitted || Collections.frequency(offers.values(), hash) > seed.faultsMax()) {
+      if (!proven.follows(identity.domain(), latest)) {
+        return false;
+      }
       log.append(proven);
       readLog();
+      lookups.extend(now);
     }
+    return true;
   }
 
   void endTurn(Collection<FederatedReplica> replicas, Now now, Effects out) {
@@ -101,7 +120,14 @@ final class ConfigurationSync {
       fetch(now, out);
       serve(out);
       replicas.forEach(replica -> update(replica, now, out));
+      lookups.update(
+          hasBeenAdmitted && replicas.stream().anyMatch(replica -> isStalled(replica, now)), now);
     }
+  }
+
+  private static boolean isStalled(FederatedReplica replica, Now now) {
+    long blockMillis = replica.agreement().applied().header().time().millis();
+    return now.wallMicros() / 1_000 - blockMillis > BLOCK_AGE_MILLIS_MAX;
   }
 
   private void readLog() {
@@ -118,7 +144,6 @@ final class ConfigurationSync {
   private void learn(Configuration configuration) {
     if (configuration.number() > newest.number()) {
       newest = configuration;
-      offers.clear();
     }
   }
 

@@ -51,6 +51,20 @@ public final class Envelopes {
             });
   }
 
+  /// Decoding changes nothing, so not even a defect in a decoder needs to stop the server.
+  static Optional<Message> tryOpen(Envelope envelope) {
+    try {
+      return Optional.of(open(envelope));
+    } catch (RuntimeException malformed) {
+      return Optional.empty();
+    }
+  }
+
+  /// Whether a body begins like a [ConfigurationMessage.Offer].
+  public static boolean isOffer(byte[] body) {
+    return body.length > 1 && body[0] == CONFIGURATION && body[1] == 1;
+  }
+
   /// Wraps what a server sends to others. A broadcast is encoded once.
   static void wrapAll(List<Effects.Send> sends, NodeId self) {
     Optional<Message> previous = Optional.empty();

@@ -57,7 +57,7 @@ public final class FederatedNode implements Node {
           Feature.PROCEDURES,
           Feature.COMPUTED_TUPLES);
 
-  /// For this long after a malformed envelope, those of its sender are not even decoded.
+  /// For this long after a malformed or forged envelope, those of its sender are not even decoded.
   private static final long MUTE_MICROS = 1_000_000;
 
   private final ServerIdentity identity;
@@ -87,7 +87,8 @@ public final class FederatedNode implements Node {
     this(identity, identity.first(), store, state, limits, random);
   }
 
-  /// @param seed names the peers until the server has verified a configuration with its own key
+  /// @param seed names the peers until the server has verified a configuration with its own key,
+  ///   and afterwards only sources for a [ConfigurationLookup]
   public FederatedNode(
       ServerIdentity identity,
       Configuration seed,
@@ -164,16 +165,20 @@ public final class FederatedNode implements Node {
   }
 
   private Optional<Message> open(Envelope envelope, NodeId from, Now now) {
-    try {
-      if (now.monotonicMicros() >= mutedUntilMicros.getOrDefault(from, 0L)) {
-        return Optional.of(Envelopes.open(envelope));
-      }
-    } catch (RuntimeException malformed) {
-      // Decoding changes nothing, so not even a defect in a decoder needs to stop the server.
-      mutedUntilMicros.put(from, now.monotonicMicros() + MUTE_MICROS);
+    if (now.monotonicMicros() < mutedUntilMicros.getOrDefault(from, 0L)) {
+      rejected++;
+      return Optional.empty();
     }
+    Optional<Message> message = Envelopes.tryOpen(envelope);
+    if (message.isEmpty()) {
+      mute(from, now);
+    }
+    return message;
+  }
+
+  private void mute(NodeId sender, Now now) {
+    mutedUntilMicros.put(sender, now.monotonicMicros() + MUTE_MICROS);
     rejected++;
-    return Optional.empty();
   }
 
   private void fromReplica(Message message, NodeId from, Now now, Effects out) {
@@ -181,8 +186,9 @@ public final class FederatedNode implements Node {
       proxy(height.shard()).ifPresent(proxy -> proxy.on(height, from, out));
     } else if (message instanceof ReplicaMessage other) {
       replica(other.shard()).ifPresent(replica -> replica.on(from, other, now, out));
-    } else if (message instanceof ConfigurationMessage configuration) {
-      sync.receive(from, configuration);
+    } else if (message instanceof ConfigurationMessage configuration
+        && !sync.receive(from, configuration, now)) {
+      mute(from, now);
     }
   }
 
@@ -267,6 +273,26 @@ public final class FederatedNode implements Node {
         .forEach(applied -> inUse.put(applied.number(), applied));
     inUse.putIfAbsent(sync.contacts().number(), sync.contacts());
     return List.copyOf(inUse.values());
+  }
+
+  /// Present while this server may have missed configurations. The caller sends each distinct
+  /// lookup once, and passes on at most one reply per source.
+  public Optional<ConfigurationLookup> lookup() {
+    return sync.lookup();
+  }
+
+  /// Handles a reply whose sender has not proven its key.
+  public void onLookupReply(Envelope reply, Now now) {
+    boolean isValid =
+        Envelopes.tryOpen(reply)
+            .filter(
+                message ->
+                    message instanceof ConfigurationMessage.Offer offer
+                        && sync.consider(offer.proven(), Optional.empty(), now))
+            .isPresent();
+    if (!isValid) {
+      rejected++;
+    }
   }
 
   @Override

@@ -232,9 +232,11 @@ public final class FederatedReplica {
     transferFrom = Optional.of(current);
   }
 
-  /// Reports an authentic configuration, whose members replace earlier ones as sources of state.
+  /// Reports an authentic configuration, whose members replace earlier ones as sources of state,
+  /// and can supply missed blocks.
   public void learn(Configuration configuration) {
     sources.learn(configuration);
+    running.agreement().learn(configuration);
   }
 
   /// A state transfer can take this beyond the server's [ConfigurationLog].

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import meridian.chain.Encoder;
 import meridian.chain.Hash;
 import meridian.federation.entry.Approval;
@@ -40,17 +39,6 @@ abstract class MembershipSchedules {
   static final Configuration FIRST = TestFederation.configuration(4, Key.utf8("m"));
 
   SimulatedFederation federation = new SimulatedFederation(FIRST);
-
-  /// Models the handshake of the peer port.
-  boolean knowsKey(NodeId server, NodeId peer) {
-    if (!Stream.of(server, peer)
-        .allMatch(id -> id.isServer() && federation.world().machine(id).isUp())) {
-      return true;
-    }
-    var key = federation.node((int) peer.number()).identity().signer().publicKey();
-    return federation.node((int) server.number()).peerConfigurations().stream()
-        .anyMatch(known -> known.hasVoter(peer, key));
-  }
 
   Configuration changeMembers(int... numbers) {
     Configuration current = federation.node(1).configuration();
@@ -83,7 +71,7 @@ abstract class MembershipSchedules {
     federation.machine(3).crash();
     replaceSecondMember();
     federation.run(5_000);
-    dropFrom(StateSourcesTest::isWithheldOffer);
+    federation.drop((_, message) -> isOffer(message));
     bootWithAllTablesDamaged(3);
     federation.run(8_000);
     for (int server : List.of(1, 3, 4, 5)) {
@@ -92,12 +80,7 @@ abstract class MembershipSchedules {
         assertEquals(1, replica.agreement().committee().configuration().number());
       }
     }
-  }
-
-  /// Server 4 withholds its offers, and those of server 2 are lost until it retires.
-  static boolean isWithheldOffer(NodeId from, Message message) {
-    return message instanceof ConfigurationMessage.Offer
-        && (from.number() == 2 || from.number() == 4);
+    assertEquals(0, federation.node(3).configuration().number());
   }
 
   void forge(Query query, Value body) {

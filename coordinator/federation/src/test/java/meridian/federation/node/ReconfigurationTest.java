@@ -35,7 +35,9 @@ import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.node.Envelope;
 import meridian.node.Input;
+import meridian.node.Now;
 import meridian.node.Stamp;
 import meridian.storage.CorruptRecord;
 import org.junit.jupiter.api.Test;
@@ -219,13 +221,40 @@ class ReconfigurationTest {
   }
 
   @Test
-  void aConfigurationNeedsItsProofAndTwoWitnesses() {
-    Configuration forged = proposal(1, 2, 3, 6);
-    deliver(4, 1, offer(forged, Phase.COMMIT));
-    deliver(4, 1, offer(forged, Phase.COMMIT));
-    deliver(3, 1, offer(forged, Phase.PREPARE));
+  void aNewDiskNeedsTwoWitnessesForAConfiguration() {
+    Message offer = offer(proposal(1, 2, 3, 6), Phase.COMMIT);
+    federation.replaceDisk(1, signer(11));
+    deliver(4, 1, offer);
+    deliver(4, 1, offer);
+    deliver(6, 1, offer);
     federation.run(100);
     assertEquals(FIRST, federation.node(1).configuration());
+    deliver(3, 1, offer);
+    federation.run(100);
+    assertEquals(1, federation.node(1).configuration().number());
+  }
+
+  @Test
+  void aForgedProofOfAConfigurationMutesItsSender() {
+    Configuration next = proposal(1, 2, 3, 6);
+    deliver(4, 1, offer(next, Phase.PREPARE));
+    deliver(4, 1, offer(next, Phase.COMMIT));
+    federation.run(100);
+    assertEquals(FIRST, federation.node(1).configuration());
+  }
+
+  @Test
+  void aLookupReplyNeedsAValidProof() {
+    Configuration next = proposal(1, 2, 3, 6);
+    FederatedNode node = federation.node(1);
+    var now = new Now(0, 0);
+    node.onLookupReply(new Envelope(new byte[] {9, 1}, false), now);
+    node.onLookupReply((Envelope) Envelopes.wrap(new ConfigurationMessage.Fetch(1)), now);
+    node.onLookupReply((Envelope) Envelopes.wrap(offer(next, Phase.PREPARE)), now);
+    assertEquals(3, node.rejectedMessages());
+    assertEquals(0, node.configurations().lastNumber());
+    node.onLookupReply((Envelope) Envelopes.wrap(offer(next, Phase.COMMIT)), now);
+    assertEquals(1, node.configurations().lastNumber());
   }
 
   private Message offer(Configuration next, Phase phase) {

@@ -14,6 +14,7 @@ import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import meridian.chain.Signer;
 import meridian.coordinate.CoordinatorLimits;
+import meridian.federation.entry.ConfigurationChange;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
 import meridian.federation.membership.Server;
@@ -32,6 +33,7 @@ import meridian.node.Effects;
 import meridian.node.Envelope;
 import meridian.node.ForwardingNode;
 import meridian.node.Input;
+import meridian.node.Node;
 import meridian.node.Now;
 import meridian.node.Stamp;
 import meridian.sim.Machine;
@@ -43,6 +45,7 @@ import meridian.sim.World;
 import meridian.storage.records.RecordStore;
 import meridian.testbed.FederatedDisk;
 import meridian.testbed.FederatedWire;
+import meridian.testbed.SimulatedPeerPorts;
 import meridian.txn.ClientMessage;
 import meridian.txn.OrganizationIds;
 import meridian.txn.Reading;
@@ -58,7 +61,10 @@ public final class SimulatedFederation {
   private final Map<Long, ClientMessage.Reply> replies = new TreeMap<>();
   private final Map<NodeId, ServerIdentity> identities = new TreeMap<>();
   private final Map<NodeId, ShardId> deposing = new TreeMap<>();
+  private final Map<NodeId, List<ConfigurationChange>> changes = new TreeMap<>();
   private final Map<NodeId, Configuration> seeds = new TreeMap<>();
+  private final Map<NodeId, FederatedNode> nodes = new TreeMap<>();
+  private final Optional<SimulatedPeerPorts> ports;
   private long lastId;
   private long skippedMicros;
 
@@ -68,6 +74,17 @@ public final class SimulatedFederation {
 
   /// @param keepsOrder false lets a [SlowLink]'s small envelopes overtake its large ones
   public SimulatedFederation(Configuration first, boolean keepsOrder) {
+    this(first, keepsOrder, Optional.empty());
+  }
+
+  /// Servers exchange envelopes only if they know each other's keys, addresses and authorities.
+  public static SimulatedFederation withPeerPorts(Configuration first) {
+    return new SimulatedFederation(first, true, Optional.of(new SimulatedPeerPorts()));
+  }
+
+  private SimulatedFederation(
+      Configuration first, boolean keepsOrder, Optional<SimulatedPeerPorts> ports) {
+    this.ports = ports;
     if (keepsOrder) {
       world.network().keepOrder();
     }
@@ -117,22 +134,37 @@ public final class SimulatedFederation {
             new SimClock(0, skippedMicros),
             new SimDisk(new FederatedDisk()),
             boot ->
-                new Operated(
-                    boot.id(),
-                    new ByzantineNode(
-                        new FederatedNode(
-                            identities.getOrDefault(boot.id(), identity),
-                            seeds.getOrDefault(boot.id(), seed),
-                            (RecordStore) boot.log(),
-                            boot.state(),
-                            CoordinatorLimits.DEFAULT,
-                            new SplittableRandom(boot.life())),
-                        () -> faults.getOrDefault(boot.id(), ByzantineFault.OFF)),
-                    deposing))
+                start(
+                    boot,
+                    identities.getOrDefault(boot.id(), identity),
+                    seeds.getOrDefault(boot.id(), seed)))
         .boot();
   }
 
-  private record Operated(NodeId id, ByzantineNode node, Map<NodeId, ShardId> deposing)
+  private Node start(Machine.Boot boot, ServerIdentity identity, Configuration seed) {
+    var node =
+        new FederatedNode(
+            identity,
+            seed,
+            (RecordStore) boot.log(),
+            boot.state(),
+            CoordinatorLimits.DEFAULT,
+            new SplittableRandom(boot.life()));
+    nodes.put(boot.id(), node);
+    var operated =
+        new Operated(
+            boot.id(),
+            new ByzantineNode(node, () -> faults.getOrDefault(boot.id(), ByzantineFault.OFF)),
+            deposing,
+            changes);
+    return ports.map(model -> model.connect(node, operated)).orElse(operated);
+  }
+
+  private record Operated(
+      NodeId id,
+      ByzantineNode node,
+      Map<NodeId, ShardId> deposing,
+      Map<NodeId, List<ConfigurationChange>> changes)
       implements ForwardingNode {
     @Override
     public void step(Input input, Now now, Effects out) {
@@ -144,13 +176,26 @@ public final class SimulatedFederation {
       Optional.ofNullable(deposing.remove(id))
           .flatMap(node.node()::replica)
           .ifPresent(replica -> replica.depose(now, out));
+      Optional.ofNullable(changes.remove(id))
+          .orElse(List.of())
+          .forEach(change -> node.node().submit(change, now, out));
       node.finish(now, out);
     }
   }
 
-  /// Replaces a server's `--cluster` file, from its next start on.
+  /// Replaces a server's `--cluster` file, and with it the server's own address and authority, from
+  /// its next start on.
   public void setSeed(NodeId server, Configuration seed) {
     seeds.put(server, seed);
+    identities.computeIfPresent(
+        server,
+        (id, old) ->
+            new ServerIdentity(
+                old.first(), old.scheme(), seed.memberOf(id).orElseThrow(), id, old.signer()));
+  }
+
+  public void submit(int server, List<ConfigurationChange> submitted) {
+    changes.put(new NodeId(server), submitted);
   }
 
   public void depose(int server, ShardId shard) {
@@ -172,7 +217,8 @@ public final class SimulatedFederation {
   }
 
   public FederatedNode node(int server) {
-    return ((Operated) machine(server).node().orElseThrow()).node().node();
+    assertTrue(machine(server).isUp(), "the server is down");
+    return Objects.requireNonNull(nodes.get(new NodeId(server)));
   }
 
   public void lie(int server, ByzantineFault fault) {

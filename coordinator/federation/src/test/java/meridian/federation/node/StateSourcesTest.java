@@ -107,12 +107,12 @@ class StateSourcesTest extends MembershipSchedules {
   void aRetiredMemberIsNoSourceAfterATransferSkippedItsDeparture() {
     skipDepartureByTransfers();
     dropFrom(
-        (from, message) -> {
+        (_, message) -> {
           if (message instanceof ReplicaMessage.StateReply(_, PieceReply reply)) {
             reply.body().ifPresent(body -> forge(reply.query(), body));
             return true;
           }
-          return isWithheldOffer(from, message);
+          return isOffer(message);
         });
     restartWithDamagedTables(3);
     federation.run(5_000);
@@ -125,6 +125,7 @@ class StateSourcesTest extends MembershipSchedules {
   void aServerLearnsTheConfigurationThatItsTransfersSkipped() {
     skipDepartureByTransfers();
     federation.machine(2).crash();
+    dropFrom((from, message) -> isOffer(message) && from.number() != 5);
     federation.run(5_000);
     assertEquals(1, federation.node(3).configuration().number());
   }
@@ -177,7 +178,7 @@ class StateSourcesTest extends MembershipSchedules {
     federation.put(1, "old", "a");
     federation.machine(3).crash();
     Configuration next = changeMembers(1, 3, 4, 5);
-    dropFrom(StateSourcesTest::isWithheldOffer);
+    federation.drop((_, message) -> isOffer(message));
     bootWithAllTablesDamaged(3);
     federation.run(10_000);
     assertTrue(federation.node(3).replicas().stream().allMatch(FederatedReplica::isAvailable));
@@ -257,7 +258,7 @@ class StateSourcesTest extends MembershipSchedules {
   /// cluster file has the earlier keys of servers 3 and 5.
   @Test
   void aDepartingServerWithoutStateKeepsTheCurrentKeysOfItsPeers() {
-    federation = new SimulatedFederation(TestFederation.configuration(5, Key.utf8("m")));
+    federation = SimulatedFederation.withPeerPorts(TestFederation.configuration(5, Key.utf8("m")));
     federation.put(1, "old", "a");
     for (int server : List.of(3, 5)) {
       replaceDisk(server);
@@ -272,40 +273,9 @@ class StateSourcesTest extends MembershipSchedules {
     federation.machine(4).crash();
     federation.machine(2).crash();
     bootWithAllTablesDamaged(2);
-    federation
-        .world()
-        .network()
-        .tamper(
-            (from, to, _) -> knowsKey(from, to) && knowsKey(to, from) ? List.of(0L) : List.of());
+    federation.drop((_, _) -> false);
     awaitState(2, 60);
     federation.run(35_000);
     federation.put(1, "new", "a");
-  }
-
-  /// Nobody lies. Server 5 has the current cluster file, but the configuration that admits it has
-  /// the earlier keys of servers 2, 3 and 4.
-  @Test
-  void aNewcomerThatHasMissedKeyChangesJoinsWithANewKey() {
-    federation.put(1, "old", "a");
-    changeMembers(1, 2, 3, 4, 5);
-    for (int server : List.of(2, 3, 4)) {
-      submit(List.of(rekey(server)));
-      federation.run(1_000);
-      federation.replaceDisk(server, signer(10 + server));
-      awaitState(server, 20);
-      federation.run(8_000);
-    }
-    assertEquals(4, federation.node(1).configuration().number());
-    federation.put(1, "new", "a");
-    federation.add(newcomer(5), federation.node(1).configuration());
-    federation
-        .world()
-        .network()
-        .tamper(
-            (from, to, _) -> knowsKey(from, to) && knowsKey(to, from) ? List.of(0L) : List.of());
-    federation.run(3_000);
-    assertTrue(replica(5).needsState());
-    replaceDisk(5);
-    awaitState(5, 40);
   }
 }

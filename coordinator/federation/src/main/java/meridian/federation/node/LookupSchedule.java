@@ -1,0 +1,50 @@
+package meridian.federation.node;
+
+import java.util.Optional;
+import meridian.federation.membership.Configuration;
+import meridian.node.Now;
+
+/// Decides when a stalled server starts a [ConfigurationLookup], and whom it asks. The cluster file
+/// has no number, and may be older or newer than the known configuration, so attempts alternate
+/// between them.
+final class LookupSchedule {
+  /// Covers a restart or a view change.
+  private static final long DELAY_MICROS = 2_000_000;
+
+  /// Attempts grow by this much, since a large configuration may cross a slow link.
+  private static final long ATTEMPT_MICROS = 3_000_000;
+
+  private static final long ATTEMPT_MICROS_MAX = 45_000_000;
+
+  /// 0 until the first attempt.
+  private int attempt;
+
+  private boolean isStalled;
+  private long sinceMicros;
+
+  void update(boolean isStalledNow, Now now) {
+    if (!isStalled || !isStalledNow) {
+      attempt = 0;
+      extend(now);
+    } else if (now.monotonicMicros() - sinceMicros >= durationMicros()) {
+      attempt++;
+      extend(now);
+    }
+    isStalled = isStalledNow;
+  }
+
+  /// Stays with the current sources, which may have further configurations.
+  void extend(Now now) {
+    sinceMicros = now.monotonicMicros();
+  }
+
+  private long durationMicros() {
+    return Math.clamp(attempt * ATTEMPT_MICROS, DELAY_MICROS, ATTEMPT_MICROS_MAX);
+  }
+
+  Optional<ConfigurationLookup> lookup(int number, Configuration known, Configuration file) {
+    return attempt == 0
+        ? Optional.empty()
+        : Optional.of(new ConfigurationLookup(number, attempt % 2 == 1 ? known : file, attempt));
+  }
+}

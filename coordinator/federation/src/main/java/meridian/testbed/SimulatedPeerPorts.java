@@ -1,0 +1,141 @@
+package meridian.testbed;
+
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.federation.membership.Member;
+import meridian.federation.membership.Server;
+import meridian.federation.node.ConfigurationLookup;
+import meridian.federation.node.Envelopes;
+import meridian.federation.node.FederatedNode;
+import meridian.federation.node.ServerIdentity;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.node.Effects;
+import meridian.node.Envelope;
+import meridian.node.ForwardingNode;
+import meridian.node.Input;
+import meridian.node.Node;
+import meridian.node.Now;
+
+/// Models which envelopes the peer ports let through. A sender needs the receiver's address and
+/// authority, and a receiver needs the sender's key and authority (rule J6). A server's true
+/// address and authority are those of its [ServerIdentity].
+public final class SimulatedPeerPorts {
+  private static final long FOLLOW_MICROS = 100_000;
+
+  /// The simulated network loses messages that TCP would retransmit.
+  private static final long RESEND_MICROS = 500_000;
+
+  /// Of each server's latest process.
+  private final Map<NodeId, Port> ports = new TreeMap<>();
+
+  /// @param driven the federated node, or a wrapper of it
+  public Node connect(FederatedNode federated, Node driven) {
+    var port = new Port(federated, driven);
+    ports.put(federated.identity().self(), port);
+    return port;
+  }
+
+  private final class Port implements ForwardingNode {
+    private final FederatedNode federated;
+    private final ServerIdentity identity;
+    private final Node driven;
+    private final Map<NodeId, Member> peers = new TreeMap<>();
+    private final Map<NodeId, Member> lookupSources = new TreeMap<>();
+    private Optional<ConfigurationLookup> lookup = Optional.empty();
+    private long followAtMicros;
+    private long resendAtMicros;
+
+    Port(FederatedNode federated, Node driven) {
+      this.federated = federated;
+      this.identity = federated.identity();
+      this.driven = driven;
+      followConfiguration();
+    }
+
+    @Override
+    public Node node() {
+      return driven;
+    }
+
+    @Override
+    public void step(Input input, Now now, Effects out) {
+      if (!(input instanceof Input.Deliver deliver
+          && deliver.message() instanceof Envelope envelope
+          && ports.get(deliver.from()) instanceof Port sender
+          && !deliver.from().equals(identity.self()))) {
+        driven.step(input, now, out);
+      } else if (hasLookupConnection(sender) && Envelopes.isOffer(envelope.body())) {
+        lookupSources.remove(deliver.from());
+        federated.onLookupReply(envelope, now);
+      } else if ((isReachedBy(sender.peers) && admits(sender))
+          || (sender.hasLookupConnection(this) && sender.isLookupRequest(envelope))) {
+        driven.step(input, now, out);
+      }
+    }
+
+    private boolean hasLookupConnection(Port source) {
+      return source.isReachedBy(lookupSources) && source.admits(this);
+    }
+
+    private boolean isLookupRequest(Envelope envelope) {
+      return Arrays.equals(lookup.orElseThrow().request().body(), envelope.body());
+    }
+
+    private boolean isReachedBy(Map<NodeId, Member> directory) {
+      Server own = identity.member().server(identity.self()).orElseThrow();
+      return entryIn(directory)
+          .filter(known -> known.host().equals(own.host()) && known.peerPort() == own.peerPort())
+          .isPresent();
+    }
+
+    private boolean admits(Port caller) {
+      return caller
+          .entryIn(peers)
+          .filter(known -> known.key().equals(caller.identity.signer().publicKey()))
+          .isPresent();
+    }
+
+    /// Empty if the directory has another authority for this server.
+    private Optional<Server> entryIn(Map<NodeId, Member> directory) {
+      return Optional.ofNullable(directory.get(identity.self()))
+          .filter(known -> known.authority().equals(identity.member().authority()))
+          .flatMap(known -> known.server(identity.self()));
+    }
+
+    @Override
+    public void finish(Now now, Effects out) {
+      driven.finish(now, out);
+      if (now.monotonicMicros() >= followAtMicros) {
+        followAtMicros = now.monotonicMicros() + FOLLOW_MICROS;
+        followConfiguration();
+        followLookup();
+      }
+      if (now.monotonicMicros() >= resendAtMicros) {
+        resendAtMicros = now.monotonicMicros() + RESEND_MICROS;
+        lookupSources.keySet().forEach(source -> out.send(source, lookup.orElseThrow().request()));
+      }
+    }
+
+    private void followConfiguration() {
+      peers.clear();
+      federated.peerConfigurations().stream()
+          .flatMap(configuration -> configuration.members().stream())
+          .forEach(member -> member.servers().forEach(server -> peers.put(server.id(), member)));
+    }
+
+    private void followLookup() {
+      if (!federated.lookup().equals(lookup)) {
+        lookup = federated.lookup();
+        resendAtMicros = 0;
+        lookupSources.clear();
+        lookup.stream()
+            .flatMap(current -> current.sources().members().stream())
+            .forEach(member -> lookupSources.put(member.serverOf(ShardId.DIRECTORY).id(), member));
+        lookupSources.remove(identity.self());
+      }
+    }
+  }
+}
