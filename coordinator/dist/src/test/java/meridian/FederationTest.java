@@ -334,6 +334,12 @@ class FederationTest {
         "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad",
         at(federation, FIRST, 0, "ledger note --at", contract));
     contains("org4", at(federation, FIRST, 0, "federation status --at"));
+    String key =
+        new JsonObject(at(federation, FIRST, 0, "federation status --format json --at"))
+            .getJsonArray("servers")
+            .getJsonObject(0)
+            .getString("key");
+    contains('"' + key + '"', nodes.getFirst());
     contains("takes 2 members", at(federation, FIRST, 0, "federation depose s0 --at"));
     contains(
         "no shard s9",

@@ -11,7 +11,6 @@ import meridian.federation.node.Envelopes;
 import meridian.federation.node.FederatedNode;
 import meridian.federation.node.ServerIdentity;
 import meridian.model.NodeId;
-import meridian.model.ShardId;
 import meridian.node.Effects;
 import meridian.node.Envelope;
 import meridian.node.ForwardingNode;
@@ -131,9 +130,14 @@ public final class SimulatedPeerPorts {
         lookup = federated.lookup();
         resendAtMicros = 0;
         lookupSources.clear();
-        lookup.stream()
-            .flatMap(current -> current.sources().members().stream())
-            .forEach(member -> lookupSources.put(member.serverOf(ShardId.DIRECTORY).id(), member));
+        lookup.ifPresent(
+            current ->
+                current
+                    .servers()
+                    .forEach(
+                        server ->
+                            lookupSources.put(
+                                server, current.sources().memberOf(server).orElseThrow())));
         lookupSources.remove(identity.self());
       }
     }

@@ -18,7 +18,18 @@ public record FederationStatus(
     List<Shard> shards) {
   /// @param state `self`, `connected`, or why there is no connection
   /// @param accused whether this server has evidence against it
-  public record Server(String node, String member, String address, String state, boolean accused) {}
+  /// @param key its current key, as a cluster file has it
+  public record Server(
+      String node,
+      String member,
+      String address,
+      String state,
+      boolean accused,
+      Optional<String> key) {
+    public Server(String node, String member, String address, String state, boolean accused) {
+      this(node, member, address, state, accused, Optional.empty());
+    }
+  }
 
   /// @param lag the blocks that peers have applied and this replica has not
   public record Shard(int shard, long view, String leader, long height, long lag, boolean voting) {}

@@ -274,8 +274,9 @@ public final class FederatedServer implements AutoCloseable {
   }
 
   private void startLookup(ConfigurationLookup wanted) {
+    List<NodeId> servers = wanted.servers();
     peerPort.lookUp(
-        peersOf(wanted.sources()).stream().filter(peer -> wanted.asks(peer.id())).toList(),
+        peersOf(wanted.sources()).stream().filter(peer -> servers.contains(peer.id())).toList(),
         wanted.request(),
         reply ->
             access.call(

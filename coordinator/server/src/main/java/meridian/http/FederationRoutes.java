@@ -155,7 +155,8 @@ public final class FederationRoutes {
                 member.name(),
                 new HostPort(server.host(), server.port()).toString(),
                 states.getOrDefault(server.id(), "not reached yet"),
-                view.evidence().stream().anyMatch(one -> one.culprit().equals(server.id()))));
+                view.evidence().stream().anyMatch(one -> one.culprit().equals(server.id())),
+                Optional.of(server.key().toString())));
       }
     }
     return new FederationStatus(

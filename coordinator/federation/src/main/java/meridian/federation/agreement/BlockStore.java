@@ -62,6 +62,11 @@ public final class BlockStore {
     return chain.ceiling(Table.name(height)).equals(Optional.of(Table.name(height)));
   }
 
+  /// That of the last committed block, or 0.
+  public long lastHeight() {
+    return chain.last().map(Table::number).orElse(0L);
+  }
+
   /// Deletes a committed block that the archive has taken over.
   public void delete(long height) {
     chain.delete(height);

@@ -29,7 +29,7 @@ final class ConfigurationSync {
 
   private final ServerIdentity identity;
   private final ConfigurationLog log;
-  private final LookupSchedule lookups = new LookupSchedule();
+  private final LookupSchedule lookups;
 
   /// The configuration that each peer waits for.
   private final Map<NodeId, Integer> wanted = new TreeMap<>();
@@ -54,6 +54,7 @@ final class ConfigurationSync {
     this.identity = identity;
     this.seed = seed;
     this.log = log;
+    this.lookups = new LookupSchedule(seed, identity.shards());
     this.latest = identity.first();
     this.newest = latest;
     this.hasBeenAdmitted = isAdmitted();
@@ -74,7 +75,7 @@ final class ConfigurationSync {
   }
 
   Optional<ConfigurationLookup> lookup() {
-    return lookups.lookup(latest.number() + 1, newest, seed);
+    return lookups.lookup(latest.number() + 1, newest);
   }
 
   /// @return false if the message is forged

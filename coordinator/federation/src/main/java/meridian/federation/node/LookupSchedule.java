@@ -1,7 +1,9 @@
 package meridian.federation.node;
 
+import java.util.List;
 import java.util.Optional;
 import meridian.federation.membership.Configuration;
+import meridian.model.ShardId;
 import meridian.node.Now;
 
 /// Decides when a stalled server starts a [ConfigurationLookup], and whom it asks. The cluster file
@@ -16,11 +18,19 @@ final class LookupSchedule {
 
   private static final long ATTEMPT_MICROS_MAX = 45_000_000;
 
+  private final Configuration file;
+  private final List<ShardId> shards;
+
   /// 0 until the first attempt.
   private int attempt;
 
   private boolean isStalled;
   private long sinceMicros;
+
+  LookupSchedule(Configuration file, List<ShardId> shards) {
+    this.file = file;
+    this.shards = shards;
+  }
 
   void update(boolean isStalledNow, Now now) {
     if (!isStalled || !isStalledNow) {
@@ -42,9 +52,10 @@ final class LookupSchedule {
     return Math.clamp(attempt * ATTEMPT_MICROS, DELAY_MICROS, ATTEMPT_MICROS_MAX);
   }
 
-  Optional<ConfigurationLookup> lookup(int number, Configuration known, Configuration file) {
+  Optional<ConfigurationLookup> lookup(int number, Configuration known) {
     return attempt == 0
         ? Optional.empty()
-        : Optional.of(new ConfigurationLookup(number, attempt % 2 == 1 ? known : file, attempt));
+        : Optional.of(
+            new ConfigurationLookup(number, attempt % 2 == 1 ? known : file, shards, attempt));
   }
 }

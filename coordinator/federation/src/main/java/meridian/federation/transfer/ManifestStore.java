@@ -59,6 +59,15 @@ public final class ManifestStore {
     return bySlot.last().flatMap(this::get).map(saved -> saved.validator.head().configuration());
   }
 
+  /// That of the latest state that was flushed or transferred, even in part, or 0.
+  long latestHeight() {
+    return bySlot
+        .last()
+        .flatMap(this::get)
+        .map(saved -> saved.validator.head().height())
+        .orElse(0L);
+  }
+
   private Optional<Saved> get(Key name) {
     return bySlot.get(name).map(bytes -> Decoder.decode(bytes, Saved::read));
   }

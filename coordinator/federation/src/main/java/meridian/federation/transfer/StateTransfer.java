@@ -4,9 +4,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import meridian.chain.Decoder;
 import meridian.chain.Encoder;
 import meridian.federation.agreement.AgreementMessage.Status;
+import meridian.federation.agreement.BlockStore;
 import meridian.federation.entry.Request;
 import meridian.federation.membership.Committee;
 import meridian.federation.validate.ChainIndex;
@@ -128,7 +130,27 @@ public final class StateTransfer implements Recovery {
         return fetcher.progress(now);
       }
       store(next.get(), piece.get());
+      if (stage == Stage.MANIFEST && next.orElseThrow() instanceof Query.VersionRows) {
+        return adopt(manifest());
+      }
     }
+    return Progress.RUNNING;
+  }
+
+  /// A lagging peer and f faulty ones can confirm an old state. The replica has confirmed later
+  /// heights to others, so it must be able to reach them again from its own blocks (rule D11).
+  private Progress adopt(Manifest manifest) {
+    var manifests = new ManifestStore(records, reader, committee.shard());
+    var blocks = new BlockStore(records, committee.shard());
+    long reached = Math.max(blocks.lastHeight(), manifests.latestHeight());
+    if (!LongStream.rangeClosed(manifest.validator().head().height() + 1, reached)
+        .allMatch(blocks::has)) {
+      return Progress.STALLED;
+    }
+    stage = Stage.ERASURE;
+    // From here on, a restart transfers the state from the peers that this manifest names.
+    manifests.beginTransfer(manifest);
+    flush(List.of(), List.of(), Manifest.INCOMPLETE);
     return Progress.RUNNING;
   }
 
@@ -150,12 +172,6 @@ public final class StateTransfer implements Recovery {
       case Query.ManifestBytes _ -> {
         stage = Stage.MANIFEST;
         manifestBytes.raw(piece.items().getFirst().bytes().unsafeBytes());
-        if (next.orElseThrow() instanceof Query.VersionRows) {
-          stage = Stage.ERASURE;
-          // From here on, a restart transfers the state from the peers that this manifest names.
-          new ManifestStore(records, reader, committee.shard()).beginTransfer(manifest());
-          flush(List.of(), List.of(), Manifest.INCOMPLETE);
-        }
       }
       case Query.VersionRows _ -> flush(piece.rows(), List.of(), Manifest.INCOMPLETE);
       case Query.OutcomeRows _ -> flush(List.of(), piece.outcomes(), Manifest.INCOMPLETE);

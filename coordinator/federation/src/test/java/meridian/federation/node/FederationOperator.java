@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.chain.Signer;
 import meridian.federation.entry.Approval;
@@ -29,12 +30,13 @@ import meridian.model.Write;
 import meridian.testbed.FederatedDisk;
 import meridian.txn.ClientMessage;
 
-/// Follows the manual's procedures in a federation with simulated peer ports. Member `i` runs
-/// server `i`. Each change returns once all running members are healthy.
+/// Follows the manual's procedures in a federation with simulated peer ports. Member `i` runs the
+/// servers `i`, `100 + i` and so on. Each change returns once all running members are healthy.
 final class FederationOperator {
   /// Several consecutive leaders may be down, with view timeouts of up to 32 s.
   private static final int WAIT_SECONDS_MAX = 150;
 
+  private final int serversEach;
   private final Configuration first;
   private final SimulatedFederation federation;
   private Configuration approved;
@@ -43,12 +45,46 @@ final class FederationOperator {
   private int writes;
 
   FederationOperator(int members) {
-    first = TestFederation.configuration(members, Key.utf8("m"));
+    this(members, 1, false);
+  }
+
+  FederationOperator(int members, int serversEach, boolean isDispersed) {
+    this.serversEach = serversEach;
+    first =
+        new Configuration(
+            "test",
+            0,
+            1,
+            IntStream.rangeClosed(1, members).mapToObj(this::member).toList(),
+            List.of(),
+            List.of(),
+            List.of(Key.utf8("m")),
+            isDispersed);
     federation = SimulatedFederation.withPeerPorts(first);
     approved = first;
     current = first;
     highestMember = members;
     federation.put(1, "0", "a", "z");
+  }
+
+  private List<Integer> serversOf(int member) {
+    return IntStream.range(0, serversEach).mapToObj(i -> 100 * i + member).toList();
+  }
+
+  private Member member(int number) {
+    return TestFederation.member(number)
+        .withServers(serversOf(number).stream().map(FederationOperator::server).toList());
+  }
+
+  private static Server server(int id) {
+    return new Server(new NodeId(id), signer(id).publicKey(), "local", "localhost", 0, 0);
+  }
+
+  private List<Integer> runningServers() {
+    return members().stream()
+        .flatMap(member -> serversOf(member).stream())
+        .filter(server -> federation.machine(server).isUp())
+        .toList();
   }
 
   SimulatedFederation federation() {
@@ -67,16 +103,16 @@ final class FederationOperator {
     return members().stream().filter(member -> federation.machine(member).isUp()).toList();
   }
 
-  void stop(int server) {
-    federation.machine(server).crash();
+  void stop(int member) {
+    serversOf(member).forEach(server -> federation.machine(server).crash());
   }
 
-  void start(int server) {
-    federation.machine(server).boot();
+  void start(int member) {
+    serversOf(member).forEach(server -> federation.machine(server).boot());
   }
 
-  void updateClusterFile(int server) {
-    federation.setSeed(new NodeId(server), current);
+  void updateClusterFile(int member) {
+    serversOf(member).forEach(server -> federation.setSeed(new NodeId(server), current));
   }
 
   void damageState(int server) {
@@ -86,7 +122,7 @@ final class FederationOperator {
 
   void replaceDisk(int server) {
     Signer key = signer(1_000L + current.number());
-    updateClusterFile(server);
+    federation.setSeed(new NodeId(server), current);
     federation.replaceDisk(server, key);
     enact(
         List.of(
@@ -95,7 +131,7 @@ final class FederationOperator {
                 new NodeId(server),
                 key,
                 federation.now(),
-                memberSigner(server))));
+                memberSigner(server % 100))));
     awaitHealth();
   }
 
@@ -109,8 +145,7 @@ final class FederationOperator {
     awaitHealth();
   }
 
-  private Member moved(Member member) {
-    Server old = member.servers().getFirst();
+  Member moved(Member member) {
     String host = "host" + current.number();
     return new Member(
         member.number(),
@@ -118,7 +153,9 @@ final class FederationOperator {
         member.key(),
         member.authority(),
         member.writable(),
-        List.of(new Server(old.id(), old.key(), old.region(), host, old.port(), old.peerPort())));
+        member.servers().stream()
+            .map(old -> new Server(old.id(), old.key(), old.region(), host, 0, 0))
+            .toList());
   }
 
   /// Returns the newcomer, whose server is not running yet.
@@ -126,8 +163,13 @@ final class FederationOperator {
     return admitBeside(current.members());
   }
 
-  void replace(int member) {
+  /// Returns as soon as shard 0 has switched.
+  void beginReplacing(int member) {
     start(admitBeside(without(member)));
+  }
+
+  void replace(int member) {
+    beginReplacing(member);
     awaitHealth();
     stop(member);
   }
@@ -138,23 +180,25 @@ final class FederationOperator {
     stop(member);
   }
 
-  private List<Member> without(int member) {
+  List<Member> without(int member) {
     return current.members().stream().filter(one -> one.number() != member).toList();
   }
 
   private int admitBeside(List<Member> others) {
     int number = ++highestMember;
-    Member newcomer = TestFederation.member(number);
+    Member newcomer = member(number);
     approve(Stream.concat(others.stream(), Stream.of(newcomer)).toList());
-    federation.add(
-        new ServerIdentity(
-            first, SignatureScheme.SIMULATED, newcomer, new NodeId(number), signer(number)),
-        current);
+    for (int server : serversOf(number)) {
+      federation.add(
+          new ServerIdentity(
+              first, SignatureScheme.SIMULATED, newcomer, new NodeId(server), signer(server)),
+          current);
+    }
     stop(number);
     return number;
   }
 
-  private void approve(List<Member> members) {
+  void approve(List<Member> members) {
     Configuration proposal = approved.successor(members);
     enact(
         running().stream()
@@ -192,20 +236,18 @@ final class FederationOperator {
     await(
         "health",
         () ->
-            running().stream()
+            runningServers().stream()
                 .map(federation::node)
                 .allMatch(
                     node ->
                         node.configuration().equals(current)
+                            && federation.trouble(node).isEmpty()
                             && node.replicas().stream()
-                                .allMatch(replica -> isHealthy(replica, since))));
+                                .allMatch(replica -> hasCaughtUp(replica, since))));
   }
 
-  private boolean isHealthy(FederatedReplica replica, Timestamp since) {
-    return replica.isAvailable()
-        && replica.agreement().isVoting()
-        && replica.knownConfiguration().equals(current)
-        && replica.agreement().applied().header().time().isAfter(since)
+  private static boolean hasCaughtUp(FederatedReplica replica, Timestamp since) {
+    return replica.agreement().applied().header().time().isAfter(since)
         && replica.archive().backlog() == 0;
   }
 
@@ -224,7 +266,7 @@ final class FederationOperator {
         () ->
             federation.commit(server, puts) instanceof ClientMessage.Ended ended
                 && ended.outcome() instanceof Outcome.Committed);
-    running().forEach(one -> assertEquals(List.of(), federation.node(one).evidence()));
+    runningServers().forEach(one -> assertEquals(List.of(), federation.node(one).evidence()));
   }
 
   private void await(String what, BooleanSupplier isReached) {
@@ -236,7 +278,7 @@ final class FederationOperator {
 
   private String describe() {
     var text = new StringBuilder();
-    for (int server : running()) {
+    for (int server : runningServers()) {
       FederatedNode node = federation.node(server);
       text.append("%n%d has configuration %d:".formatted(server, node.configuration().number()));
       for (FederatedReplica replica : node.replicas()) {

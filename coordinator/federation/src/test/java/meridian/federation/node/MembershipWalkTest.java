@@ -24,7 +24,11 @@ class MembershipWalkTest {
   @MethodSource("seeds")
   void everyRunningMemberServesAfterEachStep(long seed) {
     var chance = new Chance(seed);
-    var walk = new Walk(new FederationOperator(chance.pick(List.of(4, 4, 5, 7, 7))), chance);
+    var walk =
+        new Walk(
+            new FederationOperator(
+                chance.pick(List.of(4, 4, 5, 7, 7)), chance.pick(List.of(1, 1, 2)), chance.flip()),
+            chance);
     for (int step = 0; step < STEPS; step++) {
       chance.pick(walk.possibleSteps()).run();
       walk.operator.assertServes(walk.anyRunning());
@@ -66,6 +70,10 @@ class MembershipWalkTest {
 
     private void replaceDisk(int server) {
       operator.federation().skip(Governance.REKEY_GAP_MILLIS);
+      if (absent().contains(server)) {
+        operator.updateClusterFile(server);
+        operator.start(server);
+      }
       operator.replaceDisk(server);
     }
 

@@ -1,6 +1,7 @@
 package meridian.federation.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,16 @@ class MissedChangesTest {
     operator.stop(3);
     List.of(1, 2).forEach(operator::replace);
     takeOverFromFourth(operator);
+  }
+
+  @Test
+  void aServerThatStillHasItsOldAddressReportsTheNewOne() {
+    var operator = new FederationOperator(4);
+    SimulatedFederation federation = operator.federation();
+    operator.approve(operator.configuration().members().stream().map(operator::moved).toList());
+    federation.run(6_000);
+    String trouble = federation.trouble(federation.node(1)).orElseThrow();
+    assertTrue(trouble.contains("configuration 1 has this server on host0"), trouble);
   }
 
   private static void takeOverFromFourth(FederationOperator operator) {

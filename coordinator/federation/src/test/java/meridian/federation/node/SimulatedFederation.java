@@ -221,6 +221,10 @@ public final class SimulatedFederation {
     return Objects.requireNonNull(nodes.get(new NodeId(server)));
   }
 
+  public Optional<String> trouble(FederatedNode node) {
+    return ServerHealth.trouble(node, new Now(0, 1_000 * now().millis()));
+  }
+
   public void lie(int server, ByzantineFault fault) {
     faults.put(new NodeId(server), fault);
   }

@@ -125,6 +125,8 @@ class StateSourcesTest extends MembershipSchedules {
   void aServerLearnsTheConfigurationThatItsTransfersSkipped() {
     skipDepartureByTransfers();
     federation.machine(2).crash();
+    assertTrue(
+        federation.trouble(federation.node(3)).orElseThrow().contains("proof of configuration 1"));
     dropFrom((from, message) -> isOffer(message) && from.number() != 5);
     federation.run(5_000);
     assertEquals(1, federation.node(3).configuration().number());

@@ -1,0 +1,88 @@
+package meridian.federation.node;
+
+import java.util.Optional;
+import meridian.federation.agreement.Agreement;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Server;
+import meridian.federation.replica.FederatedReplica;
+import meridian.model.Timestamp;
+import meridian.node.Now;
+
+/// Explains why a server is not healthy. Operators wait for this between the steps of a change.
+public final class ServerHealth {
+  /// Longer than a view change. Idle leaders propose blocks too.
+  private static final long BLOCK_AGE_MILLIS_MAX = 5_000;
+
+  private ServerHealth() {}
+
+  public static Optional<String> trouble(FederatedNode node, Now now) {
+    if (!node.isAdmitted()) {
+      return Optional.of(
+          "configuration "
+              + node.configuration().number()
+              + " lacks this server's key: check that --cluster has the current addresses and keys of its peers. Otherwise it was removed, or waits for approvals, or for a quorum of the others to log its new key (one per member in 10 minutes)");
+    }
+    int proven = node.configurations().lastNumber();
+    if (node.replicas().stream().anyMatch(one -> one.knownConfiguration().number() > proven)) {
+      return Optional.of(
+          "the proof of configuration "
+              + (proven + 1)
+              + " is missing: check the connections to the other members");
+    }
+    return node.replicas().stream()
+        .flatMap(
+            one ->
+                trouble(one, node.configuration(), now)
+                    .map(why -> one.state().shard() + " " + why)
+                    .stream())
+        .findFirst()
+        .map(why -> why + moveHint(node.identity(), node.configuration()));
+  }
+
+  private static String moveHint(ServerIdentity identity, Configuration latest) {
+    Server started = identity.member().server(identity.self()).orElseThrow();
+    return latest
+        .memberOf(identity.self())
+        .flatMap(member -> member.server(identity.self()))
+        .filter(
+            agreed ->
+                !agreed.host().equals(started.host()) || agreed.peerPort() != started.peerPort())
+        .map(
+            agreed ->
+                "; unlike --cluster, configuration "
+                    + latest.number()
+                    + " has this server on "
+                    + agreed.host()
+                    + " with peer port "
+                    + agreed.peerPort())
+        .orElse("");
+  }
+
+  private static Optional<String> trouble(FederatedReplica replica, Configuration latest, Now now) {
+    if (!replica.isAvailable()) {
+      return Optional.of("is restoring its state");
+    }
+    Agreement agreement = replica.agreement();
+    if (agreement.hasLostLog()) {
+      return Optional.of("has lost records that it has signed: use `meridian federation rekey`");
+    }
+    if (!agreement.isVoting()) {
+      return Optional.of("does not vote: its configuration lacks the key in this data directory");
+    }
+    if (agreement
+        .applied()
+        .header()
+        .time()
+        .plusMillis(BLOCK_AGE_MILLIS_MAX)
+        .isBefore(Timestamp.ofMicros(now.wallMicros()))) {
+      return Optional.of(
+          "has applied no recent block: check the connections to the other members, the clocks, and that --cluster has the current addresses and authorities");
+    }
+    return agreement.committee().configuration().number() < latest.number()
+        ? Optional.of(
+            "has not switched to configuration "
+                + latest.number()
+                + " yet: keep a departing member running")
+        : Optional.empty();
+  }
+}
