@@ -13,10 +13,12 @@ import meridian.node.Now;
 /// One replica's part in ordering the blocks of a shard.
 public interface Agreement {
   /// Applies the stored blocks that follow the application's state, and resumes voting. Call it
-  /// once, before any other input.
+  /// before any other input.
   ///
   /// @param records the last `VotingState` and the `Accepted` records that are not superseded
-  void start(Stream<AgreementRecord> records, Now now);
+  /// @return false if the application is full before all stored blocks are replayed. Call this
+  ///   again once it has flushed, and give the replica no input until then
+  boolean start(Stream<AgreementRecord> records, Now now);
 
   /// Handles a decoded message of an authenticated, but possibly Byzantine, server.
   void receive(NodeId from, AgreementMessage message, Now now);

@@ -60,10 +60,13 @@ public final class PbftReplica implements Agreement {
   }
 
   @Override
-  public void start(Stream<AgreementRecord> records, Now now) {
-    state.recover(records);
+  public boolean start(Stream<AgreementRecord> records, Now now) {
+    if (!state.recover(records)) {
+      return false;
+    }
     pacemaker.restartTimers(now);
     voter.resume(now);
+    return true;
   }
 
   @Override

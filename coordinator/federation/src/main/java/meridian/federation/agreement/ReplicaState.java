@@ -65,11 +65,15 @@ final class ReplicaState {
     }
   }
 
-  void recover(Stream<AgreementRecord> records) {
+  /// @return false if the application must flush before the remaining blocks are replayed
+  boolean recover(Stream<AgreementRecord> records) {
     records.forEachOrdered(this::restore);
     for (var next = host.committed(height() + 1);
         next.isPresent();
         next = host.committed(height() + 1)) {
+      if (blocks.isApplicationFull()) {
+        return false;
+      }
       apply(next.get());
     }
     isLastPreparedApplied =
@@ -81,6 +85,7 @@ final class ReplicaState {
     // A state transfer may have moved the chain beyond the stored view.
     enter(View.first(committee.configuration()));
     enter(blocks.applied().header().view());
+    return true;
   }
 
   NodeId self() {

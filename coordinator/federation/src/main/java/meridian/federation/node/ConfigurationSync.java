@@ -2,13 +2,16 @@ package meridian.federation.node;
 
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import meridian.chain.Hash;
 import meridian.federation.entry.ProvenConfiguration;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
+import meridian.federation.membership.Server;
 import meridian.federation.replica.ConfigurationLog;
 import meridian.federation.replica.FederatedReplica;
 import meridian.model.NodeId;
@@ -26,6 +29,8 @@ final class ConfigurationSync {
 
   /// Idle leaders propose blocks too, so a replica with no newer block is stalled.
   private static final long BLOCK_AGE_MILLIS_MAX = 3_000;
+
+  private static final long SILENCE_MICROS_MAX = 3 * FETCH_MICROS;
 
   private final ServerIdentity identity;
   private final ConfigurationLog log;
@@ -46,6 +51,9 @@ final class ConfigurationSync {
 
   /// Stays set after a departure, since a shard may need this server until it has switched.
   private boolean hasBeenAdmitted;
+
+  /// When this organization's server of shard 0 last showed that it has no newer configuration.
+  private long confirmedAtMicros;
 
   private long stepAtMicros;
   private long fetchAtMicros;
@@ -83,6 +91,9 @@ final class ConfigurationSync {
     return switch (message) {
       case ConfigurationMessage.Fetch(int number) -> {
         wanted.put(from, number);
+        if (from.equals(ownDirectoryServer()) && number <= latest.number() + 1) {
+          confirmedAtMicros = now.monotonicMicros();
+        }
         yield true;
       }
       case ConfigurationMessage.Offer(ProvenConfiguration proven) ->
@@ -121,9 +132,19 @@ final class ConfigurationSync {
       fetch(now, out);
       serve(out);
       replicas.forEach(replica -> update(replica, now, out));
-      lookups.update(
-          hasBeenAdmitted && replicas.stream().anyMatch(replica -> isStalled(replica, now)), now);
+      lookups.update(hasBeenAdmitted && mayBeOutdated(replicas, now), now);
     }
+  }
+
+  /// Only shard 0 is certain to stall: the servers of another may all have missed the same change.
+  private boolean mayBeOutdated(Collection<FederatedReplica> replicas, Now now) {
+    return replicas.stream().anyMatch(replica -> isStalled(replica, now))
+        || (!identity.self().equals(ownDirectoryServer())
+            && now.monotonicMicros() - confirmedAtMicros > SILENCE_MICROS_MAX);
+  }
+
+  private NodeId ownDirectoryServer() {
+    return identity.member().serverOf(ShardId.DIRECTORY).id();
   }
 
   private static boolean isStalled(FederatedReplica replica, Now now) {
@@ -152,8 +173,12 @@ final class ConfigurationSync {
     if (now.monotonicMicros() >= fetchAtMicros) {
       fetchAtMicros = now.monotonicMicros() + FETCH_MICROS;
       var fetch = new ConfigurationMessage.Fetch(latest.number() + 1);
-      contacts().members().stream()
-          .map(member -> member.serverOf(ShardId.DIRECTORY).id())
+      List<Server> dependents =
+          identity.self().equals(ownDirectoryServer()) ? identity.member().servers() : List.of();
+      Stream.concat(
+              contacts().members().stream().map(member -> member.serverOf(ShardId.DIRECTORY)),
+              dependents.stream())
+          .map(Server::id)
           .filter(peer -> !peer.equals(identity.self()))
           .forEach(peer -> out.send(peer, fetch));
     }

@@ -23,6 +23,7 @@ import meridian.federation.block.Evidence;
 import meridian.federation.entry.ConfigurationChange;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
+import meridian.federation.membership.Server;
 import meridian.federation.membership.SigningDomain;
 import meridian.federation.proxy.HeightMessage;
 import meridian.federation.proxy.RequestProxy;
@@ -73,6 +74,9 @@ public final class FederatedNode implements Node {
   /// The member numbers that its organization had in earlier configurations.
   private final Set<Integer> numbers = new TreeSet<>();
 
+  /// Has the keys under which the peers' unsigned replies were accepted.
+  private Configuration authenticated;
+
   private ClientPolicy policy;
   private int memberNumber;
   private long rejected;
@@ -102,6 +106,7 @@ public final class FederatedNode implements Node {
     this.random = random;
     this.sync = new ConfigurationSync(identity, seed, configurations());
     this.policy = new ClientPolicy(identity.first(), identity.member().number());
+    this.authenticated = sync.contacts();
     var budget = new MemoryBudget();
     SigningDomain domain = identity.domain().withCache();
     for (ShardId shard : identity.shards()) {
@@ -208,6 +213,7 @@ public final class FederatedNode implements Node {
   public void finish(Now now, Effects out) {
     coordinator.finish(now, out);
     sync.endTurn(replicas.values(), now, out);
+    forgetRetiredKeys(now);
     replicas.values().forEach(replica -> replica.endTurn(now, out));
     proxies.values().forEach(proxy -> proxy.endTurn(now, out));
     followConfiguration();
@@ -215,6 +221,25 @@ public final class FederatedNode implements Node {
     records.drain().forEach(out::write);
     Envelopes.wrapAll(out.sendsAhead(), identity.self());
     Envelopes.wrapAll(out.sends(), identity.self());
+  }
+
+  /// A stolen key's replies must not add to those of f later liars (rule D6). More can arrive until
+  /// the peer port has closed that key's connections.
+  private void forgetRetiredKeys(Now now) {
+    Configuration current = sync.contacts();
+    if (current.equals(authenticated)) {
+      return;
+    }
+    for (Member member : authenticated.members()) {
+      for (Server old : member.servers()) {
+        if (current.memberOf(old.id()).isPresent() && !current.hasVoter(old.id(), old.key())) {
+          mutedUntilMicros.put(old.id(), now.monotonicMicros() + MUTE_MICROS);
+          replicas.values().forEach(replica -> replica.forget(old.id()));
+          proxies.values().forEach(proxy -> proxy.forget(old.id()));
+        }
+      }
+    }
+    authenticated = current;
   }
 
   private void followConfiguration() {

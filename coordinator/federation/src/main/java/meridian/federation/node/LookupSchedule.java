@@ -6,9 +6,9 @@ import meridian.federation.membership.Configuration;
 import meridian.model.ShardId;
 import meridian.node.Now;
 
-/// Decides when a stalled server starts a [ConfigurationLookup], and whom it asks. The cluster file
-/// has no number, and may be older or newer than the known configuration, so attempts alternate
-/// between them.
+/// Decides when a server starts a [ConfigurationLookup], and whom it asks. The cluster file has no
+/// number, and may be older or newer than the known configuration, so attempts alternate between
+/// them.
 final class LookupSchedule {
   /// Covers a restart or a view change.
   private static final long DELAY_MICROS = 2_000_000;
@@ -24,7 +24,7 @@ final class LookupSchedule {
   /// 0 until the first attempt.
   private int attempt;
 
-  private boolean isStalled;
+  private boolean isActive;
   private long sinceMicros;
 
   LookupSchedule(Configuration file, List<ShardId> shards) {
@@ -32,15 +32,15 @@ final class LookupSchedule {
     this.shards = shards;
   }
 
-  void update(boolean isStalledNow, Now now) {
-    if (!isStalled || !isStalledNow) {
+  void update(boolean mayBeOutdated, Now now) {
+    if (!isActive || !mayBeOutdated) {
       attempt = 0;
       extend(now);
     } else if (now.monotonicMicros() - sinceMicros >= durationMicros()) {
       attempt++;
       extend(now);
     }
-    isStalled = isStalledNow;
+    isActive = mayBeOutdated;
   }
 
   /// Stays with the current sources, which may have further configurations.

@@ -66,6 +66,10 @@ final class HeightQuorum {
         .ifPresent(heights -> heights.put(from, reply.height()));
   }
 
+  void forget(NodeId replica) {
+    heightsByRound.values().forEach(heights -> heights.remove(replica));
+  }
+
   /// Confirms the newest round whose heights are applied, and returns whether there was one.
   boolean advance(Committee committee, long appliedHeight) {
     for (var round : heightsByRound.reversed().entrySet()) {

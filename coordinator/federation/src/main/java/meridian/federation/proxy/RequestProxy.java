@@ -98,6 +98,11 @@ public final class RequestProxy {
     }
   }
 
+  /// Drops what a peer has confirmed under a key that is now retired.
+  public void forget(NodeId peer) {
+    quorum.forget(peer);
+  }
+
   /// Call it right after an entry has reached the replica's state.
   public void applied(LogEntry entry, Effects out) {
     try {

@@ -157,11 +157,10 @@ public final class FederatedReplica {
     host.beginStep(now, out);
     if (!isRecovering()) {
       try {
-        if (!isStarted) {
-          running.start(now);
-          isStarted = true;
+        isStarted = isStarted || running.start(now);
+        if (isStarted) {
+          action.run();
         }
-        action.run();
       } catch (CorruptRecord damage) {
         host.discard();
         damaged(damage);
@@ -237,6 +236,11 @@ public final class FederatedReplica {
   public void learn(Configuration configuration) {
     sources.learn(configuration);
     running.agreement().learn(configuration);
+  }
+
+  /// Drops what a peer has confirmed under a key that is now retired.
+  public void forget(NodeId peer) {
+    recovery.ifPresent(current -> current.forget(peer));
   }
 
   /// A state transfer can take this beyond the server's [ConfigurationLog].

@@ -39,6 +39,7 @@ final class RunningReplica {
   private final FastPath fastPath;
   private final Archive archive;
   private final Agreement agreement;
+  private boolean isReplaying;
 
   RunningReplica(
       Configuration first,
@@ -86,9 +87,17 @@ final class RunningReplica {
             budget.blocks());
   }
 
-  void start(Now now) {
-    headers.startAt(validator.applied().head());
-    agreement.start(host.blocks().recover(), now);
+  /// Replays the stored blocks, and returns whether that has finished. After the transfer of an old
+  /// state it can take several flushes (rule D11).
+  boolean start(Now now) {
+    if (!isReplaying) {
+      headers.startAt(validator.applied().head());
+    } else if (keeper.isFull()) {
+      keeper.tick(server.collectionLimit(), now);
+      return false;
+    }
+    isReplaying = !agreement.start(host.blocks().recover(), now);
+    return !isReplaying;
   }
 
   void receive(NodeId from, ReplicaMessage message, Now now) {

@@ -106,6 +106,12 @@ final class PieceFetcher {
     }
   }
 
+  void forget(NodeId peer) {
+    hashes.remove(peer);
+    bodies.remove(peer);
+    refusers.remove(peer);
+  }
+
   /// Whether the current query has been open for too long. If f + 1 peers refuse it, an honest one
   /// lacks the checkpoint, and the wait only paces the restarts (rule D9).
   Recovery.Progress progress(Now now) {

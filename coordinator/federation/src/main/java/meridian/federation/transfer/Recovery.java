@@ -29,6 +29,9 @@ public sealed interface Recovery permits StateTransfer, Repair {
 
   void receive(NodeId from, PieceReply reply);
 
+  /// Drops a peer's replies for the current piece.
+  void forget(NodeId peer);
+
   /// Takes the next step. Call it only while no flush is in progress.
   Progress advance(Now now);
 }

@@ -41,6 +41,11 @@ public final class Repair implements Recovery {
   }
 
   @Override
+  public void forget(NodeId peer) {
+    fetcher.forget(peer);
+  }
+
+  @Override
   public Progress advance(Now now) {
     Tables tables;
     try {

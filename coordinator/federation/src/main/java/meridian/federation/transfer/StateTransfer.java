@@ -113,6 +113,11 @@ public final class StateTransfer implements Recovery {
   }
 
   @Override
+  public void forget(NodeId peer) {
+    fetcher.forget(peer);
+  }
+
+  @Override
   public Progress advance(Now now) {
     if (now.monotonicMicros() >= renewAtMicros) {
       retain(now);
