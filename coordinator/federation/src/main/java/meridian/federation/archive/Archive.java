@@ -51,6 +51,13 @@ public final class Archive {
     }
   }
 
+  /// Drops a peer's pending replies and reports.
+  public void forget(NodeId peer) {
+    fetcher.forget(peer);
+    reader.forget(peer);
+    disperser.forget(peer);
+  }
+
   /// Sends a peer the blocks from a height on, if that block is sealed.
   public void serveChain(NodeId peer, long height, Now now) {
     if (isSealed(height) && host.committee().contains(peer)) {

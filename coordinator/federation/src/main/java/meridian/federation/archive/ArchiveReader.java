@@ -39,6 +39,10 @@ final class ArchiveReader {
     fetcher.receive(from, reply, now);
   }
 
+  void forget(NodeId peer) {
+    fetcher.forget(peer);
+  }
+
   void serveStored(NodeId peer, long from, Now now) {
     if (hasAllowance(peer, now)) {
       store

@@ -37,6 +37,11 @@ final class Disperser {
     fetcher.receive(from, reply, now);
   }
 
+  void forget(NodeId peer) {
+    reports.remove(peer);
+    fetcher.forget(peer);
+  }
+
   void tick(Now now) {
     Committee committee = host.committee();
     Hash layout = StoredSegment.layoutOf(committee.configuration());

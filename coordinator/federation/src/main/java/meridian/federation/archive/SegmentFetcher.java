@@ -59,6 +59,10 @@ final class SegmentFetcher {
     }
   }
 
+  void forget(NodeId peer) {
+    replies.remove(peer);
+  }
+
   /// Call repeatedly until it returns the segment.
   Optional<Segment> fetch(long from, Now now) {
     if (from != wanted) {

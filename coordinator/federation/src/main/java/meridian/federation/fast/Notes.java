@@ -72,6 +72,10 @@ public final class Notes {
     Optional.ofNullable(offers.get(note)).ifPresent(holders -> holders.add(from));
   }
 
+  public void forget(NodeId holder) {
+    offers.values().forEach(holders -> holders.remove(holder));
+  }
+
   /// Whether the chain has a note, or is certain to get it.
   public boolean isAccepted(Hash note) {
     Committee committee = validator.admission().committee();

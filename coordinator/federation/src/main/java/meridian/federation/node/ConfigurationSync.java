@@ -128,12 +128,29 @@ final class ConfigurationSync {
     if (now.monotonicMicros() >= stepAtMicros) {
       stepAtMicros = now.monotonicMicros() + STEP_MICROS;
       readLog();
-      replicas.forEach(replica -> learn(replica.knownConfiguration()));
+      replicas.forEach(this::learnFrom);
       fetch(now, out);
       serve(out);
       replicas.forEach(replica -> update(replica, now, out));
-      lookups.update(hasBeenAdmitted && mayBeOutdated(replicas, now), now);
+      if (lookups.update(hasBeenAdmitted && mayBeOutdated(replicas, now), now)) {
+        announce(out);
+      }
     }
+  }
+
+  /// The peers may be the outdated ones. They cannot ask this server if they have missed its move.
+  private void announce(Effects out) {
+    log.get(latest.number())
+        .map(ConfigurationMessage.Offer::new)
+        .ifPresent(
+            offer ->
+                directoryServers()
+                    .filter(peer -> !peer.equals(identity.self()))
+                    .forEach(peer -> out.send(peer, offer)));
+  }
+
+  private Stream<NodeId> directoryServers() {
+    return contacts().members().stream().map(member -> member.serverOf(ShardId.DIRECTORY).id());
   }
 
   /// Only shard 0 is certain to stall: the servers of another may all have missed the same change.
@@ -163,6 +180,10 @@ final class ConfigurationSync {
     }
   }
 
+  void learnFrom(FederatedReplica replica) {
+    learn(replica.knownConfiguration());
+  }
+
   private void learn(Configuration configuration) {
     if (configuration.number() > newest.number()) {
       newest = configuration;
@@ -175,10 +196,7 @@ final class ConfigurationSync {
       var fetch = new ConfigurationMessage.Fetch(latest.number() + 1);
       List<Server> dependents =
           identity.self().equals(ownDirectoryServer()) ? identity.member().servers() : List.of();
-      Stream.concat(
-              contacts().members().stream().map(member -> member.serverOf(ShardId.DIRECTORY)),
-              dependents.stream())
-          .map(Server::id)
+      Stream.concat(directoryServers(), dependents.stream().map(Server::id))
           .filter(peer -> !peer.equals(identity.self()))
           .forEach(peer -> out.send(peer, fetch));
     }

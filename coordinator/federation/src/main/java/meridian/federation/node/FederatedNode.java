@@ -190,7 +190,12 @@ public final class FederatedNode implements Node {
     if (message instanceof HeightMessage height) {
       proxy(height.shard()).ifPresent(proxy -> proxy.on(height, from, out));
     } else if (message instanceof ReplicaMessage other) {
-      replica(other.shard()).ifPresent(replica -> replica.on(from, other, now, out));
+      replica(other.shard())
+          .ifPresent(
+              replica -> {
+                replica.on(from, other, now, out);
+                followKeys(replica, now);
+              });
     } else if (message instanceof ConfigurationMessage configuration
         && !sync.receive(from, configuration, now)) {
       mute(from, now);
@@ -214,13 +219,22 @@ public final class FederatedNode implements Node {
     coordinator.finish(now, out);
     sync.endTurn(replicas.values(), now, out);
     forgetRetiredKeys(now);
-    replicas.values().forEach(replica -> replica.endTurn(now, out));
+    for (FederatedReplica replica : replicas.values()) {
+      replica.endTurn(now, out);
+      followKeys(replica, now);
+    }
     proxies.values().forEach(proxy -> proxy.endTurn(now, out));
     followConfiguration();
     clock.endTurn(coordinator.inFlight() > 0, now);
     records.drain().forEach(out::write);
     Envelopes.wrapAll(out.sendsAhead(), identity.self());
     Envelopes.wrapAll(out.sends(), identity.self());
+  }
+
+  /// A replica that has applied a key change must not count one more reply of the old key.
+  private void followKeys(FederatedReplica replica, Now now) {
+    sync.learnFrom(replica);
+    forgetRetiredKeys(now);
   }
 
   /// A stolen key's replies must not add to those of f later liars (rule D6). More can arrive until

@@ -32,15 +32,16 @@ final class LookupSchedule {
     this.shards = shards;
   }
 
-  void update(boolean mayBeOutdated, Now now) {
-    if (!isActive || !mayBeOutdated) {
-      attempt = 0;
-      extend(now);
-    } else if (now.monotonicMicros() - sinceMicros >= durationMicros()) {
-      attempt++;
-      extend(now);
-    }
+  /// @return whether an attempt begins
+  boolean update(boolean mayBeOutdated, Now now) {
+    boolean continues = isActive && mayBeOutdated;
     isActive = mayBeOutdated;
+    if (continues && now.monotonicMicros() - sinceMicros < durationMicros()) {
+      return false;
+    }
+    attempt = continues ? attempt + 1 : 0;
+    extend(now);
+    return continues;
   }
 
   /// Stays with the current sources, which may have further configurations.

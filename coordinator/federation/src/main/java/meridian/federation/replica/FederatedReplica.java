@@ -241,6 +241,8 @@ public final class FederatedReplica {
   /// Drops what a peer has confirmed under a key that is now retired.
   public void forget(NodeId peer) {
     recovery.ifPresent(current -> current.forget(peer));
+    running.archive().forget(peer);
+    running.fastPath().notes().forget(peer);
   }
 
   /// A state transfer can take this beyond the server's [ConfigurationLog].
