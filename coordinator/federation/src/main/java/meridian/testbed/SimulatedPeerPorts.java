@@ -2,6 +2,7 @@ package meridian.testbed;
 
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import meridian.federation.membership.Member;
@@ -61,17 +62,24 @@ public final class SimulatedPeerPorts {
 
     @Override
     public void step(Input input, Now now, Effects out) {
-      if (!(input instanceof Input.Deliver deliver
+      if (input instanceof Input.Deliver deliver
           && deliver.message() instanceof Envelope envelope
-          && ports.get(deliver.from()) instanceof Port sender
-          && !deliver.from().equals(identity.self()))) {
+          && ports.containsKey(deliver.from())
+          && !deliver.from().equals(identity.self())) {
+        receive(deliver, envelope, now, out);
+      } else {
         driven.step(input, now, out);
-      } else if (hasLookupConnection(sender) && Envelopes.isOffer(envelope.body())) {
+      }
+    }
+
+    private void receive(Input.Deliver deliver, Envelope envelope, Now now, Effects out) {
+      Port sender = Objects.requireNonNull(ports.get(deliver.from()));
+      if (hasLookupConnection(sender) && Envelopes.isOffer(envelope.body())) {
         lookupSources.remove(deliver.from());
         federated.onLookupReply(envelope, now);
       } else if ((isReachedBy(sender.peers) && admits(sender))
           || (sender.hasLookupConnection(this) && sender.isLookupRequest(envelope))) {
-        driven.step(input, now, out);
+        driven.step(deliver, now, out);
       }
     }
 

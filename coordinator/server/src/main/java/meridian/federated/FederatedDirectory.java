@@ -131,8 +131,8 @@ public record FederatedDirectory(
     } catch (IOException | RuntimeException failure) {
       records.ifPresent(RecordStore::close);
       directory.close();
-      if (failure instanceof StoreUnusable unusable && unusable.isDamage()) {
-        throw lost(unusable.damage());
+      if (failure instanceof StoreUnusable unusable) {
+        throw withRemedy(unusable);
       }
       throw failure;
     }
@@ -169,6 +169,11 @@ public record FederatedDirectory(
           StandardOpenOption.SYNC);
     }
     return LmdbRecords.open(folder);
+  }
+
+  /// The remedies of an ordinary cluster would reuse this server's key (rule D2).
+  static StoreUnusable withRemedy(StoreUnusable failure) {
+    return failure.isDamage() ? lost(failure.damage()) : failure;
   }
 
   private static StoreUnusable lost(String fault) {

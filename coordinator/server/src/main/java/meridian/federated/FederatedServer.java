@@ -93,11 +93,24 @@ public final class FederatedServer implements AutoCloseable {
       Vertx vertx, NodeConfig config, Wan wan, NodeDriver.Fatal fatal) throws IOException {
     Deque<Runnable> closers = new ArrayDeque<>();
     try {
-      var started = new FederatedServer(vertx, config, wan, fatal, closers);
+      var started =
+          new FederatedServer(
+              vertx,
+              config,
+              wan,
+              why ->
+                  fatal.stopped(
+                      why instanceof StoreUnusable unusable
+                          ? FederatedDirectory.withRemedy(unusable)
+                          : why),
+              closers);
       started.connect(vertx);
       return started;
     } catch (IOException | RuntimeException failure) {
       closers.forEach(Runnable::run);
+      if (failure instanceof StoreUnusable unusable) {
+        throw FederatedDirectory.withRemedy(unusable);
+      }
       throw failure;
     }
   }
@@ -223,6 +236,8 @@ public final class FederatedServer implements AutoCloseable {
   }
 
   private void connect(Vertx vertx) throws IOException {
+    access.onPeerKeysChanged(
+        () -> peerPort.setPeers(peersOfAll(access.view().peerConfigurations())));
     HostPort address = config.federation().orElseThrow().peerListen();
     listening(
         address,

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import meridian.admin.FederationStatus;
 import meridian.federation.block.Evidence;
+import meridian.federation.membership.Configuration;
 import meridian.federation.node.FederatedNode;
 import meridian.node.Effects;
 import meridian.node.ForwardingNode;
@@ -33,16 +34,25 @@ public final class NodeAccess implements ForwardingNode {
   private final Node driven;
   private final Queue<BiConsumer<Now, Effects>> calls = new ConcurrentLinkedQueue<>();
   private volatile FederatedView view;
+  private volatile Runnable keysListener = () -> {};
+  private Configuration peerKeys;
 
   /// @param driven the federated node, or a wrapper of it
   NodeAccess(FederatedNode federated, Node driven) {
     this.federated = federated;
     this.driven = driven;
+    this.peerKeys = federated.peerKeys();
     this.view = FederatedView.of(federated, new Now(0, 1_000 * System.currentTimeMillis()));
   }
 
   public FederatedView view() {
     return view;
+  }
+
+  /// The listener runs with a fresh view, before the turn that has changed the peers' keys ends. A
+  /// slow disk could delay the next turn until the node no longer ignores a retired key (rule D6).
+  void onPeerKeysChanged(Runnable listener) {
+    keysListener = listener;
   }
 
   /// Runs an action at one of the next ticks. Its writes are not durable yet when it returns.
@@ -69,11 +79,15 @@ public final class NodeAccess implements ForwardingNode {
     if (input instanceof Input.Tick) {
       Optional.ofNullable(calls.poll()).ifPresent(call -> call.accept(now, out));
       if (now.monotonicMicros() - view.takenMicros() >= VIEW_MICROS) {
-        FederatedView next = FederatedView.of(federated, now);
-        logChanges(next);
-        view = next;
+        refreshView(now);
       }
     }
+  }
+
+  private void refreshView(Now now) {
+    FederatedView next = FederatedView.of(federated, now);
+    logChanges(next);
+    view = next;
   }
 
   private void logChanges(FederatedView next) {
@@ -108,6 +122,11 @@ public final class NodeAccess implements ForwardingNode {
   @Override
   public void finish(Now now, Effects out) {
     driven.finish(now, out);
+    if (!federated.peerKeys().equals(peerKeys)) {
+      peerKeys = federated.peerKeys();
+      refreshView(now);
+      keysListener.run();
+    }
   }
 
   @Override

@@ -302,6 +302,11 @@ public final class FederatedNode implements Node {
     return sync.isAdmitted();
   }
 
+  /// The configuration whose keys peers must now prove. Connections of earlier keys must be closed.
+  public Configuration peerKeys() {
+    return authenticated;
+  }
+
   /// The configurations whose servers this one must reach; later ones take precedence. A shard may
   /// need a departing member's vote to leave the old configuration.
   public List<Configuration> peerConfigurations() {

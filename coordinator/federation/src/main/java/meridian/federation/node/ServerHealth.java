@@ -54,7 +54,8 @@ public final class ServerHealth {
                     + " has this server on "
                     + agreed.host()
                     + " with peer port "
-                    + agreed.peerPort())
+                    + agreed.peerPort()
+                    + ": run it there")
         .orElse("");
   }
 
