@@ -236,8 +236,7 @@ public final class FederatedServer implements AutoCloseable {
   }
 
   private void connect(Vertx vertx) throws IOException {
-    access.onPeerKeysChanged(
-        () -> peerPort.setPeers(peersOfAll(access.view().peerConfigurations())));
+    access.onKeyRetired(() -> peerPort.setPeers(peersOfAll(access.view().peerConfigurations())));
     HostPort address = config.federation().orElseThrow().peerListen();
     listening(
         address,

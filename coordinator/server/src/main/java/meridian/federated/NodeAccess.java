@@ -10,7 +10,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import meridian.admin.FederationStatus;
 import meridian.federation.block.Evidence;
-import meridian.federation.membership.Configuration;
 import meridian.federation.node.FederatedNode;
 import meridian.node.Effects;
 import meridian.node.ForwardingNode;
@@ -35,13 +34,12 @@ public final class NodeAccess implements ForwardingNode {
   private final Queue<BiConsumer<Now, Effects>> calls = new ConcurrentLinkedQueue<>();
   private volatile FederatedView view;
   private volatile Runnable keysListener = () -> {};
-  private Configuration peerKeys;
+  private int retiredKeys;
 
   /// @param driven the federated node, or a wrapper of it
   NodeAccess(FederatedNode federated, Node driven) {
     this.federated = federated;
     this.driven = driven;
-    this.peerKeys = federated.peerKeys();
     this.view = FederatedView.of(federated, new Now(0, 1_000 * System.currentTimeMillis()));
   }
 
@@ -49,9 +47,9 @@ public final class NodeAccess implements ForwardingNode {
     return view;
   }
 
-  /// The listener runs with a fresh view, before the turn that has changed the peers' keys ends. A
+  /// The listener runs with a fresh view, before the turn that has retired a peer's key ends. A
   /// slow disk could delay the next turn until the node no longer ignores a retired key (rule D6).
-  void onPeerKeysChanged(Runnable listener) {
+  void onKeyRetired(Runnable listener) {
     keysListener = listener;
   }
 
@@ -122,8 +120,8 @@ public final class NodeAccess implements ForwardingNode {
   @Override
   public void finish(Now now, Effects out) {
     driven.finish(now, out);
-    if (!federated.peerKeys().equals(peerKeys)) {
-      peerKeys = federated.peerKeys();
+    if (federated.retiredKeys() > retiredKeys) {
+      retiredKeys = federated.retiredKeys();
       refreshView(now);
       keysListener.run();
     }

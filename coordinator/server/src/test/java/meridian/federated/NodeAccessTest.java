@@ -68,7 +68,7 @@ class NodeAccessTest {
             new SplittableRandom(1));
     var access = new NodeAccess(node, node);
     List<Configuration> reported = new ArrayList<>();
-    access.onPeerKeysChanged(() -> reported.add(access.view().peerConfigurations().getLast()));
+    access.onKeyRetired(() -> reported.add(access.view().peerConfigurations().getLast()));
     access.finish(NOW, new Effects());
 
     Configuration next =

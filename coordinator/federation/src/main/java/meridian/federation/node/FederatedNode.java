@@ -79,6 +79,7 @@ public final class FederatedNode implements Node {
 
   private ClientPolicy policy;
   private int memberNumber;
+  private int retiredKeys;
   private long rejected;
 
   /// @param random must differ between the starts of a server
@@ -247,6 +248,7 @@ public final class FederatedNode implements Node {
     for (Member member : authenticated.members()) {
       for (Server old : member.servers()) {
         if (current.memberOf(old.id()).isPresent() && !current.hasVoter(old.id(), old.key())) {
+          retiredKeys++;
           mutedUntilMicros.put(old.id(), now.monotonicMicros() + MUTE_MICROS);
           replicas.values().forEach(replica -> replica.forget(old.id()));
           proxies.values().forEach(proxy -> proxy.forget(old.id()));
@@ -302,9 +304,9 @@ public final class FederatedNode implements Node {
     return sync.isAdmitted();
   }
 
-  /// The configuration whose keys peers must now prove. Connections of earlier keys must be closed.
-  public Configuration peerKeys() {
-    return authenticated;
+  /// How many keys of peers were replaced since the start. The caller must close their connections.
+  public int retiredKeys() {
+    return retiredKeys;
   }
 
   /// The configurations whose servers this one must reach; later ones take precedence. A shard may

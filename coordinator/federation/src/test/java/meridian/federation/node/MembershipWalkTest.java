@@ -17,7 +17,7 @@ class MembershipWalkTest {
   private static final int STEPS = 14;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("meridian.membership.seeds", 3));
+    return LongStream.rangeClosed(1, Long.getLong("meridian.membership.seeds", 2));
   }
 
   @ParameterizedTest

@@ -48,6 +48,13 @@ class MissedChangesTest {
     federation.run(6_000);
     String trouble = federation.trouble(federation.node(1)).orElseThrow();
     assertTrue(trouble.contains("configuration 1 has this server on host0"), trouble);
+
+    for (int server : operator.members()) {
+      operator.stop(server);
+      operator.updateClusterFile(server);
+      operator.start(server);
+    }
+    operator.assertServes(1);
   }
 
   private static void takeOverFromFourth(FederationOperator operator) {
