@@ -1,6 +1,7 @@
 package meridian.federation.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -19,15 +20,35 @@ class UnflushedStateTest {
 
   private final TestReplicas net = new TestReplicas(List.of(SHARD));
 
-  @Test
-  void catchingUpPausesWhileTheServersShardsFillTheMemory() {
-    net.drops = packet -> packet.to() == 4;
+  private void commitALargeWriteAndAnIncrement() {
     net.submit(
         TestParts.local(
             net.id(1), List.of(), new Write.Put(Key.utf8("a1"), Value.wrap(new byte[100_000]))));
     net.run(100);
     net.submit(TestParts.increment(net.id(1), "a"));
     net.run(100);
+  }
+
+  @Test
+  void aReplayPausesForAFlushAndAnswersNobodyMeanwhile() {
+    commitALargeWriteAndAnIncrement();
+    TestReplicas.Site site = net.site(4, SHARD);
+    site.restart();
+    site.budget.unflushed().set(SHARD, 0);
+    site.budget.unflushed().set(TestParts.S2, 96L << 20);
+    net.settle();
+    assertFalse(site.replica.isAvailable());
+    assertEquals(0, TestParts.number(site.replica.state(), "a"));
+
+    net.run(500);
+    assertTrue(site.replica.isAvailable());
+    net.assertEverywhere(1, SHARD, "a");
+  }
+
+  @Test
+  void catchingUpPausesWhileTheServersShardsFillTheMemory() {
+    net.drops = packet -> packet.to() == 4;
+    commitALargeWriteAndAnIncrement();
     var out = new Effects();
     FederatedReplica late = net.replica(4, SHARD);
     long height = late.appliedHeight();
