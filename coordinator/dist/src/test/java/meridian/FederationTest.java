@@ -210,8 +210,9 @@ class FederationTest {
     assertTimeoutPreemptively(
         Duration.ofMinutes(1),
         () -> {
-          while (server.access().call(poll).map(Configuration::number).otherwise(0).await() == 0) {
-            Thread.sleep(50);
+          int number = 0;
+          while (number == 0) { // Each call waits for a tick of the node.
+            number = server.access().call(poll).map(Configuration::number).otherwise(0).await();
           }
         });
   }

@@ -241,11 +241,13 @@ public final class FederatedNode implements Node {
   /// A stolen key's replies must not add to those of f later liars (rule D6). More can arrive until
   /// the peer port has closed that key's connections.
   private void forgetRetiredKeys(Now now) {
+    Configuration previous = authenticated;
     Configuration current = sync.contacts();
-    if (current.equals(authenticated)) {
+    authenticated = current; // Also if equal: comparing an instance with itself is fast.
+    if (current.equals(previous)) {
       return;
     }
-    for (Member member : authenticated.members()) {
+    for (Member member : previous.members()) {
       for (Server old : member.servers()) {
         if (current.memberOf(old.id()).isPresent() && !current.hasVoter(old.id(), old.key())) {
           retiredKeys++;
@@ -255,7 +257,6 @@ public final class FederatedNode implements Node {
         }
       }
     }
-    authenticated = current;
   }
 
   private void followConfiguration() {
