@@ -219,7 +219,7 @@ final class Programs implements TwoPhaseCommit.Owner {
       // It touches nothing, and so happens whenever it is run.
       var at = new Decision.Commit(hlc.tick(now.wallMicros()));
       var batch = ProgramEffects.run(List.of(program.code), Inputs.NONE);
-      end(program, at, batch.ends().getFirst(), now, out);
+      end(program, at, batch.ends().getFirst(), true, now, out);
     } else if (program.isOfOneShard()) {
       collector.begin(batches.ofOneShard(this, program, now), now, out);
     } else {
@@ -288,17 +288,17 @@ final class Programs implements TwoPhaseCommit.Owner {
       Now now,
       Effects out) {
     if (commit.end().isPresent()) {
-      end(programs.getFirst(), commit, commit.end().get(), now, out);
+      end(programs.getFirst(), commit, commit.end().get(), false, now, out);
     } else if (!commit.inputs().values().keySet().containsAll(txn.inputKeys())) {
       // Somebody else has finished the batch, and its inputs are not kept any more.
       programs.forEach(program -> resolve(program, now, out));
     } else {
-      List<ProgramEnd> ends =
+      var batch =
           ProgramEffects.run(
-                  programs.stream().map(program -> program.code).toList(), commit.inputs())
-              .ends();
-      for (int i = 0; i < ends.size(); i++) {
-        end(programs.get(i), commit, ends.get(i), now, out);
+              programs.stream().map(program -> program.code).toList(), commit.inputs());
+      int lastWriter = batch.hasWritten().lastIndexOf(true);
+      for (int i = 0; i < programs.size(); i++) {
+        end(programs.get(i), commit, batch.ends().get(i), i >= lastWriter, now, out);
       }
     }
   }
@@ -368,7 +368,7 @@ final class Programs implements TwoPhaseCommit.Owner {
                         ProgramEffects.run(List.of(program.code), commit.inputs())
                             .ends()
                             .getFirst());
-        end(program, commit, end, now, out);
+        end(program, commit, end, false, now, out);
       }
       case Decision.Abort(AbortReason reason) -> {
         // What says that it never happened is less telling than why it was given up.
@@ -379,11 +379,20 @@ final class Programs implements TwoPhaseCommit.Owner {
   }
 
   private void end(
-      PendingProgram program, Decision.Commit commit, ProgramEnd end, Now now, Effects out) {
+      PendingProgram program,
+      Decision.Commit commit,
+      ProgramEnd end,
+      boolean isFinal,
+      Now now,
+      Effects out) {
     contention.ended();
     Executed executed =
         new Executed(
-            end, program.attempts, program.batchSize, program.batchSize > 0 ? self : NodeId.NONE);
+            end,
+            program.attempts,
+            program.batchSize,
+            program.batchSize > 0 ? self : NodeId.NONE,
+            isFinal);
     end(program, new Outcome.Committed(commit.ts()), Optional.of(executed), now, out);
   }
 

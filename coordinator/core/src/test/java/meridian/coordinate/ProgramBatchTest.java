@@ -136,6 +136,27 @@ class ProgramBatchTest {
     assertEquals(List.of(second, third), programs(bench.part(LOW)));
   }
 
+  /// Q17.
+  @Test
+  void onlyTheLastWriterOfABatchIsFinal() {
+    move();
+    move();
+    move();
+    for (List<Boolean> expected : List.of(List.of(true), List.of(false, true))) {
+      List<TxnPart> parts = List.of(bench.part(LOW), bench.part(HIGH));
+      bench.sent.clear();
+      for (TxnPart part : parts) {
+        proves(part.shard(), yes(part, 5 + expected.size(), 50));
+        says(part, FIRST, 5 + expected.size(), 10);
+      }
+      assertEquals(
+          expected,
+          bench.take(ClientMessage.Ended.class).stream()
+              .map(ended -> ended.executed().orElseThrow().isFinal())
+              .toList());
+    }
+  }
+
   @Test
   void anIdThatIsUsedAgainWithAnotherProgramIsRefused() {
     TxnId txn = move();

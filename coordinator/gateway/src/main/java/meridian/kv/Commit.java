@@ -12,7 +12,6 @@ import meridian.client.Batch;
 import meridian.client.Transaction;
 import meridian.client.Wanted;
 import meridian.model.Key;
-import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.txn.Entry;
 
@@ -57,11 +56,10 @@ record Commit(List<Seen> unchanged, List<Requirement> required, List<Mutation> m
             "does not have the expected value");
       }
       case VERSION -> {
-        Optional<Timestamp> version =
-            Optional.of(Fields.version("version", condition.getVersion()));
+        Version version = Version.parse("version", condition.getVersion());
         yield new Requirement(
             key,
-            found -> found.flatMap(Entry::version).equals(version),
+            found -> found.filter(version::matches).isPresent(),
             "does not have the expected version");
       }
       case ABSENT ->

@@ -16,7 +16,6 @@ import java.util.regex.Pattern;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
-import meridian.model.Timestamp;
 import meridian.model.Value;
 
 /// Reads and writes the fields that messages share by name, such as a key in its three forms.
@@ -110,13 +109,6 @@ final class Fields {
       case "h" -> Duration.ofHours(number);
       default -> Duration.ofDays(number);
     };
-  }
-
-  static Timestamp version(String name, long packed) {
-    if (packed <= 0) {
-      throw CallFailure.invalid(name + ": expected the version of a row or commit, not " + packed);
-    }
-    return new Timestamp(packed);
   }
 
   static void setKey(Message.Builder message, Key key, boolean isBinary) {

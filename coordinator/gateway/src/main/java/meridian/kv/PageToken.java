@@ -21,7 +21,7 @@ record PageToken(KeyRange rest, Optional<Timestamp> snapshot) {
     long packed = ByteBuffer.wrap(token.payload()).getLong();
     return new PageToken(
         token.range(),
-        packed == 0 ? Optional.empty() : Optional.of(Fields.version("after", packed)));
+        packed == 0 ? Optional.empty() : Optional.of(Version.parse("after", packed).timestamp()));
   }
 
   String format(boolean isReverse) {

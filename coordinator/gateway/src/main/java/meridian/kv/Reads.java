@@ -152,11 +152,10 @@ record Reads(Database db, Allowance allowance) {
       case "stale _" -> ReadOptions.stale(Fields.duration("reads", words[1]));
       case "max-staleness _" -> ReadOptions.maxStaleness(Fields.duration("reads", words[1]));
       case "at _" ->
-          ReadOptions.at(
-              Fields.version(
+          Version.parse(
                   "reads",
-                  CallFailure.parsing(
-                      "reads: expected a version", () -> Long.parseLong(words[1]))));
+                  CallFailure.parsing("reads: expected a version", () -> Long.parseLong(words[1])))
+              .snapshot();
       default ->
           throw CallFailure.invalid(
               "reads: expected strict, now, session, nearest, stale 5s, max-staleness 5s or at VERSION, not '"

@@ -91,7 +91,7 @@ record Receipt(Key key, ByteString requestHash) {
     Stored stored = result.value();
     return new Written(
         response(stored.result, type),
-        stored.earlier.or(result::commitTimestamp),
+        stored.earlier.or(result::commitTimestamp).map(at -> new Version(at, false)),
         stored.earlier.isPresent());
   }
 

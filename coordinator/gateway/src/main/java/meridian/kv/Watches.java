@@ -47,7 +47,7 @@ final class Watches {
         switch (request.getOriginCase()) {
           case AFTER -> From.after(request.getAfter());
           case AFTER_VERSION ->
-              From.after(Fields.version("afterVersion", request.getAfterVersion()));
+              Version.parse("afterVersion", request.getAfterVersion()).laterChanges();
           case SNAPSHOT, ORIGIN_NOT_SET -> request.getSnapshot() ? From.snapshot() : From.now();
         };
     return request.getOldValues() ? from.withOldValues() : from;

@@ -182,8 +182,12 @@ record Writes(Database db, String user) {
   OutcomeResponse outcome(OutcomeRequest request) {
     var response =
         switch (db.outcome(request.getOutcomeToken())) {
-          case Outcome.Committed(Timestamp version) ->
-              OutcomeResponse.newBuilder().setCommitted(true).setVersion(version.packed());
+          case Outcome.Committed(Timestamp at) -> {
+            boolean isIntermediate = db.version(Tokens.parse(request.getOutcomeToken())).isEmpty();
+            yield OutcomeResponse.newBuilder()
+                .setCommitted(true)
+                .setVersion(new Version(at, isIntermediate).number());
+          }
           case Outcome.Aborted _ -> OutcomeResponse.newBuilder();
           case Outcome.Unknown(Outcome.Token token) ->
               throw CallFailure.unknownOutcome(Tokens.format(token));

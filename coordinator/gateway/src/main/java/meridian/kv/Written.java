@@ -6,19 +6,18 @@ import meridian.client.Database;
 import meridian.client.PermanentException;
 import meridian.client.Result;
 import meridian.client.Tokens;
-import meridian.model.Timestamp;
 
 /// The result of a write call, before the fields that all such responses share are set.
 ///
 /// @param version empty for a transaction that touched no key
-record Written(Message response, Optional<Timestamp> version, boolean isReplayed) {
+record Written(Message response, Optional<Version> version, boolean isReplayed) {
   Written(Message response, Result<?> result) {
-    this(response, result.commitTimestamp(), false);
+    this(response, Version.of(result), false);
   }
 
   Message complete(Database db) {
     return response.toBuilder()
-        .setField(Fields.field(response, "version"), version.orElse(Timestamp.ZERO).packed())
+        .setField(Fields.field(response, "version"), version.map(Version::number).orElse(0L))
         .setField(Fields.field(response, "replayed"), isReplayed)
         .setField(Fields.field(response, "session"), sessionToken(db))
         .build();
@@ -29,7 +28,7 @@ record Written(Message response, Optional<Timestamp> version, boolean isReplayed
     try {
       return db.sessionToken();
     } catch (PermanentException closed) {
-      return version.map(Tokens::format).orElseThrow(() -> closed);
+      return version.map(Version::timestamp).map(Tokens::format).orElseThrow(() -> closed);
     }
   }
 }

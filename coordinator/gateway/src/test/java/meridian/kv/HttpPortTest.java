@@ -100,7 +100,9 @@ class HttpPortTest {
     callers.close();
     assertEquals(
         expected,
-        new Written(WriteResponse.getDefaultInstance(), Optional.of(version), false).complete(db));
+        new Written(
+                WriteResponse.getDefaultInstance(), Optional.of(new Version(version, false)), false)
+            .complete(db));
   }
 
   @Test

@@ -13,15 +13,19 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.Meridian;
+import meridian.client.Tokens;
 import meridian.gateway.access.MessageBudget;
 import meridian.gateway.access.TestServer;
 import meridian.model.Key;
 import meridian.model.Limits;
+import meridian.model.Outcome;
 import meridian.model.UserSpace;
 import meridian.program.Procedure;
 import org.junit.jupiter.api.AfterAll;
@@ -201,6 +205,57 @@ class KeyValueTest {
           } while (status == 409);
         });
     assertEquals(List.of("0", "20"), api.values("0from", "to"));
+  }
+
+  /// Q17. The keys are in two shards, so concurrent programs commit in batches.
+  @Test
+  void aVersionNeverHidesALaterWriteOfItsBatch() throws Exception {
+    String run =
+        "{'program': 'add a 1; add z 1; return a = get a', 'arguments': {'a': '0v', 'z': 'év'}}";
+    Map<String, Long> versions = new ConcurrentHashMap<>();
+    do {
+      versions.clear();
+      concurrently(
+          8,
+          () -> {
+            JsonObject response = api.ok("run", run);
+            versions.put(
+                response.getJsonObject("values").getString("a"),
+                Long.valueOf(response.getString("version")));
+          });
+    } while (Collections.frequency(
+            versions.values().stream().map(Math::abs).toList(), Collections.max(versions.values()))
+        == 1);
+    String latest = api.values("0v").getFirst();
+    versions.forEach(
+        (value, version) -> {
+          String condition = "{'conditions': [{'key': '0v', 'version': " + version + "}]}";
+          assertEquals(
+              value.equals(latest) ? 200 : 409, api.post("commit", condition).statusCode());
+          String read = "{'keys': ['0v'], 'reads': 'at " + version + "'}";
+          if (version > 0) {
+            assertEquals(List.of(value), column(api.ok("get", read), "value"));
+          } else {
+            api.fails(410, "read at " + -version, "get", read);
+          }
+        });
+    try (var stream =
+        api.watch("{'key': '0v', 'afterVersion': " + Collections.min(versions.values()) + "}")) {
+      JsonObject first = stream.filter(KeyValueTest::isNews).findFirst().orElseThrow();
+      assertEquals(latest, first.getJsonArray("changes").getJsonObject(0).getString("value"));
+    }
+  }
+
+  @Test
+  void theOutcomeOfAnOrdinaryCommitHasItsVersion() {
+    try (Database db = Meridian.connect(server.uri())) {
+      var result = db.execute(new Batch().delete(Key.utf8("0o")).delete(Key.utf8("éo")));
+      String token =
+          Tokens.format(new Outcome.Token(result.txn(), result.shards(), Key.utf8("0o")));
+      assertEquals(
+          String.valueOf(result.version().orElseThrow().packed()),
+          api.ok("outcome", "{'outcomeToken': '" + token + "'}").getString("version"));
+    }
   }
 
   @Test

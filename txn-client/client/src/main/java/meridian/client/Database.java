@@ -319,6 +319,20 @@ public final class Database implements AutoCloseable {
     }
   }
 
+  /// Returns the [version][Result#version] of a transaction that [#outcome(String)] has reported as
+  /// committed, or empty if it has none or the cluster does not answer in time.
+  public Optional<Timestamp> version(Outcome.Token token) {
+    var found = new CompletableFuture<Optional<Timestamp>>();
+    driver.enter(
+        session -> session.version(memory, token, micros(options.timeout()), found::complete));
+    try {
+      return driver.get(found);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    }
+  }
+
   // --- single operations, each a transaction of its own; strict, whatever level others have ---
 
   /// Returns the value of a key, or empty if it is absent. The read is strictly serializable.

@@ -50,6 +50,21 @@ public final class From {
     return new From(new WatchStart.After(WatchToken.after(timestamp)));
   }
 
+  /// Starts so that no change after a transaction is missed. If its result is
+  /// [intermediate][Result#isIntermediate], the first revision includes the transaction itself.
+  ///
+  /// @throws IllegalArgumentException if the result has no commit timestamp
+  public static From after(Result<?> result) {
+    Timestamp committed =
+        result
+            .commitTimestamp()
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "the result has no commit timestamp: use From.snapshot()"));
+    return after(result.isIntermediate() ? new Timestamp(committed.packed() - 1) : committed);
+  }
+
   /// Returns a copy that also delivers the previous value of each changed key.
   public From withOldValues() {
     return new From(start, true, isPrompt);

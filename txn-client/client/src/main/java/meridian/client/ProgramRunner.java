@@ -140,7 +140,8 @@ final class ProgramRunner {
         transaction.attempts(),
         transaction.shards(),
         transaction.regions(),
-        Duration.ofNanos(System.nanoTime() - startedNanos));
+        Duration.ofNanos(System.nanoTime() - startedNanos),
+        result.isIntermediate());
   }
 
   // --- for a history ---

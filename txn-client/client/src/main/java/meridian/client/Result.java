@@ -13,12 +13,14 @@ import meridian.model.TxnId;
 ///
 /// @param value the value returned by the transaction body
 /// @param commitTimestamp the transaction's position in the commit order; empty for a single read,
-///   which needs no commit, and for an empty transaction
+///   which needs no commit, and for an empty transaction. Programs that run together share it, so
+///   use [#version] to identify the state that this transaction left
 /// @param txn the ID of the attempt that committed
 /// @param attempts the number of times that the body ran, at least 1
 /// @param shards the shards read or written, in order
 /// @param regions the regions of the coordinators that responded
 /// @param elapsed the time from start to commit
+/// @param isIntermediate whether later programs may have written at the same commit timestamp
 public record Result<T extends @org.jspecify.annotations.Nullable Object>(
     T value,
     Optional<Timestamp> commitTimestamp,
@@ -26,14 +28,35 @@ public record Result<T extends @org.jspecify.annotations.Nullable Object>(
     int attempts,
     List<ShardId> shards,
     List<RegionId> regions,
-    Duration elapsed) {
+    Duration elapsed,
+    boolean isIntermediate) {
   public Result {
     shards = List.copyOf(shards);
     regions = List.copyOf(regions);
   }
 
+  /// Creates the result of a transaction that does not share its commit timestamp.
+  public Result(
+      T value,
+      Optional<Timestamp> commitTimestamp,
+      TxnId txn,
+      int attempts,
+      List<ShardId> shards,
+      List<RegionId> regions,
+      Duration elapsed) {
+    this(value, commitTimestamp, txn, attempts, shards, regions, elapsed, false);
+  }
+
+  /// Returns the timestamp at which this transaction's keys are exactly as it left them, for
+  /// [ReadOptions#at] and for comparison with an entry's version. It is empty if the result is
+  /// intermediate, because that state was never stored.
+  public Optional<Timestamp> version() {
+    return isIntermediate ? Optional.empty() : commitTimestamp;
+  }
+
   /// The same with what its value comes to.
   <U> Result<U> map(Function<T, U> to) {
-    return new Result<>(to.apply(value), commitTimestamp, txn, attempts, shards, regions, elapsed);
+    return new Result<>(
+        to.apply(value), commitTimestamp, txn, attempts, shards, regions, elapsed, isIntermediate);
   }
 }

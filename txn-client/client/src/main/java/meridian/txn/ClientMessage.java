@@ -524,7 +524,19 @@ public sealed interface ClientMessage extends Message {
   /// @param attempts how many batches it took until one was not refused
   /// @param batch how many programs shared the last one; 0 where nobody remembers
   /// @param sequencer who sent that batch; NONE where nobody remembers
-  record Executed(ProgramEnd end, int attempts, int batch, NodeId sequencer) {
+  /// @param isFinal whether it is known that no later program of the batch wrote (rule Q17)
+  record Executed(ProgramEnd end, int attempts, int batch, NodeId sequencer, boolean isFinal) {
+    /// At an unknown position in its batch.
+    public Executed(ProgramEnd end, int attempts, int batch, NodeId sequencer) {
+      this(end, attempts, batch, sequencer, false);
+    }
+
+    /// Whether later programs may have written at the same timestamp (rule Q17). Earlier releases
+    /// and stored outcomes do not report the position, but a single-shard program runs alone.
+    boolean isIntermediate(int shards) {
+      return !isFinal && batch != 1 && shards != 1;
+    }
+
     /// By a sequencer that is not known.
     public Executed(ProgramEnd end, int attempts, int batch) {
       this(end, attempts, batch, NodeId.NONE);

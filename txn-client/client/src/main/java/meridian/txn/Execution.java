@@ -235,7 +235,8 @@ final class Execution implements Underway {
             executed.map(ClientMessage.Executed::batch).orElse(0),
             executed
                 .map(ClientMessage.Executed::sequencer)
-                .filter(node -> !node.equals(NodeId.NONE))));
+                .filter(node -> !node.equals(NodeId.NONE)),
+            executed.filter(how -> how.isIntermediate(shards.size())).isPresent()));
   }
 
   private long nowMicros() {

@@ -303,7 +303,7 @@ public final class Session {
   /// Does the same for somebody with a memory of his own.
   public void resolve(
       Memory memory, Outcome.Token token, long timeoutMicros, Consumer<Outcome> done) {
-    resolve(memory, token, timeoutMicros, end -> {}, done);
+    resolve(memory, token, timeoutMicros, how -> {}, done);
   }
 
   /// The same as an application must see it: a program that has committed without any effect counts
@@ -315,17 +315,36 @@ public final class Session {
         memory,
         token,
         timeoutMicros,
-        end -> NoEffect.reason(end).ifPresent(withoutEffect::add),
+        how -> NoEffect.reason(how.end()).ifPresent(withoutEffect::add),
         outcome ->
             done.accept(
                 withoutEffect.isEmpty() ? outcome : new Outcome.Aborted(withoutEffect.getFirst())));
+  }
+
+  /// Reports a transaction's commit timestamp, unless later programs may share it (rule Q17).
+  public void version(
+      Memory memory, Outcome.Token token, long timeoutMicros, Consumer<Optional<Timestamp>> done) {
+    List<ClientMessage.Executed> executed = new ArrayList<>(1);
+    resolve(
+        memory,
+        token,
+        timeoutMicros,
+        executed::add,
+        outcome -> {
+          boolean isIntermediate =
+              executed.stream().anyMatch(how -> how.isIntermediate(token.participants().size()));
+          done.accept(
+              outcome instanceof Outcome.Committed(Timestamp ts) && !isIntermediate
+                  ? Optional.of(ts)
+                  : Optional.empty());
+        });
   }
 
   private void resolve(
       Memory memory,
       Outcome.Token token,
       long timeoutMicros,
-      Consumer<ProgramEnd> whenExecuted,
+      Consumer<ClientMessage.Executed> whenExecuted,
       Consumer<Outcome> done) {
     Settlement.resolve(
         requests,
@@ -334,7 +353,7 @@ public final class Session {
         new Settlement.Listener() {
           @Override
           public void onExecuted(ClientMessage.Executed executed) {
-            whenExecuted.accept(executed.end());
+            whenExecuted.accept(executed);
           }
 
           @Override

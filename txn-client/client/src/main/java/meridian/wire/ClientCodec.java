@@ -299,6 +299,7 @@ public final class ClientCodec {
     out.number(2, executed.attempts());
     out.number(3, executed.batch());
     out.number(4, executed.sequencer().number());
+    out.flag(5, executed.isFinal());
   }
 
   private static Executed executed(WireReader in) throws BadMessage {
@@ -306,7 +307,8 @@ public final class ClientCodec {
         in.message(1, ProgramCodec::end),
         in.smallNatural(2),
         in.smallNatural(3),
-        new NodeId(in.number(4)));
+        new NodeId(in.number(4)),
+        in.flag(5));
   }
 
   private static void refused(WireWriter out, Refused refused) {
