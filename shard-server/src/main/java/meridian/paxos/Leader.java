@@ -319,6 +319,13 @@ public final class Leader {
         slotThrough, slotNeededBy(f -> f.heardMicros >= (isCatchingUp(f) ? longSince : since)));
   }
 
+  /// Whether a live follower is receiving the state or archived entries. The next ballot would lack
+  /// the archive, so that follower would have to start again (rule M13).
+  public boolean hasFollowerCatchingUp(Now now) {
+    return followers.entrySet().stream()
+        .anyMatch(one -> isCatchingUp(one.getValue()) && hears(one.getKey(), now));
+  }
+
   private boolean isCatchingUp(Progress follower) {
     return follower.needsSnapshot || follower.wanted < acceptor.log().slotFirst();
   }

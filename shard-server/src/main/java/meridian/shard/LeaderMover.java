@@ -110,6 +110,7 @@ final class LeaderMover {
             present,
             node -> leading.get().isReady(node, now),
             this::hasRoom,
+            isSettled(leading.get(), now),
             now.monotonicMicros());
     if (wanted.isPresent() && replica.mayPropose()) {
       switch (wanted.get()) {
@@ -162,7 +163,9 @@ final class LeaderMover {
   private List<NodeId> successors(NearbyServers nearby, Now now) {
     Leader leader = replica.leader().orElseThrow();
     List<NodeId> ready = new ArrayList<>();
-    if (now.monotonicMicros() >= retryMicros && placement.isUnconstrained() && isSettled(leader)) {
+    if (now.monotonicMicros() >= retryMicros
+        && placement.isUnconstrained()
+        && isSettled(leader, now)) {
       for (NodeId node : replica.membership().newest().members()) {
         if (nearby.contains(node) && leader.isReady(node, now) && leader.hasRoom(node)) {
           ready.add(node);
@@ -172,12 +175,13 @@ final class LeaderMover {
     return ready;
   }
 
-  /// A handover would restart the copying for a move, a split or a merge.
-  private boolean isSettled(Leader leader) {
+  /// A new ballot would restart a state transfer, or the copying for a move, a split or a merge.
+  private boolean isSettled(Leader leader, Now now) {
     return leader.barrierChosen()
         && !leader.isHandingOver()
         && leader.ballot().configuration() == replica.membership().newest().number()
         && replica.copies().isEmpty()
+        && !leader.hasFollowerCatchingUp(now)
         && layout
             .present()
             .map()

@@ -188,11 +188,13 @@ final class LeaderPlacement {
   /// @param present the electorate of its ballot
   /// @param isUp which other replicas are up and hold nearly all of the log
   /// @param hasRoom whose disk has room enough to lead, as far as is known
+  /// @param isSettled false while data is being copied, which only a pin or a full disk interrupts
   Optional<Move> due(
       NodeId self,
       Electorate present,
       Predicate<NodeId> isUp,
       Predicate<NodeId> hasRoom,
+      boolean isSettled,
       long nowMicros) {
     if (!led) {
       led = true;
@@ -213,6 +215,8 @@ final class LeaderPlacement {
       if (rested >= PIN_MICROS && isReady.test(pin.get())) {
         move = Optional.of(new Move.To(pin.get()));
       }
+    } else if (!isSettled) {
+      return Optional.empty();
     } else if (returns
         && pin.isEmpty()
         && !policy.on()

@@ -61,7 +61,7 @@ class LeaderPlacementTest {
             (node, count) ->
                 placement.reported(node, count, new TreeMap<>(DISTANCES.from(node)), micros));
     micros += SECONDS;
-    return placement.due(A, present, isReady, hasRoom, micros);
+    return placement.due(A, present, isReady, hasRoom, true, micros);
   }
 
   private int secondsUntil(LeaderPlacement.Move wanted, Map<NodeId, Long> requests) {
@@ -220,7 +220,7 @@ class LeaderPlacementTest {
     for (int i = 0; i < 100 && move.isEmpty(); i++) {
       placement.reported(C, 50, fromC, micros);
       micros += SECONDS;
-      move = placement.due(A, new Electorate(List.of(A, B)), _ -> true, hasRoom, micros);
+      move = placement.due(A, new Electorate(List.of(A, B)), _ -> true, hasRoom, true, micros);
     }
     assertEquals(Optional.of(new LeaderPlacement.Move.Elect(new Electorate(List.of(A, C)))), move);
   }
@@ -268,7 +268,8 @@ class LeaderPlacementTest {
       placement.reported(new NodeId(77), 50, from, micros);
       micros += SECONDS;
       move =
-          placement.due(A, new Electorate(List.of(A, B)), node -> !node.equals(B), hasRoom, micros);
+          placement.due(
+              A, new Electorate(List.of(A, B)), node -> !node.equals(B), hasRoom, true, micros);
     }
     assertEquals(Optional.of(new LeaderPlacement.Move.Elect(new Electorate(List.of(A, C)))), move);
   }
@@ -290,11 +291,12 @@ class LeaderPlacementTest {
   void byDefaultOnlyAShardWithoutLoadReturnsToItsFirstReplica() {
     for (long requests : List.of(0L, 1_000L)) {
       useDefault(DISTANCES);
-      assertEquals(Optional.empty(), placement.due(B, Electorate.EMPTY, C::equals, hasRoom, 0));
+      assertEquals(
+          Optional.empty(), placement.due(B, Electorate.EMPTY, C::equals, hasRoom, true, 0));
       placement.reported(B, requests, DISTANCES.from(B), 30 * SECONDS);
       assertEquals(
           requests == 0 ? Optional.of(new LeaderPlacement.Move.To(A)) : Optional.empty(),
-          placement.due(B, Electorate.EMPTY, _ -> true, hasRoom, 31 * SECONDS));
+          placement.due(B, Electorate.EMPTY, _ -> true, hasRoom, true, 31 * SECONDS));
     }
   }
 }

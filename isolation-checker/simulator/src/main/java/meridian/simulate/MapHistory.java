@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import meridian.directory.ClusterMap;
 import meridian.directory.Rebuilds;
+import meridian.identity.NodeIdentity;
 import meridian.model.Invariant;
 import meridian.model.Migrations;
 import meridian.model.NodeId;
@@ -143,8 +144,11 @@ final class MapHistory {
   }
 
   /// After a restart a server must still wait for the bound. One that has joined learns the rule
-  /// from the first message that it gets (rule K7).
-  private void checkWaits(NodeId server, ClockRule reading) {
+  /// from the first message that it gets (rule K7). An unconfirmed disk serves nothing (rule I2).
+  void checkWaits(NodeId server, ClockRule reading) {
+    if (cluster.site(server).volume().identity().filter(NodeIdentity::isConfirmed).isEmpty()) {
+      return;
+    }
     ClusterMap first = cluster.plan().firstMap();
     ClockRule stored = ControlPlan.rule(cluster.site(server).load(first));
     Invariant.check(

@@ -160,7 +160,7 @@ public final class Swarm {
 
   /// Each page takes a round trip, and a node has five seconds to read the whole map.
   static Budgets budgets(Chance chance, long roundTripMicros) {
-    int scale = roundTripMicros > NEAR_ROUND_TRIP_MICROS ? 5 : 1;
+    int scale = 1 + (int) (roundTripMicros / (40 * MILLIS));
     Budgets base = Budgets.DEFAULT;
     return new Budgets(
         chance.pick(List.of(2 * scale, 5 * scale, base.scanKeysMax())),

@@ -61,6 +61,17 @@ class SwarmTest {
     assertEquals(2, nearMin);
   }
 
+  /// A long control run ends with a map of about 110 rows, which a node must read within 5 s.
+  @Test
+  void pagesAreLargeEnoughToReadTheMapInTime() {
+    for (long roundTripMicros = 1_000; roundTripMicros <= 280_000; roundTripMicros += 1_000) {
+      int keys = Swarm.budgets(new Chance(roundTripMicros), roundTripMicros).scanKeysMax();
+      assertTrue(
+          Math.ceilDiv(110, keys) * roundTripMicros < 2_500_000,
+          keys + " keys per " + roundTripMicros + " microseconds");
+    }
+  }
+
   /// An episode may set a clock bound, under which an idle shard logs 40 entries per second.
   @Test
   void controlRunsHaveMemoryForTheEntriesOfAClockBound() {

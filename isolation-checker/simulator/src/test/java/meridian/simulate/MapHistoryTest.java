@@ -1,0 +1,33 @@
+package meridian.simulate;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import meridian.model.Invariant;
+import meridian.model.NodeId;
+import meridian.node.ClockBound;
+import meridian.node.ClockRule;
+import meridian.shard.Tuning;
+import meridian.sim.Trace;
+import org.junit.jupiter.api.Test;
+
+class MapHistoryTest {
+  @Test
+  void onlyAConfirmedDiskMustStoreTheClockBound() {
+    var cluster =
+        new ControlCluster(1, ControlPlan.of(3, 3, Tuning.DEFAULT, 1_000), Trace.silent());
+    try {
+      new Operator(cluster, 10 * Operator.SECONDS).awaitSetup();
+      NodeId server = new NodeId(3);
+      ClockRule rule = ClockRule.ofFile(new ClockBound(10, 50));
+      cluster.world().machine(server).crash();
+      assertThrows(Invariant.Broken.class, () -> cluster.maps().checkWaits(server, rule));
+
+      cluster.site(server).wipe();
+      cluster.world().machine(server).boot();
+      assertDoesNotThrow(() -> cluster.maps().checkWaits(server, rule));
+    } finally {
+      cluster.close();
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package meridian.shard;
+
+import static meridian.shard.TransferBench.A;
+import static meridian.shard.TransferBench.B;
+import static meridian.shard.TransferBench.C;
+import static meridian.shard.TransferBench.SHARD;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import meridian.commit.ParticipantMessage;
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.node.Input;
+import meridian.participant.Settings;
+import meridian.paxos.Distances;
+import meridian.paxos.FastPath;
+import meridian.paxos.Timing;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// A leads, the load is nearer to the others, and C's state transfer waits for its disk.
+class LeaderMoverTest {
+  private static final Distances DISTANCES =
+      Distances.between(List.of(A, B, C), (from, to) -> from.equals(to) ? 0 : 80_000);
+
+  private final TransferBench bench =
+      new TransferBench(
+          new Tuning(Timing.WIDE_AREA, Settings.DEFAULT, 1 << 20, 1, 1, 0, 500, FastPath.OFF)
+              .withPlacement(
+                  new PlacementPolicy(true, DISTANCES, new TreeMap<>(), 1, 1, 1_000_000)));
+
+  @BeforeEach
+  void stallTransfer() {
+    bench.leaveBehind();
+    bench.machines.get(C).isStuck = true;
+    bench.run(1_000_000, A, B, C);
+    assertFalse(bench.fetches().isEmpty());
+    var roundTrips = new TreeMap<>(Map.of(A, 180_000L, B, 100_000L, C, 100_000L));
+    tellLeader(new ParticipantMessage.LoadReport(SHARD, 10_000, roundTrips));
+  }
+
+  @Test
+  void loadMovesTheLeaderOnlyAfterTheTransfer() {
+    bench.run(3_000_000, A, B, C);
+    assertTrue(bench.leads(A));
+
+    bench.machines.get(C).isStuck = false;
+    bench.run(4_000_000, A, B, C);
+    assertTrue(bench.leads(B));
+  }
+
+  @Test
+  void aReceiverThatHasFailedDelaysNoMove() {
+    bench.run(4_000_000, A, B);
+    assertTrue(bench.leads(B));
+  }
+
+  @Test
+  void aPinDoesNotWaitForTheTransfer() {
+    tellLeader(new ParticipantMessage.PinLeader(SHARD, B));
+    bench.run(3_000_000, A, B, C);
+    assertTrue(bench.leads(B));
+  }
+
+  private void tellLeader(ParticipantMessage message) {
+    bench.step(A, new Input.Deliver(new NodeId(70_000), Timestamp.ZERO, message));
+  }
+}
