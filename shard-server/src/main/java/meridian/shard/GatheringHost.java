@@ -1,7 +1,5 @@
 package meridian.shard;
 
-import meridian.model.NodeId;
-
 /// What leader gathering needs from the process or the simulator. Called by the thread that steps
 /// the node.
 public interface GatheringHost {
@@ -24,11 +22,6 @@ public interface GatheringHost {
 
   /// The usage since the last call.
   Usage usage();
-
-  /// The server that runs a node.
-  default NodeId serverOf(NodeId node) {
-    return node;
-  }
 
   /// The time between two decisions.
   default long roundMicros() {

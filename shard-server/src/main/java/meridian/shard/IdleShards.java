@@ -21,17 +21,14 @@ public final class IdleShards {
   /// @param afterMicros how long a replica must have had no work
   public record Policy(int replicasMin, long afterMicros) {
     public static final Policy DEFAULT = new Policy(20, 2_000_000);
-    static final Policy NEVER = new Policy(Integer.MAX_VALUE, 0);
   }
 
-  private Policy policy = Policy.NEVER;
+  private final ShardHost host;
   private boolean isEnabled;
   private long heartbeatInterval;
 
-  IdleShards() {}
-
-  void follow(Policy wanted) {
-    policy = wanted;
+  IdleShards(ShardHost host) {
+    this.host = host;
   }
 
   /// Whether the cluster supports it, and this node has enough replicas.
@@ -40,16 +37,16 @@ public final class IdleShards {
   }
 
   long afterMicros() {
-    return policy.afterMicros();
+    return host.idlePolicy().afterMicros();
   }
 
   /// Must precede the ticks of the replicas, which would send heartbeats of their own.
-  void tick(
-      Collection<ShardReplica> replicas, LiveLayout layout, Timing timing, Now now, Effects out) {
+  void tick(Collection<ShardReplica> replicas, Timing timing, Now now, Effects out) {
     long interval = now.monotonicMicros() / timing.heartbeatMicros();
     if (interval != heartbeatInterval) {
       heartbeatInterval = interval;
-      isEnabled = replicas.size() >= policy.replicasMin() && layout.isInUse(Feature.IDLE_SHARDS);
+      isEnabled =
+          replicas.size() >= host.idlePolicy().replicasMin() && host.isInUse(Feature.IDLE_SHARDS);
       if (isEnabled) {
         sendHeartbeats(replicas, now, out);
       }

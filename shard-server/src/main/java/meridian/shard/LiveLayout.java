@@ -7,9 +7,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import meridian.commit.CoordinatorMessage;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -25,7 +22,8 @@ import meridian.storage.Feature;
 /// changes while they do, and may be old: only a rebuilt shard relies on it (rule N11).
 final class LiveLayout {
   private final Layout first;
-  private final IdleShards idleShards = new IdleShards();
+  private final ShardHost host;
+  private final IdleShards idleShards;
   private Layout present;
   private ShardMap recorded;
   private Map<ShardId, Integer> configurations = new TreeMap<>();
@@ -35,45 +33,29 @@ final class LiveLayout {
   /// The version of the clock rule that `closing` follows.
   private long ruleVersion;
 
-  /// Empty if all features but the ledger are in use.
-  private Optional<Predicate<Feature>> features = Optional.empty();
-
-  private Supplier<ProtectedTimestamps> feeds = () -> ProtectedTimestamps.NONE;
   private Optional<Input.Mapped.Leading> leading = Optional.empty();
-  private BooleanSupplier followsLoadByDefault = () -> false;
+
   private final SortedMap<NodeId, Long> roundTrips = new TreeMap<>();
 
-  LiveLayout(Layout first, Settings atStart) {
+  LiveLayout(Layout first, Settings atStart, ShardHost host) {
+    this.host = host;
+    this.idleShards = new IdleShards(host);
     this.closing = atStart;
     this.first = first;
     this.present = first;
     this.recorded = first.map();
   }
 
-  void follow(Predicate<Feature> inUse) {
-    features = Optional.of(inUse);
-  }
-
   boolean isInUse(Feature feature) {
-    return features
-        .map(inUse -> inUse.test(feature))
-        .orElse(feature != Feature.LEDGER && feature != Feature.STATE_BLOCKS);
-  }
-
-  void followFeeds(Supplier<ProtectedTimestamps> current) {
-    feeds = current;
+    return host.isInUse(feature);
   }
 
   ProtectedTimestamps protectedTimestamps() {
-    return feeds.get();
-  }
-
-  void followLoadByDefault(BooleanSupplier isDefault) {
-    followsLoadByDefault = isDefault;
+    return host.protectedTimestamps();
   }
 
   boolean followsLoadByDefault() {
-    return followsLoadByDefault.getAsBoolean();
+    return host.followsLoadByDefault();
   }
 
   IdleShards idleShards() {

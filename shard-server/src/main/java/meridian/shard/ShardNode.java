@@ -6,13 +6,9 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import meridian.chain.ChainExtent;
 import meridian.chain.LedgerArchive;
-import meridian.chain.Signer;
 import meridian.changes.IndexMemory;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.LeaderlessMessage;
@@ -36,7 +32,6 @@ import meridian.node.Node;
 import meridian.node.Now;
 import meridian.node.Stamp;
 import meridian.participant.Leaderless;
-import meridian.participant.ProtectedTimestamps;
 import meridian.paxos.PaxosMessage;
 import meridian.paxos.ServerMessage;
 import meridian.state.StateMessage;
@@ -61,6 +56,7 @@ public final class ShardNode implements Node {
   private static final long CHANGE_INDEX_FLUSHES = 8;
 
   private final NodeId self;
+  private final ShardHost host;
   private final Hlc hlc;
   private final ClusterClock clusterClock;
   private final LiveLayout layout;
@@ -74,11 +70,10 @@ public final class ShardNode implements Node {
   private final IndexMemory indexMemory;
   private final BackgroundScans scans = new BackgroundScans();
   private final Archives chains;
+  private final Gathering gathering;
 
   /// Present once the cluster keeps a ledger.
   private Optional<Ledger> ledger = Optional.empty();
-
-  private Optional<Supplier<Signer>> ledgerKey = Optional.empty();
 
   /// What is left of replicas that have gone, and the shards whose state is still being erased.
   private final SortedMap<ShardId, RecoveredLog> left = new TreeMap<>();
@@ -94,10 +89,6 @@ public final class ShardNode implements Node {
   /// The last target whose replica was closed here because its plan was withdrawn.
   private int withdrawnTarget;
 
-  private Optional<Gathering> gathering = Optional.empty();
-
-  private BooleanSupplier isListed = () -> true;
-
   /// Effects of the start itself, handed out with the first step.
   private final Effects starting = new Effects();
 
@@ -108,54 +99,39 @@ public final class ShardNode implements Node {
     GOES_ON
   }
 
-  /// A node whose log store has no archive.
+  /// @param layout the layout that the cluster began with
+  /// @param hlc this node's clock, started from the recovered bound
   public ShardNode(
       NodeId self,
       Layout layout,
       Tuning tuning,
       Hlc hlc,
-      Timestamp clockBound,
-      SortedMap<ShardId, RecoveredLog> recovered,
-      StateReader state,
-      RandomGenerator random,
-      Now now) {
-    this(self, layout, tuning, hlc, clockBound, recovered, LogArchive.NONE, state, random, now);
-  }
-
-  /// @param hlc this node's clock, started from `clockBound`
-  /// @param layout that the cluster began with
-  /// @param recovered what the log store found; a shard that is not there was never held by this
-  ///   disk
-  public ShardNode(
-      NodeId self,
-      Layout layout,
-      Tuning tuning,
-      Hlc hlc,
-      Timestamp clockBound,
-      SortedMap<ShardId, RecoveredLog> recovered,
-      LogArchive archive,
-      StateReader state,
+      RecoveredStores stores,
+      ShardHost host,
       RandomGenerator random,
       Now now) {
     this.self = self;
-    this.archive = archive;
-    this.layout = new LiveLayout(layout, tuning.settings());
+    this.host = host;
+    this.archive = stores.archive();
+    this.layout = new LiveLayout(layout, tuning.settings(), host);
     this.tuning = tuning;
 
     this.buffer = new WriteBuffer(tuning);
     this.indexMemory = new IndexMemory(CHANGE_INDEX_FLUSHES * tuning.flushBytes());
-    this.state = state;
+    this.state = stores.state();
     this.chains = new Archives(state.chains());
     this.random = random;
     this.hlc = hlc;
-    this.clockBound = clockBound;
+    this.clockBound = stores.clockBound();
     this.clockBoundDurable = clockBound;
     this.clusterClock = new ClusterClock(layout.servers(), true, clockBound);
+    clusterClock.groupBy(host.serverOf(self), host::serverOf);
+    this.gathering = new Gathering(self, host.gathering(), tuning.placement().distances());
     SortedMap<ShardId, ShardMap.Shard> shards = new TreeMap<>();
-    recovered.keySet().forEach(id -> shards.put(id, ShardMap.Shard.target(id, List.of())));
+    stores.logs().keySet().forEach(id -> shards.put(id, ShardMap.Shard.target(id, List.of())));
     layout.shards().forEach(shard -> shards.put(shard.id(), shard));
     for (ShardMap.Shard shard : shards.values()) {
-      Optional<RecoveredLog> log = Optional.ofNullable(recovered.get(shard.id()));
+      Optional<RecoveredLog> log = Optional.ofNullable(stores.logs().get(shard.id()));
       if (log.isPresent() && !isHeld(shard, log.get())) {
         left.put(shard.id(), log.get());
         if (hasState(shard.id())) {
@@ -166,6 +142,10 @@ public final class ShardNode implements Node {
         ShardReplica replica = open(shard, log.orElse(RecoveredLog.EMPTY), now, starting);
         if (log.isEmpty()) {
           replica.replica().startWithNothing();
+        }
+        replica.replica().followRoster(host::hasReplacedDisk);
+        if (host.hasLostStores()) {
+          replica.replica().hasLostAll();
         }
       }
     }
@@ -215,7 +195,7 @@ public final class ShardNode implements Node {
         (m.wish() == PaxosMessage.Wish.KEEP || owesPromise(m, from, log))
             && log.mayBeIn(m.configuration())
             && !erasures.containsKey(m.shard())
-            && (!m.shard().equals(ShardId.DIRECTORY) || isListed.getAsBoolean())
+            && (!m.shard().equals(ShardId.DIRECTORY) || host.isListed())
             && !layout.present().map().isDissolved(m.shard());
     if (isWanted) {
       left.remove(m.shard());
@@ -314,56 +294,9 @@ public final class ShardNode implements Node {
     }
   }
 
-  /// The stores are new since those before were damaged: no shard here is taken for a new one.
-  public void hasLostAll() {
-    replicas.values().forEach(replica -> replica.replica().hasLostAll());
-  }
-
-  /// Keeps a shard from starting again as an empty one after the loss of all its disks (rule M4).
-  public void followRoster(Predicate<NodeId> hasReplacedDisk) {
-    replicas.values().forEach(replica -> replica.replica().followRoster(hasReplacedDisk));
-  }
-
-  /// Accepts a replica of the directory only once this server has a map that lists it. Until then
-  /// it lacks the addresses of the other servers that have joined (rule N18).
-  public void followListing(BooleanSupplier isListedInMap) {
-    isListed = isListedInMap;
-  }
-
-  /// Retains the history that change feeds need (rule W13).
-  public void followFeeds(Supplier<ProtectedTimestamps> current) {
-    layout.followFeeds(current);
-  }
-
-  /// Limits the replicas to the features that the cluster uses. By default they use all but the
-  /// ledger.
-  public void useOnly(Predicate<Feature> isInUse) {
-    layout.follow(isInUse);
-  }
-
-  /// Lets replicas become idle (rule B10). By default none does.
-  public void allowIdleShards(IdleShards.Policy policy) {
-    layout.idleShards().follow(policy);
-  }
-
-  /// Lets the leaders of shards that span regions follow their load while this holds (rule B13).
-  public void followLoadByDefault(BooleanSupplier isDefault) {
-    layout.followLoadByDefault(isDefault);
-  }
-
-  /// Lets leaders gather among nearby servers (rule B9).
-  public void gatherLeaders(GatheringHost host) {
-    gathering = Optional.of(new Gathering(self, host, tuning.placement().distances()));
-  }
-
   /// Whether another server is so near that a client of this one may as well use it.
   public boolean isNear(NodeId server) {
-    return gathering.isPresent() && gathering.get().nearby().contains(server);
-  }
-
-  /// Sets the source of this server's key. It is called once, when the ledger comes into use.
-  public void signWith(Supplier<Signer> key) {
-    ledgerKey = Optional.of(key);
+    return gathering.nearby().contains(server);
   }
 
   /// The chains that this server stores. Only for the thread that steps the node.
@@ -374,8 +307,7 @@ public final class ShardNode implements Node {
   private Optional<Ledger> activeLedger() {
     if (ledger.isEmpty() && layout.isInUse(Feature.LEDGER)) {
       ledger =
-          ledgerKey.map(
-              key -> new Ledger(self, key.get(), new NodeLedgerHost(this, layout), chains));
+          Optional.of(new Ledger(self, host.ledgerKey(), new NodeLedgerHost(this, layout), chains));
     }
     return ledger;
   }
@@ -458,8 +390,7 @@ public final class ShardNode implements Node {
       }
       case Input.Measured measured -> {
         layout.measured(measured.node(), measured.roundTripMicros());
-        gathering.ifPresent(
-            active -> active.nearby().measured(measured.node(), measured.roundTripMicros()));
+        gathering.nearby().measured(measured.node(), measured.roundTripMicros());
       }
       case Input.Receiving receiving ->
           replicas.values().stream()
@@ -485,7 +416,7 @@ public final class ShardNode implements Node {
     // With a clock bound, limits lie ahead of the time. A time that followed them would drive them
     // on in turn, ever further from the clocks (rule K3).
     long leadMillis = Math.max(0, -layout.closing().closedLagMillis());
-    layout.idleShards().tick(replicas.values(), layout, tuning.timing(), now, out);
+    layout.idleShards().tick(replicas.values(), tuning.timing(), now, out);
     for (ShardReplica replica :
         attention.takeDueForTick(
             replicas.values(), roundMicrosMax, now, one -> one.tickIfIdle(now, out))) {
@@ -494,8 +425,8 @@ public final class ShardNode implements Node {
       scans.offer(replica, now);
     }
     scans.tick(now, out);
-    if (gathering.isPresent() && layout.isInUse(Feature.LEADER_GATHERING)) {
-      gathering.get().tick(replicas.values(), now, out);
+    if (layout.isInUse(Feature.LEADER_GATHERING)) {
+      gathering.tick(replicas.values(), now, out);
     }
     activeLedger().ifPresent(active -> active.tick(now, out));
     buffer.count(replicas.values(), now).ifPresent(largest -> largest.flush(now, out));
@@ -508,12 +439,11 @@ public final class ShardNode implements Node {
 
   private void deliver(Input.Deliver deliver, Now now, Effects out) {
     if (deliver.message() instanceof PaxosMessage.TransferLeader) {
-      gathering.ifPresent(Gathering::pause);
+      gathering.pause();
     }
     switch (deliver.message()) {
       case ServerMessage.Heartbeat m -> on(m, deliver.from(), now);
-      case ServerMessage.ServerLoad m ->
-          gathering.ifPresent(active -> active.heard(deliver.from(), m));
+      case ServerMessage.ServerLoad m -> gathering.heard(deliver.from(), m);
       case PaxosMessage.Members m -> on(m, deliver.from(), now, out);
       case PaxosMessage.AskStanding m when m.isCensus() ->
           out.send(deliver.from(), holding(m.shard(), m.life()));
@@ -571,7 +501,7 @@ public final class ShardNode implements Node {
 
   /// Rule N15.
   private StateMessage.Holding holding(ShardId shard, long census) {
-    boolean lacksMap = !isListed.getAsBoolean();
+    boolean lacksMap = !host.isListed();
     Optional<ChainExtent> chain = activeLedger().flatMap(_ -> chains.extent(shard));
     ShardReplica held = replicas.get(shard);
     if (held == null) {

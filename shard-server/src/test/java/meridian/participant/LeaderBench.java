@@ -44,12 +44,15 @@ import meridian.paxos.Log;
 import meridian.paxos.PaxosMessage;
 import meridian.program.Inputs;
 import meridian.shard.Layout;
+import meridian.shard.RecoveredStores;
 import meridian.shard.ShardNode;
 import meridian.shard.ShardReplica;
+import meridian.shard.TestHost;
 import meridian.shard.Tuning;
 import meridian.sim.DurableLog;
 import meridian.sim.DurableLogs;
 import meridian.state.ShardState;
+import meridian.storage.LogArchive;
 import meridian.storage.StateStore;
 import meridian.storage.lmdb.StoredRecords;
 import meridian.storage.memory.MemoryDisk;
@@ -94,6 +97,7 @@ public final class LeaderBench {
 
   private final DurableLogs disks = new DurableLogs();
   public final DurableLog disk = disks.of(SHARD);
+  private final TestHost host = new TestHost();
   private ShardNode node;
   private final StateStore state = new MemoryDisk(new StoredRecords()).openState();
   private final Settings settings;
@@ -135,9 +139,8 @@ public final class LeaderBench {
         LAYOUT,
         tuning,
         new Hlc(Timestamp.ZERO, 500),
-        Timestamp.ZERO,
-        disks.recovered(),
-        state,
+        new RecoveredStores(Timestamp.ZERO, disks.recovered(), LogArchive.NONE, state),
+        host,
         new Random(1),
         now());
   }
@@ -242,12 +245,12 @@ public final class LeaderBench {
 
   /// Servers of an earlier release are in the cluster.
   public LedgerArchive useLedger() {
-    node.useOnly(any -> true);
+    host.features = any -> true;
     return node.ledger();
   }
 
   public void useNoFeatures() {
-    node.useOnly(any -> false);
+    host.features = any -> false;
   }
 
   public void tick() {

@@ -118,7 +118,7 @@ class BackgroundScansTest {
   }
 
   private void allowIdleness() {
-    bench.machines.get(A).node.allowIdleShards(new IdleShards.Policy(1, TICK_MICROS));
+    bench.machines.get(A).host.idlePolicy = new IdleShards.Policy(1, TICK_MICROS);
   }
 
   private Key putExpiring(long millis) {

@@ -34,9 +34,8 @@ class ClosingAheadTest {
           new Layout(map, members),
           Tuning.DEFAULT.under(new ClockBound(10, 200)),
           new Hlc(Timestamp.ZERO, 500),
-          Timestamp.ZERO,
-          disk.openLog().recovered(),
-          disk.openState(),
+          RecoveredStores.of(disk.openLog(), disk.openState()),
+          new TestHost(),
           new Random(1),
           new Now(0, START_MICROS));
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.TreeMap;
 import meridian.model.Hlc;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
@@ -30,14 +29,14 @@ class ClusterTimeTest {
   }
 
   private static ShardNode start(NodeId self) {
+    var disk = new MemoryDisk(new StoredRecords());
     return new ShardNode(
         self,
         TransferBench.LAYOUT,
         Tuning.DEFAULT,
         new Hlc(Timestamp.ZERO, OFFSET_MILLIS_MAX),
-        Timestamp.ZERO,
-        new TreeMap<>(),
-        new MemoryDisk(new StoredRecords()).openState(),
+        RecoveredStores.of(disk.openLog(), disk.openState()),
+        new TestHost(),
         new Random(1),
         now(0, 0));
   }

@@ -55,7 +55,7 @@ class GatheringTest {
   void start() {
     bench.machines.forEach(
         (id, machine) -> {
-          machine.node.gatherLeaders(
+          machine.host.gathering =
               new GatheringHost() {
                 @Override
                 public Mode mode() {
@@ -66,7 +66,8 @@ class GatheringTest {
                 public Usage usage() {
                   return new Usage(5, 100);
                 }
-              });
+              };
+          bench.restart(id);
           DISTANCES
               .from(id)
               .forEach(
@@ -100,7 +101,7 @@ class GatheringTest {
 
   @Test
   void nothingIsSentBeforeTheUpgrade() {
-    bench.machines.values().forEach(machine -> machine.node.useOnly(feature -> false));
+    bench.machines.values().forEach(machine -> machine.host.features = feature -> false);
     assertEquals(List.of(A, B, B, C), leadersAfter(4));
     assertTrue(
         bench.delivered.stream().noneMatch(letter -> letter.message() instanceof ServerMessage));

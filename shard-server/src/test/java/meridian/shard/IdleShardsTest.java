@@ -25,7 +25,7 @@ class IdleShardsTest {
   @Test
   void idleShardsSendFewerMessagesAndCloseTheSameTimestamps() {
     TransferBench idle = start(Tuning.DEFAULT, EAGER);
-    TransferBench usual = start(Tuning.DEFAULT, IdleShards.Policy.NEVER);
+    TransferBench usual = start(Tuning.DEFAULT, IdleShards.Policy.DEFAULT);
     for (int i = 0; i < 60; i++) {
       idle.run(50_000, A, B, C);
       usual.run(50_000, A, B, C);
@@ -95,14 +95,14 @@ class IdleShardsTest {
   @Test
   void noHeartbeatIsSharedBeforeTheUpgrade() {
     TransferBench bench = start(Tuning.DEFAULT, EAGER);
-    bench.machines.values().forEach(machine -> machine.node.useOnly(feature -> false));
+    bench.machines.values().forEach(machine -> machine.host.features = feature -> false);
     bench.run(1_000_000, A, B, C);
     assertEquals(0, count(bench, Heartbeat.class));
   }
 
   private static TransferBench start(Tuning tuning, IdleShards.Policy policy) {
     var bench = new TransferBench(tuning);
-    bench.machines.values().forEach(machine -> machine.node.allowIdleShards(policy));
+    bench.machines.values().forEach(machine -> machine.host.idlePolicy = policy);
     bench.run(3_000_000, A, B, C);
     bench.delivered.clear();
     return bench;

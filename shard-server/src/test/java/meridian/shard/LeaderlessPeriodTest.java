@@ -221,7 +221,7 @@ class LeaderlessPeriodTest {
         .net
         .machines
         .values()
-        .forEach(machine -> machine.node.allowIdleShards(new IdleShards.Policy(1, 500_000)));
+        .forEach(machine -> machine.host.idlePolicy = new IdleShards.Policy(1, 500_000));
     bench.run(1_500, bench.all);
     assertTrue(Stream.of(bench.all).map(bench::replica).allMatch(ShardReplica::isIdle));
     TxnPart proven = bench.prove(bench.at(bench.clock(), bench.write(put("1"))), B, C);

@@ -92,9 +92,8 @@ class LeavingTest {
         layout(members),
         TUNING,
         new Hlc(Timestamp.ZERO, 500),
-        Timestamp.ZERO,
-        log.recovered(),
-        state,
+        new RecoveredStores(Timestamp.ZERO, log.recovered(), log.archive(), state),
+        new TestHost(),
         new Random(1),
         new Now(1, 1));
   }

@@ -64,7 +64,7 @@ class LostDiskTest {
   private void replaceAllDisks(Predicate<NodeId> isInRoster) {
     for (NodeId node : List.of(A, B, C)) {
       bench.loseDisk(node);
-      bench.machines.get(node).node.followRoster(isInRoster);
+      bench.machines.get(node).host.replacedDisks = isInRoster;
     }
     bench.run(10_000_000, A, B, C);
   }
@@ -84,9 +84,10 @@ class LostDiskTest {
     bench.leaveBehind();
     for (NodeId node : List.of(A, B, C)) {
       bench.loseDisk(node);
-      bench.machines.get(node).node.followRoster(server -> !server.equals(C));
+      bench.machines.get(node).host.replacedDisks = server -> !server.equals(C);
     }
-    bench.machines.get(C).node.hasLostAll();
+    bench.machines.get(C).host.hasLostStores = true;
+    bench.restart(C);
     bench.run(10_000_000, A, B, C);
     read(B);
     assertEquals(List.of(), answers(CoordinatorMessage.ReadReply.class));

@@ -69,9 +69,8 @@ class RestartTest {
         LAYOUT,
         EAGER,
         new Hlc(bound, 500),
-        bound,
-        log.recovered(),
-        state,
+        RecoveredStores.of(log, state),
+        new TestHost(),
         new Random(1),
         now());
   }
@@ -220,9 +219,8 @@ class RestartTest {
             three,
             EAGER,
             new Hlc(Timestamp.ZERO, 500),
-            Timestamp.ZERO,
-            log.recovered(),
-            state,
+            new RecoveredStores(Timestamp.ZERO, log.recovered(), log.archive(), state),
+            new TestHost(),
             new Random(1),
             now());
     Timestamp time = Timestamp.ofMicros(wallMicros);

@@ -90,7 +90,7 @@ class SuccessorTest {
         .net
         .machines
         .values()
-        .forEach(machine -> machine.node.allowIdleShards(new IdleShards.Policy(1, 500_000)));
+        .forEach(machine -> machine.host.idlePolicy = new IdleShards.Policy(1, 500_000));
     bench.run(1_500, bench.all);
     assertTrue(bench.replica(B).isIdle());
     assertElectsWithin(50, bench.net, B, C);

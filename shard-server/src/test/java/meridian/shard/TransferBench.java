@@ -80,6 +80,7 @@ final class TransferBench {
     final MemoryDisk disk = new MemoryDisk(new StoredRecords());
     MemoryLogStore log = disk.openLog();
     StateStore state = disk.openState();
+    final TestHost host = new TestHost();
     ShardNode node;
     boolean up = true;
 
@@ -92,25 +93,21 @@ final class TransferBench {
     final ArrayDeque<StateFlush> flushes = new ArrayDeque<>();
 
     Machine(NodeId id, Now now) {
+      host.features =
+          feature -> feature == Feature.STATE_BLOCKS ? usesBlocks : feature != Feature.LEDGER;
       node = boot(id, now);
     }
 
     final ShardNode boot(NodeId id, Now now) {
-      var booted =
-          new ShardNode(
-              id,
-              layout,
-              tuning,
-              new Hlc(Timestamp.ZERO, 500),
-              log.recoveredClockBound(),
-              log.recovered(),
-              log.archive(),
-              state,
-              new Random(id.number()),
-              now);
-      booted.useOnly(
-          feature -> feature == Feature.STATE_BLOCKS ? usesBlocks : feature != Feature.LEDGER);
-      return booted;
+      return new ShardNode(
+          id,
+          layout,
+          tuning,
+          new Hlc(Timestamp.ZERO, 500),
+          RecoveredStores.of(log, state),
+          host,
+          new Random(id.number()),
+          now);
     }
 
     ShardReplica replica() {

@@ -2,7 +2,6 @@ package meridian.coordinate;
 
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.LeaderlessMessage;
@@ -14,7 +13,6 @@ import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.Write;
-import meridian.node.ClockBound;
 import meridian.node.ClockRule;
 import meridian.node.ClusterClock;
 import meridian.node.Effects;
@@ -50,7 +48,6 @@ public final class Coordinator implements Node {
   private final Activity activity = new Activity();
   private ClockRule rule;
   private Optional<HintSource> hints = Optional.empty();
-  private LongSupplier clusterIdentity = () -> 0;
 
   /// Whether the time is more than this process' own opinion. Until then clients are not heard:
   /// they would go by the time that they are told, here and with other coordinators.
@@ -60,35 +57,6 @@ public final class Coordinator implements Node {
   private final MachineClock machineClock;
   private final DirectorySearch search;
 
-  /// Of a cluster in which nobody vouches for clocks.
-  public Coordinator(
-      NodeId self, RegionId region, Hlc hlc, Router router, CoordinatorLimits patience) {
-    this(self, region, hlc, router, patience, ClockBound.NONE);
-  }
-
-  /// @param bound what the whole cluster goes by
-  public Coordinator(
-      NodeId self,
-      RegionId region,
-      Hlc hlc,
-      Router router,
-      CoordinatorLimits patience,
-      ClockBound bound) {
-    this(
-        self,
-        region,
-        hlc,
-        router,
-        patience,
-        ClockRule.ofFile(bound),
-        feature -> true,
-        Gate.OPEN,
-        (request, client) -> Optional.empty());
-  }
-
-  /// @param isInUse whether the cluster uses a feature
-  /// @param gate which requests of whom are refused
-  /// @param procedures answers what is asked of procedures and rights, unless it does so later
   public Coordinator(
       NodeId self,
       RegionId region,
@@ -96,13 +64,11 @@ public final class Coordinator implements Node {
       Router router,
       CoordinatorLimits patience,
       ClockRule rule,
-      Predicate<Feature> isInUse,
-      Gate gate,
-      BiFunction<ClientMessage.OfDirectory, NodeId, Optional<ClientMessage.Reply>> procedures) {
+      CoordinatorHost host) {
     this.region = region;
-    this.procedures = procedures;
-    this.isInUse = isInUse;
-    this.gate = gate;
+    this.procedures = host.procedures();
+    this.isInUse = host.isInUse();
+    this.gate = host.gate();
     this.hlc = hlc;
     this.router = router;
     this.load = new LoadCount(self, router);
@@ -132,8 +98,7 @@ public final class Coordinator implements Node {
             isInUse);
     this.watches =
         new Watches(
-            new WatchServices(
-                router, hlc, gate, commitWait, isInUse, () -> clusterIdentity.getAsLong()));
+            new WatchServices(router, hlc, gate, commitWait, isInUse, host.clusterIdentity()));
     this.fetches =
         new Fetches(
             self,
@@ -148,11 +113,6 @@ public final class Coordinator implements Node {
             commitWait,
             activity,
             failover);
-  }
-
-  /// Sets the source of the cluster's identity, which watch tokens carry (rule W17).
-  public void followIdentity(LongSupplier identity) {
-    clusterIdentity = identity;
   }
 
   void giveHints(HintSource source) {

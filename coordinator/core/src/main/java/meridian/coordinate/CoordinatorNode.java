@@ -1,6 +1,8 @@
 package meridian.coordinate;
 
+import java.util.function.UnaryOperator;
 import meridian.model.Hlc;
+import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.node.ClockRule;
 import meridian.node.ClusterClock;
@@ -17,10 +19,12 @@ public final class CoordinatorNode implements Node {
   private final ClusterClock clusterClock;
 
   /// @param servers how many servers the cluster has
-  public CoordinatorNode(Coordinator coordinator, Hlc hlc, int servers) {
+  CoordinatorNode(
+      NodeId self, Coordinator coordinator, Hlc hlc, int servers, UnaryOperator<NodeId> serverOf) {
     this.coordinator = coordinator;
     this.hlc = hlc;
     this.clusterClock = new ClusterClock(servers, false, Timestamp.ZERO);
+    clusterClock.groupBy(self, serverOf);
   }
 
   public ClusterClock clusterClock() {

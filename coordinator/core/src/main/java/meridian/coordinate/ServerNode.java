@@ -1,5 +1,6 @@
 package meridian.coordinate;
 
+import java.util.function.UnaryOperator;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.LeaderlessMessage;
 import meridian.commit.SequencerMessage;
@@ -11,7 +12,6 @@ import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.node.Node;
 import meridian.node.Now;
-import meridian.shard.GatheringHost;
 import meridian.shard.ShardNode;
 import meridian.txn.ClientMessage;
 
@@ -21,15 +21,11 @@ public final class ServerNode implements Node {
   private final Coordinator coordinator;
 
   /// Both must have been made with the same clock.
-  public ServerNode(ShardNode shards, Coordinator coordinator) {
+  ServerNode(
+      NodeId self, ShardNode shards, Coordinator coordinator, UnaryOperator<NodeId> serverOf) {
     this.shards = shards;
     this.coordinator = coordinator;
-  }
-
-  /// Lets leaders gather among nearby servers, and directs clients to them.
-  public void gatherLeaders(NodeId self, GatheringHost host) {
-    shards.gatherLeaders(host);
-    coordinator.giveHints(new HintSource(self, this::leader, shards::isNear, host::serverOf));
+    coordinator.giveHints(new HintSource(self, this::leader, shards::isNear, serverOf));
   }
 
   /// A replica hears of a new leader even while no request passes through this server.

@@ -126,9 +126,12 @@ final class CoordinatorBench {
             router,
             patience,
             ClockRule.ofFile(bound),
-            feature -> !unused.contains(feature),
-            gate,
-            (request, client) -> Optional.empty());
+            new CoordinatorHost(
+                feature -> !unused.contains(feature),
+                node -> node,
+                () -> 0,
+                gate,
+                (request, client) -> Optional.empty()));
     step(new Input.Tick());
     sent.clear();
   }

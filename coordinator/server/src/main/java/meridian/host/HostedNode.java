@@ -18,22 +18,23 @@ import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import meridian.admin.GatewayStatus;
+import meridian.chain.Signer;
 import meridian.commit.ParticipantMessage;
 import meridian.config.Leaders;
-import meridian.config.LiveSettings;
 import meridian.config.NodeConfig;
 import meridian.config.RoundTrips;
 import meridian.control.Chore;
-import meridian.coordinate.Coordinator;
+import meridian.coordinate.CoordinatorHost;
 import meridian.coordinate.CoordinatorNode;
-import meridian.coordinate.Router;
+import meridian.coordinate.NodeAssembly;
 import meridian.coordinate.ServerNode;
 import meridian.directory.ClusterMap;
 import meridian.directory.Siblings;
 import meridian.identity.Quarantine;
-import meridian.model.Hlc;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
@@ -43,7 +44,6 @@ import meridian.net.HostPort;
 import meridian.node.FirstSleep;
 import meridian.node.Now;
 import meridian.paxos.Distances;
-import meridian.paxos.FastPath;
 import meridian.paxos.PaxosMessage;
 import meridian.rights.Grant;
 import meridian.runtime.CachedStateStore;
@@ -59,10 +59,10 @@ import meridian.runtime.Prefetcher;
 import meridian.runtime.Wan;
 import meridian.runtime.grpc.Colocation;
 import meridian.runtime.grpc.NodeServer;
-import meridian.shard.IdleShards;
 import meridian.shard.Layout;
 import meridian.shard.PlacementPolicy;
-import meridian.shard.ShardNode;
+import meridian.shard.RecoveredStores;
+import meridian.shard.Tuning;
 import meridian.storage.Feature;
 import meridian.storage.LogStore;
 import meridian.storage.StoreUnusable;
@@ -195,32 +195,7 @@ public final class HostedNode {
     CachedStateStore state = new CachedStateStore(opened.state(), place.heapBytes() / 8);
     stores.add(state);
     Timestamp bound = log.recoveredClockBound();
-    Hlc hlc = new Hlc(bound, config.tuning().clockOffsetMillisMax());
-    Distances distances = new RoundTrips(config).betweenNodes();
-    FastPath fastPath = config.tuning().fastPath().over(distances);
-    Leaders leaders = config.cluster().leaders();
-    PlacementPolicy placement =
-        PlacementPolicy.usual(leaders.followLoad(), distances, leaders.pins());
-    ShardNode shards =
-        new ShardNode(
-            self,
-            config.cluster().layout(),
-            config
-                .tuning()
-                .withFastPath(fastPath)
-                .withPlacement(placement)
-                .under(config.cluster().clocks()),
-            hlc,
-            bound,
-            log.recovered(),
-            log.archive(),
-            state,
-            new SplittableRandom(CHANCE.nextLong()),
-            // The node's monotonic clock starts with its driver.
-            new Now(0, System.currentTimeMillis() * 1_000));
-    if (data.isReplacement()) {
-      shards.hasLostAll();
-    }
+
     boolean hasTakenPart =
         !log.recovered().isEmpty() || bound.isAfter(Timestamp.ZERO) || data.isReplacement();
     Features features = Identities.ofServer(config, self, data, hasTakenPart);
@@ -228,23 +203,24 @@ public final class HostedNode {
       // A sibling gets its share of the server's connections before any peer has greeted it.
       features.useAtStart(Feature.USERS);
     }
-    shards.useOnly(features::isInUse);
-    shards.signWith(LedgerKey.in(where));
-    shards.allowIdleShards(IdleShards.Policy.DEFAULT);
-    shards.followRoster(features::hasReplacedDisk);
+    Supplier<Signer> ledgerKey = LedgerKey.in(where);
     DirectoryServices directory =
         new DirectoryServices(vertx, features, config.rights(), group.backoff(vertx));
     MapKeeper map = new MapKeeper(config, features);
-    shards.followListing(map::listsSelf);
-    shards.followLoadByDefault(
-        () -> LiveSettings.followsLoadByDefault(config.cluster(), map.map(), features::isInUse));
+
     // A new sibling has no map yet.
     MapKeeper listing = first.equals(self) ? map : group.first().map();
-    shards.clusterClock().groupBy(first, id -> listing.serverOf(features.serverOf(id)));
-    shards.followFeeds(map.feeds()::current);
-    Coordinator coordinator = coordinator(self, config, hlc, features, directory, map);
-    ServerNode node = new ServerNode(shards, coordinator);
-    node.gatherLeaders(self, new ProcessGathering(self, leaders, map::map));
+    UnaryOperator<NodeId> serverOf =
+        id -> id.equals(self) ? first : listing.serverOf(features.serverOf(id));
+    ServerNode node =
+        assembly(self, config, features, directory, map, serverOf)
+            .server(
+                RecoveredStores.of(log, state),
+                new ProcessShardHost(
+                    config, features, map, serverOf, data.isReplacement(), ledgerKey),
+                new SplittableRandom(CHANCE.nextLong()),
+                // The node's monotonic clock starts with its driver.
+                new Now(0, System.currentTimeMillis() * 1_000));
     Prefetcher prefetcher = new Prefetcher(node, opened.state(), PageFaults::count);
     stores.add(prefetcher);
     Connections connections = new Connections(config.others());
@@ -276,7 +252,7 @@ public final class HostedNode {
         stores,
         log.damage(),
         Optional.of(opened.state().storedBytes()),
-        new Telemetry.Sources(shards::replicas, Optional.of(state)));
+        new Telemetry.Sources(node.shards()::replicas, Optional.of(state)));
   }
 
   /// Once members have changed, an empty disk cannot take a node's old number (rule N8): damaged
@@ -330,15 +306,15 @@ public final class HostedNode {
       NodeDriver.Fatal fatal)
       throws IOException {
     NodeId self = incarnation();
-    Hlc hlc = new Hlc(Timestamp.ZERO, config.tuning().clockOffsetMillisMax());
+
     int servers = config.cluster().nodes().size();
     Features features = Identities.ofCoordinator(config, self);
     DirectoryServices directory =
         new DirectoryServices(vertx, features, config.rights(), group.backoff(vertx));
     MapKeeper map = new MapKeeper(config, features);
     CoordinatorNode node =
-        new CoordinatorNode(coordinator(self, config, hlc, features, directory, map), hlc, servers);
-    node.clusterClock().groupBy(self, id -> map.serverOf(features.serverOf(id)));
+        assembly(self, config, features, directory, map, id -> map.serverOf(features.serverOf(id)))
+            .standalone(servers);
     Overseer overseer = Overseer.of(self, config.region(), node);
     NodeServer server =
         listen(
@@ -362,26 +338,39 @@ public final class HostedNode {
         Telemetry.Sources.DISKLESS);
   }
 
-  private static Coordinator coordinator(
+  private static NodeAssembly assembly(
       NodeId self,
       NodeConfig config,
-      Hlc hlc,
       Features features,
       DirectoryServices directory,
-      MapKeeper map) {
-    var coordinator =
-        new Coordinator(
-            self,
-            config.region(),
-            hlc,
-            router(config),
-            config.patience(),
-            map.clocks().rule(),
+      MapKeeper map,
+      UnaryOperator<NodeId> serverOf) {
+    var roundTrips = new RoundTrips(config);
+    SortedMap<NodeId, Long> fromHere = roundTrips.from(config.region());
+    config.node().ifPresent(server -> fromHere.put(server, 0L));
+    return new NodeAssembly(
+        self,
+        config.region(),
+        config.cluster().layout(),
+        tuning(config, roundTrips.betweenNodes()),
+        config.patience(),
+        fromHere,
+        map.clocks().rule(),
+        new CoordinatorHost(
             features::isInUse,
+            serverOf,
+            () -> features.greeting().identity().roster().cluster(),
             directory.logins(),
-            directory::answer);
-    coordinator.followIdentity(() -> features.greeting().identity().roster().cluster());
-    return coordinator;
+            directory::answer));
+  }
+
+  private static Tuning tuning(NodeConfig config, Distances distances) {
+    Leaders leaders = config.cluster().leaders();
+    return config
+        .tuning()
+        .withFastPath(config.tuning().fastPath().over(distances))
+        .withPlacement(PlacementPolicy.usual(leaders.followLoad(), distances, leaders.pins()))
+        .under(config.cluster().clocks());
   }
 
   private static NodeServer listen(
@@ -444,13 +433,6 @@ public final class HostedNode {
         BoundNumbers.of(config, map),
         place,
         Optional.empty());
-  }
-
-  /// How far the others are, as far as anybody knows before the first message.
-  private static Router router(NodeConfig config) {
-    SortedMap<NodeId, Long> distances = new RoundTrips(config).from(config.region());
-    config.node().ifPresent(self -> distances.put(self, 0L));
-    return new Router(config.cluster().layout(), distances);
   }
 
   private static long usableBytes(DataDirectory data) {

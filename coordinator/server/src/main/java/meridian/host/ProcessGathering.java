@@ -34,11 +34,6 @@ final class ProcessGathering implements GatheringHost {
   }
 
   @Override
-  public NodeId serverOf(NodeId node) {
-    return map.get().serverOf(node);
-  }
-
-  @Override
   public Usage usage() {
     long now = System.nanoTime();
     long used = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();

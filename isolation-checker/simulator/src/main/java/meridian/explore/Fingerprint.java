@@ -19,6 +19,7 @@ import meridian.node.ClusterClock;
 import meridian.participant.Settings;
 import meridian.paxos.FastPath;
 import meridian.paxos.Timing;
+import meridian.shard.ShardHost;
 import meridian.shard.Tuning;
 import meridian.storage.StateReader;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ record Fingerprint(long high, long low) {
           Settings.class,
           Timing.class,
           FastPath.class,
+          ShardHost.class,
           ClusterClock.class,
           StateReader.class);
 
@@ -59,7 +61,6 @@ record Fingerprint(long high, long low) {
           "meridian.shard.LeaderMover.retryMicros",
           "meridian.coordinate.Coordinator.hints",
           "meridian.shard.LeaderPlacement",
-          "meridian.shard.LiveLayout.followsLoadByDefault",
           // Read when a replica checks its stored state, and there is none.
           "meridian.shard.Damage.scrubAtMicros",
           // Leaves out ticks only where a node has many replicas.
@@ -76,15 +77,11 @@ record Fingerprint(long high, long low) {
           "meridian.changes.ChangeReads",
           "meridian.participant.QuickClosing",
           "meridian.watch.Watches",
-          "meridian.shard.LiveLayout.feeds",
           "meridian.state.VersionStore.observer",
-          "meridian.coordinate.Coordinator.clusterIdentity",
           // For people alone.
           "meridian.coordinate.Activity",
           "meridian.coordinate.Contention",
           "meridian.shard.ShardReplica.chosenElsewhere",
-          // Always true: only a server that has joined can lack a map, and none joins here.
-          "meridian.shard.ShardNode.isListed",
           // Asked when a client connects or sends a program: the same at all times.
           "meridian.coordinate.Coordinator.isInUse",
           "meridian.coordinate.Programs.isInUse",

@@ -2,28 +2,31 @@ package meridian.explore;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import meridian.coordinate.Coordinator;
-import meridian.coordinate.CoordinatorLimits;
-import meridian.coordinate.Router;
+import meridian.coordinate.NodeAssembly;
 import meridian.log.Configuration;
 import meridian.log.LogEntry;
 import meridian.log.Tentative;
-import meridian.model.Hlc;
 import meridian.model.Invariant;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.Timestamp;
+import meridian.node.ClockBound;
 import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.node.Now;
 import meridian.paxos.Acceptor;
+import meridian.shard.RecoveredStores;
 import meridian.shard.ShardNode;
 import meridian.shard.ShardReplica;
 import meridian.sim.DurableLogs;
+import meridian.simulate.FixedNodes;
 import meridian.state.ShardState;
+import meridian.storage.LogArchive;
 import meridian.storage.StateFlush;
 import meridian.storage.Version;
 import meridian.txn.ClientMessage;
@@ -71,6 +74,16 @@ abstract sealed class NodeProcess {
     this.scenario = scenario;
   }
 
+  final NodeAssembly assembly(NodeId self, Map<NodeId, Long> roundTripMicros) {
+    return FixedNodes.assembly(
+        self,
+        new RegionId("afar"),
+        scenario.layout(),
+        scenario.tuning(),
+        roundTripMicros,
+        ClockBound.NONE);
+  }
+
   final Now at(int phase) {
     long micros =
         START_MICROS + phase * (scenario.change().isPresent() ? Change.TICK_MICROS : PHASE_MICROS);
@@ -116,14 +129,12 @@ abstract sealed class NodeProcess {
 
     /// The bound of its clock is far ahead, so that it never has to be written.
     private ShardNode boot(Now now) {
-      return new ShardNode(
-          self,
-          scenario.layout(),
-          scenario.tuning(),
-          new Hlc(START, scenario.tuning().clockOffsetMillisMax()),
-          START.plusMillis(HOUR_MILLIS),
-          disk.recovered(),
-          new NoState(),
+      NodeAssembly assembly = assembly(self, Map.of());
+      return assembly.shards(
+          assembly.clock(START),
+          new RecoveredStores(
+              START.plusMillis(HOUR_MILLIS), disk.recovered(), LogArchive.NONE, new NoState()),
+          FixedNodes.HOST,
           scenario.change().isPresent() ? new Counting() : new NoChance(),
           now);
     }
@@ -232,13 +243,8 @@ abstract sealed class NodeProcess {
       scenario
           .servers()
           .forEach(server -> distances.put(server, scenario.roundTripMicros(self, server)));
-      this.coordinator =
-          new Coordinator(
-              self,
-              new RegionId("afar"),
-              new Hlc(floor, scenario.tuning().clockOffsetMillisMax()),
-              new Router(scenario.layout(), distances),
-              CoordinatorLimits.DEFAULT);
+      NodeAssembly assembly = assembly(self, distances);
+      this.coordinator = assembly.coordinator(assembly.clock(floor));
     }
 
     @Override

@@ -25,10 +25,12 @@ import meridian.control.LocalMap;
 import meridian.control.LocalReplica;
 import meridian.control.MapSync;
 import meridian.control.Traffic;
-import meridian.coordinate.Coordinator;
+import meridian.coordinate.CoordinatorHost;
 import meridian.coordinate.CoordinatorLimits;
 import meridian.coordinate.CoordinatorNode;
+import meridian.coordinate.NodeAssembly;
 import meridian.coordinate.Router;
+import meridian.coordinate.ServerNode;
 import meridian.directory.ClusterMap;
 import meridian.directory.Refused;
 import meridian.directory.Succession;
@@ -39,7 +41,6 @@ import meridian.identity.Gatekeeper;
 import meridian.identity.NodeIdentity;
 import meridian.identity.Quarantine;
 import meridian.ledger.LedgerMessage;
-import meridian.model.Hlc;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -54,7 +55,7 @@ import meridian.node.Now;
 import meridian.paxos.PaxosMessage;
 import meridian.rights.Gate;
 import meridian.runtime.NodeAdmission.Replaces;
-import meridian.shard.IdleShards;
+import meridian.shard.RecoveredStores;
 import meridian.sim.Chance;
 import meridian.sim.Machine;
 import meridian.storage.Feature;
@@ -114,14 +115,26 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
             : Gatekeeper.ofCoordinator(site.id(), cluster.plan().founders());
     site.volume().setDismissal(Optional.empty());
     this.peer = new Peer(cluster.peers(), site, gatekeeper, this);
-    this.router = new Router(cluster.plan().layout(), cluster.knownRoundTrips(site.id()));
-    this.node = assemble(boot);
+    this.local = new LocalMap(this, site.load(firstMap()));
+    if (site.id().isServer()) {
+      var host = new SimShardHost(cluster, site, peer.features(), local, boot.chance());
+      ServerNode server =
+          assembly()
+              .server(
+                  RecoveredStores.of(boot.log(), boot.state()), host, boot.chance(), boot.now());
+      this.router = server.coordinator().router();
+      this.node = guarded(server, boot);
+    } else {
+      CoordinatorNode alone = assembly().standalone(cluster.plan().founders().size());
+      this.router = alone.coordinator().router();
+      this.node = alone;
+    }
     this.session =
         new Session(
             SessionConfig.of(1),
             ControlClients.name(boot),
             boot.chance().split("directory client"));
-    this.local = new LocalMap(this, site.load(firstMap()));
+
     this.admin = new Admin(this, local);
     cluster.peers().add(peer, site.id().isServer());
     peer.follow(firstMap());
@@ -150,53 +163,27 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     }
   }
 
-  private boolean isInUseByShards(Feature feature) {
-    return switch (feature) {
-      case LEDGER -> isInUse(feature);
-      case STATE_BLOCKS -> cluster.usesStateBlocks(site.id());
-      default -> true;
-    };
+  private NodeAssembly assembly() {
+    Founding plan = cluster.plan();
+    return new NodeAssembly(
+        site.id(),
+        site.region(),
+        plan.layout(),
+        plan.tuning(),
+        CoordinatorLimits.DEFAULT,
+        cluster.knownRoundTrips(site.id()),
+        plan.clockRule(local.stored()),
+        new CoordinatorHost(
+            this::isInUse,
+            cluster::serverOf,
+            () -> peer.identity().roster().cluster(),
+            Gate.OPEN,
+            (_, _) -> Optional.empty()));
   }
 
-  private Node assemble(Machine.Boot boot) {
-    Founding plan = cluster.plan();
-    Hlc hlc = Nodes.hlc(boot, plan.tuning());
-    Coordinator coordinator =
-        new Coordinator(
-            site.id(),
-            site.region(),
-            hlc,
-            router,
-            CoordinatorLimits.DEFAULT,
-            cluster.plan().clockRule(site.load(firstMap())),
-            this::isInUse,
-            Gate.OPEN,
-            (request, client) -> Optional.empty());
-    if (!site.id().isServer()) {
-      var alone = new CoordinatorNode(coordinator, hlc, plan.founders().size());
-      alone.clusterClock().groupBy(site.id(), cluster::serverOf);
-      return alone;
-    }
-    long others = plan.founders().stream().filter(founder -> !founder.equals(site.id())).count();
-    var server = Nodes.server(boot, plan.layout(), plan.tuning(), hlc, coordinator);
-    server.shards().useOnly(this::isInUseByShards);
-    server.shards().signWith(site.volume()::ledgerKey);
-    server.shards().followRoster(peer.features()::hasReplacedDisk);
-    server
-        .shards()
-        .followLoadByDefault(
-            () -> cluster.followsLoadByDefault() && isInUse(Feature.LOAD_FOLLOWING));
-    if (cluster.gathersLeaders()) {
-      server.gatherLeaders(site.id(), new SimGathering(boot.chance().split("gathering")));
-      server
-          .shards()
-          .allowIdleShards(
-              new IdleShards.Policy(
-                  1, boot.chance().split("idle").pick(List.of(50_000L, 500_000L))));
-    }
-    server.shards().clusterClock().groupBy(cluster.serverOf(site.id()), cluster::serverOf);
-    server.shards().followListing(() -> local().listsSelf());
-    server.shards().followFeeds(() -> local().feeds().current());
+  private Node guarded(ServerNode server, Machine.Boot boot) {
+    long others =
+        cluster.plan().founders().stream().filter(founder -> !founder.equals(site.id())).count();
     return new FirstSleep(
         new Quarantine(server, peer.features()::isConfirmed),
         boot.log().recovered().isEmpty(),

@@ -4,22 +4,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import meridian.coordinate.Coordinator;
-import meridian.coordinate.CoordinatorLimits;
-import meridian.coordinate.CoordinatorNode;
-import meridian.coordinate.Router;
+import meridian.coordinate.NodeAssembly;
 import meridian.latency.LatencyPlan;
-import meridian.model.Hlc;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
-import meridian.model.Timestamp;
+import meridian.node.ClockBound;
 import meridian.node.Input;
 import meridian.node.Node;
 import meridian.paxos.FastPath;
 import meridian.shard.Layout;
 import meridian.shard.PlacementPolicy;
-import meridian.shard.ShardNode;
 import meridian.shard.Tuning;
 import meridian.sim.Machine;
 import meridian.sim.SimClock;
@@ -66,28 +61,20 @@ final class LatencyCluster {
   }
 
   private Node server(Machine.Boot boot) {
-    return new ShardNode(
-        boot.id(),
-        plan.layout,
-        tuning,
-        new Hlc(Timestamp.ZERO, tuning.clockOffsetMillisMax()),
-        Timestamp.ZERO,
-        boot.log().recovered(),
-        boot.state(),
-        boot.chance(),
-        boot.now());
+    return FixedNodes.shards(assembly(boot.id()), boot);
   }
 
   private Node coordinator(Machine.Boot boot) {
-    Hlc hlc = new Hlc(Timestamp.ZERO, Tuning.DEFAULT.clockOffsetMillisMax());
-    Router router = new Router(plan.layout, plan.distances(boot.id()));
-    Coordinator coordinator =
-        new Coordinator(
-            boot.id(),
-            plan.regions.get(plan.region(boot.id())),
-            hlc,
-            router,
-            CoordinatorLimits.DEFAULT);
-    return new CoordinatorNode(coordinator, hlc, plan.regions.size());
+    return assembly(boot.id()).standalone(plan.regions.size());
+  }
+
+  private NodeAssembly assembly(NodeId id) {
+    return FixedNodes.assembly(
+        id,
+        plan.regions.get(plan.region(id)),
+        plan.layout,
+        tuning,
+        plan.distances(id),
+        ClockBound.NONE);
   }
 }

@@ -6,12 +6,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import meridian.coordinate.Coordinator;
-import meridian.coordinate.CoordinatorLimits;
-import meridian.coordinate.CoordinatorNode;
-import meridian.coordinate.Router;
-import meridian.coordinate.ServerNode;
-import meridian.model.Hlc;
+import meridian.coordinate.NodeAssembly;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
@@ -27,7 +22,7 @@ import meridian.node.Now;
 import meridian.program.Program;
 import meridian.program.ProgramCall;
 import meridian.shard.Layout;
-import meridian.shard.ShardNode;
+import meridian.shard.RecoveredStores;
 import meridian.shard.Tuning;
 import meridian.sim.Machine;
 import meridian.sim.SimClock;
@@ -61,7 +56,6 @@ final class ThreeRegions {
   private static final long[][] ONE_WAY_MICROS = {
     {100, 40_000, 60_000}, {40_000, 100, 50_000}, {60_000, 50_000, 100}
   };
-  private static final long OFFSET_MILLIS_MAX = 500;
 
   static final Layout LAYOUT =
       new Layout(
@@ -143,36 +137,29 @@ final class ThreeRegions {
   }
 
   private Node server(Machine.Boot boot) {
-    Hlc hlc = new Hlc(boot.log().recoveredClockBound(), OFFSET_MILLIS_MAX);
-    ShardNode shards =
-        new ShardNode(
-            boot.id(),
-            LAYOUT,
-            tuning.under(clocks),
-            hlc,
-            boot.log().recoveredClockBound(),
-            boot.log().recovered(),
-            boot.log().archive(),
-            boot.state(),
-            boot.chance(),
-            boot.now());
-    return serversCoordinate ? new ServerNode(shards, coordinator(boot, hlc)) : shards;
+    return serversCoordinate
+        ? assembly(boot)
+            .server(
+                RecoveredStores.of(boot.log(), boot.state()),
+                FixedNodes.HOST,
+                boot.chance(),
+                boot.now())
+        : FixedNodes.shards(assembly(boot), boot);
   }
 
   private Node coordinator(Machine.Boot boot) {
-    Hlc hlc = new Hlc(Timestamp.ZERO, OFFSET_MILLIS_MAX);
-    return new CoordinatorNode(coordinator(boot, hlc), hlc, SERVERS.size());
+    return assembly(boot).standalone(SERVERS.size());
   }
 
-  private Coordinator coordinator(Machine.Boot boot, Hlc hlc) {
+  private NodeAssembly assembly(Machine.Boot boot) {
     Map<NodeId, Long> distances = new TreeMap<>();
     SERVERS.forEach(id -> distances.put(id, 2 * delays.oneWayMicros(boot.id(), id)));
-    return new Coordinator(
+    return FixedNodes.assembly(
         boot.id(),
         new RegionId("region-" + region(boot.id())),
-        hlc,
-        new Router(LAYOUT, distances),
-        CoordinatorLimits.DEFAULT,
+        LAYOUT,
+        tuning.under(clocks),
+        distances,
         clocks);
   }
 

@@ -17,6 +17,7 @@ import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.SequencerMessage;
 import meridian.coordinate.Coordinator;
+import meridian.coordinate.CoordinatorHost;
 import meridian.coordinate.CoordinatorLimits;
 import meridian.coordinate.Router;
 import meridian.federation.block.Evidence;
@@ -135,10 +136,13 @@ public final class FederatedNode implements Node {
                 Collections.singletonMap(identity.self(), 0L)),
             limits,
             ClockRule.UNCHANGED,
-            FEATURES::contains,
-            new OrganizationGate(
-                identity.member(), (client, request) -> policy.refusal(client, request)),
-            (request, _) -> Optional.of(policy.answer(request)));
+            new CoordinatorHost(
+                FEATURES::contains,
+                node -> node,
+                () -> 0,
+                new OrganizationGate(
+                    identity.member(), (client, request) -> policy.refusal(client, request)),
+                (request, _) -> Optional.of(policy.answer(request))));
     followConfiguration();
   }
 

@@ -1,0 +1,25 @@
+package meridian.coordinate;
+
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import meridian.model.NodeId;
+import meridian.rights.Gate;
+import meridian.storage.Feature;
+import meridian.txn.ClientMessage;
+
+/// What a coordinator needs from its process.
+///
+/// @param isInUse whether the cluster uses a feature
+/// @param serverOf the server that runs a node (rule N25)
+/// @param clusterIdentity carried by watch tokens (rule W17); 0 if the cluster has none
+/// @param gate refuses the requests that a client has no right to
+/// @param procedures answers a request about procedures or rights, unless it does so later
+public record CoordinatorHost(
+    Predicate<Feature> isInUse,
+    UnaryOperator<NodeId> serverOf,
+    LongSupplier clusterIdentity,
+    Gate gate,
+    BiFunction<ClientMessage.OfDirectory, NodeId, Optional<ClientMessage.Reply>> procedures) {}

@@ -1,0 +1,40 @@
+package meridian.shard;
+
+import java.util.function.Predicate;
+import meridian.model.NodeId;
+import meridian.sim.FixedHost;
+import meridian.storage.Feature;
+
+/// A host whose answers a test changes.
+public final class TestHost extends FixedHost {
+  public Predicate<Feature> features = super::isInUse;
+  Predicate<NodeId> replacedDisks = _ -> false;
+  boolean hasLostStores;
+  IdleShards.Policy idlePolicy = super.idlePolicy();
+  GatheringHost gathering = super.gathering();
+
+  @Override
+  public boolean isInUse(Feature feature) {
+    return features.test(feature);
+  }
+
+  @Override
+  public boolean hasLostStores() {
+    return hasLostStores;
+  }
+
+  @Override
+  public boolean hasReplacedDisk(NodeId server) {
+    return replacedDisks.test(server);
+  }
+
+  @Override
+  public IdleShards.Policy idlePolicy() {
+    return idlePolicy;
+  }
+
+  @Override
+  public GatheringHost gathering() {
+    return gathering;
+  }
+}
