@@ -1,6 +1,7 @@
 package meridian.e2e;
 
 import static meridian.e2e.InProcessCommand.run;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -19,6 +20,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -227,6 +229,48 @@ class ChangeCaptureTest {
               "--follow");
       assertTrue(refusal.contains("another cluster"), refusal);
     }
+  }
+
+  @Test
+  void unconfirmedChangesAreRepeatedAfterTheFileIsDeleted() throws Exception {
+    Path file = folder.resolve("rotated.jsonl");
+    try (var command =
+        new InProcessCommand(
+            new ChangesCommand(), "-c", at, "--prefix=rotated/", "--follow", "--to", file)) {
+      Look.await("the first line", () -> file.toFile().length() > 0);
+      Files.delete(file);
+      db.put(Key.utf8("rotated/1"), ONE);
+      Look.await("a new file", () -> command.hasSaid("reopening") && Files.exists(file));
+      Look.await(
+          "the change",
+          () -> assertDoesNotThrow(() -> Files.readString(file)).contains("rotated/1"));
+    }
+  }
+
+  @Test
+  void aTruncationCanBeWrittenAsDeletions() throws Exception {
+    Path file = folder.resolve("deletions.jsonl");
+    sql("CREATE TABLE gone (id INT PRIMARY KEY)", "INSERT INTO gone VALUES (1), (2)");
+    String said =
+        run(0, new ChangesCommand(), "-c", at, "--table=gone", "--snapshot", "--to", file).strip();
+    sql("DROP TABLE gone");
+    run(
+        0,
+        new ChangesCommand(),
+        "-c",
+        at,
+        "--table=gone",
+        "--no-truncate",
+        "--to",
+        file,
+        "--after",
+        said.substring(said.lastIndexOf(' ') + 1));
+    var events = new ArrayList<String>();
+    for (String line : Files.readAllLines(file)) {
+      var event = JSON.readTree(line);
+      events.add(event.get("op").asText() + event.at("/before/id").asText());
+    }
+    assertEquals(List.of("r", "r", "d1", "d2"), events);
   }
 
   private static Instant millisecondBefore(Timestamp time) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import meridian.backup.Manifest.Base;
 import meridian.backup.Manifest.Part;
@@ -145,6 +146,19 @@ final class Backup {
   void verifyLogs(Progress progress) throws IOException {
     for (Layer layer : newestFirst) {
       layer.log().verify(progress);
+    }
+  }
+
+  /// @throws BackupException if a file that the manifests list is missing
+  void requireFiles() throws IOException {
+    for (Layer layer : newestFirst) {
+      var missing = new TreeSet<String>();
+      layer.manifest().parts().forEach(part -> missing.add(part.file()));
+      layer.manifest().head().metadata().ifPresent(metadata -> missing.add(metadata.file()));
+      missing.removeAll(layer.folder().storage().list());
+      if (!missing.isEmpty()) {
+        throw layer.folder().incomplete(missing.first());
+      }
     }
   }
 

@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
     exitCodeList = {
       " 0:the backup is finished",
       "64:invalid arguments",
-      "65:the backup named by --since is damaged or not finished, or the one to resume"
+      "65:the backup named by --since is damaged or not finished, or the one to resume or follow"
           + " is damaged",
       "69:the cluster is unreachable or refuses the request",
       "73:the directory contains other data",

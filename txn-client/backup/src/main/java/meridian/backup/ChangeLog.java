@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.LongStream;
-import meridian.exit.ExitCode;
 import meridian.model.Timestamp;
 
 /// The changes after a backup's snapshot, as immutable [Segment] files numbered from 1.
@@ -24,6 +23,9 @@ import meridian.model.Timestamp;
 /// seal for the first. A file of another backup, or of a copy that has diverged, is thus detected.
 final class ChangeLog {
   private static final int SUM_BYTES = 32;
+
+  /// The names that one request to S3 lists.
+  private static final int PAGE_NAMES = 1_000;
 
   /// An empty file beside the manifest. Without it, a copy that lacks the log's directory would
   /// pass for an ordinary backup.
@@ -35,6 +37,9 @@ final class ChangeLog {
   private final byte[] seal;
   private long length;
   private boolean isMarked;
+
+  /// The length at which the next append checks all files.
+  private long fullCheckDue;
 
   /// The number and the checksum of the file that was read or written last.
   private long lastNumber;
@@ -71,11 +76,29 @@ final class ChangeLog {
   ///
   /// @throws BackupException if an earlier one is missing, since later ones would be useless
   Optional<Segment> last() throws IOException {
-    if (numbers().count() < length) {
-      throw new BackupException(
-          ExitCode.DATA, folder + " lacks some of its files: put them back, or begin a new backup");
-    }
+    requireSegments();
     return length == 0 ? Optional.empty() : Optional.of(read(length));
+  }
+
+  private void requireSegments() throws IOException {
+    if (numbers().count() < length) {
+      throw folder.incomplete("some of its files");
+    }
+  }
+
+  /// A new segment is useless without the files before it, and must not advance the feed. Full
+  /// checks become rarer as the log grows, so that they list about one page for each segment.
+  private void requireRestorable() throws IOException {
+    if (!ManifestFile.read(backup).seal().equals(Optional.of(HexFormat.of().formatHex(seal)))) {
+      throw backup.incomplete("the backup that this command was continuing");
+    }
+    if (length >= fullCheckDue) {
+      Backup.open(backup).requireFiles();
+      requireSegments();
+      fullCheckDue = length + 1 + length / PAGE_NAMES;
+    } else if (!folder.storage().exists(name(length))) {
+      throw folder.incomplete(name(length));
+    }
   }
 
   /// @throws BackupException if any segment is missing or damaged
@@ -105,8 +128,9 @@ final class ChangeLog {
 
   /// Returns when the segment is durable.
   ///
-  /// @throws BackupException if another command has appended one
+  /// @throws BackupException if another command has appended one, or an earlier file is gone
   void append(Segment segment, int compression) throws IOException {
+    requireRestorable();
     var compressed = new ByteArrayOutputStream();
     try (var out =
         new DataOutputStream(new BufferedOutputStream(codec.compress(compressed, compression)))) {

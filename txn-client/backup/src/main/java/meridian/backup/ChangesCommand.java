@@ -52,6 +52,7 @@ import picocli.CommandLine.Spec;
     })
 public final class ChangesCommand implements Callable<Integer> {
   private static final Duration SYNC_INTERVAL = Duration.ofSeconds(5);
+  private static final long BYTES_PER_MB = 1_000_000;
 
   @Mixin private Connection connection = new Connection();
 
@@ -103,7 +104,21 @@ public final class ChangesCommand implements Callable<Integer> {
           "Append to this file, and sync it before advancing the feed (default: standard output).")
   private Optional<Path> file = Optional.empty();
 
+  @Option(
+      names = "--rotate",
+      paramLabel = "MB",
+      description = "Rename the file to FILE.MILLISECONDS at this size, between transactions.")
+  private Optional<Integer> rotateMegabytes = Optional.empty();
+
+  @Option(
+      names = "--no-truncate",
+      description = "With --table, write a deletion for each row instead of a truncation.")
+  private boolean expandsTruncation;
+
   @Spec private CommandSpec spec;
+
+  /// The token up to which the output is safe; empty until a requested snapshot is.
+  private Optional<String> synced = Optional.empty();
 
   @Override
   public Integer call() {
@@ -119,26 +134,54 @@ public final class ChangesCommand implements Callable<Integer> {
     refuseIf(
         !follows && !hasSnapshot && after.isEmpty() && feedName.isEmpty(),
         "specify --follow, or a start: --feed, --after or --snapshot");
+    refuseIf(expandsTruncation && tables.isEmpty(), "--no-truncate requires --table");
+    refuseIf(
+        rotateMegabytes
+            .filter(size -> size < 1 || file.isEmpty() || feedName.isEmpty())
+            .isPresent(),
+        "--rotate must be at least 1, and requires --to and --feed");
     Optional<WatchToken> start = after.map(ChangesCommand::position);
     try (Database database = connection.open()) {
       Optional<ChangeFeed> feed = feedName.map(name -> feed(database, name));
       KeyRange keys = keys(feed, err);
-      try (var out = new EventOutput(file);
-          Watch watch =
-              FeedReader.open(
-                  database,
-                  keys,
-                  from(start
-                          .or(() -> feed.map(named -> WatchToken.after(named.position())))
-                          .or(() -> out.earlierToken().map(ChangesCommand::position)))
-                      .withOldValues(),
-                  err)) {
+      Optional<WatchToken> first =
+          start.or(() -> feed.map(named -> WatchToken.after(named.position())));
+      while (true) {
+        try {
+          write(database, keys, feed, first, err);
+          return;
+        } catch (EventFile.Displaced rotated) {
+          err.println(
+              "warning: "
+                  + rotated.getMessage()
+                  + ": reopening it, and repeating the unconfirmed changes");
+          err.flush();
+        }
+      }
+    } catch (PermanentException never) {
+      throw FeedReader.explained(never, "start again with --snapshot");
+    }
+  }
+
+  private void write(
+      Database database,
+      KeyRange keys,
+      Optional<ChangeFeed> feed,
+      Optional<WatchToken> first,
+      PrintWriter err)
+      throws IOException {
+    long rotateBytes = rotateMegabytes.map(size -> size * BYTES_PER_MB).orElse(Long.MAX_VALUE);
+    try (var out = new EventOutput(file, rotateBytes)) {
+      From from =
+          synced
+              .map(From::after)
+              .orElseGet(
+                  () -> from(first.or(() -> out.earlierToken().map(ChangesCommand::position))));
+      try (Watch watch = FeedReader.open(database, keys, from.withOldValues(), err)) {
         copy(database, watch, feed, out, err);
         err.println("continue with --after " + watch.token());
         err.flush();
       }
-    } catch (PermanentException never) {
-      throw FeedReader.explained(never, "start again with --snapshot");
     }
   }
 
@@ -146,17 +189,24 @@ public final class ChangesCommand implements Callable<Integer> {
       Database database, Watch watch, Optional<ChangeFeed> feed, EventOutput out, PrintWriter err)
       throws IOException {
     Timestamp end = follows ? Timestamp.MAX : Moment.next(database);
+    boolean isFirst = synced.isEmpty();
+    boolean writesSnapshot = hasSnapshot && isFirst;
+    if (!writesSnapshot) {
+      synced = Optional.of(watch.token());
+    }
     try (EventFormat format =
-        tables.isEmpty() ? new KeyEvents(out) : new TableEvents(database, tables, out)) {
+        tables.isEmpty()
+            ? new KeyEvents(out)
+            : new TableEvents(database, tables, expandsTruncation, out)) {
       if (format instanceof TableEvents rows) {
-        rows.start(watch.start(), hasSnapshot);
+        rows.start(watch.start(), writesSnapshot);
         out.endRevision(watch::token);
       }
-      var lines = new Lines(format, out, reportsProgress, follows && feed.isEmpty());
-      if (!hasSnapshot || format instanceof TableEvents) {
+      var lines = new Lines(format, out, follows && feed.isEmpty());
+      if (!writesSnapshot || format instanceof TableEvents) {
         lines.recordStart(watch.start(), watch::token);
       }
-      if (skipsConfirm && after.isPresent()) {
+      if (skipsConfirm && after.isPresent() && isFirst) {
         database.feeds().confirm(feed.orElseThrow(), watch.start());
       }
       new FeedReader(database, watch, feed.filter(_ -> !skipsConfirm), Timestamp.ZERO, err)
@@ -215,9 +265,18 @@ public final class ChangesCommand implements Callable<Integer> {
     }
   }
 
-  private record Lines(
-      EventFormat format, EventOutput out, boolean reportsProgress, boolean resumesFromFile)
-      implements FeedReader.Sink {
+  private final class Lines implements FeedReader.Sink {
+    private final EventFormat format;
+    private final EventOutput out;
+    private final boolean resumesFromFile;
+    private Optional<Revision> lastComplete = Optional.empty();
+
+    Lines(EventFormat format, EventOutput out, boolean resumesFromFile) {
+      this.format = format;
+      this.out = out;
+      this.resumesFromFile = resumesFromFile;
+    }
+
     /// Without a token in the file, a restart would skip the changes made in between.
     void recordStart(Timestamp start, Supplier<String> token) throws IOException {
       if (resumesFromFile && out.lacksToken()) {
@@ -235,6 +294,7 @@ public final class ChangesCommand implements Callable<Integer> {
     public void add(Revision revision) throws IOException {
       format.write(revision);
       if (revision.isComplete()) {
+        lastComplete = Optional.of(revision);
         out.endRevision(revision::token);
         recordStart(revision.timestamp(), revision::token); // after an empty snapshot
       }
@@ -251,6 +311,7 @@ public final class ChangesCommand implements Callable<Integer> {
         resolved(through, () -> token);
       }
       out.sync();
+      synced = lastComplete.map(Revision::token).or(() -> synced);
     }
   }
 }

@@ -1,10 +1,14 @@
 package meridian.backup;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -13,7 +17,18 @@ import meridian.exit.ExitCode;
 /// The locked output file of `meridian changes`, positioned after its last complete revision.
 ///
 /// @param lastToken the token of that revision
-record EventFile(FileChannel channel, Optional<String> lastToken) {
+/// @param identity the file system's key of the file, if it has such keys
+record EventFile(
+    Path path, FileChannel channel, Optional<String> lastToken, Optional<Object> identity) {
+  /// Another program has renamed, deleted or truncated the file, so recent lines may be lost.
+  static final class Displaced extends IOException {
+    private static final long serialVersionUID = 1;
+
+    Displaced(Path path) {
+      super(path + " was renamed, deleted or changed by another program");
+    }
+  }
+
   /// Blocks overlap by half, which is more than the longest token.
   private static final int BLOCK_BYTES = 64 * 1024;
 
@@ -43,7 +58,54 @@ record EventFile(FileChannel channel, Optional<String> lastToken) {
     Optional<Match> revision = last(file, REVISION_END);
     long end = revision.map(Match::end).orElse(0L);
     return new EventFile(
-        file.truncate(end).position(end), revision.map(match -> match.groups().group(1)));
+        path,
+        file.truncate(end).position(end),
+        revision.map(match -> match.groups().group(1)),
+        Optional.ofNullable(attributes(path).fileKey()));
+  }
+
+  private static BasicFileAttributes attributes(Path path) throws IOException {
+    try {
+      return Files.readAttributes(path, BasicFileAttributes.class);
+    } catch (NoSuchFileException gone) {
+      throw new Displaced(path);
+    }
+  }
+
+  void append(byte[] lines) throws IOException {
+    requireInPlace();
+    new NamedOutput(path, Channels.newOutputStream(channel)).write(lines);
+  }
+
+  /// Returns only if all lines are durable, and can be read under the file's name.
+  void sync() throws IOException {
+    channel.force(true);
+    requireInPlace();
+    // A truncation just before a write leaves the expected size, with zeros at the start.
+    ByteBuffer first = ByteBuffer.allocate(1);
+    if (channel.read(first, 0) > 0 && first.get(0) == 0) {
+      throw new Displaced(path);
+    }
+  }
+
+  private void requireInPlace() throws IOException {
+    BasicFileAttributes named = attributes(path);
+    if (!identity.equals(Optional.ofNullable(named.fileKey()))
+        || named.size() != channel.position()) {
+      throw new Displaced(path);
+    }
+  }
+
+  /// Closes the file under a name that ends with the time, and returns an empty successor.
+  EventFile rotate() throws IOException {
+    sync();
+    long millis = System.currentTimeMillis();
+    while (Files.exists(Path.of(path + "." + millis))) {
+      millis++;
+    }
+    Files.move(path, Path.of(path + "." + millis));
+    channel.close();
+    return open(path);
   }
 
   private static Optional<Match> last(FileChannel file, Pattern pattern) throws IOException {

@@ -2,14 +2,12 @@ package meridian.backup;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -20,24 +18,27 @@ final class EventOutput implements Closeable {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int BLOCK_BYTES = 64 * 1024;
 
-  private final Optional<FileChannel> file;
+  private final long rotateBytes;
   private final Optional<String> earlierToken;
-  private final OutputStream out;
+
+  /// `System.out` would hide a closed pipe.
+  private final OutputStream standardOutput = new FileOutputStream(FileDescriptor.out);
+
+  /// Whole lines that are not written yet.
+  private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
+
+  private Optional<EventFile> file;
+  private long fileBytes;
   private Optional<ObjectNode> held = Optional.empty();
   private boolean hasWrittenToken;
 
   /// @param path a file to append to; empty for standard output
-  EventOutput(Optional<Path> path) throws IOException {
-    Optional<EventFile> opened =
-        path.isPresent() ? Optional.of(EventFile.open(path.get())) : Optional.empty();
-    file = opened.map(EventFile::channel);
-    earlierToken = opened.flatMap(EventFile::lastToken);
-    // System.out would hide a closed pipe.
-    out =
-        new BufferedOutputStream(
-            file.map(Channels::newOutputStream)
-                .orElseGet(() -> new FileOutputStream(FileDescriptor.out)),
-            BLOCK_BYTES);
+  /// @param rotateBytes the size from which the end of a revision begins a new file
+  EventOutput(Optional<Path> path, long rotateBytes) throws IOException {
+    this.rotateBytes = rotateBytes;
+    file = path.isPresent() ? Optional.of(EventFile.open(path.get())) : Optional.empty();
+    fileBytes = file.isPresent() ? file.get().channel().position() : 0;
+    earlierToken = file.flatMap(EventFile::lastToken);
   }
 
   /// The last token that an earlier command wrote to the file.
@@ -65,31 +66,45 @@ final class EventOutput implements Closeable {
             (line.get("source") instanceof ObjectNode source ? source : line)
                 .put("token", token.get()));
     release();
+    if (file.isPresent() && fileBytes + pending.size() >= rotateBytes) {
+      flush();
+      file = Optional.of(file.get().rotate());
+      fileBytes = 0;
+    }
   }
 
   private void release() throws IOException {
     if (held.isPresent()) {
-      out.write(JSON.writeValueAsBytes(held.get()));
-      out.write('\n');
+      pending.write(JSON.writeValueAsBytes(held.get()));
+      pending.write('\n');
       held = Optional.empty();
+    }
+    if (pending.size() >= BLOCK_BYTES) {
+      flush();
     }
   }
 
   void flush() throws IOException {
-    out.flush();
+    if (file.isPresent()) {
+      file.get().append(pending.toByteArray());
+      fileBytes += pending.size();
+    } else {
+      pending.writeTo(standardOutput);
+    }
+    pending.reset();
   }
 
   void sync() throws IOException {
     flush();
     if (file.isPresent()) {
-      file.get().force(true);
+      file.get().sync();
     }
   }
 
   @Override
   public void close() throws IOException {
     if (file.isPresent()) {
-      file.get().close();
+      file.get().channel().close();
     }
   }
 }

@@ -55,6 +55,12 @@ record Folder(Storage storage, Optional<Encryption> encryption) {
         name, encryption.isPresent() ? encryption.get().encrypt(name, content) : content);
   }
 
+  BackupException incomplete(String what) {
+    return new BackupException(
+        ExitCode.DATA,
+        "%s lacks %s: put back what was removed, or begin a new backup".formatted(this, what));
+  }
+
   BackupException damaged(String name, String how) {
     return new BackupException(
         ExitCode.DATA, "%s/%s %s: use another copy of this backup".formatted(this, name, how));

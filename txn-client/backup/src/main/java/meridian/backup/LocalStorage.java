@@ -30,6 +30,11 @@ record LocalStorage(Path directory) implements Storage {
   }
 
   @Override
+  public boolean exists(String name) {
+    return Files.exists(directory.resolve(name));
+  }
+
+  @Override
   public InputStream read(String name) throws IOException {
     return Files.newInputStream(directory.resolve(name));
   }

@@ -65,6 +65,16 @@ record S3Storage(S3Client client, String bucket, Path prefix, Duration timeout) 
   }
 
   @Override
+  public boolean exists(String name) throws IOException {
+    try {
+      call(name, () -> client.headObject(head -> head.bucket(bucket).key(key(name))));
+      return true;
+    } catch (NoSuchFileException missing) {
+      return false;
+    }
+  }
+
+  @Override
   public InputStream read(String name) throws IOException {
     FileChannel copy = temporaryFile();
     try {

@@ -31,6 +31,8 @@ sealed interface Storage permits LocalStorage, S3Storage {
   /// The names of the files and subdirectories; none if the location does not exist.
   NavigableSet<String> list() throws IOException;
 
+  boolean exists(String name) throws IOException;
+
   /// @throws java.nio.file.NoSuchFileException if the file does not exist
   InputStream read(String name) throws IOException;
 

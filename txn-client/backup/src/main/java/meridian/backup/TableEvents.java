@@ -43,6 +43,7 @@ final class TableEvents implements EventFormat {
 
   private final Database database;
   private final Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+  private final boolean expandsTruncation;
   private final EventOutput out;
   private RowDecoder current;
   private RowDecoder previous;
@@ -57,7 +58,9 @@ final class TableEvents implements EventFormat {
   /// Retains the changes that gather during a long scan.
   private Optional<Snapshot> retained = Optional.empty();
 
-  TableEvents(Database database, List<String> names, EventOutput out) {
+  /// @param expandsTruncation whether to write a deletion for each row instead of a truncation
+  TableEvents(Database database, List<String> names, boolean expandsTruncation, EventOutput out) {
+    this.expandsTruncation = expandsTruncation;
     this.database = database;
     this.names.addAll(names);
     this.out = out;
@@ -127,7 +130,9 @@ final class TableEvents implements EventFormat {
       Optional<TableDefinition> is = find(current.catalog(), name);
       if (!was.map(TableDefinition::number).equals(is.map(TableDefinition::number))
           || (was.isPresent() && is.isPresent() && replacesColumn(was.get(), is.get()))) {
-        if (was.isPresent()) {
+        if (was.isPresent() && expandsTruncation) {
+          copy("d", was.get(), at);
+        } else if (was.isPresent()) {
           event("t", was.get().name(), at);
         }
         if (is.isPresent()) {
@@ -173,19 +178,23 @@ final class TableEvents implements EventFormat {
     return named.flatMap(definition -> catalog.table(definition.number()));
   }
 
+  /// Writes a line for each row. Deletions have the rows from just before the timestamp.
   private void copy(String op, TableDefinition table, Timestamp at) throws IOException {
-    retained = retained.or(() -> Optional.of(database.snapshotAt(at)));
+    boolean isDeletion = op.equals("d");
+    Timestamp state = isDeletion ? new Timestamp(at.packed() - 1) : at;
+    retained = retained.or(() -> Optional.of(database.snapshotAt(state)));
     try (var rows =
         new ClusterRows(
             database,
             RowDecoder.rowsOf(table),
-            ReadOptions.at(at),
+            ReadOptions.at(state),
             Pace.free(),
             Progress.untold())) {
       for (var row = rows.next(); row.isPresent(); row = rows.next()) {
         fill(
-            event(op, table.name(), at).putObject("after"),
-            current.decode(table.name(), row.get().value().orElseThrow()));
+            event(op, table.name(), at).putObject(isDeletion ? "before" : "after"),
+            (isDeletion ? previous : current)
+                .decode(table.name(), row.get().value().orElseThrow()));
       }
     }
   }

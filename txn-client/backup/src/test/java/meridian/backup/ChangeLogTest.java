@@ -172,6 +172,27 @@ class ChangeLogTest {
   }
 
   @Test
+  void nothingIsAppendedWhileAnEarlierFileIsGone(@TempDir Path trash) throws IOException {
+    ChangeLog running = log();
+    for (String name : List.of("", "manifest.jsonl", "log", "log/000000000002")) {
+      running.append(segment(10), 1);
+      Path moved = Files.move(directory.resolve(name), trash.resolve("moved"));
+      assertExit(ExitCode.DATA, () -> running.append(segment(20), 1));
+      Files.move(moved, directory.resolve(name));
+    }
+    assertEquals(9, log().length());
+  }
+
+  @Test
+  void nothingIsAppendedToAnIncrementalBackupWithoutItsBase() throws IOException {
+    Folder later = incremental();
+    var running = new ChangeLog(later, ManifestFile.read(later));
+    running.append(segment(10), 1);
+    Files.delete(directory.resolve("manifest.jsonl"));
+    assertExit(ExitCode.DATA, () -> running.append(segment(20), 1));
+  }
+
+  @Test
   void aSecondWriterIsRefused() throws IOException {
     ChangeLog second = log();
     log().append(segment(10), 1);

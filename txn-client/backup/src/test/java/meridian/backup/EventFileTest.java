@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Reopening the output of an interrupted `meridian changes`.
@@ -36,6 +39,42 @@ class EventFileTest {
     Path path = Files.writeString(directory.resolve("out"), foreign);
     assertThrows(BackupException.class, () -> EventFile.open(path));
     assertEquals(foreign, Files.readString(path));
+  }
+
+  @Test
+  void aDisplacedFileIsNeitherWrittenNorConfirmed() throws Throwable {
+    Path path = directory.resolve("out");
+    for (Executable displace :
+        List.<Executable>of(
+            () -> Files.delete(path),
+            () -> Files.writeString(path, ""),
+            () -> Files.copy(Files.move(path, directory.resolve("out.1")), path))) {
+      EventFile file = EventFile.open(Files.writeString(path, KEY));
+      try (var _ = file.channel()) {
+        file.sync();
+        displace.execute();
+        assertThrows(EventFile.Displaced.class, file::sync);
+        assertThrows(EventFile.Displaced.class, () -> file.append(new byte[1]));
+      }
+    }
+  }
+
+  @Test
+  void aFileIsRotatedOnlyBetweenRevisions() throws IOException {
+    try (var out = new EventOutput(Optional.of(directory.resolve("out")), 30)) {
+      for (int lines : List.of(5, 1, 2, 1)) {
+        for (int i = 0; i < lines; i++) {
+          out.add("put");
+        }
+        out.endRevision(() -> "w");
+      }
+      out.sync();
+    }
+    var lengths = new ArrayList<Integer>();
+    for (String name : new LocalStorage(directory).list()) {
+      lengths.add(Files.readAllLines(directory.resolve(name)).size());
+    }
+    assertEquals(List.of(1, 5, 3), lengths);
   }
 
   private void assertReopened(String kept, String removed, Optional<String> token)
