@@ -1,6 +1,7 @@
 package meridian.changes;
 
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.NavigableSet;
@@ -27,6 +28,7 @@ final class ChangeIndex {
   private static final int POSITIONS_MIN = 8;
 
   private static final int ZONES_MAX = 1024;
+  private static final int SCANS_MAX = 2 * ZONES_MAX;
 
   /// Reading this much of a value counts as visiting one key.
   private static final int BYTES_PER_VISIT = 1024;
@@ -105,11 +107,20 @@ final class ChangeIndex {
   void scanLater(KeyRange keys, Timestamp from) {
     KeyRange watched = keys.intersect(range);
     Timestamp oldest = from;
+    if (scans.size() >= SCANS_MAX) {
+      watched = hull(watched, scans.getLast().keys());
+    }
     // Repeated deletions of a range share one scan. The first scan keeps its progress.
     while (scans.size() > 1 && watched.covers(scans.getLast().keys())) {
       oldest = Timestamp.min(oldest, scans.removeLast().from());
     }
     scans.add(new Scan(watched, oldest, oldest));
+  }
+
+  private static KeyRange hull(KeyRange a, KeyRange b) {
+    return new KeyRange(
+        Collections.min(List.of(a.start(), b.start())),
+        a.end().filter(b::isBelowEnd).isPresent() ? b.end() : a.end());
   }
 
   NavigableSet<ChangeCursor> positions() {

@@ -171,7 +171,9 @@ public final class ChangeReads {
     for (KeyRange deleted : Write.deletedRanges(part.writes())) {
       for (Subscription subscription : subscriptions.values()) {
         if (subscription.range().overlaps(deleted)) {
-          subscription.index.scanLater(deleted, ts);
+          for (KeyRange keys : state.extents().ofNext(deleted.intersect(subscription.range()))) {
+            subscription.index.scanLater(keys, ts);
+          }
           scanning.add(subscription);
         }
       }

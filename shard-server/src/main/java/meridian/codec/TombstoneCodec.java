@@ -33,6 +33,7 @@ final class TombstoneCodec {
     out.message(2, sweep.range(), ModelCodec::range);
     out.list(3, sweep.keys(), (element, key) -> element.bytes(1, key.unsafeBytes()));
     out.message(4, sweep.unswept(), ModelCodec::range);
+    out.flag(5, sweep.isComplete());
   }
 
   static Command.Sweep sweep(WireReader in) throws BadMessage {
@@ -40,6 +41,7 @@ final class TombstoneCodec {
         in.natural(1),
         in.message(2, ModelCodec::range),
         in.list(3, element -> ModelCodec.key(element, 1)),
-        in.message(4, ModelCodec::range));
+        in.message(4, ModelCodec::range),
+        in.flag(5));
   }
 }

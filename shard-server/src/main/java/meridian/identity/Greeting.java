@@ -26,6 +26,7 @@ public record Greeting(
           Feature.COMPUTED_TUPLES,
           Feature.REBUILD_MARKS,
           Feature.STATE_BLOCKS,
+          Feature.COMPLETE_SWEEPS,
           Feature.FEEDS,
           Feature.LEADERLESS,
           Feature.LEADER_GATHERING,

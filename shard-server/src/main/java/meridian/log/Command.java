@@ -125,7 +125,10 @@ public sealed interface Command {
   /// @param slot of the tombstone
   /// @param range of the tombstone
   /// @param unswept what is left for later entries
-  record Sweep(long slot, KeyRange range, List<Key> keys, KeyRange unswept) implements OfGroup {
+  /// @param isComplete whether every key that this entry passes has its deletion stored. Earlier
+  ///   releases skip keys that were written again
+  record Sweep(long slot, KeyRange range, List<Key> keys, KeyRange unswept, boolean isComplete)
+      implements OfGroup {
     private static final int KEY_OVERHEAD_BYTES = 32;
 
     public Sweep {

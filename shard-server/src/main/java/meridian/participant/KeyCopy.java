@@ -34,13 +34,19 @@ final class KeyCopy {
   private static final int KEY_OVERHEAD_BYTES = 100;
   private static final int UNSEEN_RANGES_MAX = 1_000;
 
+  /// A copy that had to begin anew more often is slower than its clients.
+  private static final int RESTARTS_MAX = 2;
+
   private final ShardState shardState;
   private final KeyRange keys;
 
   /// Keys of which the target may lack the versions from a timestamp on.
   private record Unseen(KeyRange keys, Timestamp from) {}
 
-  /// The ranges to scan, oldest first: all keys, and then each range that was deleted meanwhile.
+  /// The keys that the pass over all keys has not reached.
+  private KeyRange unscanned;
+
+  /// The ranges that were deleted behind that pass, oldest first.
   private final Deque<Unseen> unseen = new ArrayDeque<>();
 
   /// Keys of which the target lacks the versions from a timestamp on.
@@ -48,30 +54,49 @@ final class KeyCopy {
 
   private long unsentBytes;
 
+  /// No version that existed when the pass began is later.
+  private Timestamp begun;
+
+  private int restarts;
+  private long backlogMin = Long.MAX_VALUE;
+  private boolean isConverging = true;
+
   KeyCopy(ShardState shardState, KeyRange keys) {
     this.shardState = shardState;
     this.keys = keys;
-    unseen.add(new Unseen(keys, Timestamp.ZERO));
+    this.unscanned = keys;
+    this.begun = shardState.ctsMax();
   }
 
   /// A commit was applied.
   void written(TxnPart part, Timestamp ts) {
     for (Write write : part.writes()) {
-      KeyRange changed = write.keys().intersect(keys);
-      if (changed.isEmpty() || unseen.stream().anyMatch(range -> range.keys().covers(changed))) {
-        continue;
-      }
       if (write instanceof Write.DeleteRange) {
-        unseen.add(new Unseen(changed, ts));
+        shardState.extents().of(write.keys(), ts).forEach(deleted -> changed(deleted, ts));
       } else {
-        note(write.key(), ts);
+        changed(write.keys(), ts);
       }
     }
     if (unsentBytes > UNSENT_BYTES_MAX || unseen.size() > UNSEEN_RANGES_MAX) {
       unsent.clear();
       unsentBytes = 0;
       unseen.clear();
-      unseen.add(new Unseen(keys, Timestamp.ZERO));
+      unscanned = keys;
+      begun = shardState.ctsMax();
+      restarts++;
+    }
+  }
+
+  private void changed(KeyRange range, Timestamp ts) {
+    KeyRange changed =
+        range.intersect(unscanned.isEmpty() ? keys : KeyRange.of(keys.start(), unscanned.start()));
+    if (changed.isEmpty() || unseen.stream().anyMatch(earlier -> earlier.keys().covers(changed))) {
+      return;
+    }
+    if (changed.isPoint()) {
+      note(changed.start(), ts);
+    } else {
+      unseen.add(new Unseen(changed, ts));
     }
   }
 
@@ -83,7 +108,13 @@ final class KeyCopy {
 
   /// Whether all that is applied has been in a piece.
   boolean isDone() {
-    return unseen.isEmpty() && unsent.isEmpty();
+    return unscanned.isEmpty() && unseen.isEmpty() && unsent.isEmpty();
+  }
+
+  /// Whether the last piece brought the end closer: it continued a scan, or left the smallest
+  /// backlog since the last scan (rule H10).
+  boolean isConverging() {
+    return isConverging;
   }
 
   /// The next piece, which the target must have before it gets another.
@@ -91,11 +122,13 @@ final class KeyCopy {
   /// @throws CorruptRecord if a version that it would begin with is stored damaged
   Import next() {
     List<Import.Row> rows = new ArrayList<>();
+    boolean hasScanned = false;
     long bytes = 0;
     try {
       for (int taken = 0; taken < PIECE_KEYS && bytes < PIECE_BYTES && !isDone(); taken++) {
         if (unsent.isEmpty()) {
           scan();
+          hasScanned = true;
         } else {
           bytes += take(unsent.firstEntry(), rows);
         }
@@ -105,19 +138,37 @@ final class KeyCopy {
         throw damaged;
       }
     }
+    noteProgress(hasScanned || rows.stream().anyMatch(row -> !row.ts().isAfter(begun)));
     return new Import(rows, shardState.horizon());
   }
 
+  /// Scans count as progress, because the copy restarts if they pile up.
+  private void noteProgress(boolean hasScannedKeys) {
+    isConverging =
+        isDone() || (restarts <= RESTARTS_MAX && (hasScannedKeys || unsent.size() < backlogMin));
+    backlogMin = hasScannedKeys ? unsent.size() : Math.min(backlogMin, unsent.size());
+  }
+
+  /// Deleted ranges come first, or they would pile up during the pass over a large shard.
   private void scan() {
-    Found found = new Found();
-    Unseen range = unseen.getFirst();
-    shardState.scan(range.keys(), false, found);
-    found.keys.forEach(key -> note(key, range.from()));
-    unseen.removeFirst();
-    if (found.isFull()) {
-      unseen.addFirst(
-          new Unseen(new KeyRange(found.keys.getLast().next(), range.keys().end()), range.from()));
+    if (unseen.isEmpty()) {
+      unscanned = scan(unscanned, Timestamp.ZERO);
+      return;
     }
+    Unseen first = unseen.getFirst();
+    KeyRange rest = scan(first.keys(), first.from());
+    unseen.removeFirst();
+    if (!rest.isEmpty()) {
+      unseen.addFirst(new Unseen(rest, first.from()));
+    }
+  }
+
+  /// Notes the first keys of a range, and returns the rest of it.
+  private KeyRange scan(KeyRange range, Timestamp from) {
+    Found found = new Found();
+    shardState.scan(range, false, found);
+    found.keys.forEach(key -> note(key, from));
+    return found.isFull() ? new KeyRange(found.keys.getLast().next(), range.end()) : KeyRange.NONE;
   }
 
   /// The next keys of the range. The scan reads their newest values too, so their size counts.

@@ -64,7 +64,7 @@ final class MigrationSource {
   /// shard has lost, and they would reappear with the migration (rule N11).
   private boolean wasInDoubt;
 
-  /// When the target last had all that it was sent, and the cutoff was near.
+  /// When the target last had all that it was sent, the copy converged, and the cutoff was near.
   private OptionalLong progressMicros = OptionalLong.empty();
 
   MigrationSource(Group group, ShardState shardState, Voter voter, RandomGenerator random) {
@@ -162,7 +162,8 @@ final class MigrationSource {
   /// While a plan stands the shard collects no versions, so that deleting keys frees no space. A
   /// stalled plan may hold versions back for as long again as they are kept in any case.
   private boolean isToBeWithdrawn(Migrations logged, boolean isInDoubt, Timestamp clock, Now now) {
-    if (progressMicros.isEmpty() || (call.isIdle() && isCutoffNear(clock))) {
+    boolean isConverging = copy.map(KeyCopy::isConverging).orElse(true);
+    if (progressMicros.isEmpty() || (isConverging && call.isIdle() && isCutoffNear(clock))) {
       progressMicros = OptionalLong.of(now.monotonicMicros());
     }
     Migrations told = group.map().migrations();

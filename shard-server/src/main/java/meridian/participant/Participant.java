@@ -66,7 +66,6 @@ public final class Participant {
   /// Set while this replica leads.
   private Optional<Resharding> resharding = Optional.empty();
 
-  private Optional<TombstoneSweeper> sweeper = Optional.empty();
   private Optional<ChainStarter> chainStarter = Optional.empty();
   private Optional<Expirer> expirer = Optional.empty();
 
@@ -401,7 +400,6 @@ public final class Participant {
   public void lead(Timestamp clock, Effects out) {
     Voter voter = new Voter(settings, group, shardState, elector.electorate());
     leadership.lead(voter);
-    sweeper = Optional.of(new TombstoneSweeper(group, shardState, voter));
     expirer = Optional.of(new Expirer(settings, group, shardState, voter, random));
     resharding = Optional.of(new Resharding(group, shardState, voter, random));
     leaderless.lead(voter, resharding.get(), out);
@@ -415,7 +413,6 @@ public final class Participant {
     leadership.follow();
     leaderless.follow();
     quickClosing.clear();
-    sweeper = Optional.empty();
     chainStarter = Optional.empty();
     expirer = Optional.empty();
     resharding = Optional.empty();
@@ -484,7 +481,7 @@ public final class Participant {
   ///
   /// @throws CorruptRecord if a version under one is stored damaged
   public void sweep(Now now, Effects out) {
-    sweeper.ifPresent(leading -> leading.tick(now, out));
+    leadership.voter().ifPresent(leading -> leading.sweeper().tick(now, out));
   }
 
   /// Continues to record the ledger's initial state, if this replica leads.

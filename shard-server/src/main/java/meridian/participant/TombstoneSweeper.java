@@ -1,20 +1,32 @@
 package meridian.participant;
 
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import meridian.log.Command;
 import meridian.model.AbortReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
+import meridian.model.TxnPart;
+import meridian.model.Write;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.state.RangeTombstones;
 import meridian.state.ShardState;
+import meridian.state.VersionStore;
+import meridian.storage.CorruptRecord;
+import meridian.storage.Feature;
 import meridian.storage.RangeTombstone;
 import meridian.storage.Version;
 import meridian.validation.ScanBudget;
+import meridian.validation.Tail;
 
 /// Has a leader replace range tombstones with stored deletions, a bounded step at a time, so that
 /// garbage collection reclaims the hidden values (rule X13). It lasts for one ballot.
@@ -25,19 +37,25 @@ final class TombstoneSweeper {
   static final AbortReason TOO_MANY =
       AbortReason.of(
           AbortReason.Kind.INVALID,
-          "the shard has reached its limit of 1 MiB of range tombstones: delete small ranges by key,"
-              + " or wait until old versions are collected");
+          "the shard retains 1 MiB of range tombstones until old versions are collected: run"
+              + " `meridian admin upgrade finish`, read or drop a lagging change feed, or delete by key");
 
   private static final long STEP_MICROS = 50_000;
   private static final int KEYS_PER_STEP = 2_000;
-  private static final int TOMBSTONES_PER_STEP = 32;
+  private static final int TOMBSTONES_PER_STEP = 128;
 
   private final Group group;
   private final ShardState shardState;
   private final Voter voter;
+  private final UnappliedSweeps unapplied = new UnappliedSweeps();
+
+  /// The slot of each unfinished tombstone's last step. Tombstones take turns, so that small ones
+  /// do not pile up behind a large one.
+  private final Map<RangeTombstone.Id, Long> lastSteps = new LinkedHashMap<>();
+
   private long dueMicros;
 
-  /// No sweep is logged after this slot, by this leader or an earlier one.
+  /// No step is logged after this slot, by this leader or an earlier one.
   private long slotLogged;
 
   TombstoneSweeper(Group group, ShardState shardState, Voter voter) {
@@ -45,10 +63,75 @@ final class TombstoneSweeper {
     this.shardState = shardState;
     this.voter = voter;
     this.slotLogged = group.log().slotLast();
+    for (long slot = shardState.slot() + 1; slot <= slotLogged; slot++) {
+      if (group.log().get(slot).command() instanceof Command.Sweep sweep) {
+        unapplied.logged(slot, sweep);
+      }
+    }
+  }
+
+  /// Whether sweeping alone can make room for the tombstones of a part.
+  boolean canMakeRoomFor(TxnPart part) {
+    Stream<KeyRange> retained =
+        shardState.versions().tombstones().stream()
+            .filter(one -> one.sweptSlot() > 0)
+            .map(RangeTombstone::range);
+    return group.isInUse(Feature.COMPLETE_SWEEPS)
+        && Stream.concat(retained, part.deletedRanges().stream())
+                .mapToLong(RangeTombstone::sizeBytes)
+                .sum()
+            <= TOMBSTONE_BYTES_MAX;
+  }
+
+  /// Sweeps the hidden values that a commit is about to overwrite. Afterwards it would be too late,
+  /// because a sweep can only add a key's newest version.
+  void beforeCommit(TxnPart part, Effects out) {
+    if ((shardState.versions().tombstones().isEmpty() && voter.tail().tombstones().isEmpty())
+        || !group.isInUse(Feature.COMPLETE_SWEEPS)
+        || !shardState.isWhole()) {
+      return;
+    }
+    unapplied.appliedThrough(shardState.slot());
+    Map<RangeTombstone, Set<Key>> hidden = new LinkedHashMap<>();
+    for (Write write : part.writes()) {
+      if (!(write instanceof Write.DeleteRange)) {
+        unsweptOver(write.key())
+            .ifPresent(one -> hidden.computeIfAbsent(one, _ -> new TreeSet<>()).add(write.key()));
+      }
+    }
+    hidden.forEach(
+        (one, keys) ->
+            log(
+                new Command.Sweep(
+                    one.slot(), one.range(), List.copyOf(keys), unapplied.unswept(one), true),
+                out));
+  }
+
+  /// The tombstone that hides a key's newest version in the log. If that version cannot be read,
+  /// the commit proceeds, and the step that later passes the key is incomplete.
+  private Optional<RangeTombstone> unsweptOver(Key key) {
+    Tail tail = voter.tail();
+    RangeTombstones applied = shardState.versions().tombstones();
+    Timestamp ever = Timestamp.ZERO.next();
+    if (!(applied.coversSince(key, ever) || tail.tombstones().coversSince(key, ever))
+        || tail.hasUnappliedCopy(key)) {
+      return Optional.empty();
+    }
+    try {
+      return tail.unapplied(key)
+          .or(() -> shardState.versions().latestStored(key))
+          .flatMap(
+              newest ->
+                  applied.firstOver(key, newest).or(() -> tail.tombstones().firstOver(key, newest)))
+          .filter(one -> unapplied.unswept(one).contains(key) && !unapplied.deletes(one, key));
+    } catch (CorruptRecord damaged) {
+      return Optional.empty();
+    }
   }
 
   /// @throws meridian.storage.CorruptRecord if a version on the way is stored damaged
   void tick(Now now, Effects out) {
+    unapplied.appliedThrough(shardState.slot());
     RangeTombstones tombstones = shardState.versions().tombstones();
     if (tombstones.isEmpty() || now.monotonicMicros() < dueMicros || !maySweep()) {
       return;
@@ -58,10 +141,17 @@ final class TombstoneSweeper {
     for (RangeTombstone tombstone :
         tombstones.stream()
             .filter(one -> !one.unswept().isEmpty())
+            .sorted(Comparator.comparing(one -> lastSteps.getOrDefault(one.id(), one.slot())))
             .limit(TOMBSTONES_PER_STEP)
             .toList()) {
       if (!budget.isSpent()) {
-        slotLogged = voter.append(step(tombstone, budget), out);
+        Command.Sweep sweep = new Step(tombstone, budget).run();
+        slotLogged = log(sweep, out);
+        if (sweep.unswept().isEmpty()) {
+          lastSteps.remove(tombstone.id());
+        } else {
+          lastSteps.put(tombstone.id(), slotLogged);
+        }
       }
     }
   }
@@ -73,37 +163,63 @@ final class TombstoneSweeper {
         && shardState.slot() >= slotLogged;
   }
 
-  private Command.Sweep step(RangeTombstone tombstone, ScanBudget budget) {
-    List<Key> hidden = new ArrayList<>();
-    List<Key> visited = new ArrayList<>();
-    shardState
-        .versions()
-        .scanStored(
-            tombstone.unswept(),
-            false,
-            Timestamp.MAX,
-            (key, _, newest) -> {
-              if (isDeletedBy(tombstone, key, newest)) {
-                hidden.add(key);
-              }
-              visited.add(key);
-              budget.visited(key, newest);
-              return !budget.isSpent();
-            });
-    KeyRange rest =
-        budget.isSpent()
-            ? new KeyRange(visited.getLast().next(), tombstone.range().end())
-            : KeyRange.NONE;
-    return new Command.Sweep(tombstone.slot(), tombstone.range(), hidden, rest);
+  private long log(Command.Sweep sweep, Effects out) {
+    long slot = voter.append(sweep, out);
+    unapplied.logged(slot, sweep);
+    return slot;
   }
 
-  /// Replicas store the deletion without a read, so it must be the key's newest version in the log.
-  private boolean isDeletedBy(RangeTombstone tombstone, Key key, Version newest) {
-    return voter.tail().unapplied(key).isEmpty()
-        && shardState
-            .versions()
-            .tombstones()
-            .deletionOf(key, newest)
-            .equals(Optional.of(tombstone.deletion()));
+  /// Passes as much of a tombstone's extent as a budget allows.
+  private final class Step implements VersionStore.PastVisitor {
+    private final RangeTombstone tombstone;
+    private final ScanBudget budget;
+    private final List<Key> hidden = new ArrayList<>();
+    private boolean isComplete = group.isInUse(Feature.COMPLETE_SWEEPS);
+    private KeyRange rest = KeyRange.NONE;
+
+    Step(RangeTombstone tombstone, ScanBudget budget) {
+      this.tombstone = tombstone;
+      this.budget = budget;
+    }
+
+    Command.Sweep run() {
+      for (KeyRange part : shardState.extents().of(tombstone.range(), tombstone.ts())) {
+        if (!budget.isSpent()) {
+          shardState
+              .versions()
+              .scanStored(part.intersect(tombstone.unswept()), false, tombstone.ts(), this);
+        }
+      }
+      return new Command.Sweep(tombstone.slot(), tombstone.range(), hidden, rest, isComplete);
+    }
+
+    @Override
+    public boolean visit(Key key, Optional<Version> then, Version newest) {
+      boolean isRewritten = newest.ts().isAfter(tombstone.ts());
+      if (then.filter(version -> lacksDeletion(key, version)).isPresent()) {
+        // Replicas store the deletion without a read, so it must be the key's newest version.
+        if (!isRewritten && voter.tail().unapplied(key).isEmpty()) {
+          hidden.add(key);
+        } else {
+          isComplete = false;
+        }
+      } else if (isRewritten && shardState.horizon().isAfter(tombstone.ts())) {
+        isComplete = false; // A repair may have dropped a value that other replicas still store.
+      }
+      budget.visited(key, newest);
+      if (budget.isSpent()) {
+        rest = new KeyRange(key.next(), tombstone.range().end());
+      }
+      return !budget.isSpent();
+    }
+
+    private boolean lacksDeletion(Key key, Version stored) {
+      return !unapplied.deletes(tombstone, key)
+          && shardState
+              .versions()
+              .tombstones()
+              .firstOver(key, stored)
+              .equals(Optional.of(tombstone));
+    }
   }
 }

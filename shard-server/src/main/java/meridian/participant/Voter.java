@@ -55,6 +55,7 @@ final class Voter {
   private final Tail tail;
   private final ShardState shardState;
   private final Claims claims;
+  private final TombstoneSweeper sweeper;
 
   /// Transactions that wait for a lock, each once (rule L5), and their locks as if they had them.
   private final LockTable waiting = new LockTable();
@@ -94,6 +95,11 @@ final class Voter {
     this.floorBase = tail.tsMax();
     this.shardState = shardState;
     this.claims = new Claims(group, this, new LogCheck(shardState, tail, floors));
+    this.sweeper = new TombstoneSweeper(group, shardState, this);
+  }
+
+  TombstoneSweeper sweeper() {
+    return sweeper;
   }
 
   Claims claims() {
@@ -226,7 +232,9 @@ final class Voter {
     }
     if (!part.deletedRanges().isEmpty()
         && tail.tombstoneBytesWith(part) > TombstoneSweeper.TOMBSTONE_BYTES_MAX) {
-      return refuse(part, TombstoneSweeper.TOO_MANY, out);
+      return sweeper.canMakeRoomFor(part)
+          ? Answer.FULL
+          : refuse(part, TombstoneSweeper.TOO_MANY, out);
     }
     if (tail.floorBytes() > Settings.FLOOR_BYTES_MAX) {
       return Answer.FULL;
@@ -388,6 +396,11 @@ final class Voter {
 
   /// Appends without regard to claims.
   long log(Command command, Effects out) {
+    if (command instanceof Command.OnePhase commit) {
+      sweeper.beforeCommit(commit.part(), out);
+    } else if (command instanceof Command.Decide(TxnId txn, Decision.Commit _)) {
+      sweeper.beforeCommit(tail.undecided(txn).orElseThrow(), out);
+    }
     long slot = group.propose(command, out);
     LogEntry entry = group.log().get(slot);
     Optional<TxnPart> released = tail.appended(entry);

@@ -16,38 +16,55 @@ import meridian.storage.Version;
 /// A set of range tombstones. Each stands for a deletion of every key in its range that had a value
 /// just before it (rule X12).
 public final class RangeTombstones {
-  private record Id(long slot, KeyRange range) {}
 
   /// In log order. For those that overlap, that is also the order of timestamps.
-  private final Map<Id, RangeTombstone> all = new LinkedHashMap<>();
+  private final Map<RangeTombstone.Id, RangeTombstone> all = new LinkedHashMap<>();
 
   /// Spares reads of visible values a search through `all`.
   private final RangeMaxima<Timestamp> newest = new RangeMaxima<>(Timestamp.ZERO);
 
+  /// How many removed tombstones `newest` still includes. Rebuilding it for each would take
+  /// quadratic time.
+  private int stale;
+
   public void add(RangeTombstone tombstone) {
-    all.put(new Id(tombstone.slot(), tombstone.range()), tombstone);
+    all.put(tombstone.id(), tombstone);
     newest.raise(tombstone.range(), tombstone.ts());
   }
 
   public void removeIf(Predicate<RangeTombstone> isObsolete) {
     if (all.values().removeIf(isObsolete)) {
-      newest.clear();
-      all.values().forEach(tombstone -> newest.raise(tombstone.range(), tombstone.ts()));
+      reindex();
     }
+  }
+
+  private void reindex() {
+    stale = 0;
+    newest.clear();
+    all.values().forEach(tombstone -> newest.raise(tombstone.range(), tombstone.ts()));
   }
 
   /// The tombstone that a sweep belongs to.
   RangeTombstone of(Command.Sweep sweep) {
     return Invariant.present(
-        all.get(new Id(sweep.slot(), sweep.range())), "no tombstone for %s", sweep);
+        all.get(new RangeTombstone.Id(sweep.slot(), sweep.range())), "no tombstone for %s", sweep);
   }
 
   void swept(Command.Sweep sweep, long slot) {
-    add(new RangeTombstone(sweep.range(), of(sweep).ts(), sweep.slot(), sweep.unswept(), slot));
+    RangeTombstone before = of(sweep);
+    long sweptSlot = sweep.isComplete() ? before.sweptSlot() : slot;
+    if (sweep.unswept().isEmpty() && sweptSlot == 0) {
+      all.remove(before.id());
+      if (++stale > all.size()) {
+        reindex();
+      }
+    } else {
+      add(new RangeTombstone(sweep.range(), before.ts(), sweep.slot(), sweep.unswept(), sweptSlot));
+    }
   }
 
-  /// A sweep passes over keys that were written again. Their older values stay readable until the
-  /// horizon has passed those writes (rule X13).
+  /// An incomplete sweep skips keys that were written again. The tombstone must hide their older
+  /// values until the horizon has passed those writes (rule X13).
   void collect(long horizonSlot) {
     removeIf(tombstone -> tombstone.unswept().isEmpty() && tombstone.sweptSlot() <= horizonSlot);
   }
@@ -60,7 +77,7 @@ public final class RangeTombstones {
     return all.values().stream();
   }
 
-  /// Whether a tombstone from this timestamp or later covers a key.
+  /// Whether a tombstone from this timestamp or later may cover a key.
   public boolean coversSince(Key key, Timestamp ts) {
     return !isEmpty() && !newest.at(key).isBefore(ts);
   }
@@ -77,10 +94,15 @@ public final class RangeTombstones {
 
   /// The deletion that follows a stored value, unless another stored version comes first.
   public Optional<Version> deletionOf(Key key, Version stored) {
+    return firstOver(key, stored).map(RangeTombstone::deletion);
+  }
+
+  /// The first tombstone that hides a stored value.
+  public Optional<RangeTombstone> firstOver(Key key, Version stored) {
     if (stored.value().isPresent() && newest.at(key).isAfter(stored.ts())) {
       for (RangeTombstone tombstone : all.values()) {
         if (tombstone.ts().isAfter(stored.ts()) && tombstone.range().contains(key)) {
-          return Optional.of(tombstone.deletion());
+          return Optional.of(tombstone);
         }
       }
     }

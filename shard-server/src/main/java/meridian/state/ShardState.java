@@ -40,6 +40,7 @@ public final class ShardState {
   private final ShardId shard;
   private final VersionStore versions;
   private final Replay replay;
+  private final TombstoneExtents extents = new TombstoneExtents();
 
   /// The last slot applied and the ballot that put the entry there.
   private long slot;
@@ -179,6 +180,7 @@ public final class ShardState {
         versions.putAll(i.rows(), Command.Import.Row::key, this::versionOf);
         i.rows().forEach(row -> ctsMax = Timestamp.max(ctsMax, row.ts()));
         hasLifetimes |= i.rows().stream().anyMatch(row -> !row.lifetime().isNone());
+        i.rows().forEach(row -> extents.written(row.key()));
         lose(i.horizon());
       }
       case Command.StartChain start when chain.isEmpty() ->
@@ -222,6 +224,9 @@ public final class ShardState {
                 ? Optional.of(deletion)
                 : replay.of(new Write.Delete(key), deletion.ts(), deletion.slot()));
     versions.tombstones().swept(sweep, slot);
+    if (sweep.unswept().isEmpty()) {
+      extents.swept(sweep.range(), deletion.ts());
+    }
   }
 
   private void prepare(Command.Prepare p) {
@@ -275,7 +280,11 @@ public final class ShardState {
     versions.putAll(writes, Write::key, write -> versionOf(write, ts, part.txn()));
     for (KeyRange range : part.deletedRanges()) {
       versions.tombstones().add(new RangeTombstone(range, ts, slot));
+      extents.deleted(range, ts);
       floors.raise(range, ts);
+    }
+    for (Write write : writes) {
+      extents.written(write.key());
     }
     hasLifetimes = hasLifetimes || Loops.any(writes, Write::setsLifetime);
     ctsMax = Timestamp.max(ctsMax, ts);
@@ -424,6 +433,10 @@ public final class ShardState {
 
   public VersionStore versions() {
     return versions;
+  }
+
+  public TombstoneExtents extents() {
+    return extents;
   }
 
   public Timestamp closedTimestamp() {

@@ -229,7 +229,8 @@ public final class VersionStore {
     return latestStored(key).map(stored -> tombstones.mask(key, stored, Timestamp.MAX));
   }
 
-  private Optional<Version> latestStored(Key key) {
+  /// The same without the effect of range tombstones.
+  public Optional<Version> latestStored(Key key) {
     List<Version> young = fresh.versions.get(key);
     if (young != null) {
       return Optional.of(young.getFirst());

@@ -80,6 +80,9 @@ public enum Feature {
   /// Old versions and outcomes in blocks. An earlier release would misread the state store.
   STATE_BLOCKS("state-blocks", true),
 
+  /// Range tombstones that end with their sweep. An earlier release would keep them.
+  COMPLETE_SWEEPS("complete-sweeps", true),
+
   /// The ledger. An earlier release cannot read its log entries and messages.
   LEDGER("ledger", false),
 

@@ -10,14 +10,21 @@ import meridian.model.Timestamp;
 /// @param ts the commit timestamp
 /// @param slot of the entry that made it visible
 /// @param unswept the keys that no sweep has passed yet
-/// @param sweptSlot of its latest sweep
+/// @param sweptSlot of its latest incomplete sweep, or zero (rule X13)
 public record RangeTombstone(
     KeyRange range, Timestamp ts, long slot, KeyRange unswept, long sweptSlot) {
   /// More than the encoding needs, so that a limit on bytes also bounds the time of a search.
   private static final int OVERHEAD_BYTES = 256;
 
+  /// Identifies a tombstone within its shard.
+  public record Id(long slot, KeyRange range) {}
+
   public RangeTombstone(KeyRange range, Timestamp ts, long slot) {
     this(range, ts, slot, range, 0);
+  }
+
+  public Id id() {
+    return new Id(slot, range);
   }
 
   /// The version that it shows over a hidden value.

@@ -322,6 +322,16 @@ public final class Tail {
     return (key, version) -> visitor.visit(key, tombstones.mask(key, version, Timestamp.MAX));
   }
 
+  /// The range deletions in the unapplied part of the log.
+  public RangeTombstones tombstones() {
+    return tombstones;
+  }
+
+  /// Whether the unapplied part of the log imports a version of a key.
+  public boolean hasUnappliedCopy(Key key) {
+    return copies.containsKey(key);
+  }
+
   /// The bytes of the shard's range tombstones if a part and all undecided ones commit.
   public long tombstoneBytesWith(TxnPart part) {
     Stream<KeyRange> committed =

@@ -52,6 +52,7 @@ import meridian.shard.Tuning;
 import meridian.sim.DurableLog;
 import meridian.sim.DurableLogs;
 import meridian.state.ShardState;
+import meridian.storage.Feature;
 import meridian.storage.LogArchive;
 import meridian.storage.StateStore;
 import meridian.storage.lmdb.StoredRecords;
@@ -247,6 +248,10 @@ public final class LeaderBench {
   public LedgerArchive useLedger() {
     host.features = any -> true;
     return node.ledger();
+  }
+
+  public void useFeaturesExcept(Feature... unused) {
+    host.features = feature -> feature != Feature.LEDGER && !List.of(unused).contains(feature);
   }
 
   public void useNoFeatures() {

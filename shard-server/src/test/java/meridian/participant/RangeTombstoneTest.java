@@ -26,6 +26,7 @@ import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.state.VersionStore;
+import meridian.storage.Feature;
 import meridian.storage.RangeTombstone;
 import meridian.storage.Version;
 import meridian.txn.Reading;
@@ -34,7 +35,7 @@ import meridian.validation.PageBuilder;
 import meridian.validation.ScanBudget;
 import org.junit.jupiter.api.Test;
 
-/// Rules X12 to X14.
+/// Rules X12 to X14, and X17.
 class RangeTombstoneTest {
   private static final Key B = Key.utf8("b");
   private static final Key C = Key.utf8("c");
@@ -135,6 +136,7 @@ class RangeTombstoneTest {
 
   @Test
   void aSweepKeepsAnUnappliedWrite() {
+    bench.useFeaturesExcept(Feature.COMPLETE_SWEEPS);
     committed(DELETE);
     logged(put("b", "8"));
     pass(1);
@@ -142,7 +144,105 @@ class RangeTombstoneTest {
   }
 
   @Test
-  void aTombstoneStaysUntilTheHorizonHasPassedItsSweep() {
+  void aCompleteSweepEndsItsTombstone() {
+    bench.written("c", "old");
+    Timestamp deleted = logged(DELETE).ts();
+    committed(put("b", "before the tombstone is applied"));
+    committed(put("c", "afterwards"));
+    pass(1);
+    assertTrue(versions.tombstones().isEmpty());
+    assertEquals(Optional.of(Value.number(7)), versions.asOf(B, written).flatMap(Version::value));
+    assertEquals(Optional.empty(), versions.asOf(B, deleted).flatMap(Version::value));
+    assertEquals(Optional.empty(), versions.asOf(C, deleted).flatMap(Version::value));
+  }
+
+  @Test
+  void aKeyThatWasOverwrittenBeforeTheUpgradeKeepsItsTombstone() {
+    bench.useFeaturesExcept(Feature.COMPLETE_SWEEPS);
+    Timestamp deleted = committed(DELETE);
+    committed(put("b", "again"));
+    bench.useFeaturesExcept();
+    pass(1);
+    assertEquals(Optional.empty(), versions.asOf(B, deleted).flatMap(Version::value));
+  }
+
+  @Test
+  void aLeaderThatLostHistoryKeepsTheTombstone() {
+    committed(DELETE);
+    bench.shardState().lose(committed(put("b", "again")));
+    pass(1);
+    assertFalse(versions.tombstones().isEmpty());
+  }
+
+  @Test
+  void anUnappliedSweepIsNotRepeated() {
+    committed(DELETE);
+    logged(put("b", "8"));
+    pass(1);
+    assertTrue(versions.tombstones().isEmpty());
+    List<Boolean> areValues = new ArrayList<>();
+    versions.history(B, (_, version) -> areValues.add(version.value().isPresent()));
+    assertEquals(List.of(true, false, true), areValues);
+  }
+
+  @Test
+  void tombstonesTakeTurns() {
+    putKeys("e", 7_000, "v");
+    KeyRange large = KeyRange.prefix(Key.utf8("e"));
+    committed(new Write.DeleteRange(large));
+    committed(DELETE);
+    pass(2);
+    assertEquals(
+        List.of(large), versions.tombstones().stream().map(RangeTombstone::range).toList());
+  }
+
+  @Test
+  void aKeyThatIsWrittenBetweenDeletionsIsSweptAgain() {
+    committed(DELETE, put("c", "own"));
+    committed(put("b", "later"));
+    committed(DELETE);
+    pass(1);
+    assertTrue(versions.tombstones().isEmpty());
+    assertEquals(Optional.empty(), versions.latest(B).flatMap(Version::value));
+    assertEquals(Optional.empty(), versions.latest(C).flatMap(Version::value));
+  }
+
+  @Test
+  void aRepeatedDeletionSkipsDeadKeys() {
+    putKeys("b", 3_000, "v");
+    committed(DELETE);
+    pass(2);
+    committed(put("c", "v"));
+    committed(DELETE);
+    pass(1);
+    assertTrue(versions.tombstones().isEmpty());
+  }
+
+  @Test
+  void aCopyThatIsSlowerThanItsClientsDoesNotConverge() {
+    var copy = new KeyCopy(bench.shardState(), KeyRange.ALL);
+    assertEquals(1, copy.next().rows().size());
+    assertTrue(copy.isConverging());
+    bench.skip(1_000_000);
+    Command.OnePhase burst = putKeys("e", 3, "v".repeat(600_000));
+    copy.written(burst.part(), burst.ts());
+    assertEquals(2, copy.next().rows().size());
+    assertFalse(copy.isConverging());
+    assertEquals(1, copy.next().rows().size());
+    assertTrue(copy.isConverging());
+  }
+
+  private Command.OnePhase putKeys(String prefix, int count, String value) {
+    Command.OnePhase commit =
+        logged(
+            IntStream.range(0, count).mapToObj(i -> put(prefix + i, value)).toArray(Write[]::new));
+    bench.chooseAll();
+    return commit;
+  }
+
+  @Test
+  void aTombstoneStaysUntilTheHorizonHasPassedAnIncompleteSweep() {
+    bench.useFeaturesExcept(Feature.COMPLETE_SWEEPS);
     bench.written("c", "swept");
     Timestamp deleted = committed(DELETE);
     bench.written("b", "again");
@@ -187,6 +287,9 @@ class RangeTombstoneTest {
             0, TombstoneSweeper.TOMBSTONE_BYTES_MAX / RangeTombstone.sizeBytes(wide.keys()))
         .forEach(_ -> logged(wide));
     TxnId txn = bench.txn();
+    bench.prepare(bench.part(txn, List.of(), wide));
+    assertEquals(List.of(), bench.about(txn), "it waits for the sweep");
+    bench.useFeaturesExcept(Feature.COMPLETE_SWEEPS);
     bench.prepare(bench.part(txn, List.of(), wide));
     assertEquals(Optional.of(TombstoneSweeper.TOO_MANY), bench.refusal(txn));
   }
