@@ -1,6 +1,7 @@
 package meridian.txn;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -8,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Limits;
 import meridian.model.Observed;
 import meridian.txn.Reading.Page;
 import meridian.txn.Reading.Row;
@@ -16,10 +18,18 @@ import meridian.txn.Reading.Row;
 /// slot of its shard's log (rule S1). What is known stays as it was first seen: a later answer adds
 /// only the keys that were not known before it.
 final class Coverage {
+  private static final int SMALL_ROWS_MAX = 32;
+  private static final int SMALL_BYTES_MAX = 32 * 1024;
+
   /// An interval of keys, and those of them that have a value.
   record Known(ClientMessage.ShardRead read, NavigableMap<Key, Row> rows) {
     KeyRange range() {
       return read.observed().range();
+    }
+
+    private boolean isSmall() {
+      return rows.size() <= SMALL_ROWS_MAX
+          && rows.values().stream().mapToLong(row -> row.value().size()).sum() <= SMALL_BYTES_MAX;
     }
   }
 
@@ -39,17 +49,47 @@ final class Coverage {
   }
 
   /// The keys from the start of a range up to the next that is known.
-  KeyRange gapAtStart(KeyRange range) {
+  private KeyRange gapAtStart(KeyRange range) {
     Map.Entry<Key, Known> next = byStart.higherEntry(range.start());
     return next == null ? range : range.intersect(KeyRange.of(range.start(), next.getKey()));
   }
 
   /// The keys up to the end of a range from the last before it that is known.
-  KeyRange gapAtEnd(KeyRange range) {
+  private KeyRange gapAtEnd(KeyRange range) {
     return lastStartingBelow(range.end())
         .flatMap(known -> known.range().end())
         .map(end -> range.intersect(KeyRange.from(end)))
         .orElse(range);
+  }
+
+  /// The keys that a scan of a range should request: its first gap, and the following gaps as far
+  /// as only small reads lie between them. Reading those again is cheaper than a request for each
+  /// gap.
+  KeyRange gaps(KeyRange range, boolean reverse) {
+    KeyRange gaps = reverse ? gapAtEnd(range) : gapAtStart(range);
+    Collection<Known> ahead =
+        reverse
+            ? byStart.headMap(gaps.start(), false).descendingMap().values()
+            : byStart.tailMap(gaps.start(), false).values();
+    int skipped = 0;
+    for (Known known : ahead) {
+      KeyRange rest =
+          range.intersect(
+              reverse
+                  ? KeyRange.of(Key.EMPTY, known.range().start())
+                  : known.range().end().map(KeyRange::from).orElse(KeyRange.NONE));
+      if (rest.isEmpty()
+          || !known.isSmall()
+          || (reverse ? below(rest.end()) : at(rest.start())).isPresent()
+          || ++skipped > Limits.PAGE_ROWS_MAX) {
+        break;
+      }
+      gaps =
+          reverse
+              ? new KeyRange(gapAtEnd(rest).start(), range.end())
+              : new KeyRange(range.start(), gapAtStart(rest).end());
+    }
+    return gaps;
   }
 
   /// Takes note of what a page says about keys that were not known.

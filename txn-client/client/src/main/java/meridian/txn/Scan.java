@@ -49,7 +49,8 @@ public final class Scan {
       Optional<Coverage.Known> known =
           reverse ? buffer.coverage().below(left.end()) : buffer.coverage().at(left.start());
       if (known.isEmpty()) {
-        return Optional.of(new Reading.Range(gap().intersect(stretch), limitToAsk(), reverse));
+        return Optional.of(
+            new Reading.Range(buffer.coverage().gaps(stretch, reverse), limitToAsk(), reverse));
       }
       walkOver(stretch.intersect(known.get().range()), known.get().rows());
     }
@@ -76,10 +77,6 @@ public final class Scan {
   /// The keys that it has not walked over yet.
   public KeyRange left() {
     return left;
-  }
-
-  private KeyRange gap() {
-    return reverse ? buffer.coverage().gapAtEnd(left) : buffer.coverage().gapAtStart(left);
   }
 
   /// Own deletions may hide some of what comes back, and then it is asked again for the rest (rule

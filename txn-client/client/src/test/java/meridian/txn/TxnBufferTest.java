@@ -62,6 +62,33 @@ class TxnBufferTest {
     assertTrue(runs > 10_000, "ran " + runs);
   }
 
+  @Test
+  void aScanAfterPointReadsTakesOneRequestAndKeepsWhatTheySaw() {
+    for (boolean reverse : List.of(false, true)) {
+      var store = new FakeStore(1_000);
+      var transaction = new TxnBuffer();
+      List<String> expected = new ArrayList<>();
+      for (int i = 100; i < 300; i++) {
+        store.set("k" + i, "old");
+        if (i % 2 == 0) {
+          store
+              .read(Reading.Range.point(Key.utf8("k" + i)), store.slot())
+              .pages()
+              .forEach(transaction::learn);
+        }
+        store.set("k" + i, "new");
+        expected.add(i % 2 == 0 ? "old" : "new");
+      }
+      Scan scan = transaction.scan(KeyRange.ALL, 0, reverse);
+      store.read(scan.advance().orElseThrow(), store.slot()).pages().forEach(transaction::learn);
+      assertEquals(Optional.empty(), scan.advance());
+      assertEquals(
+          reverse ? expected.reversed() : expected,
+          scan.take().stream().map(row -> row.value().toUtf8()).toList());
+      assertReadsAreDisjointAndWithin(transaction, KeyRange.ALL);
+    }
+  }
+
   /// Every sequence of three writes to two keys, taken back from every place in it.
   @Test
   void whatWasWrittenSinceAMarkCanBeTakenBack() {
