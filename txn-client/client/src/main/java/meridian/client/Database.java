@@ -66,7 +66,7 @@ public final class Database implements AutoCloseable {
 
   /// Returns a view of this connection with different options. The region and the recorder are
   /// unchanged. The view need not be closed, and closing it has no effect; close the original
-  /// connection instead.
+  /// connection instead. Otherwise it stays open until it is garbage collected.
   public Database with(Options other) {
     return new Database(driver, memory, other, recording, true);
   }
@@ -657,6 +657,11 @@ public final class Database implements AutoCloseable {
     driver.services().startOnce(name, start);
   }
 
+  /// Internal: returns a view for such a service, which does not keep a leaked connection open.
+  public Database detached() {
+    return new Database(driver.detached(), memory, options, recording, true);
+  }
+
   /// Closes the connection for all threads and sessions. Operations in progress end by their
   /// deadlines. Has no effect when called on a view returned by [#with].
   ///
@@ -664,7 +669,9 @@ public final class Database implements AutoCloseable {
   /// report the writes of programs whose outcome is unknown.
   @Override
   public void close() {
-    if (!isView) {
+    if (isView) {
+      driver.viewClosed();
+    } else {
       try (driver) {
         recording.ifPresent(history -> history.unknownPrograms().finish(options.timeout()));
       }

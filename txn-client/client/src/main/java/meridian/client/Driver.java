@@ -1,5 +1,6 @@
 package meridian.client;
 
+import java.lang.ref.Reference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,17 +24,34 @@ import meridian.txn.Underway;
 /// Lets the application's threads use a session, and wait for what it calls back.
 final class Driver implements AutoCloseable {
   private final SessionHost host;
-  private final BackgroundServices services = new BackgroundServices();
+  private final BackgroundServices services;
+  private final LeakGuard guard;
+
+  /// Shared by the drivers that keep the connection open; see [LeakGuard].
+  private final Object handle;
+
   private final List<ClientListener> listeners;
   private final Optional<ClientTrace> trace;
 
   Driver(SessionHost host) {
-    this(host, new CopyOnWriteArrayList<>(), Optional.empty());
+    this.host = host;
+    this.services = new BackgroundServices();
+    this.guard = new LeakGuard(host, services);
+    this.handle = new Object();
+    this.listeners = new CopyOnWriteArrayList<>();
+    this.trace = Optional.empty();
+    // Any other host belongs to its creator.
+    if (host instanceof StreamHost) {
+      guard.watch(handle);
+    }
   }
 
-  private Driver(SessionHost host, List<ClientListener> listeners, Optional<ClientTrace> trace) {
-    this.host = host;
-    this.listeners = listeners;
+  private Driver(Driver of, Object handle, Optional<ClientTrace> trace) {
+    this.host = of.host;
+    this.services = of.services;
+    this.guard = of.guard;
+    this.handle = handle;
+    this.listeners = of.listeners;
     this.trace = trace;
   }
 
@@ -48,7 +66,20 @@ final class Driver implements AutoCloseable {
 
   /// Returns a driver whose requests belong to the transaction's trace, if it has one.
   Driver tracing(Observations transaction) {
-    return transaction.trace().isEmpty() ? this : new Driver(host, listeners, transaction.trace());
+    return transaction.trace().isEmpty() ? this : new Driver(this, handle, transaction.trace());
+  }
+
+  /// The same for a background service, which must not keep a leaked connection open.
+  Driver detached() {
+    return new Driver(this, new Object(), trace);
+  }
+
+  void viewClosed() {
+    try {
+      guard.viewClosed();
+    } finally {
+      Reference.reachabilityFence(handle);
+    }
   }
 
   /// Does something with the session, and whatever that makes it want.
@@ -69,6 +100,8 @@ final class Driver implements AutoCloseable {
           });
     } catch (InvalidRequest wrong) {
       throw translated(wrong);
+    } finally {
+      Reference.reachabilityFence(handle);
     }
   }
 
@@ -121,13 +154,19 @@ final class Driver implements AutoCloseable {
       return answer.get();
     } catch (ExecutionException neverCompletedSo) {
       throw new IllegalStateException(neverCompletedSo);
+    } finally {
+      Reference.reachabilityFence(handle);
     }
   }
 
   /// The same for the next of several things.
   <T> T take(BlockingQueue<T> answers) throws InterruptedException {
     host.beforeWaiting(() -> !answers.isEmpty());
-    return answers.take();
+    try {
+      return answers.take();
+    } finally {
+      Reference.reachabilityFence(handle);
+    }
   }
 
   private <T> T answer(
@@ -210,7 +249,11 @@ final class Driver implements AutoCloseable {
 
   @Override
   public void close() {
-    services.stop();
-    host.close();
+    try {
+      services.stop();
+      host.close();
+    } finally {
+      Reference.reachabilityFence(handle);
+    }
   }
 }

@@ -65,8 +65,10 @@ public final class Lease implements AutoCloseable {
     driver.enterEvenIfClosed(session -> session.keepAlives().end(id));
   }
 
-  void lose() {
-    lost.complete(true);
+  /// The session holds this action, so it must not refer to the connection; see [LeakGuard].
+  Runnable onLoss() {
+    CompletableFuture<Boolean> future = lost;
+    return () -> future.complete(true);
   }
 
   @Override

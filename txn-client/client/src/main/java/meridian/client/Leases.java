@@ -46,7 +46,7 @@ public final class Leases {
     Lease lease = new Lease(this, driver, grant.id(), ttl);
     driver.enter(
         session ->
-            session.keepAlives().begin(grant.id(), millis, grant.beganMicros(), lease::lose));
+            session.keepAlives().begin(grant.id(), millis, grant.beganMicros(), lease.onLoss()));
     return lease;
   }
 

@@ -74,7 +74,11 @@ public final class KeepAlives {
     List.copyOf(held.keySet()).forEach(this::end);
   }
 
-  /// The last tenth allows for clocks that differ.
+  /// The last tenth allows for clocks that differ. Whether no lease is being renewed.
+  public boolean isEmpty() {
+    return held.isEmpty();
+  }
+
   private void renewed(Held lease, long sentMicros) {
     lease.renewedMicros = sentMicros;
     timers.cancel(lease.loss);

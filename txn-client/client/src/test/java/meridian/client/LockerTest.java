@@ -41,7 +41,7 @@ class LockerTest {
         request -> false,
         reply -> {
           if (reply instanceof ClientMessage.Ended) {
-            lease.lose();
+            lease.onLoss().run();
           }
           return false;
         });

@@ -33,7 +33,10 @@ public final class RowExpiry implements Consumer<Catalog> {
       database.startOnce(
           NAME,
           () ->
-              Thread.ofPlatform().daemon().name(NAME).start(new ExpiryWorker(database, LOG::log))
+              Thread.ofPlatform()
+                      .daemon()
+                      .name(NAME)
+                      .start(new ExpiryWorker(database.detached(), LOG::log))
                   ::interrupt);
     }
     checked = known;

@@ -1,0 +1,56 @@
+package meridian.client;
+
+import java.lang.ref.Cleaner;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+
+/// Closes a connection that the application can no longer reach.
+final class LeakGuard {
+  private static final Logger LOG = Logger.getLogger(LeakGuard.class.getName());
+  private static final Cleaner CLEANER = Cleaner.create();
+
+  private final SessionHost host;
+  private final BackgroundServices services;
+  private volatile boolean hasClosedView;
+
+  LeakGuard(SessionHost host, BackgroundServices services) {
+    this.host = host;
+    this.services = services;
+  }
+
+  /// @param handle reachable from every object through which the application uses the connection
+  void watch(Object handle) {
+    var origin = new Throwable("the connection was opened here");
+    CLEANER.register(handle, () -> release(origin));
+  }
+
+  void viewClosed() {
+    hasClosedView = true;
+  }
+
+  /// A program may take a lock for the life of its process, and keep no reference. Releasing that
+  /// lock would admit a second holder, so leases end only if the program has tried to close.
+  private void release(Throwable origin) {
+    var mayClose = new AtomicBoolean();
+    var isOpen = new AtomicBoolean();
+    host.step(
+        session -> {
+          isOpen.set(!host.isClosed());
+          mayClose.set(hasClosedView || session.keepAlives().isEmpty());
+        });
+    if (!isOpen.get()) {
+      return;
+    }
+    if (mayClose.get()) {
+      services.stop();
+      host.close();
+    }
+    LOG.log(
+        Level.WARNING,
+        "an unreachable Meridian connection "
+            + (mayClose.get() ? "was closed" : "keeps renewing its leases")
+            + ": close the Database that connect() returned, not a view of it",
+        origin);
+  }
+}
