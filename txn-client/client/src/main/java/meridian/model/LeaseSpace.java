@@ -1,5 +1,6 @@
 package meridian.model;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -39,9 +40,26 @@ public final class LeaseSpace {
 
   /// One of those rows. It is named by a hash, since the key may have the maximum length already.
   public static Key attachment(LeaseId lease, Key key) {
+    return UserSpace.LEASED_KEYS.key(lease.owner(), lease.number(), hash(key));
+  }
+
+  /// The first of those rows, which name the lease's locks and its places in their queues.
+  public static KeyRange lockAttachments(LeaseId lease) {
+    byte[] end = ByteBuffer.allocate(Long.BYTES).putLong(1).array();
+    return KeyRange.of(
+        attachments(lease).start(), UserSpace.LEASED_KEYS.key(lease.owner(), lease.number(), end));
+  }
+
+  /// One of those rows. Eight zero bytes precede its hash.
+  public static Key lockAttachment(LeaseId lease, Key key) {
+    byte[] hash = hash(key);
+    byte[] name = ByteBuffer.allocate(Long.BYTES + hash.length).putLong(0).put(hash).array();
+    return UserSpace.LEASED_KEYS.key(lease.owner(), lease.number(), name);
+  }
+
+  private static byte[] hash(Key key) {
     try {
-      byte[] hash = MessageDigest.getInstance("SHA-256").digest(key.unsafeBytes());
-      return UserSpace.LEASED_KEYS.key(lease.owner(), lease.number(), hash);
+      return MessageDigest.getInstance("SHA-256").digest(key.unsafeBytes());
     } catch (NoSuchAlgorithmException everyJdkHasIt) {
       throw new IllegalStateException(everyJdkHasIt);
     }

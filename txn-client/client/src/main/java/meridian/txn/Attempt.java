@@ -114,6 +114,16 @@ public final class Attempt {
     need(() -> missing(keys), () -> Loops.map(keys, buffer::get), then);
   }
 
+  /// Reads keys until all are known, or the attempt has read more than `bytesMax`. Answers whether
+  /// all are known.
+  void readWithin(List<Key> keys, long bytesMax, Consumer<Answer<Boolean>> then) {
+    requireRunning();
+    need(
+        () -> buffer.bytesRead() > bytesMax ? List.of() : missing(keys),
+        () -> missing(keys).isEmpty(),
+        then);
+  }
+
   private List<Reading.Range> missing(List<Key> keys) {
     List<Reading.Range> ranges = new ArrayList<>(keys.size());
     for (Key key : keys.size() == 1 ? keys : new LinkedHashSet<>(keys)) {

@@ -24,6 +24,9 @@ final class ExpiredLeases {
   /// A transaction up to this size does not count as a reader while it commits.
   private static final long SMALL_BYTES = 64 * 1024;
 
+  /// After retries have failed too, a transaction must be short enough to win against writers.
+  private static final int KEYS_PER_CONTENDED_END = 25;
+
   private static final int ENDS_PER_LANE = 128;
 
   /// Further leases are left to a later pass.
@@ -34,20 +37,23 @@ final class ExpiredLeases {
   private static final int RETRY_PROBES_AT_ONCE = 16;
 
   private final Session session;
+  private final OverdueLocks overdue;
   private final Lane first = new Lane(FIRST_PROBES_AT_ONCE, READERS_MAX);
   private final Lane retries = new Lane(RETRY_PROBES_AT_ONCE, 1);
 
-  /// The leases that have failed, oldest first, each with whether a transaction of it has failed.
-  private final SequencedMap<LeaseId, Boolean> failed = new LinkedHashMap<>();
+  /// The leases that have failed, oldest first, each with the number of its failed transactions.
+  private final SequencedMap<LeaseId, Integer> failed = new LinkedHashMap<>();
 
   private boolean isProceeding;
 
   ExpiredLeases(Session session) {
     this.session = session;
+    this.overdue = new OverdueLocks(session);
   }
 
   /// Begins to end those of the leases that are not in progress.
   void addAll(List<LeaseId> leases) {
+    overdue.found(leases);
     leases.forEach(lease -> (failed.containsKey(lease) ? retries : first).add(lease));
     proceed();
   }
@@ -67,8 +73,8 @@ final class ExpiredLeases {
     }
   }
 
-  private boolean needsRetries(LeaseId lease) {
-    return failed.getOrDefault(lease, false);
+  private int failures(LeaseId lease) {
+    return failed.getOrDefault(lease, 0);
   }
 
   private final class Lane {
@@ -118,15 +124,15 @@ final class ExpiredLeases {
             if (isAvailable) {
               ready.addLast(lease);
             } else {
-              fail(lease, needsRetries(lease));
+              fail(lease, failures(lease));
             }
             proceed();
           });
     }
 
-    private void fail(LeaseId lease, boolean needsRetries) {
+    private void fail(LeaseId lease, int failures) {
       inProgress.remove(lease);
-      failed.putLast(lease, needsRetries);
+      failed.putLast(lease, failures);
       if (failed.size() > FAILED_MAX) {
         failed.pollFirstEntry();
       }
@@ -140,7 +146,7 @@ final class ExpiredLeases {
 
       Ending(LeaseId lease) {
         this.lease = lease;
-        this.mayRetry = needsRetries(lease);
+        this.mayRetry = failures(lease) > 0;
       }
 
       void start() {
@@ -161,7 +167,7 @@ final class ExpiredLeases {
         LeaseSteps.endIfExpired(
             attempt,
             lease,
-            LeaseSteps.KEYS_PER_END,
+            failures(lease) > 1 ? KEYS_PER_CONTENDED_END : LeaseSteps.KEYS_PER_END,
             Steps.then(
                 then,
                 hasKeys -> {
@@ -188,11 +194,12 @@ final class ExpiredLeases {
         } else {
           inProgress.remove(lease);
           failed.remove(lease);
+          overdue.ended(lease);
         }
       }
 
       private void onFailure() {
-        fail(lease, true);
+        fail(lease, failures(lease) + 1);
         // The same shard may have failed since the waiting leases were probed.
         while (isReader && !ready.isEmpty()) {
           unprobed.addFirst(ready.removeLast());

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.LeaseId;
@@ -15,7 +16,12 @@ import meridian.model.Limits;
 final class LeaseProbe {
   private static final TxnOptions STRICT =
       TxnOptions.within(5_000_000).reading(TxnOptions.Reads.STRICT);
-  private static final int KEYS_PER_STEP = 25;
+  private static final TxnOptions LISTING = STRICT.reading(TxnOptions.Reads.NEAREST);
+
+  /// Bounds the memory of a probe. The keys of one step predict the size of the next ones.
+  private static final int BYTES_PER_STEP = 100 * 1024;
+
+  private static final int ROW_OVERHEAD_BYTES = 64;
 
   private record Page(List<Key> neighbours, KeyRange rest) {}
 
@@ -31,28 +37,34 @@ final class LeaseProbe {
 
   /// Probes the keys that one transaction would delete.
   static void run(Session session, LeaseId lease, Consumer<Boolean> done) {
-    new LeaseProbe(session, done).list(LeaseSpace.attachments(lease), LeaseSteps.KEYS_PER_END);
+    new LeaseProbe(session, done)
+        .list(LeaseSpace.attachments(lease), LeaseSteps.KEYS_PER_END, Limits.KEY_BYTES_MAX);
   }
 
-  private void list(KeyRange attachments, int keysLeft) {
+  private void list(KeyRange attachments, int keysLeft, int keyBytes) {
     if (attachments.isEmpty() || keysLeft <= 0) {
       done.accept(true);
       return;
     }
+    int limit = Math.min(keysLeft, BYTES_PER_STEP / (keyBytes + ROW_OVERHEAD_BYTES));
     Steps.<Page>transact(
         session,
-        STRICT,
+        LISTING,
         (attempt, then) ->
             attempt.rows(
-                attempt.scan(attachments, KEYS_PER_STEP, false),
-                Steps.then(then, rows -> then.accept(new Answer.Ok<>(page(attachments, rows))))),
-        page -> page.ifPresentOrElse(found -> read(found, keysLeft), () -> done.accept(false)));
+                attempt.scan(attachments, limit, false),
+                Steps.then(
+                    then, rows -> then.accept(new Answer.Ok<>(page(attachments, rows, limit))))),
+        page ->
+            page.ifPresentOrElse(found -> read(found, keysLeft - limit), () -> done.accept(false)));
   }
 
-  private Page page(KeyRange attachments, List<Entry> rows) {
+  private Page page(KeyRange attachments, List<Entry> rows, int limit) {
     return new Page(
-        LeaseSteps.keysOf(rows).stream().map(this::neighbour).toList(),
-        rows.size() < KEYS_PER_STEP
+        Stream.concat(LeaseSteps.keysOf(rows).stream(), Stream.of(attachments.start()))
+            .map(this::neighbour)
+            .toList(),
+        rows.size() < limit
             ? KeyRange.NONE
             : new KeyRange(rows.getLast().key().next(), attachments.end()));
   }
@@ -68,12 +80,13 @@ final class LeaseProbe {
   }
 
   private void read(Page page, int keysLeft) {
+    int keyBytes = page.neighbours().stream().mapToInt(Key::size).max().orElseThrow();
     Steps.<List<Optional<Entry>>>transact(
         session,
         STRICT,
         (attempt, then) -> attempt.getAll(page.neighbours(), then),
         answer ->
             answer.ifPresentOrElse(
-                any -> list(page.rest(), keysLeft - KEYS_PER_STEP), () -> done.accept(false)));
+                any -> list(page.rest(), keysLeft, keyBytes), () -> done.accept(false)));
   }
 }

@@ -21,9 +21,8 @@ public final class LeaseSteps {
   public static final int KEYS_PER_END = 1_000;
 
   /// Keys are read with their values, which must stay within a transaction's limit.
-  private static final int KEYS_PER_READ = 25;
-
   private static final long READ_BYTES_MAX = 8L * 1024 * 1024;
+
   private static final Value ENDING = Value.number(0);
 
   private LeaseSteps() {}
@@ -75,6 +74,22 @@ public final class LeaseSteps {
   /// Writes a key with a lease. It fails with `NOT_FOUND` if the lease has ended.
   public static void put(
       Attempt attempt, Key key, Value value, LeaseId lease, Consumer<Answer<Boolean>> done) {
+    put(attempt, key, value, lease, LeaseSpace.attachment(lease, key), done);
+  }
+
+  /// The same for a lock, or a place in its queue.
+  static void putLock(
+      Attempt attempt, Key key, Value value, LeaseId lease, Consumer<Answer<Boolean>> done) {
+    put(attempt, key, value, lease, LeaseSpace.lockAttachment(lease, key), done);
+  }
+
+  private static void put(
+      Attempt attempt,
+      Key key,
+      Value value,
+      LeaseId lease,
+      Key attachment,
+      Consumer<Answer<Boolean>> done) {
     attempt.requireValidatedReads("a put with a lease");
     attempt.get(
         LeaseSpace.state(lease),
@@ -86,7 +101,7 @@ public final class LeaseSteps {
               }
               // First, so that a transaction that runs out of room has no key that the reaper
               // misses.
-              attempt.put(LeaseSpace.attachment(lease, key), Value.wrap(key.unsafeBytes()));
+              attempt.put(attachment, Value.wrap(key.unsafeBytes()));
               attempt.put(key, value, new Lifetime.Leased(lease));
               done.accept(new Answer.Ok<>(true));
             }));
@@ -98,15 +113,36 @@ public final class LeaseSteps {
         ErrorReason.NOT_FOUND, "lease " + lease + " has expired or was revoked: grant another");
   }
 
-  /// Deletes a key that was written with a lease.
-  static void delete(Attempt attempt, Key key, LeaseId lease) {
+  /// Undoes [#putLock].
+  static void deleteLock(Attempt attempt, Key key, LeaseId lease) {
     attempt.delete(key);
-    attempt.delete(LeaseSpace.attachment(lease, key));
+    attempt.delete(LeaseSpace.lockAttachment(lease, key));
   }
 
   /// Does the same as [#end], unless the lease is kept alive.
   public static void endIfExpired(
       Attempt attempt, LeaseId lease, int keysMax, Consumer<Answer<Boolean>> done) {
+    ifExpired(attempt, lease, done, () -> end(attempt, lease, keysMax, done));
+  }
+
+  /// Ends an expired lease that has locks, but deletes only those. Answers whether it had any.
+  static void unlockIfExpired(Attempt attempt, LeaseId lease, Consumer<Answer<Boolean>> done) {
+    Scan locks = attempt.scan(LeaseSpace.lockAttachments(lease), KEYS_PER_END, false);
+    Consumer<List<Entry>> unlock =
+        rows -> {
+          if (rows.isEmpty()) {
+            done.accept(new Answer.Ok<>(false));
+          } else {
+            markEnded(attempt, lease, true);
+            detach(
+                attempt, lease, rows, Steps.then(done, any -> done.accept(new Answer.Ok<>(true))));
+          }
+        };
+    ifExpired(attempt, lease, done, () -> attempt.rows(locks, Steps.then(done, unlock)));
+  }
+
+  private static void ifExpired(
+      Attempt attempt, LeaseId lease, Consumer<Answer<Boolean>> done, Runnable next) {
     attempt.get(
         LeaseSpace.keepAlive(lease),
         Steps.then(
@@ -115,7 +151,7 @@ public final class LeaseSteps {
               if (keepAlive.isPresent()) {
                 done.accept(new Answer.Ok<>(false));
               } else {
-                end(attempt, lease, keysMax, done);
+                next.run();
               }
             }));
   }
@@ -135,7 +171,6 @@ public final class LeaseSteps {
                   attempt,
                   lease,
                   some,
-                  attempt.buffer().bytesRead() + READ_BYTES_MAX,
                   Steps.then(
                       done,
                       isAll -> {
@@ -157,40 +192,35 @@ public final class LeaseSteps {
 
   /// The valid keys that attachments name. A user can write any value into these rows.
   static List<Key> keysOf(List<Entry> attachments) {
-    return attachments.stream()
-        .map(row -> Key.wrap(row.value().unsafeBytes()))
-        .filter(key -> Complaint.about(new Write.Delete(key)).isEmpty())
-        .toList();
+    return attachments.stream().flatMap(row -> keyOf(row).stream()).toList();
+  }
+
+  private static Optional<Key> keyOf(Entry attachment) {
+    return Optional.of(Key.wrap(attachment.value().unsafeBytes()))
+        .filter(key -> Complaint.about(new Write.Delete(key)).isEmpty());
   }
 
   /// Deletes attachments, and their keys unless those were written again. Answers whether it has
   /// come to all of them.
   private static void detach(
-      Attempt attempt,
-      LeaseId lease,
-      List<Entry> rows,
-      long bytesMax,
-      Consumer<Answer<Boolean>> done) {
-    if (rows.isEmpty() || attempt.buffer().bytesRead() > bytesMax) {
-      done.accept(new Answer.Ok<>(rows.isEmpty()));
-      return;
-    }
-    List<Entry> next = rows.subList(0, Math.min(KEYS_PER_READ, rows.size()));
-    List<Key> keys = keysOf(next);
-    attempt.getAll(
-        keys,
+      Attempt attempt, LeaseId lease, List<Entry> rows, Consumer<Answer<Boolean>> done) {
+    TxnBuffer buffer = attempt.buffer();
+    attempt.readWithin(
+        keysOf(rows),
+        buffer.bytesRead() + READ_BYTES_MAX,
         Steps.then(
             done,
-            found -> {
-              attempt.requireLifetimes();
-              for (Key key : keys) {
-                if (attempt.buffer().lifetime(key).equals(new Lifetime.Leased(lease))) {
-                  attempt.delete(key);
+            isAll -> {
+              for (Entry row : rows) {
+                attempt.requireLifetimes();
+                Optional<Key> key = keyOf(row);
+                if (key.flatMap(buffer::missing).isEmpty()) {
+                  key.filter(read -> buffer.lifetime(read).equals(new Lifetime.Leased(lease)))
+                      .ifPresent(attempt::delete);
+                  attempt.delete(row.key());
                 }
               }
-              next.forEach(row -> attempt.delete(row.key()));
-
-              detach(attempt, lease, rows.subList(next.size(), rows.size()), bytesMax, done);
+              done.accept(new Answer.Ok<>(isAll));
             }));
   }
 }

@@ -73,9 +73,9 @@ public record LockSteps(Key key, LeaseId lease, Key place) {
                           if (isQueued) {
                             leaveQueue(attempt);
                           }
-                          LeaseSteps.put(attempt, key, value, lease, written);
+                          LeaseSteps.putLock(attempt, key, value, lease, written);
                         } else if (waits && !isQueued) {
-                          LeaseSteps.put(attempt, place, Value.EMPTY, lease, written);
+                          LeaseSteps.putLock(attempt, place, Value.EMPTY, lease, written);
                         } else {
                           done.accept(new Answer.Ok<>(obstacle));
                         }
@@ -103,7 +103,7 @@ public record LockSteps(Key key, LeaseId lease, Key place) {
   }
 
   public void leaveQueue(Attempt attempt) {
-    LeaseSteps.delete(attempt, place, lease);
+    LeaseSteps.deleteLock(attempt, place, lease);
   }
 
   /// Releases the lock if it still has the token, and answers whether it had.
@@ -116,7 +116,7 @@ public record LockSteps(Key key, LeaseId lease, Key place) {
             done,
             isOwn -> {
               if (isOwn) {
-                LeaseSteps.delete(attempt, key, lease);
+                LeaseSteps.deleteLock(attempt, key, lease);
               }
               done.accept(new Answer.Ok<>(isOwn));
             }));

@@ -1,0 +1,118 @@
+package meridian.coordinate;
+
+import static meridian.coordinate.VirtualCluster.SERVERS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import meridian.client.Database;
+import meridian.client.Lease;
+import meridian.client.ReadOptions;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Value;
+import meridian.txn.Attempt;
+import meridian.txn.Body;
+import meridian.txn.Reaper;
+import meridian.txn.TxnOptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Rule X7: other clients cannot keep a dead holder's lock or keys alive.
+@Tag("slow")
+class ContendedLeaseTest {
+  private static final Key LOCK = Key.utf8("lock");
+  private static final long TTL_MILLIS = 5_000;
+
+  /// A commit across both shards, until a follower has applied it.
+  private static final long COMMIT_MILLIS = 500;
+
+  private final VirtualCluster cluster = new VirtualCluster();
+  private final Database db = cluster.connect(SERVERS.getFirst()).database();
+  private int writes;
+
+  @Test
+  void withoutContentionTheLockEndsWithTheKeys() {
+    awaitLock(dieWith(900));
+    assertEquals(0, leasedKeys());
+  }
+
+  @Test
+  void aLeaseOfManyKeysEndsWithItsLock() {
+    awaitLock(dieWith(9_000));
+  }
+
+  @Test
+  void oneKeyIsOverwrittenAgainAndAgain() {
+    assertEndsDespite(attempt -> attempt.put(key(0), Value.EMPTY));
+  }
+
+  @Test
+  void theKeysAreOverwrittenOneAfterAnother() {
+    assertEndsDespite(attempt -> attempt.put(key(writes++), Value.EMPTY));
+  }
+
+  @Test
+  void additionsKeepAKeyInTheLease() {
+    assertEndsDespite(attempt -> attempt.addBlind(key(0), 1));
+  }
+
+  private void assertEndsDespite(Consumer<Attempt> write) {
+    long expiry = dieWith(900);
+    VirtualCluster.Client writer = cluster.connect(SERVERS.getFirst());
+    Body body =
+        attempt -> {
+          write.accept(attempt);
+          attempt.commit();
+        };
+    cluster.every(
+        50,
+        () ->
+            writer.step(session -> session.transact(TxnOptions.within(1_000_000), body, _ -> {})));
+    awaitLock(expiry);
+    cluster.pass(15_000);
+    assertEquals(0, leasedKeys());
+  }
+
+  /// Returns when the holder's lease expires.
+  private long dieWith(int keys) {
+    VirtualCluster.Client reaper = cluster.connect(SERVERS.get(1));
+    cluster.every(250, () -> reaper.step(session -> Reaper.pass(session, KeyRange.ALL, _ -> {})));
+    try (Database holder = cluster.connect(SERVERS.getFirst()).database()) {
+      Lease lease = holder.leases().grant(Duration.ofMillis(TTL_MILLIS));
+      long expiry = cluster.millis() + TTL_MILLIS;
+      assertTrue(holder.tryLock(LOCK, lease).isPresent());
+      holder.transact(
+          tx -> {
+            tx.put(key(0), Value.number(0), lease);
+            IntStream.range(1, keys)
+                .forEach(i -> tx.put(key(i), Value.wrap(new byte[900_000 / keys]), lease));
+          });
+      return expiry;
+    }
+  }
+
+  private void awaitLock(long expiry) {
+    while (db.get(LOCK, ReadOptions.NEAREST).isPresent()) {
+      assertTrue(cluster.millis() < expiry + 2_000 + COMMIT_MILLIS, "the lock is still held");
+      cluster.pass(20);
+    }
+
+    assertTrue(cluster.millis() > expiry);
+  }
+
+  private long leasedKeys() {
+    return IntStream.range(0, 900)
+        .mapToObj(i -> cluster.state(SERVERS.getFirst()).latest(key(i)))
+        .flatMap(Optional::stream)
+        .filter(version -> version.value().isPresent() && !version.lifetime().isNone())
+        .count();
+  }
+
+  private static Key key(int number) {
+    return Key.utf8("q/" + number);
+  }
+}
