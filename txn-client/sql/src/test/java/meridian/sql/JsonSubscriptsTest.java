@@ -1,0 +1,61 @@
+package meridian.sql;
+
+import static meridian.sql.Local.each;
+import static meridian.sql.Local.rows;
+import static meridian.sql.Local.state;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class JsonSubscriptsTest {
+  private final Local store = new Local(1_000);
+  private final Connection c = store.connect();
+
+  JsonSubscriptsTest() throws SQLException {
+    each(
+        c,
+        "create table doc(n int, tags jsonb)",
+        "insert into doc values (1, '[10, 20, {\"k\": 30}]')");
+  }
+
+  @AfterEach
+  void close() throws SQLException {
+    c.close();
+    store.close();
+  }
+
+  @Test
+  void subscriptsAreNamesOrPositionsFromZero() throws SQLException {
+    assertEquals(
+        "10 20 20 30 null null 30",
+        rows(
+            c,
+            "select tags[0], doc.tags[n], tags['1'], tags[-1]['k'], tags[3], tags[null], tags[2] ->> 'k' from doc where tags[0] = '10'"));
+    assertEquals("10", rows(c, "select (array[10, 20])[1]"));
+  }
+
+  @Test
+  void everySourceOfJsonCountsFromZero() throws SQLException {
+    for (String json :
+        List.of(
+            "t",
+            "'[10,20]'::jsonb",
+            "json '[10,20]'",
+            "jsonb_build_array(10, 20)",
+            "coalesce(t, t)",
+            "select tags from doc",
+            "t || t",
+            "case when n = 1 then t end",
+            "(array[t])[1]::jsonb")) {
+      String query = "select (" + json + ")[1] as e from (select n, tags t from doc) q";
+      assertEquals("20", rows(c, query), json);
+      each(c, "create or replace view v as " + query);
+      assertEquals("20", rows(c, "select * from v"), json);
+    }
+    assertEquals("0A000", state(c, "select (array[tags])[1][1] from doc"));
+  }
+}
