@@ -2,6 +2,7 @@ package meridian.sql.catalog;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 
@@ -33,23 +34,31 @@ public final class Ddl {
 
   /// Makes a table with its columns, and without anything else.
   public static String createColumns(TableDefinition table, Catalog all) {
+    return createColumns(table, all, UnaryOperator.identity());
+  }
+
+  /// The same with each expression rewritten.
+  public static String createColumns(
+      TableDefinition table, Catalog all, UnaryOperator<String> rewrite) {
     var columns = new ArrayList<String>();
     for (ColumnDefinition column : table.columns()) {
       String identity =
           column.filling() instanceof Filling.Identity(long number, boolean isAlways)
               ? " SEQUENCE " + quoted(((Definition.Sequence) all.get(number)).name())
               : "";
-      columns.add(column(column, identity));
+      columns.add(column(column, identity, rewrite));
     }
     return "CREATE TABLE " + quoted(table.name()) + "(" + String.join(", ", columns) + ")";
   }
 
-  private static String column(ColumnDefinition column, String identity) {
+  private static String column(
+      ColumnDefinition column, String identity, UnaryOperator<String> rewrite) {
     String filling =
         switch (column.filling()) {
           case Filling.Nothing nothing -> "";
-          case Filling.Default(String expression) -> " DEFAULT " + expression;
-          case Filling.Generated(String expression) -> " GENERATED ALWAYS AS (" + expression + ")";
+          case Filling.Default(String expression) -> " DEFAULT " + rewrite.apply(expression);
+          case Filling.Generated(String expression) ->
+              " GENERATED ALWAYS AS (" + rewrite.apply(expression) + ")";
           case Filling.Identity(long sequence, boolean isAlways) ->
               " GENERATED " + (isAlways ? "ALWAYS" : "BY DEFAULT") + " AS IDENTITY" + identity;
         };
@@ -58,7 +67,7 @@ public final class Ddl {
         + column.type()
         + (Guards.isGuard(column.name()) ? " INVISIBLE" : "")
         + filling
-        + column.onUpdate().map(expression -> " ON UPDATE " + expression).orElse("")
+        + column.onUpdate().map(rewrite).map(expression -> " ON UPDATE " + expression).orElse("")
         + (column.comment().isEmpty() ? "" : " COMMENT " + literal(column.comment()))
         + (column.isNullable() ? "" : " NOT NULL");
   }

@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
@@ -62,6 +64,9 @@ public final class Engine implements AutoCloseable {
   private final ExistingRows existingRows = new ExistingRows();
   private Catalog catalog = Catalog.EMPTY;
   private long numberLast;
+
+  /// The problems of stored expressions that cannot be compiled, by their texts.
+  private SortedMap<String, String> invalid = new TreeMap<>();
 
   private Optional<Run> run = Optional.empty();
   private long executionId;
@@ -184,7 +189,7 @@ public final class Engine implements AutoCloseable {
     var order = (CancellableOrder) h2.database().getCompareMode();
     order.setEnabled(false); // a cancelled statement restores its definitions through here
     try {
-      new Installer(this, fresh, definitions, sequences).install();
+      invalid = new Installer(this, fresh, definitions, sequences).install();
     } finally {
       order.setEnabled(true);
     }
@@ -235,9 +240,29 @@ public final class Engine implements AutoCloseable {
               later.name() + " already exists, created by a later release", "42S01");
         }
       }
-      return catalog.followedBy(now, numberLast);
+      Catalog next = catalog.followedBy(now, numberLast);
+      if (!next.definitions().equals(catalog.definitions())) {
+        requireLoadable(next);
+      }
+      return next;
     } catch (DbException unsupported) {
       throw DbException.toSQLException(unsupported);
+    }
+  }
+
+  /// H2 accepts changes after which it cannot compile its own texts, such as renaming a table that
+  /// a constraint reads. Only a new connection would notice.
+  private void requireLoadable(Catalog next) throws SQLException {
+    try (Engine trial = emptyCopy()) {
+      trial.install(next);
+      trial.invalid.keySet().removeAll(invalid.keySet());
+      if (!trial.invalid.isEmpty()) {
+        throw new SQLException(
+            "after this change, "
+                + trial.invalid.firstEntry().getValue()
+                + ": drop or rewrite it first",
+            InvalidExpression.STATE);
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Ddl;
@@ -42,7 +43,9 @@ final class Installer {
     this.sequences = sequences;
   }
 
-  void install() throws SQLException {
+  /// @return the problem of each expression that cannot be compiled, by its text
+  SortedMap<String, String> install() throws SQLException {
+    var late = new LateExpressions(engine);
     for (Definition.Sequence sequence : catalog.all(Definition.Sequence.class)) {
       engine.execute(Ddl.create(sequence));
       sequences.add(schema.findSequence(sequence.name()), sequence);
@@ -52,6 +55,8 @@ final class Installer {
       schema.expect(Optional.of(table));
       try {
         engine.execute(FunctionAliases.ofTable(Ddl.createColumns(table, catalog)));
+      } catch (SQLException notYet) {
+        late.createTable(table, catalog);
       } finally {
         schema.expect(Optional.empty());
       }
@@ -59,7 +64,11 @@ final class Installer {
       addIndexes(table);
       for (ConstraintDefinition constraint : table.constraints()) {
         if (constraint instanceof ConstraintDefinition.Check check) {
-          engine.execute(FunctionAliases.ofTable(Ddl.add(table, check)));
+          try {
+            engine.execute(FunctionAliases.ofTable(Ddl.add(table, check)));
+          } catch (SQLException notYet) {
+            late.addCheck(table, check);
+          }
         }
       }
     }
@@ -67,6 +76,7 @@ final class Installer {
     for (ViewDefinition view : catalog.all(ViewDefinition.class)) {
       addView(view);
     }
+    return late.install();
   }
 
   private void addIndexes(TableDefinition definition) {

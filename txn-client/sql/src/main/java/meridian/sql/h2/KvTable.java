@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// [TableIndexes] has what finds them.
 final class KvTable extends TableBase {
   private final Engine engine;
+  private boolean isListingDependencies;
   private final Layout layout;
 
   /// The run that made the table, if one did: until it ends, nobody else can have written here.
@@ -364,8 +365,16 @@ final class KvTable extends TableBase {
   @Override
   @SuppressWarnings("NonApiType") // H2 wants this kind of set.
   public void addDependencies(HashSet<DbObject> dependencies) {
+    if (isListingDependencies) {
+      return; // an expression of this table leads back to it
+    }
     var all = new HashSet<DbObject>();
-    super.addDependencies(all);
+    isListingDependencies = true;
+    try {
+      super.addDependencies(all);
+    } finally {
+      isListingDependencies = false;
+    }
     all.removeIf(one -> one instanceof KvTable other && !other.equals(this));
     dependencies.addAll(all);
   }

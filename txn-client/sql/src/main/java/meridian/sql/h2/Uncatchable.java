@@ -13,9 +13,11 @@ public final class Uncatchable extends RuntimeException {
 
   /// The error that was carried, if H2's error is about one; otherwise H2's.
   public static SQLException unwrap(SQLException thrown) {
-    return thrown.getCause() instanceof Uncatchable carrier
-            && carrier.getCause() instanceof SQLException carried
-        ? carried
-        : thrown;
+    for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
+      if (cause instanceof Uncatchable && cause.getCause() instanceof SQLException carried) {
+        return carried;
+      }
+    }
+    return thrown;
   }
 }
