@@ -12,6 +12,7 @@ import meridian.sql.SqlSession;
 final class Canceller {
   static final String CANCELLED = "57014";
   private static final Duration GRACE = Duration.ofSeconds(10);
+  private static final Duration UNLIMITED = Duration.ofMillis(Long.MAX_VALUE);
 
   private final HeapWatch heap;
   private final Deadline deadline = new Deadline();
@@ -31,13 +32,18 @@ final class Canceller {
   /// @param limit zero for none
   void run(SqlSession session, Duration limit, Action action) throws SQLException {
     timeout = limit;
+    session.setDefaultTimeout(limit.isZero() ? UNLIMITED : limit);
+    boolean isAutocommit = !session.isInTransaction();
     restartTimeout();
     try (HeapWatch.Running registered = heap.register(() -> stop(session))) {
       running = Optional.of(registered);
       action.run();
     } catch (SQLException failure) {
+      // The timeout is also the store's deadline, which may pass before the cancellation acts.
+      boolean isLate =
+          isAutocommit && deadline.hasPassed() && "40001".equals(failure.getSQLState());
       // Any other error stays: a commit that was interrupted has an unknown outcome.
-      if (!isCancelled() || !CANCELLED.equals(failure.getSQLState())) {
+      if (!isLate && !(isCancelled() && CANCELLED.equals(failure.getSQLState()))) {
         throw failure;
       }
       SQLException explained = error();

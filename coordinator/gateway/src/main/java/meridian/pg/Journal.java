@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import meridian.client.MeridianException;
 import meridian.model.AbortReason;
 import meridian.model.Key;
+import meridian.sql.OutdatedReadsException;
 import meridian.sql.Replay;
 import meridian.sql.SqlSession;
 import org.h2.value.Value;
@@ -59,6 +60,9 @@ final class Journal {
       Result result = repeatable.run();
       entries.add(new Entry(repeatable, hash(result)));
       return result;
+    } catch (OutdatedReadsException conflict) {
+      entries.add(new Entry(repeatable, hash(conflict.unconfirmed())));
+      throw confirmed(conflict);
     } catch (SQLException failure) {
       if (isAboutData(failure)) {
         entries.add(new Entry(repeatable, hash(failure)));
@@ -66,6 +70,17 @@ final class Journal {
         discard();
       }
       throw failure;
+    }
+  }
+
+  /// The statement's own error, if current data gives the same answers; otherwise the conflict.
+  private SQLException confirmed(OutdatedReadsException conflict) {
+    try {
+      replay.rehearse(() -> repeatAnswers(conflict));
+      return conflict.unconfirmed();
+    } catch (SQLException failure) {
+      discard();
+      return failure;
     }
   }
 
@@ -89,15 +104,16 @@ final class Journal {
   }
 
   private void replay(SQLException failure) throws SQLException {
-    replay.commit(
-        () -> {
-          for (Entry entry : entries) {
-            if (!answer(entry.statement()).equals(entry.answer())) {
-              throw failure;
-            }
-          }
-          return true;
-        });
+    replay.commit(() -> repeatAnswers(failure));
+  }
+
+  private boolean repeatAnswers(SQLException ifDifferent) throws SQLException {
+    for (Entry entry : entries) {
+      if (!answer(entry.statement()).equals(entry.answer())) {
+        throw ifDifferent;
+      }
+    }
+    return true;
   }
 
   private static String answer(SqlSession.Work<Result> statement) throws SQLException {

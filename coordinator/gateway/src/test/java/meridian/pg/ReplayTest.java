@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import meridian.gateway.access.Callers;
 import meridian.sql.Local;
 import meridian.sql.SqlSession;
+import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -92,6 +95,49 @@ class ReplayTest {
       assertEquals(ABORTED, commitAfterConflict(), read);
     }
     assertEquals("40", counter());
+  }
+
+  @Test
+  void anErrorFromOutdatedReadsIsAConflict() throws Exception {
+    for (String replay : List.of("on", "off")) {
+      client.ask("set meridian.replay = " + replay);
+      client.ask("begin; " + INCREMENT + " returning n");
+      Local.each(other, INCREMENT, "insert into log(id) select n from counter");
+      assertEquals("E 40001, Z E", client.ask("insert into log(id) values (" + counter() + ")"));
+      client.ask("rollback");
+    }
+  }
+
+  @Test
+  void anErrorThatCurrentDataAlsoGivesIsReported() throws Exception {
+    client.ask("begin; " + INCREMENT + "; savepoint s");
+    Local.each(other, INCREMENT);
+    assertEquals("E 23505, Z E", client.ask("insert into counter values (1, 0)"));
+    assertEquals("1", counter());
+    client.ask("rollback to s");
+    assertEquals(COMMITTED, client.ask("commit"));
+    assertEquals("2", counter());
+  }
+
+  @Test
+  void theStatementTimeoutIsTheDeadlineOfTheStore() throws Exception {
+    var allowedMicros = new AtomicLong();
+    store
+        .transport()
+        .lose(
+            0,
+            request -> {
+              if (request instanceof ClientMessage.Commit commit) {
+                allowedMicros.set(commit.timeoutMicros());
+              }
+              return false;
+            },
+            _ -> false);
+    for (var limit : Map.of("'30s'", 30, "'5min'", 60, "0", 60).entrySet()) {
+      client.ask("set statement_timeout = " + limit.getKey());
+      client.ask(INCREMENT);
+      assertEquals(limit.getValue() - 5, allowedMicros.get() / 1e6, 5, limit.getKey());
+    }
   }
 
   @Test

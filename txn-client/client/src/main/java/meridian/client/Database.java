@@ -289,6 +289,20 @@ public final class Database implements AutoCloseable {
     }
   }
 
+  /// Checks that everything a transaction of this connection has read is still current, without
+  /// ending it. This takes as long as a commit.
+  ///
+  /// @throws RetriableException if a read is outdated, or no answer arrives in time
+  public void validateReads(ReadTransaction of) {
+    new Runner(driver, memory, within(options.timeout()).atMost(1), Optional.empty())
+        .start()
+        .run(
+            check -> {
+              driver.enter(session -> check.attempt().adoptReads(of.attempt()));
+              return true;
+            });
+  }
+
   /// Resolves an unknown transaction outcome. The result is again unknown if the outcome cannot be
   /// determined within the timeout. If the cluster has no record of the transaction, this method
   /// aborts it, so that it can never commit.

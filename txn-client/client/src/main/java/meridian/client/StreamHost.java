@@ -1,7 +1,9 @@
 package meridian.client;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -29,8 +31,8 @@ final class StreamHost implements SessionHost, Transport.Events {
   /// When the timer thread means to wake.
   private long wakeAtMicros = Long.MAX_VALUE;
 
-  /// Why the last stream was lost, for people.
-  private volatile String lastTrouble = "";
+  /// Why each endpoint was lost that has not replied since, the latest last. Guarded by itself.
+  private final SequencedMap<Integer, String> troubles = new LinkedHashMap<>();
 
   /// Why this client is not let in, if that is so, and who wants to know at once.
   private volatile Optional<String> notLetIn = Optional.empty();
@@ -57,24 +59,33 @@ final class StreamHost implements SessionHost, Transport.Events {
 
   @Override
   public String lastTrouble() {
-    return lastTrouble;
+    synchronized (troubles) {
+      return troubles.isEmpty() ? "" : troubles.lastEntry().getValue();
+    }
+  }
+
+  private void noteTrouble(int endpoint, String why) {
+    synchronized (troubles) {
+      troubles.putLast(endpoint, why);
+    }
   }
 
   @Override
   public void onUp(int endpoint) {
+
     step(any -> any.onUp(endpoint));
   }
 
   @Override
   public void onDown(int endpoint, String why) {
-    lastTrouble = why;
+    noteTrouble(endpoint, why);
     step(any -> any.onDown(endpoint));
   }
 
   @Override
   public void onNotLetIn(int endpoint, String why) {
     notLetIn = Optional.of(why);
-    lastTrouble = why;
+    noteTrouble(endpoint, why);
     step(any -> any.onLoginRejected(endpoint, why));
     whenNotLetIn.run();
   }
@@ -95,6 +106,9 @@ final class StreamHost implements SessionHost, Transport.Events {
 
   @Override
   public void onReplies(int endpoint, List<Reply> replies) {
+    synchronized (troubles) {
+      troubles.remove(endpoint);
+    }
     step(any -> replies.forEach(reply -> onReply(endpoint, reply)));
   }
 

@@ -198,6 +198,23 @@ public final class Attempt {
     return buffer.lifetime(key);
   }
 
+  /// Makes the commit validate what another attempt has read. The rows are not copied, so this
+  /// attempt must do nothing else.
+  public void adoptReads(Attempt other) {
+    requireRunning();
+    for (ClientMessage.ShardRead read : other.buffer.reads()) {
+      reads++;
+      learn(
+          new Reading.Page(
+              read.shard(),
+              read.generation(),
+              read.observed().slot(),
+              read.observed().range(),
+              List.of(),
+              Optional.empty()));
+    }
+  }
+
   /// Makes the commit fail with an error.
   public void veto(RuntimeException why) {
     veto = Optional.of(why);

@@ -7,6 +7,7 @@ import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.client.MeridianException;
 import meridian.client.RetriableException;
 import meridian.model.AbortReason;
@@ -129,6 +130,13 @@ public final class Errors {
         && error.getCause() != null
         && Arrays.stream(error.getCause().getStackTrace())
             .anyMatch(frame -> frame.getClassName().endsWith("." + simpleName));
+  }
+
+  /// Whether other rows could have prevented an error. The excluded classes concern the connection,
+  /// the statement's text, the transaction's state, limits and cancellation.
+  static boolean mayDependOnRows(SQLException error) {
+    return Stream.of("08", "0A", "25", "28", "40", "42", "53", "54", "55", "57")
+        .noneMatch(String.valueOf(error.getSQLState())::startsWith);
   }
 
   /// A statement wants to write where only reads are possible.

@@ -44,11 +44,24 @@ public final class Replay {
   /// Runs statements as one transaction, as often as it conflicts. They must not end the
   /// transaction or change the schema. If they throw, nothing commits.
   public <T> T commit(SqlSession.Work<T> statements) throws SQLException {
-    return transaction.retrying(
-        () -> {
-          engine.time().begin(start);
-          lastNumbers.restore();
-          return statements.run();
-        });
+    return transaction.retrying(fromStart(statements));
+  }
+
+  /// Like [#commit], but writes nothing, and the transaction must still be open.
+  public <T> T rehearse(SqlSession.Work<T> statements) throws SQLException {
+    var present = new LastNumbers(engine);
+    try {
+      return transaction.rehearse(fromStart(statements));
+    } finally {
+      present.restore();
+    }
+  }
+
+  private <T> SqlSession.Work<T> fromStart(SqlSession.Work<T> statements) {
+    return () -> {
+      engine.time().begin(start);
+      lastNumbers.restore();
+      return statements.run();
+    };
   }
 }

@@ -1,10 +1,14 @@
 package meridian.sql;
 
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
 import meridian.client.Result;
+import meridian.client.RetriableException;
+import meridian.client.Transaction;
+import meridian.client.Work;
 import meridian.sql.h2.Cost;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.Plan;
@@ -12,6 +16,25 @@ import meridian.sql.h2.Plan;
 /// Runs statements outside of any transaction of their user. Each is one of its own, which the
 /// client runs again after a conflict. So its errors are reported only over reads that hold.
 final class SingleStatement {
+  /// A wait for the store ends at the deadline. A statement that ends this much later was
+  /// computing.
+  private static final Duration LATENESS_MAX = Duration.ofMillis(500);
+
+  /// A statement was still computing at its transaction's deadline.
+  static final class Overrun extends SQLException {
+    private static final long serialVersionUID = 1;
+
+    final RetriableException deadline;
+
+    Overrun(Duration limit, RetriableException deadline) {
+      super(
+          "the statement ran longer than its transaction's limit of %d ms: split it into smaller statements"
+              .formatted(limit.toMillis()),
+          "54000");
+      this.deadline = deadline;
+    }
+  }
+
   private final Database kv;
   private final Engine engine;
   private final KnownDefinitions known;
@@ -62,8 +85,65 @@ final class SingleStatement {
   }
 
   private <T> T transact(Plan plan, SqlSession.Work<T> work, Cost cost) throws SQLException {
-    return confirmed(
-        kv.<T, SQLException>execute(tx -> runner.run(tx, Optional.of(tx), plan, work, cost)), cost);
+    var body = new TimedBody<T>(tx -> runner.run(tx, Optional.of(tx), plan, work, cost));
+    try {
+      return confirmed(kv.execute(body), cost);
+    } catch (RetriableException failed) {
+      Duration limit = kv.options().timeout();
+      if (body.took.compareTo(body.result.isPresent() ? limit : limit.plus(LATENESS_MAX)) < 0
+          || (body.attempts > 1 && plan.kind() != Plan.Kind.QUERY) // it lost its time to conflicts
+          || Thread.currentThread().isInterrupted()) {
+        throw failed;
+      }
+      // EXPLAIN ANALYZE may write.
+      if (plan.kind() == Plan.Kind.QUERY
+          && !plan.explains()
+          && body.result.isPresent()
+          && isCurrent(body.attempt.orElseThrow())) {
+        return body.result.get();
+      }
+      throw new Overrun(limit, failed);
+    }
+  }
+
+  /// Saves computing a late result again.
+  private boolean isCurrent(Transaction ended) {
+    try {
+      kv.validateReads(ended);
+      known.confirm(ended.id());
+      return true;
+    } catch (RetriableException outdated) {
+      return false;
+    }
+  }
+
+  /// Remembers how the last attempt of a transaction went.
+  private static final class TimedBody<T> implements Work<T, SQLException> {
+    private final Work<T, SQLException> body;
+    private Optional<Transaction> attempt = Optional.empty();
+    private Optional<T> result = Optional.empty();
+    private int attempts;
+    private final long startNanos = System.nanoTime();
+
+    /// From the start of the first attempt.
+    private Duration took = Duration.ZERO;
+
+    TimedBody(Work<T, SQLException> body) {
+      this.body = body;
+    }
+
+    @Override
+    public T run(Transaction tx) throws SQLException {
+      attempts++;
+      attempt = Optional.of(tx);
+      result = Optional.empty();
+      try {
+        result = Optional.of(body.run(tx));
+        return result.get();
+      } finally {
+        took = Duration.ofNanos(System.nanoTime() - startNanos);
+      }
+    }
   }
 
   private <T> T confirmed(Result<T> result, Cost cost) {

@@ -47,6 +47,7 @@ public final class SqlSession implements AutoCloseable {
   private final OpenQuery openQuery;
   private final Upkeep upkeep;
   private Cost cost = new Cost();
+  private Duration defaultTimeout = Duration.ZERO;
   private OptionalLong requiredSchema = OptionalLong.empty();
   private Consumer<Catalog> catalogListener = any -> {};
 
@@ -178,6 +179,12 @@ public final class SqlSession implements AutoCloseable {
     engine.setTimeZone(zone);
   }
 
+  /// Sets the timeout of [#execute] for statements that have none, for a caller that cancels them
+  /// itself.
+  public void setDefaultTimeout(Duration timeout) {
+    defaultTimeout = timeout;
+  }
+
   /// Whether a plan still fits the definitions that there are.
   public boolean isCurrent(Plan plan) {
     return engine.isCurrent(plan);
@@ -276,11 +283,24 @@ public final class SqlSession implements AutoCloseable {
       Optional<Transaction> open = transaction.forStatement();
       return open.isPresent()
           ? runWithin(open.get(), plan, work)
-          : single(timeout).run(plan, work, cost);
+          : runAlone(plan, timeout.isZero() ? defaultTimeout : timeout, work);
     } catch (MeridianException failed) {
       throw transaction.translated(failed);
     } finally {
       catalogListener.accept(engine.catalog());
+    }
+  }
+
+  /// A statement that outlasts its transaction would do so again, so it must not ask for a retry.
+  /// The driver repeats a query that exceeds a limit on a snapshot.
+  private <T> T runAlone(Plan plan, Duration timeout, Work<T> work) throws SQLException {
+    try {
+      return single(timeout).run(plan, work, cost);
+    } catch (SingleStatement.Overrun late) {
+      boolean hasTimeLeft =
+          timeout.toMillis() > Limits.TXN_MILLIS_MAX
+              || (timeout.isZero() && plan.kind() == Kind.QUERY);
+      throw hasTimeLeft ? late : transaction.translated(late.deadline);
     }
   }
 
@@ -306,7 +326,11 @@ public final class SqlSession implements AutoCloseable {
           "25001");
     }
     if (!transaction.isReadOnly()) {
-      return runner.run(open, Optional.of(open), plan, work, cost);
+      try {
+        return runner.run(open, Optional.of(open), plan, work, cost);
+      } catch (SQLException failed) {
+        throw transaction.validated(failed, plan.kind() == Kind.QUERY);
+      }
     }
     if (plan.kind() != Kind.QUERY) {
       throw Errors.readOnly();

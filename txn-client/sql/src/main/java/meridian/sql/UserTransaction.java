@@ -3,6 +3,7 @@ package meridian.sql;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import meridian.client.OpenTransaction;
 import meridian.client.ReadOptions;
 import meridian.client.RetriableException;
 import meridian.client.Transaction;
+import meridian.model.ErrorReason;
 import meridian.model.Invariant;
 import meridian.model.Limits;
 import meridian.sql.catalog.Catalog;
@@ -97,6 +99,26 @@ final class UserTransaction implements AutoCloseable {
             "40001",
             error)
         : known.translated(error);
+  }
+
+  /// The error to report for a failed statement: a conflict, if it may stem from outdated reads.
+  /// Applications retry a conflict, but trust a constraint violation.
+  SQLException validated(SQLException error, boolean isQuery) {
+    // Within `retrying`, the client validates. A query of a snapshot is serializable as it is.
+    if (!(open.orElseThrow() instanceof OpenTransaction tx)
+        || !Errors.mayDependOnRows(error)
+        || (isQuery && tx.snapshot().isPresent())) {
+      return error;
+    }
+    try {
+      kv.validateReads(tx);
+      return error;
+    } catch (RetriableException failed) {
+      hasLost = true;
+      return failed.errorReason() == ErrorReason.CONFLICT
+          ? new OutdatedReadsException(translated(failed), error)
+          : translated(failed);
+    }
   }
 
   void begin() throws SQLException {
@@ -184,6 +206,29 @@ final class UserTransaction implements AutoCloseable {
       return result.value();
     } catch (MeridianException failed) {
       throw known.translated(failed);
+    }
+  }
+
+  /// Like [#retrying], but discards the writes, and leaves the open transaction as it is.
+  <T> T rehearse(SqlSession.Work<T> statements) throws SQLException {
+    var keptSavepoints = new LinkedHashMap<>(savepoints);
+    long keptNanos = openedNanos;
+    Instant keptTime = engine.time().start().orElseThrow();
+    Transaction kept = leave();
+    try {
+      return retrying(
+          () -> {
+            Transaction trial = open.orElseThrow();
+            Transaction.Mark start = trial.mark();
+            T result = statements.run();
+            trial.undoTo(start);
+            return result;
+          });
+    } finally {
+      open = Optional.of(kept);
+      savepoints.putAll(keptSavepoints);
+      openedNanos = keptNanos;
+      engine.time().begin(keptTime);
     }
   }
 

@@ -1,0 +1,55 @@
+package meridian.sql;
+
+import static meridian.sql.Local.each;
+import static meridian.sql.Local.rows;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import meridian.sql.h2.Plan;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Statements that compute for longer than the connection's timeout.
+class StatementDeadlineTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final String QUERY = "select count(*) from t a, t b";
+
+  @Test
+  @Tag("slow")
+  void aLateResultIsUsedIfItsReadsAreCurrent() throws SQLException {
+    try (var store = new Local(1_000);
+        Connection other = store.connect()) {
+      each(other, "create table t(n int)", "insert into t values (1)");
+      assertEquals("1", rows(other, QUERY));
+      try (var session = new SqlSession(store.database().withTimeout(TIMEOUT))) {
+        assertEquals("1", slowQuery(session, other, "select 1"));
+        SQLException outdated =
+            assertThrows(
+                SQLException.class, () -> slowQuery(session, other, "insert into t values (2)"));
+        assertEquals("54000", outdated.getSQLState(), "the driver then reads a snapshot");
+      }
+    }
+  }
+
+  private static String slowQuery(SqlSession session, Connection other, String meanwhile)
+      throws SQLException {
+    Plan plan = session.plan(QUERY);
+    return session.execute(
+        plan,
+        () -> {
+          String count = rows(session.h2(), plan.h2Sql());
+          if (!count.equals("0")) { // Earlier runs only find out what to read.
+            each(other, meanwhile);
+            long dueNanos = System.nanoTime() + TIMEOUT.toNanos();
+            while (dueNanos - System.nanoTime() > 0) {
+              LockSupport.parkNanos(dueNanos - System.nanoTime());
+            }
+          }
+          return count;
+        });
+  }
+}
