@@ -116,7 +116,7 @@ final class VoteRequests {
       return;
     }
     List<NodeId> full = group.withoutRoom();
-    if (!full.isEmpty() && Write.needRoom(part.writes())) {
+    if (!full.isEmpty() && !Headroom.admits(shard, part.writes())) {
       leading.refuse(part, noRoom(full), out);
     } else if (group.log().slotLast() - shardState.slot() > settings.unappliedMax()) {
       busy(part, from, "the shard has too much work in progress", out);

@@ -21,9 +21,12 @@ import meridian.model.AbortReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Observed;
+import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
+import meridian.model.UserSpace;
+import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.Room;
 import meridian.program.Inputs;
@@ -352,6 +355,19 @@ class VotingTest {
 
     bench.replica().replica().room(Room.ENOUGH);
     bench.prepared(bench.txn(), List.of(), put("d", "1"));
+  }
+
+  @Test
+  void aFullDiskTakesLimitedBookkeeping() {
+    Key receipt = UserSpace.RECEIPTS.key("ada", "r");
+    int bytes = Headroom.BOOKKEEPING_BYTES_MAX - receipt.size();
+    var shard = new ShardId(1);
+    assertTrue(
+        Headroom.admits(shard, List.of(new Write.Put(receipt, Value.wrap(new byte[bytes])))));
+    assertFalse(
+        Headroom.admits(shard, List.of(new Write.Put(receipt, Value.wrap(new byte[bytes + 1])))));
+    assertFalse(
+        Headroom.admits(shard, List.of(put("a", "1"), new Write.Put(receipt, Value.EMPTY))));
   }
 
   @Test

@@ -19,6 +19,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Write;
 import meridian.node.Now;
+import meridian.participant.Headroom;
 import meridian.program.Program;
 import meridian.txn.ClientMessage;
 
@@ -152,7 +153,8 @@ final class Admission {
             () ->
                 noRoom(
                     m.id(),
-                    shard -> Write.needRoom(division.writes().getOrDefault(shard, List.of())),
+                    shard ->
+                        !Headroom.admits(shard, division.writes().getOrDefault(shard, List.of())),
                     now));
   }
 
