@@ -123,6 +123,7 @@ locals {
       ordinals    = { start = 1 } # as nodes are numbered
       # A new cluster begins when all its servers are up. Later they are replaced one after the other.
       podManagementPolicy = "Parallel"
+      minReadySeconds     = 30 # a healthy server may still be catching up
       selector            = { matchLabels = local.labels }
       template = {
         metadata = { labels = local.labels }

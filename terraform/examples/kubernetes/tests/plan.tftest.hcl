@@ -25,3 +25,12 @@ run "gateways_are_exposed_to_clients" {
     error_message = output.manifest
   }
 }
+
+run "a_rolling_update_lets_each_server_catch_up" {
+  command = plan
+
+  assert {
+    condition     = local.server.spec.minReadySeconds >= 30
+    error_message = output.manifest
+  }
+}

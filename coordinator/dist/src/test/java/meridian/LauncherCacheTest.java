@@ -113,6 +113,31 @@ class LauncherCacheTest {
     assertEquals(half, heap("MERIDIAN_JAVA_OPTS=" + half, "shell"));
   }
 
+  @Test
+  void theHeapFollowsTheLowestLimitOfAContainer() throws Exception {
+    Path launcher = folder.resolve("meridian");
+    Files.writeString(
+        launcher,
+        Files.readString(launcher)
+            .replace("/proc/meminfo", "meminfo")
+            .replace("/proc/self/cgroup", "own")
+            .replace("/sys/fs/cgroup", "groups"));
+    Files.writeString(folder.resolve("meminfo"), "MemTotal: 64000000 kB\n");
+    Files.writeString(folder.resolve("own"), "0::/pod/server\n");
+    Files.writeString(
+        Files.createDirectories(folder.resolve("groups/pod/server")).resolve("memory.max"),
+        "max\n");
+    assertEquals("-XX:MaxRAMPercentage=25", heap("", "server"));
+    Files.writeString(folder.resolve("groups/pod/memory.max"), (1 << 30) + "\n");
+    assertEquals("-Xmx512m", heap("", "server"));
+
+    Files.writeString(folder.resolve("own"), "4:memory:/docker/abc\n");
+    Files.writeString(
+        Files.createDirectories(folder.resolve("groups/memory")).resolve("memory.limit_in_bytes"),
+        (512 << 20) + "\n");
+    assertEquals("-XX:MaxRAMPercentage=50", heap("", "server"));
+  }
+
   private String heap(String variable, String command) throws Exception {
     calls(variable, command);
     return Stream.of(Files.readAllLines(folder.resolve("options")).getLast().split(" "))

@@ -47,9 +47,7 @@ final class Banner {
         .append("\n");
     Security.of(cluster.plan().data())
         .ifPresent(security -> text.append(security.banner(endpoints(cluster))));
-    return text.append(
-            "  Ready after %.1f s. \\help shows commands, \\q quits.".formatted(millis / 1_000.0))
-        .toString();
+    return text.append("  Ready after %.1f s.".formatted(millis / 1_000.0)).toString();
   }
 
   static String of(DevFederation federation, Path data, DevGateways gateways) {
@@ -75,7 +73,7 @@ final class Banner {
         + ranges(federation.cluster().layout().map().shards())
         + "\n"
         + gateways.banner()
-        + "  Ready. The shell is a client of n1. Try \\lie n2 twins, put a 1, and \\evidence.";
+        + "  Ready.";
   }
 
   /// All nodes' addresses, as a client wants them.

@@ -45,7 +45,7 @@ import picocli.CommandLine.Spec;
       "",
       "Nodes use real files and loopback connections, with emulated latency between"
           + " regions. With -e or standard input it runs commands on a fresh cluster, prints"
-          + " the results, and exits."
+          + " the results, and exits. In the background, or without input, it only serves."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,
@@ -105,6 +105,8 @@ public final class DevCommand implements Callable<Integer> {
       })
   private boolean latency;
 
+  private volatile DevMode mode = DevMode.TERMINAL;
+
   private int measure() throws InterruptedException {
     var commandLine = spec.commandLine();
     try {
@@ -137,16 +139,19 @@ public final class DevCommand implements Callable<Integer> {
       refuse("--headless", OF_SHELL::contains);
     }
     long begun = System.nanoTime();
-    boolean script =
-        !headless
-            && (spec.commandLine().getParseResult().hasMatchedOption("--execute")
-                || !ShellRunner.isTerminal());
+    mode =
+        headless
+            ? DevMode.HEADLESS
+            : spec.commandLine().getParseResult().hasMatchedOption("--execute")
+                ? DevMode.SCRIPT
+                : DevMode.ofInput();
+    boolean script = mode == DevMode.SCRIPT;
     try {
       if (options.isFederation()) {
         return runFederation(script);
       }
       DevPlan plan = options.plan(script);
-      try (Stay stay = stay(plan.data(), script);
+      try (Stay stay = stay(plan.data());
           var gateways = new DevGateways()) {
         gatewayOptions.check(plan.cluster().nodes().size());
         Logging.toFile(plan.data().resolve("dev.log"));
@@ -154,7 +159,7 @@ public final class DevCommand implements Callable<Integer> {
           Security.make(plan.data(), plan.cluster());
         }
         DevCluster cluster = stay.start(plan);
-        if (options.keepsData(script)) {
+        if (options.keepsData(mode.isTemporary())) {
           Files.writeString(
               plan.data().resolve(DevOptions.CLUSTER_FILE), cluster.clusterFile().toYaml());
         }
@@ -169,7 +174,8 @@ public final class DevCommand implements Callable<Integer> {
         try (var console = new DevConsole(cluster, script ? 0 : DevConsole.DEFAULT_PORT)) {
           String banner =
               Banner.of(cluster, console.url(), gateways, (System.nanoTime() - begun) / 1_000_000);
-          return headless ? serve(banner) : openShell(cluster, banner);
+          serveUntilCommands(banner);
+          return openShell(cluster, banner + " \\help shows commands, \\q quits.");
         }
       }
     } catch (BadConfig
@@ -196,7 +202,7 @@ public final class DevCommand implements Callable<Integer> {
     refuse("a federation", NOT_OF_FEDERATIONS::contains);
     gatewayOptions.check(Configuration.MEMBERS_MAX);
     DevOptions.Federated plan = options.federation(script);
-    try (Stay stay = stay(plan.data(), script);
+    try (Stay stay = stay(plan.data());
         var gateways = new DevGateways()) {
       Logging.toFile(plan.data().resolve("dev.log"));
       DevFederation federation = stay.startFederation();
@@ -211,22 +217,28 @@ public final class DevCommand implements Callable<Integer> {
           .awaitReady()
           .ifPresent(trouble -> spec.commandLine().getErr().println("warning: " + trouble));
       String banner = Banner.of(federation, plan.data(), gateways);
-      return headless
-          ? serve(banner)
-          : openShell(
-              how -> federation.connect(first, how), new FederationCommands(federation), banner);
+      serveUntilCommands(banner);
+      return openShell(
+          how -> federation.connect(first, how),
+          new FederationCommands(federation),
+          banner + " The shell is a client of n1. Try \\lie n2 twins, put a 1, and \\evidence.");
     }
   }
 
-  private Stay stay(Path data, boolean script) {
+  private Stay stay(Path data) {
     var stay =
         new Stay(
             data,
             options.isDataNew(),
-            options.keepsData(script),
-            script ? Optional.empty() : Optional.of(spec.commandLine().getOut()));
+            options.keepsData(mode.isTemporary()),
+            mode.isTemporary() ? Optional.empty() : Optional.of(spec.commandLine().getOut()));
     // A signal is the normal end of a headless cluster.
-    stay.endOnSignal(headless ? () -> Runtime.getRuntime().halt(ExitCode.OK) : () -> {});
+    stay.endOnSignal(
+        () -> {
+          if (mode == DevMode.HEADLESS || mode == DevMode.UNDECIDED) {
+            Runtime.getRuntime().halt(ExitCode.OK);
+          }
+        });
     return stay;
   }
 
@@ -251,11 +263,19 @@ public final class DevCommand implements Callable<Integer> {
     }
   }
 
-  private int serve(String banner) throws InterruptedException {
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(banner);
+  /// Returns only if there are commands for a shell.
+  private void serveUntilCommands(String banner) throws InterruptedException {
+    if (mode == DevMode.TERMINAL || mode == DevMode.SCRIPT) {
+      return;
+    }
+    // Standard output is for the results of a script.
+    PrintWriter out =
+        mode == DevMode.HEADLESS ? spec.commandLine().getOut() : spec.commandLine().getErr();
+    out.println(banner + " To stop it: kill " + ProcessHandle.current().pid());
     out.flush();
-    new CountDownLatch(1).await();
-    return ExitCode.OK;
+    if (mode == DevMode.HEADLESS || !DevMode.awaitScript()) {
+      new CountDownLatch(1).await();
+    }
+    mode = DevMode.SCRIPT;
   }
 }

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import meridian.client.Database;
+import meridian.client.Meridian;
 import meridian.harness.cluster.Processes;
+import meridian.model.Key;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -46,6 +49,36 @@ class DevIT {
           "again", "dev", "--data", "data", "--format", "csv", "-e", "\\timing off; scan");
       assertEquals(0, processes.exitCode("again"), processes.said("again"));
       assertTrue(rows(processes.said("again")).contains(expected), processes.said("again"));
+    }
+  }
+
+  @Test
+  void withoutInputItServesAndSaysWhere() throws Exception {
+    try (Processes processes = new Processes(folder)) {
+      processes.start("dev", "dev", "--ephemeral", "--no-delay");
+      processes.awaitSaid("dev", "Ready");
+      Matcher where = Pattern.compile("--connect (\\S+)").matcher(processes.said("dev"));
+      assertTrue(where.find());
+      try (Database db = Meridian.connect(where.group(1))) {
+        assertEquals(1, db.add(Key.utf8("a"), 1));
+      }
+      processes.terminate("dev");
+      assertEquals(0, processes.exitCode("dev"));
+    }
+  }
+
+  @Test
+  void aScriptThatArrivesLateStillRunsAndEndsIt() throws Exception {
+    List<String> command = new ArrayList<>(Processes.launcher(""));
+    command.addAll(List.of("dev", "--no-delay", "--format", "csv"));
+    Process dev = new ProcessBuilder(command).start();
+    try {
+      assertTrue(dev.errorReader().lines().anyMatch(line -> line.contains("Ready")));
+      dev.outputWriter().append("add a 7\n").close();
+      assertEquals("a,7", dev.inputReader().lines().toList().getLast());
+      assertEquals(0, dev.waitFor());
+    } finally {
+      dev.destroy();
     }
   }
 

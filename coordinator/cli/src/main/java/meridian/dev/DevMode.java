@@ -1,0 +1,52 @@
+package meridian.dev;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import meridian.shell.ShellRunner;
+
+/// Where `dev` takes its commands from.
+enum DevMode {
+  /// A person types them.
+  TERMINAL,
+  /// Arguments, a file, or a pipe that has data. The cluster exists only for them.
+  SCRIPT,
+  /// Nowhere: it serves until a signal.
+  HEADLESS,
+  /// A pipe that is silent so far. That may be a slow script, or a supervisor that never writes. So
+  /// it serves, and runs a script if one arrives.
+  UNDECIDED;
+
+  /// Decides by standard input, without consuming it.
+  static DevMode ofInput() {
+    if (ShellRunner.isTerminal()) {
+      return TERMINAL;
+    }
+    Path input = Path.of("/dev/stdin");
+    try {
+      if (System.in.available() > 0 || Files.isRegularFile(input)) {
+        return SCRIPT;
+      }
+      return Files.isSameFile(input, Path.of("/dev/null")) ? HEADLESS : UNDECIDED;
+    } catch (IOException unknown) {
+      return UNDECIDED;
+    }
+  }
+
+  /// Waits for the first byte of standard input, and returns false if it ends without one.
+  static boolean awaitScript() {
+    try {
+      System.in.mark(1);
+      boolean hasData = System.in.read() >= 0;
+      System.in.reset();
+      return hasData;
+    } catch (IOException unreadable) {
+      return false; // as under nohup
+    }
+  }
+
+  /// Whether the files are removed at the end, unless `--data` names them.
+  boolean isTemporary() {
+    return this == SCRIPT || this == UNDECIDED;
+  }
+}
