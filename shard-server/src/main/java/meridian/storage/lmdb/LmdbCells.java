@@ -43,10 +43,11 @@ final class LmdbCells implements Cells {
   /// write counts as failed only after this many I/O errors in a row (rule F2).
   private static final int ATTEMPTS_MAX = 3;
 
-  // Error numbers of Linux that mean want of room: EFBIG, ENOSPC, EDQUOT; and EIO.
+  // Error numbers that mean want of room: EFBIG, ENOSPC, EDQUOT; and EIO.
   private static final int FILE_TOO_LARGE = 27;
   private static final int NO_SPACE = 28;
-  private static final int QUOTA_EXCEEDED = 122;
+  private static final int QUOTA_EXCEEDED =
+      System.getProperty("os.name", "").startsWith("Mac") ? 69 : 122;
   private static final int IO_ERROR = 5;
 
   private static final long SMALL_BYTES = 64 * 1024 * 1024;
@@ -308,9 +309,9 @@ final class LmdbCells implements Cells {
 
   private boolean isWantOfRoom(LmdbException failure) {
     return switch (code(failure)) {
-      case NO_SPACE, QUOTA_EXCEEDED, FILE_TOO_LARGE -> true;
+      case NO_SPACE, FILE_TOO_LARGE -> true;
       case IO_ERROR -> bytesLeft() < BYTES_LEFT_MIN;
-      default -> false;
+      default -> code(failure) == QUOTA_EXCEEDED;
     };
   }
 

@@ -44,7 +44,7 @@ final class LmdbLibrary {
 
   private static void loadWithoutTrace(Path store) {
     try {
-      Path folder = folder(store);
+      Path folder = folder(Path.of(System.getProperty("java.io.tmpdir")), store);
       System.setProperty(UNPACKED_TO, folder.toString());
       try {
         var _ = Meta.version();
@@ -64,8 +64,13 @@ final class LmdbLibrary {
     }
   }
 
-  private static Path folder(Path store) throws IOException {
-    Path usual = Files.createTempDirectory(PREFIX);
+  static Path folder(Path temporary, Path store) throws IOException {
+    Path usual;
+    try {
+      usual = Files.createTempDirectory(temporary, PREFIX);
+    } catch (IOException readOnlyOrMissing) {
+      return Files.createTempDirectory(store, PREFIX);
+    }
     boolean mayRun = Files.isExecutable(Files.createFile(usual.resolve("program"), PROGRAM));
     if (mayRun && Files.getFileStore(usual).getUsableSpace() > BYTES) {
       return usual;
