@@ -61,6 +61,8 @@ class ConfigurationPageTest {
       log-level | `debug`, `info`, `warning` or `error`
       slow-transaction | commits and reads that take this long are logged
       otlp-endpoint | OTLP/HTTP collector for traces: `http://localhost:4318`
+      otlp-headers-file | file with headers for that collector, one `Name: value` per line
+      otlp-ca | PEM file with the authorities of that collector's certificate
       trace-every | also trace one in this many requests; 0 leaves sampling to clients
       postgres | `HOST:PORT` of the [gateway](../operate/gateways.md) for the PostgreSQL protocol
       postgres-connections | limit of PostgreSQL connections

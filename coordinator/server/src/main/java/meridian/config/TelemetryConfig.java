@@ -16,16 +16,25 @@ public record TelemetryConfig(
     Level logLevel,
     long slowMicros,
     Optional<URI> otlpEndpoint,
-    long traceEvery) {
+    long traceEvery,
+    CollectorAccess collectorAccess) {
   public static final TelemetryConfig DEFAULT =
-      new TelemetryConfig(false, Level.INFO, 1_000_000, Optional.empty(), 0);
+      new TelemetryConfig(false, Level.INFO, 1_000_000, Optional.empty(), 0, CollectorAccess.OPEN);
 
   public static final String LOG_FORMAT = "log-format";
   public static final String LOG_LEVEL = "log-level";
   public static final String SLOW = "slow-transaction";
   public static final String ENDPOINT = "otlp-endpoint";
   public static final String TRACE_EVERY = "trace-every";
-  static final List<String> KEYS = List.of(LOG_FORMAT, LOG_LEVEL, SLOW, ENDPOINT, TRACE_EVERY);
+  static final List<String> KEYS =
+      List.of(
+          LOG_FORMAT,
+          LOG_LEVEL,
+          SLOW,
+          ENDPOINT,
+          CollectorAccess.HEADERS,
+          CollectorAccess.CA,
+          TRACE_EVERY);
 
   private static final Map<String, Level> LEVELS =
       Map.of(
@@ -54,7 +63,8 @@ public record TelemetryConfig(
         LEVELS.getOrDefault(level, Level.INFO),
         top.micros(SLOW, DEFAULT.slowMicros),
         endpoint,
-        every);
+        every,
+        CollectorAccess.read(top));
   }
 
   private static Optional<URI> endpoint(String text) {

@@ -67,7 +67,10 @@ public final class Telemetry implements AutoCloseable {
             new SlowLog(),
             settings
                 .otlpEndpoint()
-                .map(url -> new TraceExporter(url, config.cluster().name(), node)));
+                .map(
+                    url ->
+                        new TraceExporter(
+                            url, settings.collectorAccess(), config.cluster().name(), node)));
     probe =
         new NodeProbe(
             server.clock(),

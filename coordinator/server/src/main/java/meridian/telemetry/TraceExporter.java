@@ -12,6 +12,7 @@ import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import meridian.config.CollectorAccess;
 import meridian.model.Span;
 
 /// Exports timelines by OTLP over HTTP. It never blocks: spans are dropped if the collector is
@@ -32,8 +34,12 @@ final class TraceExporter implements AutoCloseable {
   private final SdkTracerProvider provider;
   private final Tracer tracer;
 
-  TraceExporter(URI endpoint, String cluster, String node) {
-    var exporter = OtlpHttpSpanExporter.builder().setEndpoint(endpoint.toString()).build();
+  TraceExporter(URI endpoint, CollectorAccess access, String cluster, String node) {
+    var exporter = OtlpHttpSpanExporter.builder().setEndpoint(endpoint.toString());
+    access.headers().forEach(exporter::addHeader);
+    access
+        .authorities()
+        .ifPresent(pem -> exporter.setTrustedCertificates(pem.getBytes(StandardCharsets.UTF_8)));
     provider =
         SdkTracerProvider.builder()
             .setResource(
@@ -43,7 +49,7 @@ final class TraceExporter implements AutoCloseable {
                     .put("service.instance.id", node)
                     .build())
             .addSpanProcessor(
-                BatchSpanProcessor.builder(exporter)
+                BatchSpanProcessor.builder(exporter.build())
                     .setScheduleDelay(Duration.ofSeconds(1))
                     .build())
             .build();

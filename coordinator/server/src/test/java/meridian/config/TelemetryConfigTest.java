@@ -17,6 +17,9 @@ class TelemetryConfigTest {
             "log-level: all",
             "slow-transaction: 5",
             "trace-every: 10",
+            "otlp-ca: missing.pem",
+            "otlp-ca: pom.xml",
+            "otlp-headers-file: pom.xml",
             "otlp-endpoint: localhost:4318",
             "otlp-endpoint: http://a b")) {
       List<String> complaints = new ArrayList<>();

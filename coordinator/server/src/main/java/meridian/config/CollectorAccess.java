@@ -1,0 +1,69 @@
+package meridian.config;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// What a node needs to reach a protected OTLP collector.
+///
+/// @param authorities in PEM; empty for those of the JVM
+public record CollectorAccess(Map<String, String> headers, Optional<String> authorities) {
+  static final CollectorAccess OPEN = new CollectorAccess(Map.of(), Optional.empty());
+  static final String HEADERS = "otlp-headers-file";
+  static final String CA = "otlp-ca";
+
+  private static final Pattern HEADER = Pattern.compile("([\\w.-]+): *(\\p{Print}+)");
+
+  static CollectorAccess read(Section top) {
+    Map<String, String> headers = new TreeMap<>();
+    for (String line : content(top, HEADERS).orElse("").lines().toList()) {
+      Matcher header = HEADER.matcher(line.strip());
+      if (header.matches()) {
+        headers.put(header.group(1), header.group(2));
+      } else if (!line.isBlank()) {
+        top.complain(HEADERS, "expected one 'Name: value' per line, in ASCII");
+        break;
+      }
+    }
+    Optional<String> authorities = content(top, CA);
+    if (authorities.isPresent() && !hasCertificates(authorities.get())) {
+      top.complain(CA, "expected a file with certificates in PEM format");
+    }
+    return new CollectorAccess(headers, authorities);
+  }
+
+  private static boolean hasCertificates(String pem) {
+    try {
+      return !CertificateFactory.getInstance("X.509")
+          .generateCertificates(new ByteArrayInputStream(pem.getBytes(StandardCharsets.UTF_8)))
+          .isEmpty();
+    } catch (CertificateException malformed) {
+      return false;
+    }
+  }
+
+  private static Optional<String> content(Section top, String key) {
+    Optional<Path> file = top.has(key) ? top.path(key, "expected a file") : Optional.empty();
+    try {
+      return file.isEmpty() ? Optional.empty() : Optional.of(Files.readString(file.get()).strip());
+    } catch (IOException unreadable) {
+      top.complain(key, file.orElseThrow() + " cannot be read: " + ClusterFile.explain(unreadable));
+      return Optional.empty();
+    }
+  }
+
+  /// Omits the values, which are secret.
+  @Override
+  public String toString() {
+    return "headers " + headers.keySet();
+  }
+}
