@@ -24,7 +24,9 @@ final class Chart {
     panels.add(panel(report, 0, "commits per second", Unit.COUNT, List.of(rate(report))));
     for (Gauge gauge : Gauge.values()) {
       List<Line> lines = report.watches().stream().map(watch -> line(watch, gauge)).toList();
-      panels.add(panel(report, panels.size(), gauge.label, gauge.unit, lines));
+      if (lines.stream().anyMatch(line -> !line.points.isEmpty())) {
+        panels.add(panel(report, panels.size(), gauge.label, gauge.unit, lines));
+      }
     }
     int rows = (panels.size() + COLUMNS - 1) / COLUMNS;
     return "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\""
@@ -49,6 +51,7 @@ final class Chart {
     return new Line(
         watch.name(),
         watch.samples().all().stream()
+            .filter(s -> s.values().containsKey(gauge))
             .map(s -> new double[] {s.second(), s.values().getOrDefault(gauge, 0L)})
             .toList());
   }

@@ -19,7 +19,17 @@ enum Gauge {
   FILES("open files", Unit.COUNT, 0.1, 8),
   LOG("log on disk", Unit.BYTES, 0.25, 4L << 20),
   STATE("state on disk", Unit.BYTES, 0.25, 4L << 20),
-  TEMPORARY("temporary files", Unit.BYTES, 0, 0);
+  TEMPORARY("temporary files", Unit.BYTES, 0, 0),
+  // The rest is measured only under the mixed load.
+  UNAPPLIED("unapplied log entries", Unit.COUNT, 0.5, 100),
+  QUEUED("longest queue", Unit.COUNT, 0.5, 100),
+  TOMBSTONES("range tombstones", Unit.COUNT, 0.5, 100),
+  LEASES("leases", Unit.COUNT, 0.5, 10),
+  FEED_LAG("lag of feed and backup", Unit.SECONDS, 0.5, 10),
+  HISTORY("history kept for feeds", Unit.SECONDS, 0.5, 10),
+  SHARDS("shards", Unit.COUNT, 0.5, 4),
+  SINCE_SPLIT("time since a new shard", Unit.SECONDS, 0, 120),
+  P99("p99 of all queues' commits", Unit.MILLISECONDS, 1, 50);
 
   private static final double CACHE_SHARE = 1 / 8.0;
   private static final double ANSWERS_SHARE = 1 / 4.0;

@@ -37,6 +37,25 @@ final class Outcome {
     }
   }
 
+  /// A run without a split says nothing about splits.
+  void addMixed(Optional<String> backupFailure, long newShards) {
+    rows.add(
+        Row.atMost(
+            CLUSTER,
+            "backups that ended",
+            Unit.COUNT,
+            backupFailure.isPresent() ? 1 : 0,
+            0,
+            backupFailure.orElse("")));
+    rows.add(
+        Row.count(
+            CLUSTER,
+            "shards created",
+            newShards,
+            newShards > 0 ? Row.Standing.OK : Row.Standing.UNKNOWN,
+            ""));
+  }
+
   void addGrowth(Watch watch) {
     rows.addAll(Growth.of(watch, settings));
   }

@@ -27,14 +27,15 @@ final class Queues implements AutoCloseable {
   private final List<Database> connections = new ArrayList<>();
 
   /// @param endpoints of all servers
-  Queues(List<String> endpoints) {
+  Queues(List<String> endpoints, Latencies latencies) {
     Options options = Options.defaults().withTimeout(TIMEOUT).withConnectTimeout(CONNECT);
     for (String letter : SoakCluster.LETTERS) {
       Database db = Meridian.connect(String.join(",", endpoints), options);
       connections.add(db);
       Writes of = new Writes("s" + (writes.size() + 1), System.nanoTime());
       writes.add(of);
-      workers.add(Thread.ofVirtual().name("queue " + letter).start(() -> work(letter, db, of)));
+      workers.add(
+          Thread.ofVirtual().name("queue " + letter).start(() -> work(letter, db, of, latencies)));
     }
   }
 
@@ -42,10 +43,11 @@ final class Queues implements AutoCloseable {
     return List.copyOf(writes);
   }
 
-  private static void work(String letter, Database db, Writes writes) {
+  private static void work(String letter, Database db, Writes writes, Latencies latencies) {
     try {
       long dueNanos = System.nanoTime();
       for (long number = 0; ; dueNanos = next(dueNanos)) {
+        long startNanos = System.nanoTime();
         try {
           // To write the same again does no harm, so that an unknown outcome needs no care.
           db.batch(jobs(letter, number));
@@ -54,6 +56,7 @@ final class Queues implements AutoCloseable {
         } catch (MeridianException refused) {
           writes.refused(String.valueOf(refused.getMessage()));
         }
+        latencies.add(System.nanoTime() - startNanos);
       }
     } catch (InterruptedException over) {
       Thread.currentThread().interrupt();

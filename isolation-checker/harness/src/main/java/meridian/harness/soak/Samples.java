@@ -40,7 +40,7 @@ final class Samples {
   synchronized Optional<Parts> since(double second, Gauge gauge) {
     return Parts.of(
         samples.stream()
-            .filter(sample -> sample.second >= second)
+            .filter(sample -> sample.second >= second && sample.values.containsKey(gauge))
             .mapToLong(sample -> sample.values.getOrDefault(gauge, 0L))
             .toArray());
   }

@@ -12,6 +12,7 @@ import java.util.Set;
 /// @param pauseMax for how long a shard may take no write
 /// @param heapMib of each server
 /// @param rate recorded transactions a second
+/// @param isMixed whether to add the [MixedLoad]
 record Settings(
     Set<Fault> faults,
     Duration time,
@@ -20,6 +21,7 @@ record Settings(
     Duration pauseMax,
     int heapMib,
     int rate,
+    boolean isMixed,
     Path out) {
   Settings {
     faults = Set.copyOf(faults);

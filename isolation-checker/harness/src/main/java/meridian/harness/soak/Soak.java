@@ -5,9 +5,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.harness.torture.Progress;
 
 /// One run: a cluster that is broken and stays so, steady work, and somebody who watches.
@@ -47,20 +49,35 @@ final class Soak {
   Report run() throws IOException, InterruptedException {
     progress.say("starting the cluster");
     Path folder = Files.createDirectories(settings.out().resolve("cluster"));
+    Optional<MixedLoad> mixed = Optional.empty();
     try (SoakCluster cluster = SoakCluster.start(folder, settings)) {
+      mixed = settings.isMixed() ? Optional.of(new MixedLoad(cluster)) : Optional.empty();
       begunNanos = System.nanoTime();
-      List<Watch> watches = List.of(new Watch(cluster, 1), new Watch(cluster, SoakCluster.FULL));
+      var latencies = new Latencies();
+      List<Watch> watches =
+          Stream.of(1, SoakCluster.FULL)
+              .map(
+                  node ->
+                      new Watch(
+                          cluster, node, Optional.of(latencies).filter(_ -> settings.isMixed())))
+              .toList();
       long end = begunNanos + settings.time().toNanos();
       Rounds rounds = new Rounds(cluster.endpoints(), settings, end);
       Sleepers sleepers = new Sleepers(cluster);
       Outcome outcome = new Outcome(settings);
-      try (Queues queues = new Queues(cluster.endpoints())) {
+      try (Queues queues = new Queues(cluster.endpoints(), latencies)) {
         rounds.start();
         // Whoever asks a process that has ended may wait for long: nobody waits for them.
         watches.forEach(watch -> Thread.ofPlatform().daemon().start(() -> look(watch)));
         Thread freezing = Thread.ofVirtual().start(() -> freeze(cluster, sleepers));
         List<String> casualties = watch(cluster, watches, queues);
         outcome.addPauses(queues.writes(), System.nanoTime());
+        if (mixed.isPresent()) {
+          outcome.addPauses(mixed.get().progress(), System.nanoTime());
+          // Ctrl-C also ends the backup.
+          outcome.addMixed(
+              mixed.get().backupFailure().filter(_ -> !isStopped), watches.getFirst().newShards());
+        }
         over.countDown();
         freezing.interrupt();
         rounds.finish(isStopped || !casualties.isEmpty());
@@ -73,6 +90,7 @@ final class Soak {
       outcome.addHistory(rounds.ended());
       return report(outcome, watches);
     } finally {
+      mixed.ifPresent(MixedLoad::close);
       over.countDown();
     }
   }

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import meridian.harness.cluster.Processes;
 
@@ -37,6 +39,7 @@ final class SoakCluster implements AutoCloseable {
 
   private final Path folder;
   private final Processes processes;
+  private final Set<Integer> killed = new HashSet<>();
 
   /// Of each node, then of each node's health.
   private final List<Integer> ports;
@@ -141,6 +144,7 @@ final class SoakCluster implements AutoCloseable {
 
   /// Kills one for good.
   void kill(int node) throws InterruptedException {
+    killed.add(node);
     processes.kill(name(node));
   }
 
@@ -148,7 +152,7 @@ final class SoakCluster implements AutoCloseable {
   List<String> casualties() throws IOException {
     List<String> casualties = new ArrayList<>();
     for (int node = 1; node <= NODES; node++) {
-      if (node != MORTAL && !processes.isAlive(name(node))) {
+      if (!killed.contains(node) && !processes.isAlive(name(node))) {
         String said = processes.said(name(node));
         String words =
             said.lines()

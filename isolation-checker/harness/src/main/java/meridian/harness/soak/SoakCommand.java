@@ -69,8 +69,14 @@ public final class SoakCommand implements Callable<Integer> {
       names = "--faults",
       split = ",",
       paramLabel = "NAME",
-      description = "Any of dead, full, frozen, or none (default: all).")
-  private List<String> faults = Fault.labels();
+      description = "Any of dead, full, frozen, or none (default: all; none with --mixed).")
+  private List<String> faults = List.of();
+
+  @Option(
+      names = "--mixed",
+      description =
+          "Add a trimmed queue, leases, a feed, a continuous backup and automatic splits. Also fail if a backlog or the p99 latency grows.")
+  private boolean isMixed;
 
   @Option(
       names = "--warm-up",
@@ -179,10 +185,14 @@ public final class SoakCommand implements Callable<Integer> {
         Duration.ofSeconds(pauseMax),
         heap,
         rate,
+        isMixed,
         folder);
   }
 
   private Set<Fault> faults() {
+    if (faults.isEmpty() && !isMixed) {
+      return EnumSet.allOf(Fault.class);
+    }
     Set<Fault> named = EnumSet.noneOf(Fault.class);
     if (!faults.equals(List.of("none"))) {
       for (String name : faults) {

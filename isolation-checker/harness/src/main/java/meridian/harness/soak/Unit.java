@@ -16,6 +16,12 @@ enum Unit {
       return String.format(Locale.ROOT, "%,.0f", value);
     }
   },
+  MILLISECONDS {
+    @Override
+    String tell(double value) {
+      return String.format(Locale.ROOT, "%,.0f ms", value);
+    }
+  },
   SECONDS {
     @Override
     String tell(double value) {

@@ -37,7 +37,12 @@ final class Watch {
   private final Samples samples = new Samples();
   private Optional<RemoteHeap> heap = Optional.empty();
 
-  Watch(SoakCluster cluster, int node) {
+  private final Backlogs backlogs = new Backlogs();
+  private final Optional<Latencies> mixed;
+
+  /// @param mixed the latencies of a run with the mixed load, in which backlogs are measured too
+  Watch(SoakCluster cluster, int node, Optional<Latencies> mixed) {
+    this.mixed = mixed;
     this.cluster = cluster;
     this.node = node;
   }
@@ -49,6 +54,10 @@ final class Watch {
 
   Samples samples() {
     return samples;
+  }
+
+  long newShards() {
+    return backlogs.newShards();
   }
 
   /// Looks once.
@@ -65,6 +74,10 @@ final class Watch {
     values.put(Gauge.LOG, onDisk(cluster.data(node).resolve("log")));
     values.put(Gauge.STATE, onDisk(cluster.data(node).resolve("state")));
     values.put(Gauge.TEMPORARY, bytes(cluster.temporary(node)));
+    if (mixed.isPresent()) {
+      values.putAll(backlogs.read(metrics, second));
+      values.put(Gauge.P99, mixed.get().p99Millis());
+    }
     samples.add(new Samples.Sample(second, values), left.instances());
   }
 

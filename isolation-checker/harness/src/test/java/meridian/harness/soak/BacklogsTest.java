@@ -1,0 +1,28 @@
+package meridian.harness.soak;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class BacklogsTest {
+  @Test
+  void aStoppedFeedAndAStuckSplitGrowAndASteadyBacklogDoesNot() {
+    var backlogs = new Backlogs();
+    var samples = new Samples();
+    for (int second = 0; second <= 700; second += 100) {
+      String metrics =
+          """
+          meridian_feed_lag_seconds{feed="soak"} 2.5
+          meridian_feed_lag_seconds{feed="backup"} %d.25
+          meridian_range_tombstones{shard="4"} 30
+          """
+              .formatted(second);
+      samples.add(new Samples.Sample(second, backlogs.read(metrics, second)), Map.of());
+    }
+    assertEquals(700, samples.since(0, Gauge.FEED_LAG).orElseThrow().growth());
+    assertEquals(700, samples.since(0, Gauge.SINCE_SPLIT).orElseThrow().growth());
+    assertEquals(0, samples.since(0, Gauge.TOMBSTONES).orElseThrow().growth());
+    assertEquals(1, backlogs.newShards());
+  }
+}
