@@ -137,6 +137,13 @@ groups:
         annotations:
           summary: Feeds hold back garbage collection by over an hour
           runbook_url: docs/operate/alerts.md#meridianhistoryretained
+      - alert: MeridianTaskFailing
+        expr: meridian_tasks_failing > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A background task keeps failing
+          runbook_url: docs/operate/alerts.md#meridiantaskfailing
       - alert: MeridianGatewayDown
         expr: meridian_gateway_running == 0 or increase(meridian_gateway_restarts_total[10m]) > 3
         for: 2m

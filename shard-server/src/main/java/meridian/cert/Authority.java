@@ -25,6 +25,7 @@ import meridian.net.HostPort;
 import meridian.runtime.Cluster;
 import meridian.tls.Chains;
 import meridian.tls.Identity;
+import meridian.tls.IssueTime;
 import meridian.tls.Own;
 import meridian.tls.Pem;
 import meridian.tls.TlsFiles;
@@ -46,8 +47,7 @@ public final class Authority {
 
     /// A lifetime of a few hours or less is backdated by only a tenth of it.
     static Validity of(Duration lifetime) {
-      long secondsBack = Math.min(Duration.ofHours(1).toSeconds(), lifetime.toSeconds() / 10);
-      Instant from = Instant.now().minusSeconds(secondsBack);
+      Instant from = Instant.now().minus(IssueTime.backdating(lifetime));
       return new Validity(from, from.plus(lifetime));
     }
   }
@@ -84,7 +84,8 @@ public final class Authority {
     Made made =
         Made.make(
             // Operators tell the old authority from the new one by name, also on the same day.
-            "authority of %s %.6s".formatted(LocalDate.now(ZoneOffset.UTC), UUID.randomUUID()),
+            IssueTime.AUTHORITY_PREFIX
+                + "%s %.6s".formatted(LocalDate.now(ZoneOffset.UTC), UUID.randomUUID()),
             cluster,
             Use.AUTHORITY,
             List.of(name(identity)),

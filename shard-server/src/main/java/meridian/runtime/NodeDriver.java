@@ -60,12 +60,14 @@ public final class NodeDriver {
       why -> {
         if (why instanceof StoreUnusable || why instanceof Dismissal) {
           // Nothing is wrong in here: the message says what to do.
-          System.err.println("meridian: " + why.getMessage());
-          Runtime.getRuntime().halt(UNUSABLE_EXIT);
+          Halt.after(() -> System.err.println("meridian: " + why.getMessage()), UNUSABLE_EXIT);
         }
-        System.err.println("meridian: this node cannot go on: " + why);
-        why.printStackTrace();
-        Runtime.getRuntime().halt(FATAL_EXIT);
+        Halt.after(
+            () -> {
+              System.err.println("meridian: this node cannot go on: " + why);
+              why.printStackTrace();
+            },
+            FATAL_EXIT);
       };
 
   private static final long LOOK_AT_DISK_MILLIS = 1_000;

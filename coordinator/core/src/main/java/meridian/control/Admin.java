@@ -117,6 +117,16 @@ public final class Admin {
     return node;
   }
 
+  /// Refuses a shard that the directory does not list.
+  public void requireShard(ShardId id) throws Refused {
+    if (local.map().shard(id).isEmpty() && local.isInDirectory()) {
+      local.refresh();
+    }
+    if (local.map().shard(id).isEmpty()) {
+      throw new Refused("there is no shard %s: `meridian admin shards` lists them".formatted(id));
+    }
+  }
+
   /// Tells a group to change its members; to be repeated until the map shows it.
   ///
   /// @param isFirst whether this is not a repetition
@@ -144,7 +154,8 @@ public final class Admin {
     try {
       local.change(map -> OpenOrders.with(map, order));
     } catch (MeridianException failure) {
-      // A directory on full disks must be able to leave them. It retires no server until it has.
+      // A directory on full disks must be able to leave them, also under a leader of an earlier
+      // release, which refuses this write. It retires no server until it has.
       boolean isFull =
           failure.reason().filter(why -> why.kind() == AbortReason.Kind.OVERLOADED).isPresent();
       if (!isFull || !order.shard().equals(ShardId.DIRECTORY)) {

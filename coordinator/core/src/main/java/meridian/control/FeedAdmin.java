@@ -12,6 +12,7 @@ import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
+import meridian.model.Timestamp;
 import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 
@@ -48,6 +49,11 @@ public final class FeedAdmin {
             yield Optional.empty();
           }
         });
+  }
+
+  /// The cluster's time, which may differ from this machine's.
+  public Timestamp now() {
+    return host.directory().now();
   }
 
   public List<ChangeFeed> list() {
@@ -151,7 +157,7 @@ public final class FeedAdmin {
           "a feed needs a nonempty range between keys of at most %s bytes"
               .formatted(Limits.KEY_BYTES_MAX));
     }
-    if (feed.position().millis() > host.wallTime().toEpochMilli() + AHEAD_MILLIS_MAX) {
+    if (feed.position().millis() > now().millis() + AHEAD_MILLIS_MAX) {
       throw new Refused(
           "the position %s is in the future: use the timestamp of a revision"
               .formatted(feed.position()));

@@ -24,6 +24,7 @@ public final class FeedSync {
   private final LocalMap local;
   private volatile ProtectedTimestamps last = ProtectedTimestamps.UNKNOWN;
   private volatile List<ChangeFeed> all = List.of();
+  private volatile long machineAheadMillis;
 
   FeedSync(Host host, LocalMap local) {
     this.host = host;
@@ -82,7 +83,15 @@ public final class FeedSync {
     };
   }
 
+  /// Estimates the cluster's time, for the ages of feeds. Never blocks.
+  public Timestamp estimatedNow() {
+    return Timestamp.ofMillis(host.wallTime().toEpochMilli() - machineAheadMillis);
+  }
+
+  /// The cluster's time. Shards would refuse a read at the time of a fast machine clock (rule K3).
   private Timestamp now() {
-    return Timestamp.ofMillis(host.wallTime().toEpochMilli());
+    Timestamp now = host.directory().now();
+    machineAheadMillis = host.wallTime().toEpochMilli() - now.millis();
+    return now;
   }
 }

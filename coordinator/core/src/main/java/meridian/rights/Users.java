@@ -13,8 +13,13 @@ import meridian.model.Key;
 
 /// The users and roles of a cluster. There is an administrator as long as there is anybody: nobody
 /// else could let one in again.
-public record Users(SortedMap<String, User> byName, SortedMap<String, Role> roles) {
-  public static final Users NONE = new Users(new TreeMap<>(), new TreeMap<>());
+///
+/// @param removedMillis for each user whose name is reused, when its previous holder was removed
+public record Users(
+    SortedMap<String, User> byName,
+    SortedMap<String, Role> roles,
+    SortedMap<String, Long> removedMillis) {
+  public static final Users NONE = new Users(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
 
   /// More would take long to be read by every node whenever one of them changes.
   static final int COUNT_MAX = 10_000;
@@ -32,6 +37,7 @@ public record Users(SortedMap<String, User> byName, SortedMap<String, Role> role
   public Users {
     byName = Collections.unmodifiableSortedMap(new TreeMap<>(byName));
     roles = Collections.unmodifiableSortedMap(new TreeMap<>(roles));
+    removedMillis = Collections.unmodifiableSortedMap(new TreeMap<>(removedMillis));
   }
 
   public Optional<User> find(String name) {
@@ -61,7 +67,7 @@ public record Users(SortedMap<String, User> byName, SortedMap<String, Role> role
     if (left.values().stream().noneMatch(User::isAdmin)) {
       throw new BadChange(name + " is the last administrator: add another one first");
     }
-    return new Users(left, roles);
+    return new Users(left, roles, removedMillis);
   }
 
   public Users withPassword(String name, String password) throws BadChange {
@@ -162,7 +168,7 @@ public record Users(SortedMap<String, User> byName, SortedMap<String, Role> role
         (name, user) ->
             user.withRoles(
                 user.roleNames().stream().filter(now::containsKey).map(now::get).toList()));
-    return new Users(all, now);
+    return new Users(all, now, removedMillis);
   }
 
   private Role knownRole(String name) throws BadChange {
@@ -184,7 +190,7 @@ public record Users(SortedMap<String, User> byName, SortedMap<String, Role> role
     }
     SortedMap<String, User> all = new TreeMap<>(byName);
     all.put(user.name(), user);
-    return new Users(all, roles);
+    return new Users(all, roles, removedMillis);
   }
 
   private Users changed(Role role) throws BadChange {

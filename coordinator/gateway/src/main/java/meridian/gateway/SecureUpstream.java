@@ -12,6 +12,7 @@ import meridian.gateway.access.Upstream;
 import meridian.tls.Certificates;
 import meridian.tls.ForwardedCaller;
 import meridian.tls.Identity;
+import meridian.tls.IssueTime;
 import meridian.tls.TlsFiles;
 
 /// A cluster with TLS, to which the gateway reports the client certificates that it has verified.
@@ -21,7 +22,10 @@ record SecureUpstream(
   @Override
   public Database connect(Claim claim, String address) {
     return Meridian.connectFor(
-        new ForwardedCaller(address, claim.identity()),
+        new ForwardedCaller(
+            address,
+            claim.identity(),
+            claim.chain().stream().findFirst().map(IssueTime::millisOf).orElse(0L)),
         new Address(endpoints, files, claim.login()),
         options);
   }

@@ -7,9 +7,11 @@ import java.util.Optional;
 ///
 /// @param recent the last ten seconds; absent just after a start
 /// @param history the requested samples, oldest first
+/// @param failingTasks absent in the report of an earlier release
 public record NodeReport(
     String version,
     HealthReport health,
     NodeStats stats,
     Optional<Sample> recent,
-    List<Sample> history) {}
+    List<Sample> history,
+    Optional<List<FailingTask>> failingTasks) {}

@@ -5,15 +5,18 @@ import java.util.List;
 import meridian.client.MeridianException;
 import meridian.control.Chore;
 import meridian.directory.Refused;
+import meridian.monitor.TaskHealth;
 
 /// The threads that repeat the chores of a node's control plane.
 public final class ChoreThreads implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger("meridian.cluster");
 
   private final List<Thread> threads;
+  private final TaskHealth health;
   private volatile boolean isClosed;
 
-  public ChoreThreads(List<Chore> chores) {
+  public ChoreThreads(List<Chore> chores, TaskHealth health) {
+    this.health = health;
     this.threads =
         chores.stream()
             .map(
@@ -33,9 +36,12 @@ public final class ChoreThreads implements AutoCloseable {
     while (!isClosed) {
       try {
         chore.work().run();
+        health.succeeded(chore.name());
       } catch (Refused | MeridianException notNow) {
+        health.failed(chore.name(), String.valueOf(notNow.getMessage()), System.nanoTime());
         LOG.log(Level.DEBUG, "the {0} has to wait: {1}", chore.name(), notNow.getMessage());
       } catch (RuntimeException failure) {
+        health.failed(chore.name(), failure.toString(), System.nanoTime());
         LOG.log(
             Level.WARNING, "the {0} failed and will retry: {1}", chore.name(), failure.toString());
       }

@@ -4,6 +4,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.config.RightsConfig;
@@ -12,12 +13,16 @@ import meridian.control.PolicyAdmin;
 import meridian.login.AccessHandler;
 import meridian.login.Audit;
 import meridian.login.Logins;
+import meridian.login.RestartCheck;
+import meridian.login.RevokedState;
 import meridian.login.UserChanges;
 import meridian.login.UserStore;
 import meridian.metadata.MetadataHandler;
 import meridian.metadata.MetadataStore;
 import meridian.model.ChangeFeed;
 import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.monitor.TaskHealth;
 import meridian.procedure.ProcedureHandler;
 import meridian.rights.Grant;
 import meridian.rights.Users;
@@ -33,6 +38,9 @@ public final class DirectoryServices implements AutoCloseable {
   private final UserStore store;
   private final Audit audit;
   private final Logins logins;
+  private final RestartCheck restart;
+  private final ChoreThreads chores;
+  private final TaskHealth tasks = new TaskHealth();
   private final CompletableFuture<Overseer> overseer = new CompletableFuture<>();
   private final ProcedureHandler procedures;
   private final MetadataHandler metadata;
@@ -50,13 +58,30 @@ public final class DirectoryServices implements AutoCloseable {
   DirectoryServices(Vertx vertx, Features features, RightsConfig config, Logins.Backoff backoff) {
     this.store =
         new UserStore(() -> node.join().directory(), () -> features.isInUse(Feature.USERS));
-    this.audit = new Audit(config.audit());
-    this.logins = new Logins(vertx, store, audit, config.staleAfter(), backoff);
+    this.audit = new Audit(config.audit(), tasks);
+    this.restart =
+        new RestartCheck(vertx, store, features.isConfirmed() && !features.greeting().isNew());
+    this.logins = new Logins(vertx, store, audit, config.staleAfter(), backoff, restart);
+    this.chores =
+        new ChoreThreads(
+            List.of(
+                store.chore(),
+                new RevokedState(store, () -> node.join().reaper(), this::leadsDirectory).chore()),
+            tasks);
     this.procedures = new ProcedureHandler(store::database, features::isInUse);
     this.metadata =
         new MetadataHandler(
             new MetadataStore(
                 store, node::join, policy -> policies.join().checkCommitMode(policy)));
+  }
+
+  private boolean leadsDirectory() {
+    return overseer
+        .join()
+        .view()
+        .replica(ShardId.DIRECTORY)
+        .filter(NodeView.Replica::serves)
+        .isPresent();
   }
 
   private void send(NodeId client, ClientMessage.Reply reply) {
@@ -69,7 +94,16 @@ public final class DirectoryServices implements AutoCloseable {
     feeds.complete(feedAdmin);
     node.complete(server);
     overseer.complete(passesOn);
-    store.start();
+    restart.start();
+    chores.start();
+  }
+
+  TaskHealth tasks() {
+    return tasks;
+  }
+
+  public RestartCheck restartCheck() {
+    return restart;
   }
 
   public UserStore store() {
@@ -133,8 +167,9 @@ public final class DirectoryServices implements AutoCloseable {
 
   @Override
   public void close() {
+    restart.close();
+    chores.close();
     procedures.close();
-    store.close();
     audit.close();
   }
 }

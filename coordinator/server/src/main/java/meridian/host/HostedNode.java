@@ -21,6 +21,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import meridian.admin.FailingTask;
 import meridian.admin.GatewayStatus;
 import meridian.chain.Signer;
 import meridian.commit.ParticipantMessage;
@@ -130,7 +131,8 @@ public final class HostedNode {
                 new ChoreThreads(
                     Stream.concat(
                             map.controller(disk, overseer.traffic()).stream(), Stream.of(reaping))
-                        .toList()));
+                        .toList(),
+                    map.tasks()));
     choreThreads.ifPresent(ChoreThreads::start);
   }
 
@@ -534,6 +536,13 @@ public final class HostedNode {
   /// The leases in the shards that this server leads, as last counted.
   public int leaseCount() {
     return leaseReaping.leases();
+  }
+
+  /// The background tasks that keep failing.
+  public List<FailingTask> failingTasks() {
+    return Stream.of(map.tasks(), directory.tasks())
+        .flatMap(tasks -> tasks.failing().stream())
+        .toList();
   }
 
   public Telemetry telemetry() {

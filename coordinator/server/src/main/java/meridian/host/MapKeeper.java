@@ -25,6 +25,7 @@ import meridian.directory.Reports;
 import meridian.directory.SplitPlanner;
 import meridian.directory.Watched;
 import meridian.model.NodeId;
+import meridian.monitor.TaskHealth;
 import meridian.paxos.PaxosMessage;
 import meridian.runtime.Features;
 import meridian.runtime.grpc.NodeServer;
@@ -39,13 +40,15 @@ public final class MapKeeper implements AutoCloseable {
   private final LocalMap local;
   private final Admin admin;
   private final ChoreThreads sync;
+  private final TaskHealth tasks = new TaskHealth();
 
   MapKeeper(NodeConfig config, Features features) {
     this.config = config;
     this.host = new ProcessHost(config, features);
     this.local = new LocalMap(host, host.load());
     this.admin = new Admin(host, local);
-    this.sync = new ChoreThreads(List.of(new MapSync(host, local).chore(), local.feeds().chore()));
+    this.sync =
+        new ChoreThreads(List.of(new MapSync(host, local).chore(), local.feeds().chore()), tasks);
   }
 
   /// The node listens.
@@ -65,6 +68,10 @@ public final class MapKeeper implements AutoCloseable {
   /// The chores of a server's reports and stewards.
   List<Chore> controller(StoredBytes stored, Traffic traffic) {
     return new Controller(host, local, stored, traffic).chores();
+  }
+
+  public TaskHealth tasks() {
+    return tasks;
   }
 
   /// Operators' commands.

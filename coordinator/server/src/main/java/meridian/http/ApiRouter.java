@@ -13,7 +13,6 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import meridian.admin.Access;
 import meridian.admin.AdminException;
@@ -36,7 +35,7 @@ public final class ApiRouter {
 
   private final Handlers handlers;
   private final Gate gate;
-  private final Supplier<Future<Void>> firstContact;
+  private final Function<Route<?, ?>, Future<Void>> firstContact;
   private final Dispatcher dispatcher;
   private final List<Entry> table;
 
@@ -45,11 +44,14 @@ public final class ApiRouter {
   }
 
   ApiRouter(Handlers handlers, ApiHost node, Gate.Port port) {
-    this(handlers, node, port, Future::succeededFuture);
+    this(handlers, node, port, _ -> Future.succeededFuture());
   }
 
   private ApiRouter(
-      Handlers handlers, ApiHost node, Gate.Port port, Supplier<Future<Void>> firstContact) {
+      Handlers handlers,
+      ApiHost node,
+      Gate.Port port,
+      Function<Route<?, ?>, Future<Void>> firstContact) {
     this.firstContact = firstContact;
     this.handlers = handlers;
     this.gate = new Gate(node, port);
@@ -136,7 +138,7 @@ public final class ApiRouter {
     }
     Future<Caller> admitted =
         FirstContact.mustPrecede(route)
-            ? firstContact.get().compose(_ -> gate.admit(route.access(), http))
+            ? firstContact.apply(route).compose(_ -> gate.admit(route.access(), http))
             : gate.admit(route.access(), http);
     Future<String> body =
         admitted.failed() || route.access().isMonitoring()

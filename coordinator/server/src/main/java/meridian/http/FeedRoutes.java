@@ -19,7 +19,7 @@ final class FeedRoutes {
   }
 
   void register(Handlers handlers) {
-    handlers.blocking(Routes.FEEDS, (_, _) -> feeds.list().stream().map(FeedRoutes::info).toList());
+    handlers.blocking(Routes.FEEDS, (_, _) -> feeds.list().stream().map(this::info).toList());
     handlers.blocking(Routes.CREATE_FEED, (_, request) -> create(request));
     handlers.blocking(Routes.DROP_FEED, (_, request) -> drop(request.name()));
   }
@@ -35,8 +35,8 @@ final class FeedRoutes {
     return Handlers.ACCEPTED;
   }
 
-  private static FeedInfo info(ChangeFeed feed) {
-    long nowMillis = System.currentTimeMillis();
+  private FeedInfo info(ChangeFeed feed) {
+    long nowMillis = feeds.now().millis();
     Instant position = Instant.ofEpochMilli(feed.position().millis());
     return new FeedInfo(
         feed.name(),

@@ -12,10 +12,14 @@ import meridian.model.ErrorReason;
 import meridian.storage.Feature;
 
 /// A coordinator, or a server with a new disk, learns from its first peer whether the cluster has
-/// users. A request that it admitted earlier would wait for that peer, then run without a login.
+/// users. A request that it admitted earlier would wait for that peer, then run without a login. So
+/// would a request to a server that was down when the first user was created.
 record FirstContact(HostedNode node) {
   private static final List<Route<?, ?>> DIRECTORY_READS =
       List.of(Routes.USERS, Routes.ROLES, Routes.TOKENS, Routes.FEEDS, Routes.EVENTS);
+
+  /// These may be needed to make the directory answer again.
+  private static final List<Route<?, ?>> REPAIRS = List.of(Routes.REBUILD, Routes.MEMBERS);
 
   /// Other reads stay available, so that an operator can diagnose a node that finds no peer.
   static boolean mustPrecede(Route<?, ?> route) {
@@ -23,7 +27,25 @@ record FirstContact(HostedNode node) {
   }
 
   /// Waits a few seconds for that peer, and otherwise fails with an [AdminException].
-  Future<Void> await() {
+  Future<Void> await(Route<?, ?> route) {
+    return REPAIRS.contains(route) ? awaitPeer() : awaitPeer().compose(_ -> awaitDirectory());
+  }
+
+  private Future<Void> awaitDirectory() {
+    String why =
+        "the directory cannot be reached since %s started: start the other servers, and try again"
+            .formatted(node.server().self());
+    return node.directory()
+        .restartCheck()
+        .await()
+        .compose(
+            isKnown ->
+                isKnown
+                    ? Future.succeededFuture()
+                    : Future.failedFuture(new AdminException(ErrorReason.UNAVAILABLE, why)));
+  }
+
+  private Future<Void> awaitPeer() {
     if (complaint(node.server().features().greeting()).isEmpty()) {
       return Future.succeededFuture();
     }

@@ -47,6 +47,7 @@ final class MetricsRoutes {
     scrape.add(MetricCatalog.QUEUE, node.view().inFlight(), "requests");
     scrape.add(MetricCatalog.WATCHES, node.view().watches());
     scrape.add(MetricCatalog.LEASES, node.leaseCount());
+    scrape.add(MetricCatalog.TASKS_FAILING, node.failingTasks().size());
     damage(scrape, node);
     feeds(scrape, node);
     node.gateway().ifPresent(gateway -> gateway(scrape, gateway));
@@ -61,7 +62,7 @@ final class MetricsRoutes {
       scrape.add(MetricCatalog.FEED_LAG, lag.millis() / 1e3, lag.feed());
       scrape.add(MetricCatalog.FEED_KEEP, lag.keepMillis() / 1e3, lag.feed());
     }
-    Timestamp now = Timestamp.ofMillis(System.currentTimeMillis());
+    Timestamp now = feeds.estimatedNow();
     for (NodeView.Replica replica : node.view().replicas()) {
       if (!replica.shard().equals(ShardId.DIRECTORY)) {
         Timestamp oldest = Timestamp.min(now, feeds.current().oldest(replica.range(), now));

@@ -74,6 +74,7 @@ final class ReplicaRoutes {
   private String members(ClusterRequest.Members request) throws Refused {
     List<NodeId> members = Stream.of(request.members().split(",", -1)).map(MapFile::node).toList();
     var order = new Planner.Order(MapFile.shard(request.shard()), request.present(), members);
+    keeper.admin().requireShard(order.shard());
     keeper.admin().order(order, request.first());
     return Handlers.ACCEPTED;
   }

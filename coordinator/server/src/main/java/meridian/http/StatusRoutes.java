@@ -78,7 +78,8 @@ final class StatusRoutes {
                 HealthRoutes.report(node),
                 StatsRoutes.stats(node, user),
                 node.history().recent(),
-                node.history().select(request)),
+                node.history().select(request),
+                Optional.of(node.failingTasks())),
         false);
   }
 

@@ -18,6 +18,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.cert.PrivateFile;
+import meridian.monitor.TaskHealth;
 
 /// What has happened with users, as JSON lines in a file: who has logged in, who was refused, and
 /// who has changed what. No line has a password.
@@ -34,6 +35,7 @@ public final class Audit implements AutoCloseable {
 
   private final Optional<Path> file;
   private final long bytesMax;
+  private final TaskHealth health;
   private final BlockingQueue<JsonObject> waiting = new ArrayBlockingQueue<>(WAITING_MAX);
   private final AtomicLong lost = new AtomicLong();
   private final Thread writer = Thread.ofVirtual().name("meridian-audit").unstarted(this::write);
@@ -44,10 +46,15 @@ public final class Audit implements AutoCloseable {
 
   /// @param file nothing for none
   public Audit(Optional<Path> file) {
-    this(file, BYTES_MAX);
+    this(file, new TaskHealth());
   }
 
-  Audit(Optional<Path> file, long bytesMax) {
+  public Audit(Optional<Path> file, TaskHealth health) {
+    this(file, BYTES_MAX, health);
+  }
+
+  Audit(Optional<Path> file, long bytesMax, TaskHealth health) {
+    this.health = health;
     this.file = file;
     this.bytesMax = bytesMax;
     if (file.isPresent()) {
@@ -113,7 +120,9 @@ public final class Audit implements AutoCloseable {
         out.write(text.toString().getBytes(StandardCharsets.UTF_8));
       }
       isBroken = false;
+      health.succeeded("audit-log");
     } catch (IOException refused) {
+      health.failed("audit-log", refused.toString(), System.nanoTime());
       lost.addAndGet(lines.size());
       if (!isBroken) {
         isBroken = true;

@@ -13,6 +13,7 @@ import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -33,6 +34,7 @@ import meridian.rights.Users;
 import meridian.runtime.Authenticator;
 import meridian.tls.ForwardedCaller;
 import meridian.tls.Identity;
+import meridian.tls.IssueTime;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
 
@@ -73,6 +75,7 @@ public final class Logins implements Authenticator, Gate {
 
   private final Vertx vertx;
   private final UserStore store;
+  private final RestartCheck restart;
   private final Audit audit;
   private final Optional<Duration> staleAfter;
   private final WorkerExecutor hashing;
@@ -95,12 +98,19 @@ public final class Logins implements Authenticator, Gate {
   /// @param staleAfter for how long a node that does not hear who the users are may go by what it
   ///   has heard; nothing for as long as it likes
   public Logins(Vertx vertx, UserStore store, Audit audit, Optional<Duration> staleAfter) {
-    this(vertx, store, audit, staleAfter, new Backoff(vertx));
+    this(
+        vertx, store, audit, staleAfter, new Backoff(vertx), new RestartCheck(vertx, store, false));
   }
 
   /// The same, for a node that shares its port with others.
   public Logins(
-      Vertx vertx, UserStore store, Audit audit, Optional<Duration> staleAfter, Backoff backoff) {
+      Vertx vertx,
+      UserStore store,
+      Audit audit,
+      Optional<Duration> staleAfter,
+      Backoff backoff,
+      RestartCheck restart) {
+    this.restart = restart;
     this.vertx = vertx;
     this.store = store;
     this.audit = audit;
@@ -188,12 +198,23 @@ public final class Logins implements Authenticator, Gate {
     }
     Optional<Identity> shown =
         forwarded.identity().filter(identity -> identity.cluster().equals(gateway.cluster()));
-    if (shown.isEmpty() && !store.areThereUsers()) {
-      // Certificates are this cluster's only protection, and a gateway must not remove it.
-      return notLetIn("this cluster has no users: present a client certificate, or create users");
-    }
-    return caller(
-            authorization, certificate, shown.filter(_ -> gateway.vouches()), forwarded.address())
+    return restart
+        .awaitAtStart()
+        .<Caller>compose(
+            _ -> {
+              if (shown.isEmpty() && !store.areThereUsers()) {
+                // Certificates are this cluster's only protection, and a gateway must not remove
+                // it.
+                return notLetIn(
+                    "this cluster has no users: present a client certificate, or create users");
+              }
+              return caller(
+                  authorization,
+                  certificate,
+                  shown.filter(_ -> gateway.vouches()),
+                  forwarded.issuedMillis(),
+                  forwarded.address());
+            })
         .map(caller -> new Stream(caller, forwarded.address(), namesUser(authorization, shown)));
   }
 
@@ -208,14 +229,25 @@ public final class Logins implements Authenticator, Gate {
   /// @return fails with a message for people if that cannot be told
   public Future<Caller> caller(
       Optional<String> authorization, Optional<X509Certificate> certificate, String address) {
-    return caller(authorization, certificate, certificate.flatMap(Identity::of), address);
+    return restart
+        .awaitAtStart()
+        .compose(
+            _ ->
+                caller(
+                    authorization,
+                    certificate,
+                    certificate.flatMap(Identity::of),
+                    certificate.map(IssueTime::millisOf).orElse(0L),
+                    address));
   }
 
   /// @param identity that of the certificate, or the one that its holder vouches for
+  /// @param issuedMillis when the certificate with that identity was issued; 0 if unknown
   private Future<Caller> caller(
       Optional<String> authorization,
       Optional<X509Certificate> certificate,
       Optional<Identity> identity,
+      long issuedMillis,
       String address) {
     if (!store.areThereUsers()) {
       return Future.succeededFuture(Caller.of(User.ANYBODY));
@@ -237,7 +269,7 @@ public final class Logins implements Authenticator, Gate {
     }
     if (identity.isPresent() && identity.get() instanceof Identity.OfUser holder) {
       return noted(
-          byCertificate(holder.name(), certificate.orElseThrow()),
+          byCertificate(holder.name(), certificate.orElseThrow(), issuedMillis),
           holder.name(),
           address,
           "certificate");
@@ -273,7 +305,13 @@ public final class Logins implements Authenticator, Gate {
                     .map(token -> new Caller(user, Optional.of(token), token.expiresMillis())));
   }
 
-  private Future<Caller> byCertificate(String name, X509Certificate shown) {
+  private Future<Caller> byCertificate(String name, X509Certificate shown, long issuedMillis) {
+    long removedMillis = store.users().orElse(Users.NONE).removedMillis().getOrDefault(name, 0L);
+    if (issuedMillis < removedMillis) {
+      return notLetIn(
+          "an earlier user %s was removed at %s, and this certificate is not known to be newer: use `meridian cert renew`"
+              .formatted(name, Instant.ofEpochMilli(removedMillis)));
+    }
     long endMillis = shown.getNotAfter().toInstant().toEpochMilli();
     return find(name)
         .map(user -> unlessExpired(new Caller(user, Optional.empty(), endMillis)))
@@ -386,16 +424,33 @@ public final class Logins implements Authenticator, Gate {
           why ->
               audit.note(
                   "refused", caller.user().name(), address, JsonObject.of("why", why.message())));
-      if (complaint.isEmpty() && request instanceof ClientMessage.OfMetadata) {
-        audit.note("metadata", now.name(), address, JsonObject.of("request", request.toString()));
-      }
-      if (complaint.isEmpty()
-          && request instanceof ClientMessage.FeedRequest m
-          && m.isChange()
-          && m.action() != ClientMessage.FeedRequest.Action.CONFIRM) {
-        audit.note("feed", now.name(), address, JsonObject.of("request", request.toString()));
+      if (complaint.isEmpty() && request instanceof ClientMessage.OfDirectory administrative) {
+        audit(administrative);
       }
       return complaint;
+    }
+
+    private void audit(ClientMessage.OfDirectory request) {
+      switch (request) {
+        case ClientMessage.OfMetadata m -> audit("metadata", m.toString());
+        case ClientMessage.FeedRequest m -> {
+          if (m.isChange() && m.action() != ClientMessage.FeedRequest.Action.CONFIRM) {
+            audit("feed", m.toString());
+          }
+        }
+        case ClientMessage.CreateProcedure m ->
+            audit("procedure", "create " + m.procedure().name());
+        case ClientMessage.RemoveProcedure m ->
+            audit(
+                "procedure",
+                "remove " + m.name() + (m.version() == 0 ? "" : " version " + m.version()));
+        case ClientMessage.FindProcedure _, ClientMessage.ListProcedures _ -> {}
+        case ClientMessage.ChangeAccess _ -> {} // AccessHandler records it with its result
+      }
+    }
+
+    private void audit(String event, String request) {
+      audit.note(event, caller.user().name(), address, JsonObject.of("request", request));
     }
 
     @Override

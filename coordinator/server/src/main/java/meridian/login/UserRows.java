@@ -32,13 +32,22 @@ public final class UserRows implements Watched.Rows<Users> {
   private static final String USER = "user";
   private static final String ROLE = "role";
 
+  /// When a name was last removed. It has its own row, which outlasts the user, and which an
+  /// earlier release does not overwrite.
+  public static final String REMOVAL = "removed-user";
+
   @Override
   public Users read(ReadTransaction tx, long changes) {
     var roles = new TreeMap<String, Role>();
     rows(tx, ROLE).map(UserRows::decodeRole).forEach(role -> roles.put(role.name(), role));
     var users = new TreeMap<String, User>();
     rows(tx, USER).map(row -> user(row, roles)).forEach(user -> users.put(user.name(), user));
-    return new Users(users, roles);
+    var removals = new TreeMap<String, Long>();
+    tx.getAll(users.keySet().stream().map(name -> Key.tuple(REMOVAL, name)).toList())
+        .forEach(
+            (key, time) ->
+                removals.put((String) key.toTuple().get(1), time.asNumber().orElseThrow()));
+    return new Users(users, roles, removals);
   }
 
   private static Stream<Value> rows(ReadTransaction tx, String kind) {
@@ -49,6 +58,10 @@ public final class UserRows implements Watched.Rows<Users> {
   public void write(Transaction tx, Users before, Users after) {
     write(tx, ROLE, before.roles(), after.roles(), role -> encode(role.name(), role.grants()));
     write(tx, USER, before.byName(), after.byName(), UserRows::encode);
+    before.byName().keySet().stream()
+        .filter(name -> after.find(name).isEmpty())
+        .forEach(
+            name -> tx.put(Key.tuple(REMOVAL, name), Value.number(System.currentTimeMillis())));
   }
 
   /// Compares rows and not users, since a changed role changes its users but none of their rows.

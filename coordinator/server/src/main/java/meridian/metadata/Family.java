@@ -33,6 +33,7 @@ record Family(Kind kind, String tag, String noun, Feature feature, Decoder decod
       Stream.of(
               users("user", UserRows::decode),
               users("role", UserRows::decodeRole),
+              users(UserRows.REMOVAL, row -> row.asNumber().orElseThrow()),
               settings(
                   "automation",
                   Feature.MIGRATIONS,

@@ -16,6 +16,7 @@ import meridian.admin.ClusterStatus;
 import meridian.admin.ClusterStatus.Problem;
 import meridian.admin.ClusterStatus.Server;
 import meridian.admin.ClusterStatus.Shard;
+import meridian.admin.FailingTask;
 import meridian.admin.HealthReport;
 import meridian.admin.NodeReport;
 import meridian.admin.NodeStats;
@@ -95,6 +96,7 @@ public final class Diagnosis {
     } else {
       NodeReport report = server.report().get();
       checkHealth(server.node(), report.health());
+      report.failingTasks().orElse(List.of()).forEach(task -> addFailingTask(server.node(), task));
       checkPeers(server.node(), report.stats().peers());
       report.recent().ifPresent(recent -> checkActivity(server.node(), recent));
       report
@@ -102,6 +104,14 @@ public final class Diagnosis {
           .hotKeys()
           .forEach(hot -> conflicts.merge(hot.key(), hot.conflicts(), Long::sum));
     }
+  }
+
+  private void addFailingTask(String node, FailingTask task) {
+    add(
+        DEGRADED,
+        "The background task %s of %s has been failing for %d s: %s"
+            .formatted(task.task(), node, task.seconds(), task.error()),
+        "The node keeps retrying. See its log, and MeridianTaskFailing in docs/operate/alerts.md.");
   }
 
   private void checkHealth(String node, HealthReport health) {

@@ -28,6 +28,7 @@ import meridian.model.NodeId;
 import meridian.peerport.Connection.Kind;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
+import meridian.runtime.grpc.ConnectionBudget;
 
 /// Accepts connections, and keeps the newest one of each authenticated peer and [Lane].
 final class Inbound {
@@ -195,6 +196,8 @@ final class Inbound {
       disconnect(origin);
       handshakes.remove(this);
       sessions.put(origin, this);
+      ConnectionBudget.protect(
+          ((NetSocketInternal) connection.socket()).channelHandlerContext().channel(), true);
       peer = Optional.of(proven);
       connection.acceptEnvelopes(lane.envelopeBytesMax);
     }

@@ -14,8 +14,10 @@ import meridian.federated.HeapEstimate;
 import meridian.http.FederationRoutes;
 import meridian.http.HttpApi;
 import meridian.net.HostPort;
+import meridian.runtime.Halt;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.Wan;
+import meridian.runtime.grpc.ConnectionBudget;
 import meridian.runtime.grpc.NodeServer;
 
 /// A process that is one server of a federation.
@@ -26,7 +28,7 @@ public record FederatedProcess(NodeConfig config, PrintWriter out) {
   /// @throws meridian.storage.StoreUnusable if the data directory cannot be used
   public void run() throws IOException, InterruptedException {
     Logging.toStandardError(config.telemetry());
-    Vertx vertx = NodeServer.vertx(2);
+    Vertx vertx = NodeServer.vertx(2, ConnectionBudget.filesMax());
     Wan wan = new Wan();
     config.delays().ifPresent(wan::emulate);
     try (FederatedServer node = FederatedServer.start(vertx, config, wan, NodeDriver.HALT)) {
@@ -46,7 +48,7 @@ public record FederatedProcess(NodeConfig config, PrintWriter out) {
     return new GatewaySupervisor(
         GatewayCommandLine.of(
             child, config, config.federation().map(own -> own.self().host()), node.server().port()),
-        System.err::println,
+        Logging::relay,
         node::reportGateway);
   }
 
@@ -77,8 +79,12 @@ public record FederatedProcess(NodeConfig config, PrintWriter out) {
   private void stop(FederatedServer node, Optional<GatewaySupervisor> gateway) {
     gateway.ifPresent(GatewaySupervisor::close);
     node.close();
-    out.println("meridian: " + config.title() + " has stopped");
-    out.flush();
-    Runtime.getRuntime().halt(ExitCode.OK); // instead of the signal's exit code
+    Logging.flush();
+    Halt.after(
+        () -> {
+          out.println("meridian: " + config.title() + " has stopped");
+          out.flush();
+        },
+        ExitCode.OK); // instead of the signal's exit code
   }
 }

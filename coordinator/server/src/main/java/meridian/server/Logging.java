@@ -10,6 +10,7 @@ import java.util.logging.Level;
 import java.util.logging.LogManager;
 import java.util.logging.Logger;
 import meridian.config.TelemetryConfig;
+import meridian.telemetry.ProcessMetrics;
 
 /// Where log lines go.
 public final class Logging {
@@ -24,7 +25,20 @@ public final class Logging {
   private static final Logger DIALS =
       Logger.getLogger("io.vertx.core.http.impl.HttpClientConnectionInternal");
 
+  private static final QueuedHandler STANDARD_ERROR =
+      new QueuedHandler(System.err, ProcessMetrics::countDroppedLogLine);
+
   private Logging() {}
+
+  /// Passes on a line of a child process, without blocking.
+  static void relay(String line) {
+    STANDARD_ERROR.offer(line + System.lineSeparator());
+  }
+
+  /// Waits briefly for queued lines. A shutdown hook must call this before it halts the process.
+  static void flush() {
+    STANDARD_ERROR.flush();
+  }
 
   /// To standard error.
   public static void toStandardError() {
@@ -35,10 +49,12 @@ public final class Logging {
   public static void toStandardError(TelemetryConfig config) {
     for (Handler handler : ROOT.getHandlers()) {
       if (handler instanceof ConsoleHandler) {
-        handler.setFormatter(new LogFormat(config.logsJson()));
-        handler.setLevel(config.logLevel());
+        ROOT.removeHandler(handler);
+        ROOT.addHandler(STANDARD_ERROR);
       }
     }
+    STANDARD_ERROR.setFormatter(new LogFormat(config.logsJson()));
+    STANDARD_ERROR.setLevel(config.logLevel());
     OURS.setLevel(config.logLevel());
     DIALS.setLevel(Level.SEVERE);
   }

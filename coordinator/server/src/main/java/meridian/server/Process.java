@@ -23,6 +23,7 @@ import meridian.http.HttpApi;
 import meridian.identity.Dismissal;
 import meridian.model.NodeId;
 import meridian.net.HostPort;
+import meridian.runtime.Halt;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.PeerStatus;
 
@@ -97,7 +98,7 @@ public final class Process {
 
   private static GatewaySupervisor startGateway(GatewayConfig.Child child, HostedNode node) {
     return new GatewaySupervisor(
-        GatewayCommandLine.of(child, node), System.err::println, node::reportGateway);
+        GatewayCommandLine.of(child, node), Logging::relay, node::reportGateway);
   }
 
   private void fatal(Throwable why) {
@@ -158,6 +159,11 @@ public final class Process {
     for (String finding : node.logDamages()) {
       out.println("meridian: in its log " + finding + "; it is fetched from the other replicas");
     }
+    if (config.data().isPresent()) {
+      Environment.ofProcess()
+          .warnings()
+          .forEach(warning -> out.println("meridian: warning: " + warning));
+    }
     health.ifPresent(
         h ->
             out.println(
@@ -195,10 +201,13 @@ public final class Process {
       Thread.currentThread().interrupt();
     }
     nodes.close();
-    out.println("meridian: " + config.title() + " has stopped");
-    out.flush();
-    // Otherwise a signal would be what the exit code tells of.
-    Runtime.getRuntime().halt(ExitCode.OK);
+    Logging.flush();
+    Halt.after(
+        () -> {
+          out.println("meridian: " + config.title() + " has stopped");
+          out.flush();
+        },
+        ExitCode.OK); // instead of the signal's exit code
   }
 
   private static void handOver(NodeGroup group) throws InterruptedException {

@@ -30,6 +30,7 @@ import meridian.identity.Gatekeeper;
 import meridian.model.NodeId;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.Wan;
+import meridian.runtime.grpc.ConnectionBudget;
 import meridian.runtime.grpc.NodeServer;
 import meridian.storage.Feature;
 import meridian.storage.StoreUnusable;
@@ -53,7 +54,7 @@ final class ServerNodes implements AutoCloseable {
     this.fatal = fatal;
     this.group =
         new NodeGroup(Math.max(config.nodeCount().nodes(), 1 + joinedDirectories().size()));
-    this.vertx = NodeServer.vertx(group.capacity() + 1);
+    this.vertx = NodeServer.vertx(group.capacity() + 1, ConnectionBudget.filesMax());
     config.delays().ifPresent(wan::emulate);
   }
 
@@ -92,8 +93,8 @@ final class ServerNodes implements AutoCloseable {
       growth =
           Optional.of(
               new ChoreThreads(
-                  List.of(
-                      new Chore("sibling-starter", Duration.ofSeconds(1), () -> adjust(load)))));
+                  List.of(new Chore("sibling-starter", Duration.ofSeconds(1), () -> adjust(load))),
+                  group.first().map().tasks()));
       growth.get().start();
     }
   }

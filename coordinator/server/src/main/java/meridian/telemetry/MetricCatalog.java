@@ -124,6 +124,18 @@ public final class MetricCatalog {
           Metric.Type.COUNTER,
           "outcome",
           "Leaderless proposals: accepted by a majority, or refused and left to the leader");
+  public static final Metric TASKS_FAILING =
+      add(
+          "meridian_tasks_failing",
+          Metric.Type.GAUGE,
+          "",
+          "Background tasks whose runs have all failed for a minute or more");
+  public static final Metric LOG_LINES_DROPPED =
+      add(
+          "meridian_log_lines_dropped_total",
+          Metric.Type.COUNTER,
+          "",
+          "Log lines dropped because standard error was not read");
   public static final Metric LEASES =
       add("meridian_leases", Metric.Type.GAUGE, "", "Leases in the shards that this server leads");
   public static final Metric WATCHES =

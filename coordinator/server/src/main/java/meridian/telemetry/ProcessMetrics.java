@@ -11,6 +11,7 @@ import java.lang.management.MemoryUsage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Resource usage of the process, under the names that Prometheus client libraries use.
 public final class ProcessMetrics {
@@ -18,7 +19,13 @@ public final class ProcessMetrics {
   private static final String RESIDENT = "VmRSS:";
   private static final int KIB = 1024;
 
+  private static final AtomicLong DROPPED_LOG_LINES = new AtomicLong();
+
   private ProcessMetrics() {}
+
+  public static void countDroppedLogLine() {
+    DROPPED_LOG_LINES.incrementAndGet();
+  }
 
   /// Omits metrics that the operating system does not provide.
   public static void addTo(Scrape scrape) {
@@ -45,6 +52,7 @@ public final class ProcessMetrics {
       scrape.add(MetricCatalog.BUFFERS, pool.getMemoryUsed(), pool.getName());
     }
     addPauses(scrape);
+    scrape.add(MetricCatalog.LOG_LINES_DROPPED, DROPPED_LOG_LINES.get());
   }
 
   private static void addPauses(Scrape scrape) {

@@ -50,6 +50,7 @@ final class RequestTracker {
   void requested(NodeId client, ClientMessage.Request message, List<TraceNote> notes) {
     Id id = new Id(client, message.id());
     if (client.equals(NodeId.DIRECTORY_CLIENT)
+        || client.equals(NodeId.REAPER_CLIENT)
         || requests.size() >= REQUESTS_MAX
         || requests.containsKey(id)) {
       return;

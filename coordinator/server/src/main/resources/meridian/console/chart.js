@@ -7,6 +7,12 @@ const COLORS = ["#2f7de1", "#d97a1a", "#1fa187"];
 const HEIGHT = 160;
 
 /**
+ * The width of a vertical axis: 20 pixels for its ticks, and 8 for each character of its longest label.
+ * @type {(plot: unknown, labels: (string | null)[] | null) => number}
+ */
+const axisWidth = (_, labels) => Math.max(50, ...(labels ?? []).map((label) => 20 + 8 * (label?.length ?? 0)));
+
+/**
  * Creates a line chart, and returns the function that redraws it.
  * @param {string} id
  * @param {Record<string, (samples: Sample[]) => number | undefined>} lines
@@ -27,7 +33,7 @@ export function chart(id, lines) {
     padding: [10, 30, 0, 0],
     cursor: { drag: { x: false } },
     scales: { y: { range: [0, null] } },
-    axes: [{ ...axis, values, space: 90, size: 30 }, axis],
+    axes: [{ ...axis, values, space: 90, size: 30 }, { ...axis, size: axisWidth }],
     series: [
       { value: legend(time) },
       ...Object.keys(lines).map((label, i) => ({ label, stroke: COLORS[i], width: 2, value: legend(number) })),

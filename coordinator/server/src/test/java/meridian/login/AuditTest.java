@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import meridian.monitor.TaskHealth;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,7 +16,8 @@ class AuditTest {
   @TempDir private Path folder;
 
   private void note(String user, long bytesMax) {
-    try (var audit = new Audit(Optional.of(folder.resolve("audit.log")), bytesMax)) {
+    try (var audit =
+        new Audit(Optional.of(folder.resolve("audit.log")), bytesMax, new TaskHealth())) {
       audit.note("login", user, "10.0.0.9", new JsonObject());
     }
   }

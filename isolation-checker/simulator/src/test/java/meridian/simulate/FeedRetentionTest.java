@@ -150,6 +150,17 @@ class FeedRetentionTest {
   }
 
   @Test
+  void aServerWithAFastClockKeepsReadingTheFeeds() {
+    NodeId fast = cluster.servers().getFirst();
+    cluster.world().machine(fast).clock().step(10 * SECONDS);
+    operator.pause(SECONDS);
+    ChangeFeed feed = create(KEYS);
+    operator.pause(10 * SECONDS);
+    assertEquals(
+        Optional.of(List.of(feed)), operator.ask(fast, server -> server.local().feeds().all()));
+  }
+
+  @Test
   void scarceDiskSpaceEndsTheProtection() {
     ChangeFeed feed = create(KEYS);
     operator.awaitService();

@@ -176,20 +176,31 @@ public final class NodeServer {
   ///
   /// @param eventLoops one for each node that shares it
   public static Vertx vertx(int eventLoops) {
-    return Vertx.vertx(
-        new VertxOptions()
-            .setPreferNativeTransport(true)
-            .setEventLoopPoolSize(eventLoops)
-            .setWorkerPoolSize(4)
-            .setInternalBlockingPoolSize(2)
-            // It would print stacks when the machine is busy. A node that stands still says so
-            // itself.
-            .setBlockedThreadCheckInterval(Integer.MAX_VALUE)
-            .setAddressResolverOptions(Dialling.freshAddresses())
-            .setFileSystemOptions(
-                new FileSystemOptions()
-                    .setClassPathResolvingEnabled(false)
-                    .setFileCachingEnabled(false)));
+    return Vertx.vertx(options(eventLoops));
+  }
+
+  /// The same for a server process, whose ports share a [ConnectionBudget].
+  public static Vertx vertx(int eventLoops, long filesMax) {
+    return Vertx.builder()
+        .with(options(eventLoops))
+        .withTransport(BudgetedTransport.of(filesMax))
+        .build();
+  }
+
+  private static VertxOptions options(int eventLoops) {
+    return new VertxOptions()
+        .setPreferNativeTransport(true)
+        .setEventLoopPoolSize(eventLoops)
+        .setWorkerPoolSize(4)
+        .setInternalBlockingPoolSize(2)
+        // It would print stacks when the machine is busy. A node that stands still says so
+        // itself.
+        .setBlockedThreadCheckInterval(Integer.MAX_VALUE)
+        .setAddressResolverOptions(Dialling.freshAddresses())
+        .setFileSystemOptions(
+            new FileSystemOptions()
+                .setClassPathResolvingEnabled(false)
+                .setFileCachingEnabled(false));
   }
 
   /// Starts a node: it listens, ticks and steps, but knows nobody before `join`.

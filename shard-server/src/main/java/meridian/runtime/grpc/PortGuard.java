@@ -106,6 +106,9 @@ public final class PortGuard {
   static void taken(HttpConnection connection, int bytes) {
     Caller caller = channel(connection).attr(CALLER).get();
     if (caller != null) {
+      if (!caller.hasSpoken) {
+        ConnectionBudget.protect(caller.channel, false);
+      }
       caller.hasSpoken = true;
       caller.hold(-bytes);
     }
@@ -115,6 +118,7 @@ public final class PortGuard {
   ///
   /// @param onProgress runs repeatedly while a large message arrives slowly
   static void isOfNode(HttpConnection connection, Runnable onProgress) {
+    ConnectionBudget.protect(channel(connection), true);
     Optional.ofNullable(channel(connection).attr(CALLER).get())
         .ifPresent(caller -> caller.onNodeProgress = Optional.of(onProgress));
   }

@@ -18,9 +18,10 @@ import org.junit.jupiter.api.Test;
 /// Each limit of a port holds, and a client that keeps them is served throughout.
 class PortGuardTest {
   private static final int MIB = 1 << 20;
+  private static final int FILES_MAX = 64;
   private static final int NEVER = 600_000;
 
-  private final Vertx vertx = NodeServer.vertx(1);
+  private final Vertx vertx = NodeServer.vertx(1, FILES_MAX);
   private final AtomicInteger refused = new AtomicInteger();
   private final AtomicInteger requests = new AtomicInteger();
   private final Semaphore heard = new Semaphore(0);
@@ -96,6 +97,17 @@ class PortGuardTest {
     }
     opened.getFirst().awaitEnd();
     assertEquals(1, refused.get());
+  }
+
+  @Test
+  void silentConnectionsGetOnlyHalfOfTheFiles() throws Exception {
+    start(100, NEVER);
+    for (int i = 0; i < FILES_MAX / 2; i++) {
+      connect();
+    }
+    opened.getFirst().awaitEnd();
+    opened.get(1).greet().open(1, 0);
+    Nodes.await(() -> requests.get() == 2);
   }
 
   @Test

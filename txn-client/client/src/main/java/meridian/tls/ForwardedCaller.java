@@ -9,14 +9,28 @@ import java.util.function.Function;
 ///
 /// @param address the caller's IP address
 /// @param identity of the client certificate that the gateway has verified
-public record ForwardedCaller(String address, Optional<Identity> identity) {
+/// @param issuedMillis the [IssueTime] of that certificate; 0 if the gateway does not report it
+public record ForwardedCaller(String address, Optional<Identity> identity, long issuedMillis) {
   private static final String ADDRESS = "meridian-caller-address";
   private static final String IDENTITY = "meridian-caller-identity";
+  private static final String ISSUED = "meridian-caller-issued";
+
+  public ForwardedCaller(String address, Optional<Identity> identity) {
+    this(address, identity, 0);
+  }
 
   /// Returns the request headers that carry this report.
   public Map<String, String> headers() {
     return identity
-        .map(shown -> Map.of(ADDRESS, address, IDENTITY, shown.toString()))
+        .map(
+            shown ->
+                Map.of(
+                    ADDRESS,
+                    address,
+                    IDENTITY,
+                    shown.toString(),
+                    ISSUED,
+                    Long.toString(issuedMillis)))
         .orElse(Map.of(ADDRESS, address));
   }
 
@@ -26,6 +40,13 @@ public record ForwardedCaller(String address, Optional<Identity> identity) {
         .apply(ADDRESS)
         .map(
             address ->
-                new ForwardedCaller(address, headers.apply(IDENTITY).flatMap(Identity::parse)));
+                new ForwardedCaller(
+                    address,
+                    headers.apply(IDENTITY).flatMap(Identity::parse),
+                    headers
+                        .apply(ISSUED)
+                        .filter(text -> text.matches("[0-9]{1,18}"))
+                        .map(Long::parseLong)
+                        .orElse(0L)));
   }
 }

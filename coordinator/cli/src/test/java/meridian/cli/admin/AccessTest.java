@@ -51,6 +51,7 @@ import meridian.http.HttpApi;
 import meridian.jdbc.MeridianDriver;
 import meridian.model.Key;
 import meridian.model.Lifetime;
+import meridian.model.UserSpace;
 import meridian.model.Value;
 import meridian.net.HostPort;
 import meridian.rights.Users;
@@ -523,5 +524,54 @@ class AccessTest {
       assertEquals("lea", lease.id().owner());
       assertEquals(Optional.of(new Lifetime.Leased(lease.id())), next.lifetime(lock.key()));
     }
+  }
+
+  @Test
+  void aReusedNameAcceptsOnlyCertificatesFromAfterTheRemoval() throws Exception {
+    addUser("kim", "--write k");
+    admin("root", "user remove kim").ok();
+    long removedSecond = Instant.now().getEpochSecond();
+    admin("root", "user add kim --no-password --write k").ok();
+    refused("an earlier user kim was removed", () -> connect("kim", ""));
+
+    Instant from = Instant.ofEpochSecond(removedSecond + 1).minus(Duration.ofHours(1));
+    authority.renew("kim", new Validity(from, from.plus(Duration.ofDays(1))));
+    try (Database kim = connect("kim", "")) {
+      put(kim, "k");
+    }
+  }
+
+  @Test
+  void aLockEndsWithTheRightToItsKey() throws Exception {
+    addUser("lou", "--write job/ --write tmp/");
+    Duration hour = Duration.ofHours(1);
+    try (Database lou = connect("lou", "");
+        Database root = connect("root", "");
+        Lease successor = root.leases().grant(hour)) {
+      Key receipt = UserSpace.RECEIPTS.key("lou", "r");
+      lou.put(receipt, Value.number(1));
+      var _ = lou.lock(Key.utf8("job/leader"), lou.leases().grant(hour));
+      var _ = lou.lock(Key.utf8("tmp/leader"), lou.leases().grant(hour));
+
+      admin("root", "user forbid lou job/").ok();
+      assertTrue(
+          root.tryLock(Key.utf8("job/leader"), successor, Duration.ofSeconds(30)).isPresent());
+      assertFalse(root.tryLock(Key.utf8("tmp/leader"), successor).isPresent());
+
+      admin("root", "user remove lou").ok();
+      assertTrue(
+          root.tryLock(Key.utf8("tmp/leader"), successor, Duration.ofSeconds(30)).isPresent());
+      assertTrue(
+          root.tryLock(receipt, successor, Duration.ofSeconds(30)).isPresent(),
+          "the receipt is deleted");
+    }
+  }
+
+  @Test
+  void anOrderForAnUnknownShardIsRefused() throws Exception {
+    var response =
+        http("/map/members?shard=s99&present=0&members=n1", basic("root", "correct horse"), "{}");
+    assertEquals(400, response.statusCode());
+    assertTrue(response.body().contains("there is no shard s99"), response.body());
   }
 }

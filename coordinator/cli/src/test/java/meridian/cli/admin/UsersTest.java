@@ -41,6 +41,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
 import meridian.net.HostPort;
+import meridian.program.Procedure;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.Wan;
 import meridian.runtime.grpc.NodeServer;
@@ -296,6 +297,24 @@ class UsersTest {
     for (String secret : List.of(ROOT.password(), ADA.password(), "wrong-password", "argon2")) {
       assertTrue(!all.toString().contains(secret), secret);
     }
+  }
+
+  @Test
+  void changesOfProceduresAreAudited() throws Exception {
+    addUsers();
+    try (Database root = connect(ROOT)) {
+      root.procedures().create(Procedure.parse("visit() { add \"visits\" 1 }"));
+      root.procedures().remove("visit");
+    }
+    node.crash(); // which writes what waits
+
+    assertEquals(
+        List.of("create visit", "remove visit"),
+        audit().stream()
+            .filter(line -> told(line).equals("procedure root"))
+            .map(line -> line.getString("request"))
+            .distinct()
+            .toList());
   }
 
   @Test

@@ -1,0 +1,135 @@
+package meridian.login;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/// Ends what users have created with rights that they have lost (rule X6): each lease with a key that
+/// its owner may not write, and the stored request results of a removed user. The directory's leader
+/// runs it after its election, and after each change of rights.
+// that
+/// its owner may not write, and the stored request results of a removed user. The directory's
+// leader
+/// runs it after its election, and after each change of rights.
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import meridian.client.Batch;
+import meridian.client.Database;
+import meridian.control.Chore;
+import meridian.directory.Watch;
+import meridian.model.Complaint;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.LeaseId;
+import meridian.model.LeaseSpace;
+import meridian.model.Lifetime;
+import meridian.model.UserSpace;
+import meridian.model.Write;
+import meridian.rights.Right;
+import meridian.rights.User;
+import meridian.rights.Users;
+import meridian.txn.Entry;
+
+public final class RevokedState {
+  /// The runs after a change that check all leases. Nodes that have not heard of the change yet
+  /// still grant locks, so one check is not enough.
+  private static final Set<Long> CHECKING_RUNS = Set.of(0L, 4L, 20L, 140L);
+
+  private final UserStore store;
+  private final Supplier<Database> data;
+  private final BooleanSupplier leadsDirectory;
+  private final Set<String> removed = new TreeSet<>();
+  private Users known = Users.NONE;
+  private long runs;
+
+  /// @param data reaches the keys of all users
+  public RevokedState(UserStore store, Supplier<Database> data, BooleanSupplier leadsDirectory) {
+    this.store = store;
+    this.data = data;
+    this.leadsDirectory = leadsDirectory;
+  }
+
+  public Chore chore() {
+    return new Chore("revocation", Watch.INTERVAL, this::run);
+  }
+
+  private void run() {
+    Users before = known;
+    known = store.users().orElse(Users.NONE);
+    if (known.byName().isEmpty() || !leadsDirectory.getAsBoolean()) {
+      runs = 0;
+      removed.clear();
+      return;
+    }
+    if (!known.equals(before)) {
+      before.byName().values().forEach(user -> compare(user, before));
+    }
+    if (CHECKING_RUNS.contains(runs)) {
+      data.get().scan(KeyRange.prefix(UserSpace.LEASED_KEYS.root())).pages().forEach(this::check);
+      removed.forEach(this::deleteReceipts);
+      removed.clear();
+    }
+    runs++;
+  }
+
+  private void compare(User old, Users before) {
+    String name = old.name();
+    Optional<User> now =
+        known
+            .find(name)
+            .filter(
+                _ ->
+                    Objects.equals(
+                        before.removedMillis().get(name), known.removedMillis().get(name)));
+    if (now.isEmpty()) {
+      removed.add(name);
+    }
+    if (now.filter(user -> user.grants().equals(old.grants()) && user.roles().equals(old.roles()))
+        .isEmpty()) {
+      runs = 0;
+    }
+  }
+
+  private void check(List<Entry> attachments) {
+    // Read second, so that it includes the rights with which these keys were written.
+    Users users = store.read();
+    for (Entry attachment : attachments) {
+      Key key = Key.wrap(attachment.value().unsafeBytes());
+      leaseOf(attachment.key())
+          .filter(_ -> Complaint.about(new Write.Delete(key)).isEmpty()) // users write these rows
+          .filter(
+              lease ->
+                  !users
+                      .find(lease.owner())
+                      .orElse(User.NOBODY)
+                      .may(Right.WRITE, KeyRange.point(key)))
+          .filter(lease -> data.get().lifetime(key).equals(Optional.of(new Lifetime.Leased(lease))))
+          .ifPresent(data.get().leases()::revoke);
+    }
+  }
+
+  /// Empty also for a lease that was granted before the cluster had users.
+  private static Optional<LeaseId> leaseOf(Key attachment) {
+    if (!LeaseSpace.contains(attachment)) {
+      return Optional.empty();
+    }
+    int start = UserSpace.LEASED_KEYS.root().size();
+    List<Object> parts =
+        Key.wrap(Arrays.copyOfRange(attachment.unsafeBytes(), start, attachment.size())).toTuple();
+    return Optional.of((String) parts.get(0))
+        .filter(owner -> !owner.isEmpty())
+        .map(owner -> new LeaseId(owner, (Long) parts.get(1)));
+  }
+
+  private void deleteReceipts(String user) {
+    for (List<Entry> page :
+        data.get().scan(KeyRange.prefix(UserSpace.RECEIPTS.key(user))).pages()) {
+      var batch = new Batch();
+      page.forEach(receipt -> batch.delete(receipt.key()));
+      data.get().batch(batch);
+    }
+  }
+}

@@ -1,0 +1,16 @@
+package meridian.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class EnvironmentTest {
+  @Test
+  void warnsOnlyBelowTheLimits() {
+    assertEquals(List.of(), new Environment(16_384, 256 << 20, "Linux").warnings());
+    String warnings = new Environment(16_383, 255 << 20, "Mac OS X").warnings().toString();
+    assertTrue(warnings.matches(".*only 12287 connections.*255 MiB.*macOS.*"), warnings);
+  }
+}

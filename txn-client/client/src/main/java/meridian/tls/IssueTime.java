@@ -1,0 +1,28 @@
+package meridian.tls;
+
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+
+/// Internal: when a certificate was issued. `meridian cert` lets its validity begin earlier, for
+/// clocks that are behind.
+public final class IssueTime {
+  /// Begins the common name of every authority that `meridian cert` creates.
+  public static final String AUTHORITY_PREFIX = "authority of ";
+
+  private IssueTime() {}
+
+  /// An hour, or a tenth of a short lifetime.
+  public static Duration backdating(Duration lifetime) {
+    return Duration.ofSeconds(Math.min(Duration.ofHours(1).toSeconds(), lifetime.toSeconds() / 10));
+  }
+
+  /// Rounded down to a second. For another tool's certificate, it is the start of the validity.
+  public static long millisOf(X509Certificate certificate) {
+    Instant from = certificate.getNotBefore().toInstant();
+    Duration lifetime = Duration.between(from, certificate.getNotAfter().toInstant());
+    boolean isOurs =
+        certificate.getIssuerX500Principal().getName().startsWith("CN=" + AUTHORITY_PREFIX);
+    return (isOurs ? from.plus(backdating(lifetime)) : from).toEpochMilli();
+  }
+}
