@@ -3,17 +3,6 @@ package meridian.participant;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
-
-/// Decides which writes may use the headroom of a full disk (rule F1): deletions, their bookkeeping,
-/// and changes of the directory, through which operators withdraw access and add servers.
-///
-/// A shard sees only its part of a transaction, so it recognizes bookkeeping by its keys. If the
-/// transaction also stores data, the shard with that data decides.
-// bookkeeping,
-/// and changes of the directory, through which operators withdraw access and add servers.
-///
-/// A shard sees only its part of a transaction, so it recognizes bookkeeping by its keys. If the
-/// transaction also stores data, the shard with that data decides.
 import meridian.model.Key;
 import meridian.model.ShardId;
 import meridian.model.SqlSpace;
@@ -21,6 +10,12 @@ import meridian.model.UserSpace;
 import meridian.model.Value;
 import meridian.model.Write;
 
+/// Decides which writes may use the headroom of a full disk (rule F1): deletions, their
+/// bookkeeping, and changes of the directory, through which operators withdraw access and add
+/// servers.
+///
+/// A shard sees only its part of a transaction, so it recognizes bookkeeping by its keys. If the
+/// transaction also stores data, the shard with that data decides.
 public final class Headroom {
   /// The most bookkeeping in one part.
   static final int BOOKKEEPING_BYTES_MAX = 256 * 1024;

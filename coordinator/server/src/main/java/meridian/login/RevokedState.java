@@ -4,14 +4,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-
-/// Ends what users have created with rights that they have lost (rule X6): each lease with a key that
-/// its owner may not write, and the stored request results of a removed user. The directory's leader
-/// runs it after its election, and after each change of rights.
-// that
-/// its owner may not write, and the stored request results of a removed user. The directory's
-// leader
-/// runs it after its election, and after each change of rights.
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -33,6 +25,9 @@ import meridian.rights.User;
 import meridian.rights.Users;
 import meridian.txn.Entry;
 
+/// Ends what users have created with rights that they have lost (rule X6): each lease with a key
+/// that its owner may not write, and the stored request results of a removed user. The directory's
+/// leader runs it after its election, and after each change of rights.
 public final class RevokedState {
   /// The runs after a change that check all leases. Nodes that have not heard of the change yet
   /// still grant locks, so one check is not enough.

@@ -3,14 +3,11 @@ package meridian.runtime.grpc;
 import io.netty.bootstrap.ServerBootstrap;
 import io.vertx.core.transport.Transport;
 import java.lang.reflect.InvocationTargetException;
-
-/// A transport whose listening sockets obey a [ConnectionBudget]. Vert.x has no other hook that runs
-/// before a connection's first bytes.
-// runs
-/// before a connection's first bytes.
 import java.lang.reflect.Proxy;
 import java.util.Optional;
 
+/// A transport whose listening sockets obey a [ConnectionBudget]. Vert.x has no other hook that
+/// runs before a connection's first bytes.
 record BudgetedTransport(Transport plain, ConnectionBudget budget) implements Transport {
   static BudgetedTransport of(long filesMax) {
     return new BudgetedTransport(

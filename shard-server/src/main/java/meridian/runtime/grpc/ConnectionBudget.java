@@ -5,14 +5,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.AttributeKey;
-
-/// Limits the accepted connections of all ports of a server, so that its storage can always open
-/// files. Unlike a [PortGuard], it also sees connections that have sent nothing. Thread-safe.
-///
-/// A new connection displaces the oldest one without a session. Sessions are protected in only seven
-/// eighths of the budget, so peers, health checks and operators can always connect.
-// seven
-/// eighths of the budget, so peers, health checks and operators can always connect.
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
@@ -21,6 +13,11 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 
+/// Limits the accepted connections of all ports of a server, so that its storage can always open
+/// files. Unlike a [PortGuard], it also sees connections that have sent nothing. Thread-safe.
+///
+/// A new connection displaces the oldest one without a session. Sessions are protected in only
+/// seven eighths of the budget, so peers, health checks and operators can always connect.
 public final class ConnectionBudget {
   private static final long RESERVED_FILES_MAX = 4_096;
 
