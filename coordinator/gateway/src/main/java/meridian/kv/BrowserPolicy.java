@@ -44,7 +44,8 @@ final class BrowserPolicy {
         .putHeader("vary", "origin")
         .putHeader(
             "access-control-allow-headers",
-            "authorization, content-type, grpc-timeout, x-grpc-web, x-user-agent")
+            "authorization, content-type, grpc-timeout, x-grpc-web, x-user-agent,"
+                + " traceparent, tracestate, baggage")
         .putHeader("access-control-expose-headers", GrpcEncoding.STATUS_HEADERS)
         .putHeader("access-control-max-age", "600");
   }

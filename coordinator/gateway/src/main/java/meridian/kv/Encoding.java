@@ -41,6 +41,9 @@ sealed interface Encoding permits JsonEncoding, GrpcEncoding {
   default Future<Void> send(HttpServerResponse response, Buffer part, boolean isStream) {
     if (!response.headWritten()) {
       response.setChunked(true).putHeader("content-type", contentType(isStream));
+      if (isStream) {
+        response.putHeader("x-accel-buffering", "no"); // nginx would hold the lines back
+      }
     }
     return response.write(part);
   }

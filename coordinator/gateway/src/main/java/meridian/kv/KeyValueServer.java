@@ -26,6 +26,14 @@ public final class KeyValueServer implements AutoCloseable {
   /// With HTTP/2's default of 64 KiB, a large request would take many round trips.
   private static final int WINDOW_BYTES = 1 << 20;
 
+  /// More than all uploads, calls and watches, so that a caller gets their limits' errors. At this
+  /// one, a client waits silently.
+  private static final int STREAMS_MAX = 4 * PortLimits.DEFAULT.calls();
+
+  /// A client ends each watch with a reset. Resets cannot multiply the gateway's work, because a
+  /// call keeps its slot until it has ended.
+  private static final int RESETS_PER_SECOND_MAX = 2 * STREAMS_MAX;
+
   /// @param origins the web origins that may call
   public record Options(
       HostPort listen, Optional<Certificates> certificates, List<String> origins) {}
@@ -45,8 +53,13 @@ public final class KeyValueServer implements AutoCloseable {
         new HttpServerOptions()
             .setIdleTimeout(IDLE_SECONDS)
             .setHandle100ContinueAutomatically(true)
+            .setHttp2RstFloodMaxRstFramePerWindow(RESETS_PER_SECOND_MAX)
+            .setHttp2RstFloodWindowDuration(1)
+            .setHttp2RstFloodWindowDurationTimeUnit(TimeUnit.SECONDS)
             .setHttp2ConnectionWindowSize(WINDOW_BYTES);
-    http.getInitialSettings().setInitialWindowSize(WINDOW_BYTES);
+    http.getInitialSettings()
+        .setInitialWindowSize(WINDOW_BYTES)
+        .setMaxConcurrentStreams(STREAMS_MAX);
     this.server =
         vertx
             .createHttpServer(tls.map(port -> port.secured(http)).orElse(http))

@@ -9,12 +9,12 @@ import meridian.client.LocalPrograms;
 import meridian.client.Transaction;
 import meridian.model.Key;
 import meridian.model.LeaseSpace;
-import meridian.model.SqlSpace;
 import meridian.model.UserSpace;
 import meridian.model.Value;
 import meridian.program.Program;
 import meridian.program.ProgramCall;
 import meridian.program.Syntax;
+import meridian.sql.catalog.Keys;
 
 /// A write to one key.
 sealed interface Mutation {
@@ -54,10 +54,10 @@ sealed interface Mutation {
   /// A grant on a table is a right to its keys. Without this check, a user who has only a password
   /// could bypass the table's constraints.
   static void checkWritable(Key key) {
-    if (key.startsWith(SqlSpace.ROOT)) {
+    if (Keys.isReserved(key)) {
       throw new CallFailure(
           Reason.PERMISSION_DENIED,
-          "keys that begin with sql are reserved for tables: use SQL, or another key than " + key);
+          "the key " + key + " is reserved for tables: use SQL, or another key");
     }
     if (key.startsWith(UserSpace.RECEIPTS.root())) {
       throw new CallFailure(

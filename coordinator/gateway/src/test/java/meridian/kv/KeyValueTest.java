@@ -6,8 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.handler.codec.http2.Http2Error;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -17,6 +24,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.Meridian;
@@ -28,8 +37,10 @@ import meridian.model.Limits;
 import meridian.model.Outcome;
 import meridian.model.UserSpace;
 import meridian.program.Procedure;
+import meridian.runtime.grpc.NodeServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -318,18 +329,75 @@ class KeyValueTest {
 
   @Test
   void noCallWritesReservedKeys() {
-    api.ok("put", "{'key': 'pointer', 'value': 'sql/x'}");
+    api.ok("put", "{'key': 'pointer', 'value': 'sql\\u0015x'}");
     api.fails(403, "leases", "delete", "{'binaryKey': '/2xlYXNlL3N0YXRlL3g='}");
-    api.fails(403, "reserved", "delete", "{'key': 'sql/x'}");
-    api.fails(403, "reserved", "add", "{'key': 'sql/x', 'delta': 1}");
+    api.fails(403, "reserved", "delete", "{'key': 'sql\\u0015x'}");
+    api.fails(403, "reserved", "add", "{'key': 'sql\\u0015x', 'delta': 1}");
     api.fails(
         403,
         "reserved",
         "run",
-        "{'program': 'put k 1', 'arguments': {'k': 'sql/x'}, 'requestId': 'r5'}");
+        "{'program': 'put k 1', 'arguments': {'k': 'sql\\u0015x'}, 'requestId': 'r5'}");
     api.fails(
         403, "reserved", "run", "{'program': 'put (get k) 1', 'arguments': {'k': 'pointer'}}");
-    assertEquals(List.of(), api.values("sql/x"));
+    assertEquals(List.of(), api.values("sql\025x"));
+  }
+
+  @Test
+  void wordsThatBeginWithSqlAreOrdinaryKeys() {
+    for (String key : List.of("sql", "sql/x", "sqlite/path", "sqlserver")) {
+      api.ok("put", "{'key': '" + key + "', 'value': 'v'}");
+      assertEquals(List.of("v"), api.values(key));
+    }
+  }
+
+  @Test
+  void aWatchPassesProxiesAndTracedPages() {
+    var response =
+        api.with("origin", TestPort.ORIGIN)
+            .send("/v1/watch", new byte[] {'{', '}'}, HttpResponse.BodyHandlers.ofLines());
+    response.body().close();
+    assertEquals(List.of("no"), response.headers().allValues("x-accel-buffering"));
+    assertTrue(
+        response
+            .headers()
+            .firstValue("access-control-allow-headers")
+            .orElseThrow()
+            .contains("traceparent"));
+  }
+
+  @Test
+  @Tag("slow")
+  void oneConnectionCarriesAllWatchesAndSurvivesTheirResets() throws Exception {
+    Vertx vertx = NodeServer.vertx(1);
+    try (var own = new TestPort(server.callers())) {
+      var client =
+          vertx.createHttpClient(
+              new HttpClientOptions()
+                  .setProtocolVersion(HttpVersion.HTTP_2)
+                  .setHttp2ClearTextUpgrade(false));
+      BiFunction<String, String, HttpClientResponse> post =
+          (call, body) ->
+              client
+                  .request(HttpMethod.POST, own.server.port(), "127.0.0.1", "/v1/" + call)
+                  .compose(request -> request.send(body))
+                  .map(response -> response.exceptionHandler(_ -> {}))
+                  .await();
+      String watch = JsonObject.of("key", "idle").encode();
+      var watches =
+          Stream.generate(() -> post.apply("watch", watch))
+              .limit(PortLimits.DEFAULT.calls())
+              .toList();
+      assertEquals(watches.size(), watches.stream().filter(one -> one.statusCode() == 200).count());
+      assertEquals(503, post.apply("watch", watch).statusCode());
+      assertEquals(200, post.apply("get", "{}").statusCode());
+      watches.forEach(one -> one.request().reset(Http2Error.CANCEL.code()).await());
+      assertEquals(
+          watches.getFirst().request().connection(),
+          post.apply("get", "{}").request().connection());
+    } finally {
+      vertx.close().await();
+    }
   }
 
   @Test

@@ -16,11 +16,20 @@ public final class Keys {
   /// The version of the definitions, and the number last given to one.
   static final Key VERSION = Key.wrap(of(0).nothing().toBytes());
 
+  private static final KeyRange NUMBERED =
+      new KeyRange(
+          Key.wrap(table(Long.MIN_VALUE)), KeyRange.prefix(Key.wrap(table(Long.MAX_VALUE))).end());
+
   private Keys() {}
 
   /// All keys of SQL begin with this.
   public static Key root() {
     return Key.of(ROOT);
+  }
+
+  /// Whether SQL may use a key: a number follows the root, unlike in `sqlite`.
+  public static boolean isReserved(Key key) {
+    return NUMBERED.contains(key);
   }
 
   /// All that is known of a table begins with this.
