@@ -145,7 +145,9 @@ record Copy(
               result,
               format,
               new RowEncoder(
-                  columns, Collections.nCopies(columns.size(), format.valueFormat()), zone));
+                  columns,
+                  Collections.nCopies(columns.size(), format.valueFormat()),
+                  settings.textStyle(zone)));
       channel.send(Backend.Signal.COPY_DONE);
       return Result.of("COPY " + count);
     }

@@ -58,9 +58,10 @@ final class Handshake {
       throw new FatalError("this gateway requires TLS: connect with sslmode=verify-full", "28000");
     }
     var parameters = new LinkedHashMap<>(startup.parameters());
-    if (parameters.containsKey("replication")) {
+    if (!parameters.getOrDefault("replication", "off").matches("(?i)off|false|f|no|n|0")) {
       throw new FatalError("replication connections are not supported", "0A000");
     }
+    parameters.remove("replication");
     List<String> unknown =
         parameters.keySet().stream().filter(name -> name.startsWith(PROTOCOL_OPTION)).toList();
     if (startup.minorVersion() > 0 || !unknown.isEmpty()) {

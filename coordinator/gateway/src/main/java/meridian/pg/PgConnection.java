@@ -52,7 +52,8 @@ final class PgConnection implements Runnable {
       var handshake = new Handshake(channel, server);
       Optional<Map<String, String>> parameters = handshake.negotiate();
       if (parameters.isPresent()) {
-        var settings = new Settings(parameters.get(), (int) (key >>> 32));
+        var settings =
+            new Settings(parameters.get(), (int) (key >>> 32), server.options().connections());
         try (Callers.Lease lease = handshake.login(settings.user())) {
           serve(lease.database(), settings);
         }

@@ -19,6 +19,7 @@ import meridian.pg.dialect.SqlStates;
 import meridian.pg.dialect.Tree;
 import meridian.pg.wire.Backend;
 import meridian.pg.wire.Format;
+import meridian.pg.wire.TextStyle;
 import meridian.sql.SqlSession;
 import meridian.sql.h2.QueryCaches;
 import org.h2.util.TimeZoneProvider;
@@ -43,6 +44,7 @@ final class PgSession implements AutoCloseable {
   // The settings that the engine has been given.
   private String zoneName = "";
   private ZoneId zone = ZoneOffset.UTC;
+  private TextStyle style = TextStyle.standard(zone);
   private String reads = Setting.MERIDIAN_READS.initial();
 
   PgSession(
@@ -84,7 +86,12 @@ final class PgSession implements AutoCloseable {
 
   void cancellable(Canceller.Action action) throws SQLException {
     applySettings();
-    canceller.run(sql, settings.duration(Setting.STATEMENT_TIMEOUT), action);
+    ScopedValue.where(TextCast.SETTINGS, settings)
+        .call(
+            () -> {
+              canceller.run(sql, settings.duration(Setting.STATEMENT_TIMEOUT), action);
+              return true;
+            });
   }
 
   void trimCaches() {
@@ -193,6 +200,11 @@ final class PgSession implements AutoCloseable {
               : new SessionZone(wanted));
       zone = wanted;
       zoneName = settings.get(Setting.TIMEZONE);
+    }
+    if (!style.equals(settings.textStyle(zone))) {
+      style = settings.textStyle(zone);
+      transaction.forbidReplay(); // earlier casts would give other texts
+      sql.invalidatePlans();
     }
     if (!reads.equals(settings.get(Setting.MERIDIAN_READS))) {
       configure("SET READS " + settings.get(Setting.MERIDIAN_READS));

@@ -270,7 +270,9 @@ final class QueryProtocol {
     if (columns.isEmpty()) {
       return 0;
     }
-    var encoder = new RowEncoder(columns, Format.expand(formats, columns.size()), session.zone());
+    var encoder =
+        new RowEncoder(
+            columns, Format.expand(formats, columns.size()), settings.textStyle(session.zone()));
     long count = 0;
     for (; count < rowsMax; count++) {
       Optional<List<Value>> row = result.next();

@@ -16,10 +16,10 @@ enum Setting {
   DEFAULT_TRANSACTION_DEFERRABLE("off", Setting::bool),
   DEFAULT_TRANSACTION_ISOLATION("read committed", Setting::isolation),
   DEFAULT_TRANSACTION_READ_ONLY("off", Setting::bool),
-  EXTRA_FLOAT_DIGITS("1", oneOf("1", "2", "3")),
+  EXTRA_FLOAT_DIGITS("1", Setting::floatDigits),
   IDLE_IN_TRANSACTION_SESSION_TIMEOUT("0", Durations::canonical),
   IDLE_SESSION_TIMEOUT("0", Durations::canonical),
-  INTERVALSTYLE("postgres", oneOf("postgres")),
+  INTERVALSTYLE("postgres", oneOf("postgres", "iso_8601")),
   MERIDIAN_COPY("atomic", oneOf("atomic", "pieces")),
   MERIDIAN_READS("strict", Setting::reads),
   MERIDIAN_REPLAY("on", Setting::bool),
@@ -48,6 +48,7 @@ enum Setting {
   IS_SUPERUSER("off"),
   LC_COLLATE("C"),
   LC_CTYPE("C"),
+  MAX_CONNECTIONS(""),
   MAX_IDENTIFIER_LENGTH("63"),
   MAX_INDEX_KEYS("32"),
   SERVER_ENCODING("UTF8"),
@@ -152,9 +153,19 @@ enum Setting {
     return text.equalsIgnoreCase("SQL_ASCII") ? "SQL_ASCII" : "UTF8";
   }
 
+  /// The order of fields has no effect, because dates must be in ISO form.
   private static String dateStyle(String text) {
-    require(text, "iso(, *mdy)?", "use ISO");
-    return "ISO, MDY";
+    require(text, "iso( *, *(mdy|dmy|ymd))?|(mdy|dmy|ymd)( *, *iso)?", "use ISO");
+    return "ISO, "
+        + Stream.of("DMY", "YMD")
+            .filter(text.toUpperCase(Locale.ROOT)::contains)
+            .findFirst()
+            .orElse("MDY");
+  }
+
+  private static String floatDigits(String text) {
+    require(text, "[0-3]|-[1-9]|-1[0-5]", "use a number from -15 to 3");
+    return text;
   }
 
   private static String searchPath(String text) {

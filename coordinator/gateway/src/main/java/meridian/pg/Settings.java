@@ -2,6 +2,7 @@ package meridian.pg;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -12,6 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.pg.command.Assignment;
 import meridian.pg.dialect.SessionValues;
+import meridian.pg.wire.TextStyle;
 
 /// The run-time parameters of a session. Changes are transactional.
 final class Settings implements SessionValues {
@@ -34,7 +36,7 @@ final class Settings implements SessionValues {
   private State committed;
   private State state;
 
-  Settings(Map<String, String> startup, int processId) throws SQLException {
+  Settings(Map<String, String> startup, int processId, int connectionsMax) throws SQLException {
     this.user = startup.getOrDefault("user", "");
     this.database = startup.getOrDefault("database", user);
     this.processId = processId;
@@ -42,6 +44,7 @@ final class Settings implements SessionValues {
       defaults.put(setting.label(), setting.initial());
     }
     defaults.put(Setting.SESSION_AUTHORIZATION.label(), user);
+    defaults.put(Setting.MAX_CONNECTIONS.label(), String.valueOf(connectionsMax));
     Map<String, String> given = options(startup.getOrDefault("options", ""));
     given.putAll(startup);
     given.keySet().removeAll(Set.of("user", "database", "options"));
@@ -112,6 +115,13 @@ final class Settings implements SessionValues {
 
   boolean isOn(Setting setting) {
     return get(setting).equals("on");
+  }
+
+  TextStyle textStyle(ZoneId zone) {
+    return new TextStyle(
+        zone,
+        get(Setting.INTERVALSTYLE).equals("iso_8601"),
+        Integer.parseInt(get(Setting.EXTRA_FLOAT_DIGITS)));
   }
 
   Duration duration(Setting setting) {

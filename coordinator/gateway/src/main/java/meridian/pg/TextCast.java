@@ -4,9 +4,11 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.Set;
 import meridian.pg.wire.Format;
 import meridian.pg.wire.PgType;
+import meridian.pg.wire.TextStyle;
 import meridian.sql.h2.TextFunctions;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.value.DataType;
@@ -19,16 +21,28 @@ public final class TextCast {
   private static final Set<Integer> TYPES =
       Set.of(Value.BINARY, Value.VARBINARY, Value.JSON, Value.TIMESTAMP_TZ, Value.ARRAY, Value.ROW);
 
+  /// The settings of the session whose statement this thread runs.
+  static final ScopedValue<Settings> SETTINGS = ScopedValue.newInstance();
+
   private TextCast() {}
 
   /// @param length of the target type, if it has one
   public static @Nullable String text(Connection engine, Value value, Value... length)
       throws SQLException {
-    if (!TYPES.contains(value.getValueType()) && !DataType.isIntervalType(value.getValueType())) {
+    boolean isRounded =
+        (value.getValueType() == Value.REAL || value.getValueType() == Value.DOUBLE)
+            && style(ZoneOffset.UTC).extraFloatDigits() <= 0;
+    if (!isRounded
+        && !TYPES.contains(value.getValueType())
+        && !DataType.isIntervalType(value.getValueType())) {
       return TextFunctions.text(value, length);
     }
     var zone = ZoneId.of(((JdbcConnection) engine).getSession().currentTimeZone().getId());
-    byte[] text = Format.TEXT.encode(value, PgType.TEXT.oid(), zone).orElseThrow();
+    byte[] text = Format.TEXT.encode(value, PgType.TEXT.oid(), style(zone)).orElseThrow();
     return TextFunctions.text(ValueVarchar.get(new String(text, StandardCharsets.UTF_8)), length);
+  }
+
+  private static TextStyle style(ZoneId zone) {
+    return SETTINGS.isBound() ? SETTINGS.get().textStyle(zone) : TextStyle.standard(zone);
   }
 }

@@ -293,4 +293,20 @@ class LimitsTest {
     System.gc();
     return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
+
+  @Test
+  void harmlessStartupParametersAreAccepted() throws Exception {
+    try (var plain = new TestGateway();
+        var connection =
+            plain.connect(
+                "&assumeMinServerVersion=15&replication=false&options=-c%20extra_float_digits=0%20-c%20datestyle=ISO,DMY")) {
+      assertEquals("200", Local.rows(connection, "show max_connections"));
+      assertEquals(
+          "0A000",
+          assertThrows(
+                  SQLException.class,
+                  () -> plain.connect("&assumeMinServerVersion=15&replication=database"))
+              .getSQLState());
+    }
+  }
 }

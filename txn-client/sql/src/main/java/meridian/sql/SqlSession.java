@@ -185,6 +185,11 @@ public final class SqlSession implements AutoCloseable {
     defaultTimeout = timeout;
   }
 
+  /// Makes statements compute their constants again.
+  public void invalidatePlans() {
+    engine.invalidatePlans();
+  }
+
   /// Whether a plan still fits the definitions that there are.
   public boolean isCurrent(Plan plan) {
     return engine.isCurrent(plan);

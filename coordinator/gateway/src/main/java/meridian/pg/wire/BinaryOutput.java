@@ -46,7 +46,7 @@ final class BinaryOutput {
     var out = new Output();
     return switch (type) {
       case TEXT, VARCHAR, BPCHAR, NAME, CHAR, JSON ->
-          out.bytes(TextOutput.format(value, type.oid(), zone).getBytes(UTF_8));
+          out.bytes(TextOutput.format(value, type.oid(), TextStyle.standard(zone)).getBytes(UTF_8));
       case JSONB -> out.int8(1).bytes(encode(value, PgType.JSON.oid(), zone));
       case BOOL -> out.int8(value.getBoolean() ? 1 : 0);
       case INT2 -> out.int16(value.getBigDecimal().shortValueExact());

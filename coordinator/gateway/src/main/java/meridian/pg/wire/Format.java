@@ -28,13 +28,18 @@ public enum Format {
 
   /// @return empty for NULL
   public Optional<byte[]> encode(Value value, int type, ZoneId zone) throws SQLException {
+    return encode(value, type, TextStyle.standard(zone));
+  }
+
+  /// @return empty for NULL
+  public Optional<byte[]> encode(Value value, int type, TextStyle style) throws SQLException {
     if (value instanceof ValueNull) {
       return Optional.empty();
     }
     return Optional.of(
         this == TEXT
-            ? TextOutput.format(value, type, zone).getBytes(UTF_8)
-            : BinaryOutput.encode(value, type, zone));
+            ? TextOutput.format(value, type, style).getBytes(UTF_8)
+            : BinaryOutput.encode(value, type, style.zone()));
   }
 
   /// One format for each value. In a Bind message, no format means text and one applies to all.

@@ -119,6 +119,25 @@ record Interval(int months, int days, long micros) {
     return parts.toString();
   }
 
+  /// The text in the `iso_8601` interval style.
+  String formatIso() {
+    String date = isoPart(months / 12, "Y") + isoPart(months % 12, "M") + isoPart(days, "D");
+    if (micros == 0) {
+      return date.isEmpty() ? "PT0S" : "P" + date;
+    }
+    String seconds = BigDecimal.valueOf(micros % MINUTE, 6).stripTrailingZeros().toPlainString();
+    return "P"
+        + date
+        + "T"
+        + isoPart(micros / HOUR, "H")
+        + isoPart(micros % HOUR / MINUTE, "M")
+        + (micros % MINUTE == 0 ? "" : seconds + "S");
+  }
+
+  private static String isoPart(long count, String unit) {
+    return count == 0 ? "" : count + unit;
+  }
+
   private static void add(StringJoiner parts, int count, String unit) {
     if (count != 0) {
       parts.add(count + " " + unit + (count == 1 ? "" : "s"));

@@ -1,10 +1,11 @@
 package meridian.pg.wire;
 
 import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.sql.SQLException;
 import java.time.DateTimeException;
 import java.time.OffsetDateTime;
-import java.time.ZoneId;
 import java.util.HexFormat;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,23 +22,23 @@ final class TextOutput {
 
   private TextOutput() {}
 
-  static String format(Value value, int oid, ZoneId zone) throws SQLException {
+  static String format(Value value, int oid, TextStyle style) throws SQLException {
     try {
       return oid == PgType.INT2VECTOR.oid() && value instanceof ValueArray vector
           ? Stream.of(vector.getList()).map(Value::getString).collect(Collectors.joining(" "))
-          : format(value, zone);
+          : format(value, style);
     } catch (ArithmeticException | DateTimeException overflow) {
       throw new SQLException("a value is out of range for its PostgreSQL type", "22003", overflow);
     }
   }
 
-  private static String format(Value value, ZoneId zone) {
+  private static String format(Value value, TextStyle style) {
     return switch (value.getValueType()) {
       case Value.BOOLEAN -> value.getBoolean() ? "t" : "f";
       case Value.BINARY, Value.VARBINARY, Value.BLOB ->
           "\\x" + HexFormat.of().formatHex(value.getBytesNoCopy());
-      case Value.REAL -> floating(value, 6);
-      case Value.DOUBLE -> floating(value, 15);
+      case Value.REAL -> floating(value, 6, style.extraFloatDigits());
+      case Value.DOUBLE -> floating(value, 15, style.extraFloatDigits());
       case Value.NUMERIC, Value.DECFLOAT ->
           Numerics.isFinite(value) ? plain(value.getBigDecimal()) : value.getString();
       case Value.DATE -> Times.format(JSR310Utils.valueToLocalDate(value, null), "");
@@ -45,19 +46,22 @@ final class TextOutput {
       case Value.TIME_TZ -> Times.format(JSR310Utils.valueToOffsetTime(value, null));
       case Value.TIMESTAMP -> Times.format(JSR310Utils.valueToLocalDateTime(value, null));
       case Value.TIMESTAMP_TZ ->
-          Times.format(OffsetDateTime.ofInstant(JSR310Utils.valueToInstant(value, null), zone));
+          Times.format(
+              OffsetDateTime.ofInstant(JSR310Utils.valueToInstant(value, null), style.zone()));
       case Value.JSON -> json(value.getString());
       case Value.ARRAY ->
           Stream.of(((ValueArray) value).getList())
-              .map(one -> element(one, zone))
+              .map(one -> element(one, style))
               .collect(Collectors.joining(",", "{", "}"));
       case Value.ROW ->
           Stream.of(((ValueRow) value).getList())
-              .map(one -> field(one, zone))
+              .map(one -> field(one, style))
               .collect(Collectors.joining(",", "(", ")"));
       default ->
           value instanceof ValueInterval interval
-              ? Interval.of(interval).format()
+              ? (style.hasIsoIntervals()
+                  ? Interval.of(interval).formatIso()
+                  : Interval.of(interval).format())
               : value.getString();
     };
   }
@@ -69,12 +73,18 @@ final class TextOutput {
     return number.toPlainString();
   }
 
-  /// The shortest text that reads back as the same number.
-  private static String floating(Value value, int plainDigitsMax) {
+  /// The shortest text that reads back as the same number, or a rounded one.
+  private static String floating(Value value, int digits, int extraDigits) {
     if (!Numerics.isFinite(value)) {
       return value.getString();
     }
-    BigDecimal number = new BigDecimal(value.getString()).stripTrailingZeros();
+    int plainDigitsMax = Math.clamp((long) digits + extraDigits, 1, digits);
+    BigDecimal number =
+        (extraDigits > 0
+                ? new BigDecimal(value.getString())
+                : new BigDecimal(
+                    value.getDouble(), new MathContext(plainDigitsMax, RoundingMode.HALF_EVEN)))
+            .stripTrailingZeros();
     int exponent = number.precision() - number.scale() - 1;
     return exponent >= -4 && exponent < plainDigitsMax
         ? number.toPlainString()
@@ -97,20 +107,20 @@ final class TextOutput {
     return out.toString();
   }
 
-  private static String element(Value value, ZoneId zone) {
+  private static String element(Value value, TextStyle style) {
     if (value instanceof ValueNull) {
       return "NULL";
     }
-    String text = format(value, zone);
+    String text = format(value, style);
     boolean isQuoted = text.equalsIgnoreCase("NULL") || needsQuotes(text, "{},\"\\");
     return isQuoted && !(value instanceof ValueArray) ? quoted(text, "\\\"") : text;
   }
 
-  private static String field(Value value, ZoneId zone) {
+  private static String field(Value value, TextStyle style) {
     if (value instanceof ValueNull) {
       return "";
     }
-    String text = format(value, zone);
+    String text = format(value, style);
     return needsQuotes(text, "(),\"\\") ? quoted(text, "\"\"") : text;
   }
 

@@ -503,7 +503,11 @@ public final class Engine implements AutoCloseable {
 
   public void setTimeZone(TimeZoneProvider zone) {
     session().setTimeZone(zone);
-    database().getNextModificationMetaId(); // cached plans hold constants of the old zone
+    invalidatePlans(); // they hold constants of the old zone
+  }
+
+  public void invalidatePlans() {
+    database().getNextModificationMetaId();
   }
 
   /// The name of the session's time zone.
