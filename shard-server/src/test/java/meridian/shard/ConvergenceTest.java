@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -121,12 +120,10 @@ class ConvergenceTest {
     committed.clear();
     bench.run(1_000_000, A, B, C);
     NodeId rotting = ALL.get(random.nextInt(3));
-    if (seed == 27) {
-      // It would flip two bits in one version's pointers, which costs the whole state (rule M3).
-      bench.machines.get(rotting).disk.spare(new HashSet<>());
-    }
+
+    int upgradePhase = random.nextInt(3) == 0 ? random.nextInt(15) : 0;
     for (int phase = 0; phase < 10; phase++) {
-      bench.usesBlocks = seed > 25 && phase >= seed % 4;
+      bench.usesBlocks = phase >= upgradePhase;
       NodeId absent = random.nextBoolean() ? ALL.get(random.nextInt(3)) : NodeId.NONE;
       NodeId[] present = ALL.stream().filter(id -> !id.equals(absent)).toArray(NodeId[]::new);
       int writePercent = random.nextBoolean() ? 5 : 70;

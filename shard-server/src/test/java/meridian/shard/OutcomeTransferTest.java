@@ -51,7 +51,7 @@ class OutcomeTransferTest {
     bench.run(50_000, A, B, C);
     bench.run(1_000_000, A, B);
     for (int i = 0; i < 90; i++) {
-      bench.usesBlocks = seed % 2 == 0 && i > 40;
+      bench.usesBlocks = seed % 3 == 0 || (seed % 3 == 1 && i > 40);
       write(bench, A, random);
     }
     bench.run(300_000, A, B);

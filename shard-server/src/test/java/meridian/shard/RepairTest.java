@@ -264,13 +264,13 @@ class RepairTest {
   /// Damages the version of a key that is the newest at a timestamp.
   static void damageVersionAt(TransferBench bench, NodeId node, Key key, Timestamp at) {
     MemoryDisk disk = bench.machines.get(node).disk;
-    for (long seed = 1; seed < 100; seed++) {
+    for (long seed = 1; seed < 1_000; seed++) {
       MemoryDisk tried = disk.copy();
-      tried.corruptVersion(SHARD, key, new SplittableRandom(seed));
+      tried.corruptVersion(new SplittableRandom(seed));
       try {
         var _ = tried.openState().version(SHARD, key, at);
       } catch (CorruptRecord hit) {
-        disk.corruptVersion(SHARD, key, new SplittableRandom(seed));
+        disk.corruptVersion(new SplittableRandom(seed));
         return;
       }
     }

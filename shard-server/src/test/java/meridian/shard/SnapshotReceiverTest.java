@@ -232,7 +232,7 @@ class SnapshotReceiverTest {
     bench.letters.clear();
     TransferBench.Machine c = bench.machines.get(C);
     c.disk.crashKeeping(0);
-    c.log = c.disk.openLog();
+    c.log = c.openLog();
     c.state = c.disk.openState();
     c.node = c.boot(C, bench.now());
     assertFalse(c.replica().shardState().isWhole(), "half a copy taken for a state");

@@ -33,12 +33,15 @@ import meridian.paxos.FastPath;
 import meridian.paxos.Timing;
 import meridian.state.StateMessage;
 import meridian.storage.Feature;
+import meridian.storage.LogStore;
 import meridian.storage.StateFlush;
 import meridian.storage.StateStore;
 import meridian.storage.Tables;
 import meridian.storage.lmdb.StoredRecords;
 import meridian.storage.memory.MemoryDisk;
-import meridian.storage.memory.MemoryLogStore;
+import meridian.storage.memory.MemoryLogFiles;
+import meridian.storage.segments.LogOptions;
+import meridian.storage.segments.MigratingLog;
 
 /// Three replicas that keep little of their logs, and whose messages a test delivers: A leads, B
 /// follows, and C comes too late for the log.
@@ -78,7 +81,9 @@ final class TransferBench {
 
   final class Machine {
     final MemoryDisk disk = new MemoryDisk(new StoredRecords());
-    MemoryLogStore log = disk.openLog();
+    private MemoryLogFiles logFiles = new MemoryLogFiles(new Random(0));
+    private final Random salts = new Random(0);
+    LogStore log = openLog();
     StateStore state = disk.openState();
     final TestHost host = new TestHost();
     ShardNode node;
@@ -96,6 +101,12 @@ final class TransferBench {
       host.features =
           feature -> feature == Feature.STATE_BLOCKS ? usesBlocks : feature != Feature.LEDGER;
       node = boot(id, now);
+    }
+
+    LogStore openLog() {
+      var options =
+          new LogOptions(new StoredRecords(), 16 << 10, 1 << 20, disk::archiveBytesMax, salts);
+      return MigratingLog.open(logFiles, options, disk::openLog, () -> true);
     }
 
     final ShardNode boot(NodeId id, Now now) {
@@ -119,7 +130,7 @@ final class TransferBench {
   final List<Letter> letters = new ArrayList<>();
   final List<Letter> delivered = new ArrayList<>();
 
-  boolean usesBlocks;
+  boolean usesBlocks = true;
 
   /// What is never delivered.
   Predicate<Letter> lost = _ -> false;
@@ -329,13 +340,14 @@ final class TransferBench {
   /// The machine is back at once, with an empty disk.
   void loseDisk(NodeId node) {
     machines.get(node).disk.wipe();
+    machines.get(node).logFiles = new MemoryLogFiles(new Random(0));
     restart(node);
   }
 
   void restart(NodeId node) {
     Machine machine = machines.get(node);
     machine.disk.crashKeeping(0);
-    machine.log = machine.disk.openLog();
+    machine.log = machine.openLog();
     machine.state = machine.disk.openState();
     machine.node = machine.boot(node, now());
   }

@@ -3,6 +3,7 @@ package meridian.simulate;
 import java.util.Optional;
 import meridian.directory.Automation;
 import meridian.model.Migrations;
+import meridian.storage.Feature;
 
 /// The splits, merges and member changes that operators ask for in a full run or a swarm run.
 final class Changes {
@@ -37,12 +38,31 @@ final class Changes {
   }
 
   void begin() {
+    if (cluster.profile() == ClusterProfile.UPGRADING) {
+      long latestMicros = plan.isSwarm() ? 4_000_000 : 30_000_000;
+      cluster
+          .world()
+          .after(cluster.world().chance("upgrade").between(0, latestMicros), this::finishUpgrade);
+    }
     if (plan.has(Ingredient.MEMBER_CHANGES)) {
       members.begin();
     }
     if (plan.reshards()) {
       shards.begin();
     }
+  }
+
+  private void finishUpgrade() {
+    if (!isUpgraded()) {
+      setup.offer(ControlledNode::finishUpgrade);
+      cluster.world().after(RETRY_MICROS, this::finishUpgrade);
+    }
+  }
+
+  private boolean isUpgraded() {
+    return cluster.servers().stream()
+        .allMatch(
+            id -> cluster.process(id).filter(one -> one.isInUse(Feature.SEGMENT_LOG)).isPresent());
   }
 
   /// Begins no further change. Those under way go on.
@@ -69,6 +89,10 @@ final class Changes {
     return shards
         .unfinished()
         .or(members::unfinished)
+        .or(
+            () ->
+                Optional.of("the upgrade is not finished")
+                    .filter(_ -> cluster.profile() == ClusterProfile.UPGRADING && !isUpgraded()))
         .or(
             () ->
                 Convergence.complaint(cluster, cluster.map())

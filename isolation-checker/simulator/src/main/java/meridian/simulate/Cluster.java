@@ -82,8 +82,14 @@ final class Cluster extends Fleet {
 
   private int watchersPerClient;
 
-  Cluster(long seed, Plan plan, List<Workload> workloads, Stage stage, Trace trace) {
-    super(seed, plan, plan.mix(), trace);
+  Cluster(
+      long seed,
+      Plan plan,
+      ClusterProfile profile,
+      List<Workload> workloads,
+      Stage stage,
+      Trace trace) {
+    super(seed, plan, profile, plan.mix(), trace);
     this.plan = plan;
     this.workloads = workloads;
     this.stage = stage;
@@ -100,10 +106,11 @@ final class Cluster extends Fleet {
 
   private Site newSite(NodeId id) {
     boolean isCached = world().chance("cache of " + id).flip();
-    Disks disks = new Disks(isCached).limitedFor(plan.tuning(), world(), id);
+    Volume volume = Volume.initial(id, plan.founders(), profile(), isCached);
+    volume.stores().limitFor(plan.tuning(), world(), id);
     RegionId region =
         plan.firstMap().node(plan.servers().get(plan.region(id))).orElseThrow().region();
-    return new Site(id, region, ControlPlan.address(id.number()), new Volume(disks));
+    return new Site(id, region, ControlPlan.address(id.number()), volume);
   }
 
   /// With a clock bound, clocks are nearly as wrong as it allows: half of it each, less what drift

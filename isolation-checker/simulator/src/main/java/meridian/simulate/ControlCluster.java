@@ -27,11 +27,11 @@ final class ControlCluster extends Fleet {
   private final Map<NodeId, NodeId> serverOfSibling = new TreeMap<>();
 
   ControlCluster(long seed, ControlPlan plan, Trace trace) {
-    super(seed, plan, plan.mix(), trace);
+    super(seed, plan, plan.profile(), plan.mix(), trace);
     this.plan = plan;
     this.clients = new ControlClients(this);
     for (ClusterMap.Node node : plan.firstMap().nodes().values()) {
-      Volume volume = plan.isOfEarlierRelease() ? Volume.ofEarlierRelease() : new Volume();
+      Volume volume = Volume.initial(node.id(), plan.founders(), plan.profile(), false);
       add(new Site(node.id(), node.region(), node.address(), volume));
     }
     RegionId region = site(plan.founders().first()).region();

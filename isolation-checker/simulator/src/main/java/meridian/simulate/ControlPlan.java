@@ -25,7 +25,6 @@ import meridian.sim.Chance;
 /// What a run of the control plane begins with, drawn from its seed.
 ///
 /// @param farMicros the one-way delay between regions
-/// @param isOfEarlierRelease whether the cluster was created without an identity
 /// @param mix the kinds of faults
 /// @param mixesLevels whether clients use weaker levels and snapshots
 record ControlPlan(
@@ -33,7 +32,7 @@ record ControlPlan(
     Layout layout,
     Tuning tuning,
     long farMicros,
-    boolean isOfEarlierRelease,
+    ClusterProfile profile,
     Set<Ingredient> mix,
     Workload workload,
     long thinkMicrosMax,
@@ -57,9 +56,9 @@ record ControlPlan(
     Set<Ingredient> mix = Ingredient.draw(chance.split("mix"));
     // Episodes lose servers, and only when the cluster can bear it.
     mix.remove(Ingredient.LOST_SERVER);
-    Tuning tuning =
-        leaderless.isPresent() ? LeaderlessPolicy.tuning(tuning(chance), chance) : tuning(chance);
     long farMicros = chance.pick(List.of(1_000L, 10_000L, FAR_MICROS_MAX));
+    Tuning usual = tuning(chance, farMicros);
+    Tuning tuning = leaderless.isPresent() ? LeaderlessPolicy.tuning(usual, chance) : usual;
     return new ControlPlan(
         Founding.mapOf(servers, layout),
         layout,
@@ -67,7 +66,7 @@ record ControlPlan(
         Swarm.memory(
             tuning, (2 * farMicros + SECONDS) / ClockBound.CLOSE_MICROS, chance.split("memory")),
         farMicros,
-        chance.percent(20),
+        chance.percent(20) ? ClusterProfile.WITHOUT_IDENTITY : ClusterProfile.CURRENT,
         mix,
         chance.pick(Simulation.all()),
         chance.pick(List.of(THINK_MICROS_MAX / 3, THINK_MICROS_MAX)),
@@ -82,7 +81,7 @@ record ControlPlan(
         layout,
         tuning,
         farMicros,
-        false,
+        ClusterProfile.CURRENT,
         Set.of(),
         new ListAppend(),
         THINK_MICROS_MAX,
@@ -116,7 +115,7 @@ record ControlPlan(
   }
 
   /// Short logs and memories, so that states are transferred and shards dissolve within a run.
-  private static Tuning tuning(Chance chance) {
+  private static Tuning tuning(Chance chance, long farMicros) {
     Settings base = Settings.DEFAULT;
     Settings settings =
         new Settings(
@@ -130,7 +129,7 @@ record ControlPlan(
             base.waitersMax(),
             base.unappliedMax(),
             10_000,
-            Swarm.budgets(chance.split("budgets"), 2 * FAR_MICROS_MAX));
+            Swarm.budgets(chance.split("budgets"), 2 * farMicros));
     return new Tuning(
         Timing.WIDE_AREA,
         settings,

@@ -23,13 +23,6 @@ public final class ControlSimulation {
 
   private static final long DEADLINE_MICROS = 120 * SECONDS;
 
-  /// Tests and mutants rely on the runs of the seeds up to this one.
-  private static final long PINNED_SEEDS = 1_000;
-
-  /// Those of the pinned swarm seeds. In later runs siblings come last, and leave the rest as it
-  /// was.
-  private static final long SEEDS_WITHOUT_SIBLINGS = 50;
-
   private ControlSimulation() {}
 
   /// Runs and judges one seed.
@@ -53,9 +46,7 @@ public final class ControlSimulation {
             seed,
             ControlPlan.draw(chance, leaderless),
             printer.map(Trace::to).orElseGet(Trace::silent));
-    if (seed > PINNED_SEEDS || leaderless.isPresent()) {
-      cluster.moveLeadersAsInNewClusters();
-    }
+
     leaderless.ifPresent(_ -> cluster.world().observe(new LeaderlessCounts(cluster)));
     boolean storesPolicies = leaderless.isPresent() && seed % 2 == 0;
     try {
@@ -66,10 +57,10 @@ public final class ControlSimulation {
           leaderless.filter(_ -> !storesPolicies).map(_ -> new LeaderlessPolicy(cluster)),
           storesPolicies,
           hasWatchers(seed, cluster.plan()),
-          seed > SEEDS_WITHOUT_SIBLINGS && seed % 3 != 0);
+          seed % 3 != 0);
       long presents = cluster.oracles().promises().presents();
       cluster.world().tally().count("reads of the present by the clock", presents);
-      return cluster.oracles().summary(seed, "control", cluster.world());
+      return cluster.oracles().summary(seed, "control", cluster.profile());
     } catch (World.Failure | Invariant.Broken failure) {
       throw new SimulationFailed(
           seed,
@@ -86,7 +77,7 @@ public final class ControlSimulation {
 
   /// These runs lose no data on purpose, since watchers are compared with a single history.
   private static boolean hasWatchers(long seed, ControlPlan plan) {
-    return seed > PINNED_SEEDS && seed % 4 == 1 && !plan.isOfEarlierRelease();
+    return seed % 4 == 1 && plan.profile() == ClusterProfile.CURRENT;
   }
 
   private static void play(
@@ -108,6 +99,8 @@ public final class ControlSimulation {
     operator.awaitSetup();
     faults.start();
     if (hasWatchers) {
+      // Founders that have restarted before they met begin no features by themselves.
+      operator.finishUpgrade();
       cluster.clients().addWatchers();
     } else if (chance.split("lost cluster").percent(15)) {
       episodes.play(Kind.LOST_CLUSTER);

@@ -7,9 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import meridian.codec.RecordCodec;
-import meridian.log.LogEntry;
-import meridian.log.Tentative;
+import java.util.function.BooleanSupplier;
 import meridian.model.Invariant;
 import meridian.model.NodeId;
 import meridian.runtime.CachedStateStore;
@@ -20,70 +18,15 @@ import meridian.sim.World;
 import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
 import meridian.storage.StateStore;
-import meridian.storage.Tables;
-import meridian.storage.TxnRecord;
 import meridian.storage.cells.CellStateStore;
 import meridian.storage.cells.RecordFormat;
 import meridian.storage.cells.StoredBytes;
+import meridian.storage.lmdb.StoredRecords;
 import meridian.storage.memory.MemoryDisk;
-import meridian.wire.BadMessage;
 
 /// The disks of a run: the layout of production in memory, with the codec of production.
 final class Disks implements SimDisk.Stores {
-  private static final RecordFormat FORMAT =
-      new RecordFormat() {
-        @Override
-        public byte[] encode(LogEntry entry) {
-          return RecordCodec.encode(entry);
-        }
-
-        @Override
-        public byte[] encode(Tentative tentative) {
-          return RecordCodec.encode(tentative);
-        }
-
-        @Override
-        public byte[] encode(Tables tables) {
-          return RecordCodec.encode(tables);
-        }
-
-        @Override
-        public byte[] encode(TxnRecord outcome) {
-          return RecordCodec.encode(outcome);
-        }
-
-        @Override
-        public LogEntry entry(byte[] bytes) {
-          return decoded(() -> RecordCodec.decodeEntry(bytes));
-        }
-
-        @Override
-        public Tentative tentative(byte[] bytes) {
-          return decoded(() -> RecordCodec.decodeTentative(bytes));
-        }
-
-        @Override
-        public Tables tables(byte[] bytes) {
-          return decoded(() -> RecordCodec.decodeTables(bytes));
-        }
-
-        @Override
-        public TxnRecord outcome(byte[] bytes) {
-          return decoded(() -> RecordCodec.decodeTxnRecord(bytes));
-        }
-      };
-
-  private interface Decoding<T> {
-    T run() throws BadMessage;
-  }
-
-  private static <T> T decoded(Decoding<T> decoding) {
-    try {
-      return decoding.run();
-    } catch (BadMessage bad) {
-      throw new IllegalArgumentException(bad);
-    }
-  }
+  private static final RecordFormat FORMAT = new StoredRecords();
 
   /// Room for all that a run keeps: what a full cache drops depends on more than the seed.
   private static final long CACHE_BYTES = 1L << 30;
@@ -91,24 +34,30 @@ final class Disks implements SimDisk.Stores {
   private static final long SMALL_ARCHIVE_MICROS = 12_000_000;
 
   private final MemoryDisk disk = new MemoryDisk(FORMAT);
-  private Optional<SegmentedLog> segments = Optional.empty();
+  private final BooleanSupplier usesSegments;
+  private SegmentedLog log;
   private final boolean isCached;
   private Optional<CellStateStore> opened = Optional.empty();
 
   /// @param isCached whether the state is read through the cache of production
   Disks(boolean isCached) {
+    this(isCached, () -> true);
+  }
+
+  Disks(boolean isCached, BooleanSupplier usesSegments) {
     this.isCached = isCached;
+    this.usesSegments = usesSegments;
+    this.log = new SegmentedLog(usesSegments, disk, FORMAT);
   }
 
   /// In a run with little memory, most disks also have little room for the archive (rule M13). That
   /// ends about when the faults do, since no transfer ends while the archive overflows.
-  Disks limitedFor(Tuning tuning, World world, NodeId id) {
+  void limitFor(Tuning tuning, World world, NodeId id) {
     if (tuning.bufferBytes() < Tuning.DEFAULT.bufferBytes()) {
       disk.limitArchive(
           world.chance("archive of " + id).pick(List.of(512L, 4_096L, Long.MAX_VALUE)));
       world.after(SMALL_ARCHIVE_MICROS, () -> disk.limitArchive(Long.MAX_VALUE));
     }
-    return this;
   }
 
   /// The faults of the disk.
@@ -128,19 +77,20 @@ final class Disks implements SimDisk.Stores {
     }
   }
 
-  /// Has no effect on disks that have a schedule already.
-  void useSegments(SegmentedLog.Schedule schedule) {
-    segments = segments.or(() -> Optional.of(new SegmentedLog(schedule, disk, FORMAT)));
+  boolean hasSegments() {
+    return log.isMigrated();
   }
 
   @Override
   public void tearLog(List<LogWrite> batch) {
-    segments.filter(SegmentedLog::isMigrated).ifPresent(log -> log.tear(batch));
+    if (log.isMigrated()) {
+      log.tear(batch);
+    }
   }
 
   @Override
   public LogStore openLog() {
-    return segments.map(SegmentedLog::reopen).orElseGet(disk::openLog);
+    return log.reopen();
   }
 
   @Override
@@ -173,19 +123,19 @@ final class Disks implements SimDisk.Stores {
   @Override
   public void wipe() {
     disk.wipe();
-    segments = Optional.empty();
+    log = new SegmentedLog(usesSegments, disk, FORMAT);
   }
 
   @Override
   public void setFull(boolean full) {
     disk.setFull(full);
-    segments.ifPresent(log -> log.setFull(full));
+    log.setFull(full);
   }
 
   @Override
   public void damageLog(Chance chance) {
-    if (segments.filter(SegmentedLog::isMigrated).isPresent()) {
-      segments.orElseThrow().corrupt();
+    if (log.isMigrated()) {
+      log.corrupt();
       return;
     }
     for (long left = chance.between(1, 3); left > 0; left--) {

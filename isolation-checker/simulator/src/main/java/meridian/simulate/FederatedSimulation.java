@@ -111,6 +111,7 @@ public final class FederatedSimulation {
     return new Summary(
         plan.seed(),
         workload.name(),
+        ClusterProfile.CURRENT,
         world.nowMicros(),
         history.count(History.End.COMMITTED),
         history.count(History.End.ABORTED),

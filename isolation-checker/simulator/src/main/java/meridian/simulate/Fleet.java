@@ -20,6 +20,7 @@ import meridian.sim.Machine;
 import meridian.sim.Observer;
 import meridian.sim.Trace;
 import meridian.sim.World;
+import meridian.storage.Feature;
 
 /// The servers and coordinators of a run, each a [ControlledNode], and the checks that watch them.
 /// A subclass adds geography and clients.
@@ -27,10 +28,9 @@ abstract sealed class Fleet implements Observer, Topology permits Cluster, Contr
   private static final long MEASURE_MICROS = 500_000;
 
   private final Set<Ingredient> mix;
-  private final boolean gathersLeaders;
-  private final boolean usesSegments;
+  private final ClusterProfile profile;
   private final World world;
-  private final StateLayouts stateLayouts;
+
   private final Oracles oracles;
   private final MapHistory maps = new MapHistory(this);
   private final PeerNetwork peers;
@@ -38,19 +38,18 @@ abstract sealed class Fleet implements Observer, Topology permits Cluster, Contr
   private final SortedMap<NodeId, Site> sites = new TreeMap<>();
   private final SortedMap<NodeId, ControlledNode> processes = new TreeMap<>();
 
-  private boolean followsLoadByDefault;
-
-  Fleet(long seed, Founding plan, Set<Ingredient> mix, Trace trace) {
+  Fleet(long seed, Founding plan, ClusterProfile profile, Set<Ingredient> mix, Trace trace) {
     this.mix = mix;
-    // Tests and mutants rely on the runs of earlier seeds.
-    this.gathersLeaders = seed > (plan instanceof ControlPlan ? 50 : 1_000) && seed % 7 != 0;
-    this.usesSegments = SegmentedLog.isUsedBy(seed, plan);
+    this.profile = profile;
     this.world = new World(seed, new Cluster.ProductionWire(), this::oneWayMicros, trace);
-    this.stateLayouts = new StateLayouts(seed, plan instanceof ControlPlan);
+
     this.oracles = new Oracles(world, plan.layout(), plan.tuning());
     this.peers = new PeerNetwork(world, this::oneWayMicros, new IdentityChecks(this));
     this.interference = new Interference(world, this);
     world.observe(this);
+    if (mix.contains(Ingredient.REFUSED_CONNECTIONS)) {
+      world.observe(new ClosedPorts(world));
+    }
     world.observe(peers.checks());
     world
         .network()
@@ -73,8 +72,8 @@ abstract sealed class Fleet implements Observer, Topology permits Cluster, Contr
     return node.isServer() ? Map.of(node, 0L) : Map.of();
   }
 
-  boolean usesStateBlocks(NodeId server) {
-    return stateLayouts.usesBlocks(server, world.nowMicros());
+  ClusterProfile profile() {
+    return profile;
   }
 
   /// How long a node waits before it repeats a chore.
@@ -90,9 +89,7 @@ abstract sealed class Fleet implements Observer, Topology permits Cluster, Contr
   /// Registers a site, and returns the program for its machine.
   Machine.Program place(Site site) {
     sites.put(site.id(), site);
-    if (usesSegments) {
-      site.useSegments(SegmentedLog.Schedule.of(world, site.id()));
-    }
+
     return boot -> {
       ControlledNode process = new ControlledNode(this, site(site.id()), boot);
       processes.put(site.id(), process);
@@ -108,18 +105,14 @@ abstract sealed class Fleet implements Observer, Topology permits Cluster, Contr
         .orElseGet(plan()::firstMap);
   }
 
-  /// Peers notice most crashes at once (rule B11), and leaders follow their load (rule B13).
-  void moveLeadersAsInNewClusters() {
-    world.observe(new ClosedPorts(world));
-    followsLoadByDefault = true;
-  }
-
-  boolean followsLoadByDefault() {
-    return followsLoadByDefault;
-  }
-
-  boolean gathersLeaders() {
-    return gathersLeaders;
+  /// Has a server begin a feature as soon as all support it. The request does not survive a
+  /// restart.
+  void request(Feature feature) {
+    processes.values().stream()
+        .filter(process -> process.self().isPresent() && !process.isInUse(feature))
+        .findFirst()
+        .ifPresent(
+            process -> process.spawn(() -> process.peer().tell(gate -> gate.request(feature))));
   }
 
   World world() {

@@ -31,9 +31,6 @@ interface Founding {
   /// The clock bound until an operator sets another.
   ClockBound clocks();
 
-  /// Whether the cluster was created without an identity.
-  boolean isOfEarlierRelease();
-
   /// Each server is in a region of its own.
   static ClusterMap mapOf(int servers, Layout layout) {
     SortedMap<NodeId, ClusterMap.Node> nodes = new TreeMap<>();

@@ -13,6 +13,7 @@ import meridian.identity.Roster;
 import meridian.model.Invariant;
 import meridian.model.NodeId;
 import meridian.sim.Observer;
+import meridian.storage.Feature;
 import meridian.storage.LogWrite;
 
 /// Checks rules I1 to I5 and N8 against what has really happened to the disks.
@@ -69,7 +70,7 @@ final class IdentityChecks implements Observer {
       return;
     }
     Roster roster = peer.identity().roster();
-    if (!cluster.plan().isOfEarlierRelease()) {
+    if (cluster.profile() != ClusterProfile.WITHOUT_IDENTITY) {
       founded = OptionalLong.of(founded.orElse(roster.cluster()));
       Invariant.check(
           roster.hasIdentity() && roster.cluster() == founded.getAsLong(),
@@ -85,7 +86,9 @@ final class IdentityChecks implements Observer {
           peer.id(),
           forbidden.getOrDefault(volume, ""));
       Optional<Volume> before = Optional.ofNullable(voting.put(peer.id(), volume));
-      if (roster.hasIdentity() && cluster.plan().founders().contains(peer.id())) {
+      boolean predatesRun =
+          before.isEmpty() && cluster.profile().storedFeatures().contains(Feature.IDENTITIES);
+      if (!predatesRun && roster.hasIdentity() && cluster.plan().founders().contains(peer.id())) {
         checkRecorded(peer, before.isPresent());
         before.ifPresent(superseded::add);
       }

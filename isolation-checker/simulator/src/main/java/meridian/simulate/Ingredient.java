@@ -42,7 +42,11 @@ enum Ingredient {
   /// All servers restart during the first commit on keys that have moved.
   HEIR_RESTARTS(20),
   /// Clients have short timeouts, stop waiting, and ask for outcomes by token.
-  IMPATIENT_CLIENTS(35);
+  IMPATIENT_CLIENTS(35),
+  /// Peers notice most crashes at once (rule B11).
+  REFUSED_CONNECTIONS(85),
+  /// Leaders gather and spread, and shards become idle, far sooner than in production.
+  EAGER_PLACEMENT(85);
 
   private final int percent;
 

@@ -9,6 +9,7 @@ import meridian.model.ShardMap;
 import meridian.participant.Settings;
 import meridian.shard.Tuning;
 import meridian.sim.Chance;
+import meridian.storage.Feature;
 import meridian.validation.Budgets;
 
 /// Switches the leaderless policy of single shards on and off. Each node learns of a switch at its
@@ -83,6 +84,7 @@ final class LeaderlessPolicy {
   }
 
   private void publish() {
+    fleet.request(Feature.LEADERLESS);
     List<ShardId> shards =
         fleet.map().shardMap().shards().stream()
             .map(ShardMap.Shard::id)

@@ -61,13 +61,7 @@ final class LedgerChecks implements Observer {
 
   /// Repeated, since a request does not survive a restart as the cluster file does.
   private void enable() {
-    fleet.servers().stream()
-        .flatMap(id -> fleet.process(id).stream())
-        .filter(process -> !process.isInUse(Feature.LEDGER))
-        .findFirst()
-        .ifPresent(
-            process ->
-                process.spawn(() -> process.peer().tell(gate -> gate.request(Feature.LEDGER))));
+    fleet.request(Feature.LEDGER);
     fleet.world().after(RETRY_MICROS, this::enable);
   }
 

@@ -249,7 +249,7 @@ final class Operator {
                 process
                     .filter(
                         node ->
-                            node.isInUse(Feature.IDENTITIES) && node.isInUse(Feature.WITHDRAWALS))
+                            node.isInUse(Feature.IDENTITIES) && node.isInUse(Feature.SEGMENT_LOG))
                     .isPresent());
   }
 

@@ -207,10 +207,11 @@ final class Oracles {
         .or(clocks::complaint);
   }
 
-  Summary summary(long seed, String workload, World world) {
+  Summary summary(long seed, String workload, ClusterProfile profile) {
     return new Summary(
         seed,
         workload,
+        profile,
         world.nowMicros(),
         history.count(History.End.COMMITTED),
         history.count(History.End.ABORTED),

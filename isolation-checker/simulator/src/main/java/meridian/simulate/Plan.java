@@ -152,11 +152,6 @@ record Plan(
     return Founding.mapOf(servers.size(), layout);
   }
 
-  @Override
-  public boolean isOfEarlierRelease() {
-    return false;
-  }
-
   /// Whether shards split or merge.
   boolean reshards() {
     return has(Ingredient.SPLITS) || has(Ingredient.MERGES);

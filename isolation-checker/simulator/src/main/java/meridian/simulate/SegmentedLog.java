@@ -7,11 +7,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.sim.Chance;
-import meridian.sim.World;
 import meridian.storage.LogArchive;
 import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
@@ -29,20 +27,12 @@ import meridian.storage.segments.SegmentLog;
 final class SegmentedLog implements LogStore {
   private static final int SEGMENT_BYTES_MIN = 16 << 10;
   private static final int SEGMENT_BYTES_MAX = 128 << 10;
-  private static final long UPGRADE_MICROS_MAX = 20_000_000;
+
   private static final int RECENT_MAX = 32;
 
-  /// When the disks of a machine begin to use segments.
-  record Schedule(Chance chance, BooleanSupplier isEnabled) {
-    /// From the start in most runs, and at some time during the others.
-    static Schedule of(World world, NodeId id) {
-      Chance chance = world.chance("segments of " + id);
-      long from = world.chance("segments").percent(70) ? 0 : chance.between(0, UPGRADE_MICROS_MAX);
-      return new Schedule(chance, () -> world.nowMicros() >= from);
-    }
-  }
+  /// Every commit draws from it, so that it differs between disks and runs by the time of a fault.
+  private final Chance chance = new Chance(0);
 
-  private final Chance chance;
   private final MemoryLogFiles files;
   private final RecordFormat format;
   private final Supplier<LogStore> opener;
@@ -52,18 +42,13 @@ final class SegmentedLog implements LogStore {
 
   private Optional<LogStore> opened = Optional.empty();
 
-  SegmentedLog(Schedule schedule, MemoryDisk disk, RecordFormat format) {
-    this.chance = schedule.chance();
+  SegmentedLog(BooleanSupplier isEnabled, MemoryDisk disk, RecordFormat format) {
+
     this.files = new MemoryLogFiles(chance);
     this.format = format;
     var options =
         new LogOptions(format, SEGMENT_BYTES_MIN, SEGMENT_BYTES_MAX, disk::archiveBytesMax, chance);
-    this.opener = () -> MigratingLog.open(files, options, disk::openLog, schedule.isEnabled());
-  }
-
-  /// Tests and mutants depend on the exact runs of the first seeds.
-  static boolean isUsedBy(long seed, Founding plan) {
-    return seed > (plan instanceof ControlPlan ? 50 : 1_000) && seed % 11 != 0;
+    this.opener = () -> MigratingLog.open(files, options, disk::openLog, isEnabled);
   }
 
   LogStore reopen() {

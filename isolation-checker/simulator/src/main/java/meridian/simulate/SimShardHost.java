@@ -27,7 +27,7 @@ final class SimShardHost implements ShardHost {
     this.site = site;
     this.features = features;
     this.local = local;
-    boolean isEager = fleet.gathersLeaders();
+    boolean isEager = fleet.has(Ingredient.EAGER_PLACEMENT);
     this.gathering = isEager ? new SimGathering(chance.split("gathering")) : FixedHost.NO_GATHERING;
     this.idlePolicy =
         isEager
@@ -37,11 +37,7 @@ final class SimShardHost implements ShardHost {
 
   @Override
   public boolean isInUse(Feature feature) {
-    return switch (feature) {
-      case LEDGER -> features.isInUse(feature);
-      case STATE_BLOCKS -> fleet.usesStateBlocks(site.id());
-      default -> true;
-    };
+    return features.isInUse(feature);
   }
 
   @Override
@@ -72,7 +68,7 @@ final class SimShardHost implements ShardHost {
 
   @Override
   public boolean followsLoadByDefault() {
-    return fleet.followsLoadByDefault() && features.isInUse(Feature.LOAD_FOLLOWING);
+    return features.isInUse(Feature.LOAD_FOLLOWING);
   }
 
   @Override

@@ -180,17 +180,15 @@ public final class Simulation {
     List<Workload> all = workloads(options.workload(), plan);
     this.workloads = plan.isSwarm() ? List.of(oneOf(all, chance.split("workload"))) : all;
     this.stage = new Stage(workloads);
-    this.cluster = new Cluster(options.seed(), plan, workloads, stage, trace);
+    this.cluster =
+        new Cluster(options.seed(), plan, profile(options, chance), workloads, stage, trace);
     if (options.workload().equals(SimWatcher.WORKLOAD)) {
       cluster.addWatchers();
     }
     this.world = cluster.world();
     this.oracles = cluster.oracles();
     world.observe(handovers);
-    if (options.leaderless().isPresent()
-        || (options.isSwarm() && options.seed() > Swarm.PINNED_SEEDS)) {
-      cluster.moveLeadersAsInNewClusters();
-    }
+
     this.troubles = new Troubles(world, plan, cluster);
     this.changes = new Changes(cluster);
     options.leaderless().ifPresent(_ -> world.observe(new LeaderlessCounts(cluster)));
@@ -199,6 +197,13 @@ public final class Simulation {
         options.workload().equals(LedgerChecks.WORKLOAD)
             ? Optional.of(new LedgerChecks(cluster))
             : Optional.empty();
+  }
+
+  /// Leaderless shards and several of the named workloads need a finished upgrade.
+  private static ClusterProfile profile(Options options, Chance chance) {
+    return options.workload().equals(Options.ALL) && options.leaderless().isEmpty()
+        ? ClusterProfile.draw(chance.split("profile"))
+        : ClusterProfile.CURRENT;
   }
 
   private static Plan draw(Options options, Chance chance) {
@@ -509,7 +514,7 @@ public final class Simulation {
     if (!plan.isSwarm()) {
       judgeNotIdle();
     }
-    return oracles.summary(options.seed(), options.workload(), world);
+    return oracles.summary(options.seed(), options.workload(), cluster.profile());
   }
 
   /// A store that does nothing is perfectly safe; a run must have done something, against odds.

@@ -20,7 +20,7 @@ final class Site implements SimDisk.Stores {
   private final RegionId region;
   private final HostPort address;
   private Volume volume;
-  private Optional<SegmentedLog.Schedule> segments = Optional.empty();
+
   private boolean isMapFileBroken;
   private Optional<ShardId> withheld = Optional.empty();
 
@@ -56,13 +56,8 @@ final class Site implements SimDisk.Stores {
   /// Only while no process runs.
   void mount(Volume other) {
     volume = other;
-    segments.ifPresent(volume.stores()::useSegments);
-    volume.stores().setFull(refusesWrites);
-  }
 
-  void useSegments(SegmentedLog.Schedule schedule) {
-    segments = Optional.of(schedule);
-    volume.stores().useSegments(schedule);
+    volume.stores().setFull(refusesWrites);
   }
 
   ClusterMap load(ClusterMap first) {

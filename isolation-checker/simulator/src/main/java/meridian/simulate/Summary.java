@@ -12,6 +12,7 @@ import java.util.SortedMap;
 record Summary(
     long seed,
     String workload,
+    ClusterProfile profile,
     long simulatedMicros,
     long commits,
     long aborts,
@@ -36,7 +37,7 @@ record Summary(
     return String.format(
         Locale.ROOT,
         "seed %d (%s): %.1f s simulated, %d messages, %d commits, %d fast, %d aborts, %d unknown,"
-            + " %d elections; faults: %s%ntrace: %s",
+            + " %d elections; profile: %s; faults: %s%ntrace: %s",
         seed,
         workload,
         simulatedMicros / MICROS_PER_SECOND,
@@ -46,6 +47,7 @@ record Summary(
         aborts,
         unknowns,
         elections,
+        profile.label(),
         faults,
         trace);
   }
@@ -60,7 +62,7 @@ record Summary(
     return String.format(
         Locale.ROOT,
         "{\"seed\":%d,\"workload\":\"%s\",\"passed\":true,\"simulatedMicros\":%d,\"commits\":%d,"
-            + "\"aborts\":%d,\"unknowns\":%d,\"elections\":%d,\"fast\":%d,\"counts\":{%s},\"trace\":\"%s\"}",
+            + "\"aborts\":%d,\"unknowns\":%d,\"elections\":%d,\"fast\":%d,\"profile\":\"%s\",\"counts\":{%s},\"trace\":\"%s\"}",
         seed,
         workload,
         simulatedMicros,
@@ -69,6 +71,7 @@ record Summary(
         unknowns,
         elections,
         fast,
+        profile.label(),
         all,
         trace);
   }

@@ -20,14 +20,11 @@ public final class Swarm {
   /// One seed in so many is a [ControlSimulation], which takes several times as long.
   private static final long CONTROL_EVERY = 20;
 
-  /// Of the later seeds, one in so many is a [ControlSimulation] with a ledger.
+  /// One seed in so many is a [ControlSimulation] with a ledger.
   private static final long LEDGER_CONTROL_EVERY = 100;
 
-  /// Tests and mutants rely on the runs of the seeds up to this one.
-  static final long PINNED_SEEDS = 1_000;
-
-  /// The workloads of later seeds, by their remainder.
-  private static final Map<Long, String> LATER_WORKLOADS =
+  /// The special workloads, by the remainder of the seed.
+  private static final Map<Long, String> WORKLOADS =
       Map.of(
           3L,
           Expiry.NAME,
@@ -56,17 +53,14 @@ public final class Swarm {
 
   /// The same, optionally with leaderless shards of so many replicas.
   static Summary run(long seed, Optional<Integer> leaderless, Optional<Consumer<String>> printer) {
-    boolean isPinned = seed <= PINNED_SEEDS && leaderless.isEmpty();
-    String workload = LATER_WORKLOADS.get(seed % CONTROL_EVERY);
-    if (!isPinned && workload != null) {
+
+    String workload = WORKLOADS.get(seed % CONTROL_EVERY);
+    if (workload != null) {
       return Simulation.run(Simulation.Options.swarm(seed, workload, leaderless), printer);
     }
     return seed % CONTROL_EVERY == 0
         ? ControlSimulation.run(
-            seed / CONTROL_EVERY,
-            !isPinned && seed % LEDGER_CONTROL_EVERY == 0,
-            leaderless,
-            printer)
+            seed / CONTROL_EVERY, seed % LEDGER_CONTROL_EVERY == 0, leaderless, printer)
         : Simulation.run(
             Simulation.Options.swarm(seed, Simulation.Options.ALL, leaderless), printer);
   }

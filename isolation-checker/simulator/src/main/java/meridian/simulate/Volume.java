@@ -2,9 +2,11 @@ package meridian.simulate;
 
 import io.vertx.core.json.JsonObject;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
 import meridian.chain.Ed25519Signer;
 import meridian.chain.Hash;
 import meridian.chain.Signer;
@@ -14,6 +16,8 @@ import meridian.identity.Dismissal;
 import meridian.identity.Gatekeeper;
 import meridian.identity.Memory;
 import meridian.identity.NodeIdentity;
+import meridian.identity.Roster;
+import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.sim.Chance;
 import meridian.storage.Feature;
@@ -21,9 +25,7 @@ import meridian.storage.LogStore;
 
 /// A simulated data directory: the stores, and the files ROSTER, FORMAT, MAP and JOINED.
 final class Volume implements Gatekeeper.Store {
-  /// The features of a cluster that the release without identities has created.
-  private static final List<Feature> OF_EARLIER_RELEASE =
-      List.of(Feature.PROGRAMS, Feature.AUTOMATION, Feature.PROCEDURES);
+  private static final long EARLIER_CLUSTER = 2;
 
   private final Disks stores;
   private final Set<Feature> features = EnumSet.noneOf(Feature.class);
@@ -34,11 +36,11 @@ final class Volume implements Gatekeeper.Store {
   private Optional<Dismissal> dismissal = Optional.empty();
 
   Volume() {
-    this(new Disks(false));
+    this(false);
   }
 
-  Volume(Disks stores) {
-    this.stores = stores;
+  private Volume(boolean isCached) {
+    this.stores = new Disks(isCached, () -> features.contains(Feature.SEGMENT_LOG));
   }
 
   /// Of a server that has just joined.
@@ -48,11 +50,18 @@ final class Volume implements Gatekeeper.Store {
     return volume;
   }
 
-  /// Of a founder that has run a release without identities.
-  static Volume ofEarlierRelease() {
-    Volume volume = new Volume();
-    volume.isOfEarlierRelease = true;
-    volume.features.addAll(OF_EARLIER_RELEASE);
+  /// Of a node when the run begins.
+  static Volume initial(
+      NodeId id, SortedSet<NodeId> founders, ClusterProfile profile, boolean isCached) {
+    Volume volume = new Volume(isCached);
+    volume.isOfEarlierRelease = profile != ClusterProfile.CURRENT;
+    volume.features.addAll(profile.storedFeatures());
+    if (founders.contains(id) && volume.features.contains(Feature.IDENTITIES)) {
+      SortedMap<NodeId, Roster.Disk> disks = new TreeMap<>();
+      founders.forEach(one -> disks.put(one, new Roster.Disk(1, true, one.number())));
+      var roster = new Roster(EARLIER_CLUSTER, disks);
+      volume.keep(new Memory(new NodeIdentity(id.number(), 0, true, roster)));
+    }
     return volume;
   }
 

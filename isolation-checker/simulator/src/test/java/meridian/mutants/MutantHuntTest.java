@@ -141,6 +141,15 @@ class MutantHuntTest {
   }
 
   @Test
+  void theFirstFiveSeedsRunOnCurrentStorage() {
+    List<Mutant> broken =
+        chosen("every commit of the segment log fails,every flush in blocks fails");
+    assertEquals(2, broken.size());
+    broken.forEach(
+        mutant -> assertTrue(MutantHunt.bySeeds(mutant, 5, "swarm").caught(), mutant::name));
+  }
+
+  @Test
   void randomSeedsCatchMutants() throws Exception {
     String wanted = System.getProperty("meridian.mutants", SAMPLE);
     String kind =

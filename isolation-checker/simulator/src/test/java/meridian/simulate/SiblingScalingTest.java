@@ -84,7 +84,7 @@ class SiblingScalingTest {
         layout,
         Tuning.DEFAULT,
         1_000,
-        false,
+        ClusterProfile.CURRENT,
         Set.of(),
         new Puts(),
         40_000,

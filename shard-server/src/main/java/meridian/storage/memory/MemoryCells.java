@@ -182,6 +182,10 @@ final class MemoryCells {
     cells.set(indexOf(to), new Cell(to, cells.get(indexOf(from)).content()));
   }
 
+  byte[] content(byte[] name) {
+    return cells.get(indexOf(name)).content();
+  }
+
   int bitsOf(byte[] name) {
     return cells.get(indexOf(name)).content().length * Byte.SIZE;
   }

@@ -1,6 +1,8 @@
 package meridian.storage.memory;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +31,9 @@ public final class MemoryDisk {
 
   /// The names of the cells of the state that must not be damaged again.
   private Optional<Set<ByteBuffer>> spared = Optional.empty();
+
+  /// The contents of versions after a flip. A flush may have copied one into a block since.
+  private final List<String> flippedVersions = new ArrayList<>();
 
   private long archiveBytesMax = Long.MAX_VALUE;
 
@@ -164,7 +169,9 @@ public final class MemoryDisk {
 
   /// A disk of the same content, staged batches included, that goes its own way from here.
   public MemoryDisk copy() {
-    return new MemoryDisk(format, log.copy(), state.copy());
+    var copy = new MemoryDisk(format, log.copy(), state.copy());
+    copy.flippedVersions.addAll(flippedVersions);
+    return copy;
   }
 
   /// A hash of all content.
@@ -200,12 +207,24 @@ public final class MemoryDisk {
     return true;
   }
 
-  /// A second flipped bit in the name or head of a cell would cost the whole state (rule M3).
+  /// A second flipped bit in the name, head or pointers of a cell would cost the whole state (rule
+  /// M3).
   private List<byte[]> candidates(MemoryCells cells, Predicate<byte[]> which) {
     return cells.names(
         (name, content) ->
             which.test(name)
-                && (cells.equals(log) || (CellNames.isIntact(name, content) && !isSpared(name))));
+                && (cells.equals(log)
+                    || (CellNames.isIntact(name, content)
+                        && !isSpared(name)
+                        && !holdsFlippedVersion(content))));
+  }
+
+  private boolean holdsFlippedVersion(byte[] content) {
+    return !flippedVersions.isEmpty() && flippedVersions.stream().anyMatch(text(content)::contains);
+  }
+
+  private static String text(byte[] bytes) {
+    return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 
   private boolean isSpared(byte[] name) {
@@ -229,6 +248,9 @@ public final class MemoryDisk {
     }
     byte[] name = hit(cells, names, random);
     cells.flip(name, random.nextInt(cells.bitsOf(name)));
+    if (cells.equals(state) && CellNames.isVersion(name)) {
+      flippedVersions.add(text(cells.content(name)));
+    }
     return true;
   }
 }

@@ -1,0 +1,68 @@
+package meridian.simulate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.List;
+import meridian.model.NodeId;
+import meridian.shard.Tuning;
+import meridian.sim.Observer;
+import meridian.sim.Trace;
+import meridian.storage.StateFlush;
+import org.junit.jupiter.api.Test;
+
+class ClusterProfileTest {
+  private final ControlPlan usual = ControlPlan.of(3, 3, Tuning.DEFAULT, 1_000);
+
+  @Test
+  void aDirectedClusterUsesCurrentStorage() {
+    var cluster = new ControlCluster(1, usual, Trace.silent());
+    try {
+      assertStorage(true, cluster, new Operator(cluster, 60 * Operator.SECONDS));
+    } finally {
+      cluster.close();
+    }
+  }
+
+  @Test
+  void anEarlierClusterKeepsItsFormatsUntilTheUpgradeIsFinished() {
+    var plan =
+        new ControlPlan(
+            usual.firstMap(),
+            usual.layout(),
+            usual.tuning(),
+            usual.farMicros(),
+            ClusterProfile.PREVIOUS,
+            usual.mix(),
+            usual.workload(),
+            usual.thinkMicrosMax(),
+            false);
+    var cluster = new ControlCluster(1, plan, Trace.silent());
+    try {
+      var operator = new Operator(cluster, 60 * Operator.SECONDS);
+      assertStorage(false, cluster, operator);
+      operator.finishUpgrade();
+      assertStorage(true, cluster, operator);
+    } finally {
+      cluster.close();
+    }
+  }
+
+  private static void assertStorage(boolean isCurrent, ControlCluster cluster, Operator operator) {
+    List<StateFlush> flushes = new ArrayList<>();
+    cluster
+        .world()
+        .observe(
+            new Observer() {
+              @Override
+              public void flushed(NodeId machine, StateFlush flush) {
+                flushes.add(flush);
+              }
+            });
+    operator.await("a flush", () -> !flushes.isEmpty());
+    assertEquals(isCurrent, flushes.getLast().usesBlocks());
+    cluster
+        .servers()
+        .forEach(id -> assertEquals(isCurrent, cluster.site(id).volume().stores().hasSegments()));
+  }
+}
