@@ -44,6 +44,10 @@ record ControlPlan(
   private static final long AHEAD_MILLIS = 50;
   private static final long SECONDS = 1_000_000;
 
+  /// A transfer stores one piece of this size per flush, about 25 per second. The rebalancer
+  /// withdraws a copy that is much slower than 1 MB per second (rule N10).
+  private static final long SMALL_FLUSH_BYTES = 40_000;
+
   static ControlPlan draw(Chance chance) {
     return draw(chance, Optional.empty());
   }
@@ -64,7 +68,10 @@ record ControlPlan(
         layout,
         // An episode may set a clock bound, and a node needs a second to flush twenty shards.
         Swarm.memory(
-            tuning, (2 * farMicros + SECONDS) / ClockBound.CLOSE_MICROS, chance.split("memory")),
+            tuning,
+            (2 * farMicros + SECONDS) / ClockBound.CLOSE_MICROS,
+            SMALL_FLUSH_BYTES,
+            chance.split("memory")),
         farMicros,
         chance.percent(20) ? ClusterProfile.WITHOUT_IDENTITY : ClusterProfile.CURRENT,
         mix,

@@ -28,6 +28,9 @@ final class MapHistory {
   /// The highest stage of migrations that each node has followed.
   private final SortedMap<NodeId, Long> stages = new TreeMap<>();
 
+  /// The counter of the newest map that each node has followed, in any of its lives.
+  private final SortedMap<NodeId, Long> counters = new TreeMap<>();
+
   private int generation;
   private ClockRule newest = ClockRule.UNCHANGED;
 
@@ -77,6 +80,7 @@ final class MapHistory {
       orders.clear(); // The rebuilt directory may have lost their records.
       forgetLostPlans();
     }
+    counters.merge(by, map.changes(), Math::max);
     stages.merge(by, map.cuts().migrations().stage(), Math::max);
     for (NodeId server : retired(map)) {
       if (retired.add(server)) {
@@ -108,6 +112,12 @@ final class MapHistory {
       }
       newest = rule;
     }
+  }
+
+  /// Whether a server that is not lost has followed a newer map.
+  boolean isOutdated(ClusterMap map) {
+    return cluster.servers().stream()
+        .anyMatch(server -> counters.getOrDefault(server, 0L) > map.changes());
   }
 
   private static String planOf(long stage) {

@@ -83,10 +83,9 @@ final class Operator {
   /// splits can make dozens, so the deadline restarts whenever the server has fewer than ever.
   void awaitMovesFrom(NodeId server, String what, BooleanSupplier isDone) {
     // While servers are down, the newest map may be one from before the server had replicas.
-    long changes = map().changes();
     awaitNo(
-        complaintUnless(isDone, what),
-        () -> map().changes() < changes ? Long.MAX_VALUE : map().replicasOf(server));
+        complaintUnless(() -> isDone.getAsBoolean() && !cluster.maps().isOutdated(map()), what),
+        () -> cluster.maps().isOutdated(map()) ? Long.MAX_VALUE : map().replicasOf(server));
   }
 
   private static Supplier<Optional<String>> complaintUnless(BooleanSupplier isDone, String what) {

@@ -76,6 +76,7 @@ public final class Swarm {
         memory(
             tuning,
             (full.roundTripMicrosMax() + 300 * MILLIS) / tuning.settings().closeMicros(),
+            512,
             chance.split("memory")),
         chance.pick(List.of(30 * MILLIS, 100 * MILLIS, 300 * MILLIS)),
         full.mixesLevels(),
@@ -135,14 +136,14 @@ public final class Swarm {
   ///
   /// @param idleEntries how many entries an idle shard has in flight or waiting for a flush; those
   ///   must not fill a node
-  static Tuning memory(Tuning usual, long idleEntries, Chance chance) {
+  static Tuning memory(Tuning usual, long idleEntries, long smallFlushBytes, Chance chance) {
     if (!chance.percent(LITTLE_MEMORY_PERCENT)) {
       return usual;
     }
     return new Tuning(
         usual.timing(),
         usual.settings(),
-        chance.pick(List.of(512L, usual.flushBytes())),
+        chance.pick(List.of(smallFlushBytes, usual.flushBytes())),
         usual.flushEntries(),
         usual.flushMicros(),
         usual.retainedEntries(),

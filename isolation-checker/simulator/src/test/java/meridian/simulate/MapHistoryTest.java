@@ -30,4 +30,24 @@ class MapHistoryTest {
       cluster.close();
     }
   }
+
+  @Test
+  void anOutdatedMapDoesNotShowThatAServerIsDrained() {
+    var cluster =
+        new ControlCluster(1, ControlPlan.of(3, 3, Tuning.DEFAULT, 1_000), Trace.silent());
+    try {
+      var operator = new Operator(cluster, 10 * Operator.SECONDS);
+      operator.awaitSetup();
+      NodeId joined = operator.join(cluster.site(new NodeId(1)).region());
+      cluster.nodes().forEach(node -> cluster.world().machine(node).crash());
+
+      assertThrows(
+          Invariant.Broken.class,
+          () ->
+              operator.awaitMovesFrom(
+                  joined, "a drain", () -> operator.map().replicasOf(joined) == 0));
+    } finally {
+      cluster.close();
+    }
+  }
 }

@@ -228,7 +228,8 @@ class MigrationChainTest {
 
     long unknown = checkOutcomes(rows);
     assertTrue(unknown < calls.size(), "the last outcomes are still known");
-    cluster.run(70 * SECONDS);
+    // Outcomes are forgotten during flushes, and an idle shard flushes every 100 s.
+    cluster.run(150 * SECONDS);
     assertEquals(calls.size(), checkOutcomes(rows), "all outcomes are forgotten");
     assertEquals(snapshot, scanAt(then));
   }

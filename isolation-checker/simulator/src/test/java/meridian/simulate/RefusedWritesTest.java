@@ -3,9 +3,9 @@ package meridian.simulate;
 import static meridian.simulate.Operator.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.util.Collections;
 import java.util.List;
 import meridian.model.NodeId;
-import meridian.model.ShardId;
 import meridian.node.Room;
 import meridian.shard.Tuning;
 import meridian.sim.Trace;
@@ -28,8 +28,10 @@ class RefusedWritesTest {
       NodeId first = cluster.servers().getFirst();
       cluster.world().machine(first).crash();
       LogStore log = cluster.site(first).openLog();
-      List<LogWrite> cut = List.of(new LogWrite.Cut(new ShardId(1), 1));
-      assertThrows(LogStore.NoSpace.class, () -> log.commit(cut));
+      // The log still accepts what fits into its preallocated segments.
+      List<LogWrite> large =
+          Collections.nCopies(100_000, new LogWrite.ClockBound(log.recoveredClockBound()));
+      assertThrows(LogStore.NoSpace.class, () -> log.commit(large));
       cluster.world().machine(first).boot();
 
       cluster.servers().forEach(id -> cluster.setFull(id, false));

@@ -72,6 +72,14 @@ class SwarmTest {
     }
   }
 
+  /// A simulated flush takes 41 ms on average, and the rebalancer expects about 1 MB per second.
+  @Test
+  void controlRunsTransferStateAsFastAsTheRebalancerExpects() {
+    for (long seed = 1; seed <= 200; seed++) {
+      assertTrue(25 * ControlPlan.draw(new Chance(seed)).tuning().flushBytes() >= 1_000_000);
+    }
+  }
+
   /// An episode may set a clock bound, under which an idle shard logs 40 entries per second.
   @Test
   void controlRunsHaveMemoryForTheEntriesOfAClockBound() {
