@@ -5,7 +5,9 @@ import java.util.Optional;
 import meridian.commit.CoordinatorMessage;
 import meridian.model.Complaint;
 import meridian.model.Key;
+import meridian.model.LeaseSpace;
 import meridian.model.Message;
+import meridian.model.UserSpace;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
 
@@ -21,14 +23,21 @@ public final class LifetimeGuard {
         Optional<Key> key = firstWithLifetime(result.pages());
         if (key.isPresent()) {
           String why =
-              ("the key %s has a deadline or lease, which this client's release would drop:"
-                      + " upgrade the client to 0.3.0 or later")
-                  .formatted(key.get());
+              ("the key %s%s has a deadline or lease, which this client's release would drop:"
+                      + " upgrade the client, or run `meridian backup` and `export` from release 0.3.0 or later")
+                  .formatted(key.get(), origin(key.get()));
           return ClientMessage.Refused.of(done.id(), Complaint.invalid(why), 0, done.clock());
         }
       }
     }
     return message;
+  }
+
+  /// A full backup finds keys that no application has written.
+  private static String origin(Key key) {
+    return key.startsWith(LeaseSpace.ROOT) || key.startsWith(UserSpace.RECEIPTS.root())
+        ? " (the cluster's record of a lease, lock or request id)"
+        : "";
   }
 
   /// The refusal that such a coordinator receives in place of a message, if any. What a vote has

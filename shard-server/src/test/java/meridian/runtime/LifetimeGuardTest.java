@@ -33,6 +33,7 @@ public class LifetimeGuardTest {
               ClientMessage.Refused.class, LifetimeGuard.forEarlierClient(done(lifetime)));
       assertEquals(ClientMessage.Code.INVALID_ARGUMENT, refused.code());
       assertTrue(refused.message().contains("session"), refused.message());
+      assertTrue(refused.message().contains("run `meridian backup`"), refused.message());
     }
   }
 

@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -271,6 +273,21 @@ class ChangeCaptureTest {
       events.add(event.get("op").asText() + event.at("/before/id").asText());
     }
     assertEquals(List.of("r", "r", "d1", "d2"), events);
+  }
+
+  @Test
+  void theFirstConnectionIsRetried() throws Exception {
+    try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        var command =
+            new InProcessCommand(
+                new BackupCommand(),
+                "-c",
+                "127.0.0.1:" + silent.getLocalPort(),
+                "--to",
+                folder.resolve("waiting"))) {
+      assertEquals("two minutes", command.awaitMatch("retrying for (two minutes)"));
+      assertFalse(command.hasSaid("error:"));
+    }
   }
 
   private static Instant millisecondBefore(Timestamp time) {

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
       "65:the backup named by --since is damaged or not finished, or the one to resume or follow"
           + " is damaged",
       "69:the cluster is unreachable or refuses the request",
-      "73:the directory contains other data",
+      "73:the directory contains other data, or the S3 service ignores conditional writes",
       "74:a file could not be written or read",
       "75:the cluster no longer has the snapshot of an unfinished backup, or the changes for --follow",
       ExitCode.HELP_NO_PERMISSION
@@ -159,7 +159,8 @@ public final class BackupCommand implements Callable<Integer> {
         since.isPresent()
             ? Optional.of(base(storage.folder(since.get()), keys, err))
             : Optional.empty();
-    try (Database database = connection.open()) {
+    try (Database database = connection.open(err)) {
+      folder.storage().requireExclusiveWrites();
       var effort =
           new BackupRun.Effort(
               megabytesPerSecond * BYTES_PER_MB,

@@ -7,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;
@@ -103,15 +104,28 @@ final class ChangeLog {
 
   /// @throws BackupException if any segment is missing or damaged
   void verify(Progress progress) throws IOException {
-    for (long number = 1; number <= length; number++) {
-      List<Segment.Version> versions = read(number).versions();
-      progress.add(versions.size(), versions.stream().mapToLong(one -> one.row().size()).sum());
+    try (ReadAhead files = files()) {
+      for (long number = 1; number <= length; number++) {
+        List<Segment.Version> versions = read(number, files.next()).versions();
+        progress.add(versions.size(), versions.stream().mapToLong(one -> one.row().size()).sum());
+      }
     }
+  }
+
+  /// The files of all segments, in order.
+  ReadAhead files() {
+    return new ReadAhead(
+        folder, LongStream.rangeClosed(1, length).mapToObj(ChangeLog::name).iterator());
   }
 
   /// @throws BackupException if it is missing or damaged
   Segment read(long number) throws IOException {
-    byte[] file = content(number);
+    return read(number, folder.read(name(number)));
+  }
+
+  /// The same from one of the [#files].
+  Segment read(long number, InputStream opened) throws IOException {
+    byte[] file = content(number, opened);
     byte[] body = Arrays.copyOfRange(file, Math.min(SUM_BYTES, file.length), file.length);
     byte[] sum = checksum(number, body);
     if (!Arrays.equals(sum, Arrays.copyOf(file, SUM_BYTES))) {
@@ -159,12 +173,14 @@ final class ChangeLog {
     if (number == lastNumber) {
       return lastSum;
     }
-    return number == 0 ? seal : Arrays.copyOf(content(number), SUM_BYTES);
+    return number == 0
+        ? seal
+        : Arrays.copyOf(content(number, folder.read(name(number))), SUM_BYTES);
   }
 
-  private byte[] content(long number) throws IOException {
+  private byte[] content(long number, InputStream opened) throws IOException {
     var content = new ByteArrayOutputStream();
-    folder.copy(name(number), content);
+    folder.copy(name(number), opened, content);
     return content.toByteArray();
   }
 

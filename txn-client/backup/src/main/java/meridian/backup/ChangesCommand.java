@@ -141,7 +141,7 @@ public final class ChangesCommand implements Callable<Integer> {
             .isPresent(),
         "--rotate must be at least 1, and requires --to and --feed");
     Optional<WatchToken> start = after.map(ChangesCommand::position);
-    try (Database database = connection.open()) {
+    try (Database database = connection.open(err)) {
       Optional<ChangeFeed> feed = feedName.map(name -> feed(database, name));
       KeyRange keys = keys(feed, err);
       Optional<WatchToken> first =

@@ -1,11 +1,13 @@
 package meridian.backup;
 
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
+import meridian.client.RetriableException;
 import meridian.exit.ExitCode;
 import meridian.tls.TlsFiles;
 import picocli.CommandLine.Option;
@@ -30,8 +32,8 @@ final class Connection {
   private String tls = "";
 
   /// @throws BackupException if it was not said where
-  /// @throws meridian.client.MeridianException if nobody answers
-  Database open() {
+  /// @throws meridian.client.MeridianException if nobody answers for two minutes
+  Database open(PrintWriter err) {
     String where =
         endpoints
             .or(() -> Optional.ofNullable(System.getenv("MERIDIAN_CONNECT")))
@@ -41,7 +43,17 @@ final class Connection {
                         ExitCode.USAGE, "no cluster specified: use --connect HOST:PORT"));
     try {
       Options options = Options.defaults().withTls(TlsFiles.parse(tls, Path.of("")));
-      return Meridian.connect(where, options.withTimeout(TIMEOUT));
+      var progress = new Progress(err, "connected");
+      return new Patience()
+          .retry(
+              () -> {
+                try {
+                  return Meridian.connect(where, options.withTimeout(TIMEOUT));
+                } catch (RetriableException notYet) {
+                  progress.warnOnce(notYet.getMessage() + "; retrying for two minutes");
+                  throw notYet;
+                }
+              });
     } catch (IllegalArgumentException wrong) {
       throw new BackupException(ExitCode.USAGE, String.valueOf(wrong.getMessage()));
     }

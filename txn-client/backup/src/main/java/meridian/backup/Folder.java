@@ -38,7 +38,11 @@ record Folder(Storage storage, Optional<Encryption> encryption) {
   ///
   /// @throws BackupException if it is missing, or cannot be decrypted
   long copy(String name, OutputStream to) throws IOException {
-    InputStream in = read(name);
+    return copy(name, read(name), to);
+  }
+
+  /// The same for a file that [#read] has opened.
+  long copy(String name, InputStream in, OutputStream to) throws IOException {
     try (in) {
       return in.transferTo(to);
     } catch (IOException failure) {

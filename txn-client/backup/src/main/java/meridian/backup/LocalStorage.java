@@ -86,6 +86,10 @@ record LocalStorage(Path directory) implements Storage {
     return new OpenFile(path, LockedFile.open(path, String.valueOf(inUse().getMessage())));
   }
 
+  /// A file system without locks fails when a journal is opened.
+  @Override
+  public void requireExclusiveWrites() {}
+
   /// The lock on the manifest already excludes other commands.
   @Override
   public String exclusiveName(String name) {

@@ -45,19 +45,21 @@ final class LogReplay implements Closeable {
     Timestamp target = time.isPresent() ? time.get() : end(start, log.read(log.length()).through());
     Optional<List<MetadataRow>> metadata = result.metadata();
     Timestamp reached = start;
-    for (long number = 1; reached.isBefore(target); number++) {
-      if (number > log.length()) {
-        throw new BackupException(
-            ExitCode.USAGE,
-            "the backup covers %s to %s: choose a time in that range, or wait for `backup --follow` to reach it"
-                .formatted(Moments.text(start), Moments.text(end(start, reached))));
+    try (ReadAhead segments = log.files()) {
+      for (long number = 1; reached.isBefore(target); number++) {
+        if (number > log.length()) {
+          throw new BackupException(
+              ExitCode.USAGE,
+              "the backup covers %s to %s: choose a time in that range, or wait for `backup --follow` to reach it"
+                  .formatted(Moments.text(start), Moments.text(end(start, reached))));
+        }
+        Segment segment = log.read(number, segments.next());
+        apply(segment, target, progress);
+        if (segment.metadata().filter(sample -> !sample.at().isAfter(target)).isPresent()) {
+          metadata = segment.metadata().map(Segment.Sample::rows);
+        }
+        reached = segment.through();
       }
-      Segment segment = log.read(number);
-      apply(segment, target, progress);
-      if (segment.metadata().filter(sample -> !sample.at().isAfter(target)).isPresent()) {
-        metadata = segment.metadata().map(Segment.Sample::rows);
-      }
-      reached = segment.through();
     }
     spill(
         target,

@@ -144,7 +144,7 @@ public final class RestoreCommand implements Callable<Integer> {
     if (isCheck) {
       out.printf("%s is intact%n", what);
     } else {
-      try (Database database = connection.open()) {
+      try (Database database = connection.open(err)) {
         var chosen =
             new MetadataRestore(database.metadata(), rows.stream().filter(this::isChosen).toList());
         if (!skipsKeys) {

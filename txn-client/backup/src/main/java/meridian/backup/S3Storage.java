@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import meridian.exit.ExitCode;
 import software.amazon.awssdk.core.exception.RetryableException;
@@ -43,6 +44,9 @@ record S3Storage(S3Client client, String bucket, Path prefix, Duration timeout) 
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final int FORBIDDEN = 403;
   private static final int PRECONDITION_FAILED = 412;
+  private static final String PROBE = ".write-test";
+  private static final Duration PAUSE_MIN = Duration.ofMillis(100);
+  private static final Duration PAUSE_MAX = Duration.ofSeconds(10);
 
   private record Version(ByteBuffer content, String etag) {}
 
@@ -60,6 +64,7 @@ record S3Storage(S3Client client, String bucket, Path prefix, Duration timeout) 
             page.commonPrefixes().forEach(sub -> names.add(sub.prefix().substring(start.length())));
           }
           names.remove(""); // the marker of a folder that was created in a console
+          names.removeIf(name -> name.endsWith(PROBE));
           return names;
         });
   }
@@ -175,6 +180,43 @@ record S3Storage(S3Client client, String bucket, Path prefix, Duration timeout) 
     };
   }
 
+  /// Some services and proxies accept the conditions of a write, and ignore them.
+  @Override
+  public void requireExclusiveWrites() throws IOException {
+    String name = exclusiveName(PROBE);
+    create(name, new byte[0]);
+    boolean isEnforced =
+        call(
+            name,
+            () ->
+                isRefused(put(name).ifNoneMatch("*"))
+                    && isRefused(put(name).ifMatch('"' + "0".repeat(32) + '"')));
+    try {
+      delete(name);
+    } catch (BackupException forbidden) {
+      // A backup can succeed without the right to delete, and listings omit this object.
+    }
+    if (!isEnforced) {
+      throw new BackupException(
+          ExitCode.CANNOT_CREATE,
+          this
+              + " ignores conditional writes (If-Match, If-None-Match), so two commands could"
+              + " damage a backup: use another service, or back up to a directory and copy it");
+    }
+  }
+
+  private boolean isRefused(PutObjectRequest.Builder request) {
+    try {
+      client.putObject(request.build(), RequestBody.empty());
+      return false;
+    } catch (S3Exception refused) {
+      if (refused.statusCode() != PRECONDITION_FAILED) {
+        throw refused;
+      }
+      return true;
+    }
+  }
+
   private Version putIf(String name, PutObjectRequest.Builder request, byte[] content)
       throws IOException {
     Version stored =
@@ -230,7 +272,9 @@ record S3Storage(S3Client client, String bucket, Path prefix, Duration timeout) 
   /// forever. The request is abandoned, because interrupting a blocked TLS write can overflow the
   /// JDK's stack. It may still succeed, like one of a command that has crashed.
   private <T> T await(Supplier<T> request) throws IOException {
-    var task = new FutureTask<>(request::get);
+    long dueNanos = System.nanoTime() + timeout.toNanos();
+    var isWanted = new AtomicBoolean(true);
+    var task = new FutureTask<>(() -> retry(request, dueNanos, isWanted));
     Thread.startVirtualThread(task);
     try {
       return task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -243,6 +287,33 @@ record S3Storage(S3Client client, String bucket, Path prefix, Duration timeout) 
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new BackupException(ExitCode.UNAVAILABLE, "interrupted");
+    } finally {
+      isWanted.set(false);
+    }
+  }
+
+  /// The SDK's own retries end within seconds.
+  private <T> T retry(Supplier<T> request, long dueNanos, AtomicBoolean isWanted)
+      throws InterruptedException {
+    for (long pauseNanos = PAUSE_MIN.toNanos();
+        ;
+        pauseNanos = Math.min(2 * pauseNanos, PAUSE_MAX.toNanos())) {
+      try {
+        return request.get();
+      } catch (SdkException | UncheckedIOException failure) {
+        if (!S3Clients.isTransient(failure) || dueNanos - System.nanoTime() < pauseNanos) {
+          throw failure;
+        }
+        if (pauseNanos == PAUSE_MIN.toNanos()) {
+          System.err.printf(
+              "warning: %s: %s; retrying for up to %s seconds%n",
+              this, failure.getMessage(), timeout.toSeconds());
+        }
+        TimeUnit.NANOSECONDS.sleep(pauseNanos);
+        if (!isWanted.get()) {
+          throw failure;
+        }
+      }
     }
   }
 

@@ -53,6 +53,9 @@ sealed interface Storage permits LocalStorage, S3Storage {
   /// @throws BackupException if another command has locked it
   Journal journal(String name) throws IOException;
 
+  /// @throws BackupException if concurrent commands could overwrite each other's files
+  void requireExclusiveWrites() throws IOException;
+
   /// Turns a name into one that no concurrent command writes to, by prepending digits if necessary.
   String exclusiveName(String name);
 

@@ -1,5 +1,6 @@
 package meridian.backup;
 
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,6 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.exit.ExitCode;
 import picocli.CommandLine.Option;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.services.s3.S3Client;
 
 /// How a command reaches and decrypts backups.
 final class StorageOptions {
@@ -29,16 +32,20 @@ final class StorageOptions {
   @Option(
       names = "--s3-endpoint",
       paramLabel = "URL",
-      description = "An S3-compatible service (default: Amazon S3); or AWS_ENDPOINT_URL.",
-      defaultValue = "${env:AWS_ENDPOINT_URL}")
+      description = "An S3-compatible service (default: Amazon S3); or AWS_ENDPOINT_URL.")
   private Optional<URI> endpoint = Optional.empty();
 
   @Option(
       names = "--s3-region",
       paramLabel = "REGION",
-      description = "The bucket's region (default: us-east-1); or AWS_REGION.",
-      defaultValue = "${env:AWS_REGION:-us-east-1}")
-  private String region = "";
+      description = "The bucket's region (default: the profile's, or us-east-1); or AWS_REGION.",
+      defaultValue = "${env:AWS_REGION}")
+  private Optional<String> region = Optional.empty();
+
+  @Option(
+      names = "--s3-machine-role",
+      description = "Log in to S3 with the role of this pod, container or EC2 instance.")
+  private boolean usesMachineRole;
 
   /// @param location a directory, or `s3://BUCKET/PREFIX`
   Folder folder(String location) {
@@ -54,12 +61,23 @@ final class StorageOptions {
           ExitCode.USAGE,
           "'%s' is not a location: expected a directory or s3://BUCKET/PREFIX".formatted(location));
     }
-    if (!region.matches("[\\w-]+")) {
+    Path prefix = Path.of(Objects.requireNonNullElse(url.group(2), "/")).normalize();
+    try {
+      return new S3Storage(client(), url.group(1), prefix, S3_TIMEOUT);
+    } catch (SdkException | IllegalArgumentException | UncheckedIOException invalid) {
+      throw new BackupException(
+          ExitCode.USAGE, "the AWS configuration is invalid: " + invalid.getMessage());
+    }
+  }
+
+  private S3Client client() {
+    String name = region.orElseGet(S3Clients::profileRegion);
+    if (!name.matches("[\\w-]+")) {
       throw new BackupException(ExitCode.USAGE, "--s3-region expects a name such as eu-west-1");
     }
-    endpoint.ifPresent(this::check);
-    Path prefix = Path.of(Objects.requireNonNullElse(url.group(2), "/")).normalize();
-    return new S3Storage(S3Clients.create(endpoint, region), url.group(1), prefix, S3_TIMEOUT);
+    Optional<URI> service = endpoint.or(S3Clients::configuredEndpoint);
+    service.ifPresent(this::check);
+    return S3Clients.create(service, name, usesMachineRole);
   }
 
   private void check(URI url) {

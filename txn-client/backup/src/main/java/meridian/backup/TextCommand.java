@@ -47,7 +47,7 @@ abstract class TextCommand implements Callable<Integer> {
   abstract void run(PrintWriter err) throws IOException;
 
   final Database open() {
-    return connection.open();
+    return connection.open(spec.commandLine().getErr());
   }
 
   /// The format that was asked for, or else the file's.

@@ -80,6 +80,7 @@ class S3BackupTest {
   @Test
   void onlyOneOfTwoConcurrentBackupsProceedsAndItsFilesAreIntact() throws IOException {
     Folder folder = folder("s3://backups/contended");
+    folder.storage().requireExclusiveWrites();
     var rows = List.of(new MetadataRow("users", "user ada", Key.utf8("k"), Value.utf8("v")));
     try (var winner = ManifestFile.open(folder);
         var loser = ManifestFile.open(folder)) {

@@ -82,7 +82,7 @@ final class SeaweedFs implements AutoCloseable {
     PROPERTIES.forEach(System::setProperty);
     try {
       awaitStart();
-      S3Clients.create(Optional.of(endpoint), "us-east-1")
+      S3Clients.create(Optional.of(endpoint), "us-east-1", false)
           .createBucket(create -> create.bucket("backups"));
     } catch (RuntimeException failure) {
       close();
