@@ -9,18 +9,25 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import meridian.client.Database;
 import meridian.client.GaveUpException;
+import meridian.client.PermanentException;
 import meridian.client.Result;
+import meridian.client.Returned;
 import meridian.client.Transaction;
 import meridian.client.UnknownOutcomeException;
 import meridian.model.Key;
 import meridian.model.Timestamp;
 import meridian.model.UserSpace;
 import meridian.model.Value;
+import meridian.program.Datum;
+import meridian.program.Program;
+import meridian.program.Step;
+import meridian.program.Syntax;
 import meridian.txn.Entry;
 
 /// Makes a request idempotent by storing its result in the transaction that executes it.
@@ -83,16 +90,43 @@ record Receipt(Key key, ByteString requestHash) {
     try {
       result = db.execute(tx -> tx.getEntry(key).map(this::read).orElseGet(() -> write(tx, work)));
     } catch (UnknownOutcomeException unknown) {
-      // Its token would also report the receipt of a failed condition as committed.
-      throw new CallFailure(
-          Reason.OUTCOME_UNKNOWN,
-          "the request may or may not have taken effect: send it again with the same requestId");
+      throw unknownOutcome();
     }
     Stored stored = result.value();
     return new Written(
         response(stored.result, type),
         stored.earlier.or(result::commitTimestamp).map(at -> new Version(at, false)),
         stored.earlier.isPresent());
+  }
+
+  /// Has the servers run steps and store their response, unless the request has been executed
+  /// before.
+  ///
+  /// @param response computes the encoded response after the steps
+  /// @return empty if nothing was written, in which case [#execute] must settle the request
+  Optional<Result<Returned>> tryProgram(Database db, List<Step> work, Datum response) {
+    var steps = new ArrayList<Step>();
+    steps.add(Syntax.require(Syntax.get(key).is(Syntax.nothing()), "a repeat"));
+    steps.addAll(work);
+    steps.add(
+        Syntax.put(
+            key,
+            Syntax.value(Value.wrap(requestHash.concat(SUCCEEDED).toByteArray())).join(response)));
+    steps.add(Syntax.expire(key, LIFETIME));
+    try {
+      return Optional.of(db.execute(new Program(Program.VERSION, steps)));
+    } catch (UnknownOutcomeException unknown) {
+      throw unknownOutcome();
+    } catch (PermanentException noEffect) {
+      return Optional.empty();
+    }
+  }
+
+  /// Without a token, which would also report the receipt of a failed condition as committed.
+  private static CallFailure unknownOutcome() {
+    return new CallFailure(
+        Reason.OUTCOME_UNKNOWN,
+        "the request may or may not have taken effect: send it again with the same requestId");
   }
 
   private Stored read(Entry receipt) {

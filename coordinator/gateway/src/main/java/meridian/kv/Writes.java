@@ -3,7 +3,6 @@ package meridian.kv;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.meridian.v1.AddRequest;
-import dev.meridian.v1.AddResponse;
 import dev.meridian.v1.CallRequest;
 import dev.meridian.v1.OutcomeRequest;
 import dev.meridian.v1.OutcomeResponse;
@@ -51,12 +50,11 @@ record Writes(Database db, String user) {
   }
 
   Message add(AddRequest request) {
-    ProgramCall call = ProgramCall.of(Mutation.add(request).program(), Map.of());
-    return execute(
-        request,
-        () -> call,
-        AddResponse.getDefaultInstance(),
-        returned -> AddResponse.newBuilder().setValue(returned.number(Mutation.Add.SUM)).build());
+    Mutation.Add add = Mutation.add(request);
+    return Receipt.of(user, request)
+        .map(receipt -> new IdempotentAdd(db, add, receipt).execute())
+        .orElseGet(() -> execute(ProgramCall.of(add.program(), Map.of()), IdempotentAdd::response))
+        .complete(db);
   }
 
   Message run(RunRequest request) {
@@ -74,11 +72,7 @@ record Writes(Database db, String user) {
         ProgramCall.of(
             CallFailure.parsing("program", () -> Program.parse(text)),
             arguments(request.getArgumentsMap(), request.getBinaryArgumentsMap()));
-    return execute(
-        request,
-        () -> call,
-        ProgramResponse.getDefaultInstance(),
-        returned -> response(returned, request.getBinary()));
+    return execute(request, () -> call, returned -> response(returned, request.getBinary()));
   }
 
   Message call(CallRequest request) {
@@ -86,10 +80,7 @@ record Writes(Database db, String user) {
       throw CallFailure.invalid("procedure: expected a name, not '" + request.getProcedure() + "'");
     }
     return execute(
-        request,
-        () -> lookUp(request),
-        ProgramResponse.getDefaultInstance(),
-        returned -> response(returned, request.getBinary()));
+        request, () -> lookUp(request), returned -> response(returned, request.getBinary()));
   }
 
   private ProgramCall lookUp(CallRequest request) {
@@ -109,16 +100,13 @@ record Writes(Database db, String user) {
 
   /// @param source not used for a repeated request, whose procedure may have been removed
   private Message execute(
-      Message request,
-      Supplier<ProgramCall> source,
-      Message type,
-      Function<Returned, Message> respond) {
+      Message request, Supplier<ProgramCall> source, Function<Returned, Message> respond) {
     return Receipt.of(user, request)
         .map(
             receipt ->
                 receipt.execute(
                     db,
-                    type,
+                    ProgramResponse.getDefaultInstance(),
                     tx ->
                         respond.apply(
                             LocalPrograms.run(tx, source.get(), Mutation::checkWritable))))

@@ -24,14 +24,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import meridian.client.Batch;
 import meridian.client.Database;
+import meridian.client.Endpoint;
 import meridian.client.Meridian;
+import meridian.client.Options;
 import meridian.client.Tokens;
+import meridian.gateway.access.Callers;
 import meridian.gateway.access.MessageBudget;
 import meridian.gateway.access.TestServer;
+import meridian.gateway.access.Upstream;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.Outcome;
@@ -281,6 +286,56 @@ class KeyValueTest {
     assertEquals(Set.of(repeat.getString("version")), versions);
     api.fails(400, "different request", "add", "{'key': 'once', 'delta': 6, 'requestId': 'r1'}");
     assertEquals(List.of("5"), api.values("once"));
+  }
+
+  @Test
+  void additionsWithIdsDoNotConflict() throws Exception {
+    var withoutRetries =
+        new Callers(
+            Upstream.plain(Endpoint.parseAll(server.uri()), Options.defaults().withAttemptsMax(1)));
+    Map<String, JsonObject> responses = new ConcurrentHashMap<>();
+    var ids = new AtomicInteger();
+    try (var own = new TestPort(withoutRetries)) {
+      concurrently(
+          16,
+          () -> {
+            String add =
+                "{'key': '0hot', 'delta': 1, 'requestId': 'hot" + ids.incrementAndGet() + "'}";
+            responses.put(add, own.client.ok("add", add));
+          });
+    }
+    responses.forEach(
+        (add, first) -> {
+          JsonObject repeat = api.ok("add", add);
+          assertEquals(first.getString("value"), repeat.getString("value"));
+          assertEquals(first.getString("version"), repeat.getString("version"));
+        });
+    assertEquals(List.of("16"), api.values("0hot"));
+  }
+
+  @Test
+  void aReceiptKeepsAnySumOrFailure() {
+    for (long sum :
+        List.of(
+            0L,
+            127L,
+            128L,
+            -1L,
+            12345678901234567L,
+            -(1L << 56),
+            (1L << 56) - 1,
+            1L << 56,
+            Long.MIN_VALUE,
+            Long.MAX_VALUE)) {
+      String add = "{'key': 'sum%1$s', 'delta': '%1$s', 'requestId': 'sum%1$s'}".formatted(sum);
+      assertFalse(api.ok("add", add).getBoolean("replayed"));
+      assertEquals(String.valueOf(sum), api.ok("add", add).getString("value"));
+    }
+    String key = "{'key': 'sum" + Long.MAX_VALUE + "'";
+    String overflow = key + ", 'delta': 1, 'requestId': 'overflow'}";
+    api.fails(412, "64 bits", "add", overflow);
+    api.ok("delete", key + "}");
+    api.fails(412, "64 bits", "add", overflow);
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import meridian.client.fake.InMemoryTransport;
 import meridian.txn.Attempt;
 import meridian.txn.ClientMessage.Request;
 import meridian.txn.Session;
@@ -95,5 +96,20 @@ class StreamHostTest {
         done -> {
           throw new StackOverflowError("injected by a test");
         });
+  }
+
+  @Test
+  void aConnectionErrorIsForgottenOnceItsEndpointReplies() {
+    var two =
+        new StreamHost(
+            new Session(SessionConfig.of(2), -1, new Random(1)), InMemoryTransport.ofTwoRegions());
+    two.onDown(0, "reset");
+    two.onDown(1, "refused");
+    assertEquals("refused", two.lastTrouble());
+    two.onReplies(1, List.of());
+    assertEquals("reset", two.lastTrouble());
+    two.onReplies(0, List.of());
+    assertEquals("", two.lastTrouble());
+    two.close();
   }
 }
