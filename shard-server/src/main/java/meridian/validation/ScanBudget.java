@@ -55,6 +55,10 @@ public final class ScanBudget {
     };
   }
 
+  int keysLeft() {
+    return Math.max(0, keysMax - keys);
+  }
+
   public boolean isSpent() {
     return keys >= keysMax || bytes >= BYTES_MAX;
   }

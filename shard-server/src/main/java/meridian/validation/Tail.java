@@ -389,9 +389,24 @@ public final class Tail {
   /// @return the key from which to go on, if the budget has ended the scan
   public Optional<Key> scan(KeyRange range, ScanBudget budget, VersionStore.Visitor reader) {
     VersionStore.Visitor visitor = masking(reader);
-    if (!scanUnapplied(range, visitor) || !scanCopies(range, visitor)) {
+    if (!scanUnapplied(range, visitor)) {
       return Optional.empty();
     }
+    // Copies are visited as far as the applied keys, so that each step pays only for its own part.
+    Optional<Key> copiesEnd =
+        LockTable.within(copies, range).keySet().stream().skip(budget.keysLeft()).findFirst();
+    KeyRange part = new KeyRange(range.start(), copiesEnd.or(range::end));
+    List<Key> refused = new ArrayList<>(1);
+    Optional<Key> resumeAt =
+        scanApplied(
+                part, budget, (key, version) -> visitor.visit(key, version) || !refused.add(key))
+            .or(() -> copiesEnd);
+    KeyRange passed = new KeyRange(range.start(), resumeAt.or(range::end));
+    return refused.isEmpty() && scanCopies(passed, budget, visitor) ? resumeAt : Optional.empty();
+  }
+
+  private Optional<Key> scanApplied(
+      KeyRange range, ScanBudget budget, VersionStore.Visitor visitor) {
     List<Key> unvisited = new ArrayList<>(1);
     shardState.scan(
         range,
@@ -422,9 +437,15 @@ public final class Tail {
   /// A page of a snapshot names a slot before the copies that are newer than it (rule S1).
   ///
   /// @return whether the visitor wants more
-  private boolean scanCopies(KeyRange range, VersionStore.Visitor visitor) {
-    return LockTable.within(copies, range).keySet().stream()
-        .allMatch(key -> visitor.visit(key, latest(key).orElseThrow()));
+  private boolean scanCopies(KeyRange range, ScanBudget budget, VersionStore.Visitor visitor) {
+    for (Key key : LockTable.within(copies, range).keySet()) {
+      Version newest = latest(key).orElseThrow();
+      budget.visited(key, newest);
+      if (!visitor.visit(key, newest)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /// Whether something undecided or unapplied writes within a range: what is applied may not be the

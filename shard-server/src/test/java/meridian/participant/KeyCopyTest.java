@@ -1,10 +1,13 @@
 package meridian.participant;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Command.Import.Row;
@@ -21,6 +24,8 @@ import meridian.storage.StateStore;
 import meridian.storage.Tables;
 import meridian.storage.lmdb.StoredRecords;
 import meridian.storage.memory.MemoryDisk;
+import meridian.validation.ScanBudget;
+import meridian.validation.Tail;
 import org.junit.jupiter.api.Test;
 
 /// The horizon stands still during a copy, but flushes go on dropping what is behind it (rule H3).
@@ -45,6 +50,25 @@ class KeyCopyTest {
       racing.endAfter(reads, versions.flush(shardState.tables()));
       assertEquals(live, new KeyCopy(shardState, KeyRange.ALL).next().rows(), reads + " reads");
     }
+  }
+
+  /// Rule S12 at the target.
+  @Test
+  void aValidationVisitsUnappliedCopiesWithinItsBudget() {
+    var versions = new VersionStore(SHARD, new MemoryDisk(new StoredRecords()).openState());
+    var shardState = new ShardState(SHARD, versions, Tables.empty());
+    List<Row> rows = IntStream.range(100, 200).mapToObj(i -> row("k" + i, 10, "v")).toList();
+    write(shardState, rows.subList(0, 35).toArray(Row[]::new));
+    var tail = new Tail(shardState);
+    tail.appended(
+        new LogEntry(2, Ballot.ZERO, new Command.Import(rows.subList(35, 100), Timestamp.ZERO)));
+    List<Key> visited = new ArrayList<>();
+    for (Optional<Key> next = Optional.of(Key.EMPTY); next.isPresent(); ) {
+      int before = visited.size();
+      next = tail.scan(KeyRange.from(next.get()), new ScanBudget(10), (key, _) -> visited.add(key));
+      assertTrue(visited.size() - before <= 20);
+    }
+    assertEquals(rows.stream().map(Row::key).toList(), visited);
   }
 
   private static Row row(String key, long ts, String value) {
