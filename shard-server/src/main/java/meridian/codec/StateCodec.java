@@ -165,10 +165,11 @@ final class StateCodec {
   private static void repairFetch(WireWriter out, RepairFetch fetch) {
     shard(out, 1, fetch.shard());
     out.bytes(2, fetch.key().unsafeBytes());
+    ModelCodec.ts(out, 3, fetch.version());
   }
 
   private static RepairFetch repairFetch(WireReader in) throws BadMessage {
-    return new RepairFetch(shard(in, 1), ModelCodec.key(in, 2));
+    return new RepairFetch(shard(in, 1), ModelCodec.key(in, 2), ModelCodec.ts(in, 3));
   }
 
   private static void repairRow(WireWriter out, RepairRow row) {

@@ -13,7 +13,6 @@ import meridian.log.Command;
 import meridian.log.Decision;
 import meridian.log.Electorate;
 import meridian.log.LogEntry;
-import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -564,8 +563,8 @@ public final class Participant {
     }
   }
 
-  /// A key whose stored copy was found damaged since this was last asked.
-  public Optional<Key> takeDamagedKey() {
-    return requests.takeDamagedKey().or(reads::takeDamagedKey);
+  /// A stored record that was found damaged since this was last asked.
+  public Optional<CorruptRecord> takeDamage() {
+    return requests.takeDamage().or(reads::takeDamage);
   }
 }

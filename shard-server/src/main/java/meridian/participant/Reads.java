@@ -6,7 +6,6 @@ import java.util.Optional;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.log.Ballot;
-import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Loops;
 import meridian.model.NodeId;
@@ -339,7 +338,7 @@ final class Reads {
       long slot = ReadSlots.marked(shardState.slot(), shardState.barrier(), group);
       found = LatestPages.read(shardState, request, settings.budgets(), slot);
     } catch (CorruptRecord damaged) {
-      damagedKey = damaged.key();
+      damage = Optional.of(damaged);
       refuse(request, from, "a stored copy is damaged and is being fetched from a peer", out);
       return Timestamp.ZERO;
     }
@@ -357,12 +356,12 @@ final class Reads {
     return Timestamp.ZERO;
   }
 
-  /// A key whose stored copy was found damaged since this was last asked.
-  Optional<Key> takeDamagedKey() {
-    Optional<Key> key = damagedKey.or(snapshots::takeDamagedKey);
-    damagedKey = Optional.empty();
-    return key;
+  /// A stored record that was found damaged since this was last asked.
+  Optional<CorruptRecord> takeDamage() {
+    Optional<CorruptRecord> met = damage.or(snapshots::takeDamage);
+    damage = Optional.empty();
+    return met;
   }
 
-  private Optional<Key> damagedKey = Optional.empty();
+  private Optional<CorruptRecord> damage = Optional.empty();
 }

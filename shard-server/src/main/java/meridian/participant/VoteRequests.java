@@ -9,7 +9,6 @@ import meridian.commit.TxnStatus;
 import meridian.log.Command;
 import meridian.log.LogEntry;
 import meridian.model.AbortReason;
-import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -39,7 +38,7 @@ final class VoteRequests {
   /// The shard as this node's map last had it, once that was said.
   private Optional<ShardMap.Shard> owned = Optional.empty();
 
-  private Optional<Key> damagedKey = Optional.empty();
+  private Optional<CorruptRecord> damage = Optional.empty();
 
   VoteRequests(
       ShardId shard,
@@ -64,11 +63,11 @@ final class VoteRequests {
     owned = Optional.of(present);
   }
 
-  /// A key whose stored copy was found damaged since this was last asked.
-  Optional<Key> takeDamagedKey() {
-    Optional<Key> key = damagedKey;
-    damagedKey = Optional.empty();
-    return key;
+  /// A stored record that was found damaged since this was last asked.
+  Optional<CorruptRecord> takeDamage() {
+    Optional<CorruptRecord> met = damage;
+    damage = Optional.empty();
+    return met;
   }
 
   /// Answers with what is recorded, or has the leader or a member of the electorate vote.
@@ -200,14 +199,15 @@ final class VoteRequests {
         busy(
             part,
             from,
-            "too many transactions wait for locks of the shard, or its undecided ones are too large",
+            "too many transactions wait for locks of the shard, its undecided ones are too large,"
+                + " or its range deletions are not swept yet",
             out);
       }
       if (VoteReads.wants(part)) {
         tellWhatWasRead(leading, part, from, out);
       }
     } catch (CorruptRecord damaged) {
-      damaged.key().ifPresent(key -> damagedKey = Optional.of(key));
+      damage = Optional.of(damaged);
       leading.wakeBehind(part);
       busy(part, from, "a stored copy is damaged and is being fetched from a peer", out);
     }

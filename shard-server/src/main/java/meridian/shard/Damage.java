@@ -134,7 +134,14 @@ public final class Damage {
   }
 
   void met(CorruptRecord damaged, Now now, Effects out) {
-    damaged.key().ifPresent(key -> met(key, now, out));
+    damaged
+        .key()
+        .ifPresent(
+            key -> {
+              var request =
+                  new StateMessage.RepairFetch(shard, key, damaged.version().orElseThrow());
+              ask(keysAsked, key, request, now, out);
+            });
     damaged
         .txn()
         .ifPresent(
@@ -142,11 +149,6 @@ public final class Damage {
               var request = new StateMessage.OutcomeFetch(shard, txn);
               ask(outcomesAsked, txn, request, now, out);
             });
-  }
-
-  /// A version of a key was found damaged.
-  void met(Key key, Now now, Effects out) {
-    ask(keysAsked, key, new StateMessage.RepairFetch(shard, key), now, out);
   }
 
   /// Asks peers for something, not too often.
@@ -232,10 +234,10 @@ public final class Damage {
   ///
   /// @throws CorruptRecord if the tables are stored damaged; the next flush writes them anew
   void onRepairFetch(StateMessage.RepairFetch m, NodeId from, Configuration newest, Effects out) {
-    out.send(from, stored(m.key(), newest));
+    out.send(from, stored(m.key(), m.version(), newest));
   }
 
-  private StateMessage.RepairRow stored(Key key, Configuration newest) {
+  private StateMessage.RepairRow stored(Key key, Timestamp damaged, Configuration newest) {
     try {
       KeyRange point = KeyRange.point(key);
       FlushedRead<StatePiece> read =
@@ -243,8 +245,16 @@ public final class Damage {
               state, shard, () -> state.piece(shard, point, Timestamp.MAX, repairBytesMax));
       StatePiece piece = read.result();
       Tables flushed = read.tables();
-      SnapshotRow row =
-          piece.rows().isEmpty() ? new SnapshotRow(key, List.of()) : piece.rows().getFirst();
+      if (!piece.isLast() && isRetained(key, damaged, flushed.horizon())) {
+        // The newest versions alone would cost the receiver the history that feeds need (rule G5).
+        return new StateMessage.RepairRow(
+            shard,
+            0,
+            rowOf(key, state.piece(shard, point, damaged, repairBytesMax)),
+            Timestamp.ZERO,
+            Optional.of(newest));
+      }
+      SnapshotRow row = rowOf(key, piece);
       Timestamp cutOff = piece.isLast() ? Timestamp.ZERO : row.versions().getLast().ts();
       long slot = flushed.isWhole() ? flushed.slot() : 0;
       return new StateMessage.RepairRow(
@@ -257,6 +267,19 @@ public final class Damage {
       return new StateMessage.RepairRow(
           shard, 0, read.result(), read.tables().horizon(), Optional.of(newest));
     }
+  }
+
+  /// Whether a reader can still ask for a version. Then all replicas store the same one, or will.
+  private boolean isRetained(Key key, Timestamp version, Timestamp horizon) {
+    return version.isAfter(horizon)
+        || state
+            .version(shard, key, horizon)
+            .filter(base -> base.ts().equals(version) && base.value().isPresent())
+            .isPresent();
+  }
+
+  private static SnapshotRow rowOf(Key key, StatePiece piece) {
+    return piece.rows().isEmpty() ? new SnapshotRow(key, List.of()) : piece.rows().getFirst();
   }
 
   /// Sends a peer what this replica knows of a transaction.

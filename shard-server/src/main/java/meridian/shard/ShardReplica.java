@@ -385,13 +385,13 @@ public final class ShardReplica implements StateMachine {
         orRepair(() -> participant.on(message, from, sentAt, clock, shard(), now, out), now, out);
       }
     }
-    participant.takeDamagedKey().ifPresent(key -> damage.met(key, now, out));
+    participant.takeDamage().ifPresent(damaged -> damage.met(damaged, now, out));
   }
 
   void on(LeaderlessMessage.ToReplica message, NodeId from, Now now, Effects out) {
     idleness.received(message);
     orRepair(() -> participant.leaderless().on(message, from, shard(), now, out), now, out);
-    participant.takeDamagedKey().ifPresent(key -> damage.met(key, now, out));
+    participant.takeDamage().ifPresent(damaged -> damage.met(damaged, now, out));
   }
 
   void roomLeft(Room room, Now now, Effects out) {

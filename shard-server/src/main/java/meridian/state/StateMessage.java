@@ -198,7 +198,13 @@ public sealed interface StateMessage extends Message {
   }
 
   /// A stored version was found corrupt: does a peer have it whole?
-  record RepairFetch(ShardId shard, Key key) implements StateMessage {}
+  ///
+  /// @param version its timestamp; zero from an earlier release
+  record RepairFetch(ShardId shard, Key key, Timestamp version) implements StateMessage {
+    public RepairFetch(ShardId shard, Key key) {
+      this(shard, key, Timestamp.ZERO);
+    }
+  }
 
   /// What a peer has stored of a key, as of a slot.
   ///

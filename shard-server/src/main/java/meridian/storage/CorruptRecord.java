@@ -3,6 +3,7 @@ package meridian.storage;
 import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.ShardId;
+import meridian.model.Timestamp;
 import meridian.model.TxnId;
 
 /// A stored record is not what was written. Never answered from; to be repaired from a peer.
@@ -12,28 +13,35 @@ public final class CorruptRecord extends RuntimeException {
   private final transient ShardId shard;
   private final transient Optional<Key> key;
   private final transient Optional<TxnId> txn;
+  private final transient Optional<Timestamp> version;
 
   private CorruptRecord(
-      ShardId shard, Optional<Key> key, Optional<TxnId> txn, String where, String what) {
+      ShardId shard,
+      Optional<Key> key,
+      Optional<Timestamp> version,
+      Optional<TxnId> txn,
+      String where,
+      String what) {
     super("corrupt record in " + shard + where + ": " + what);
     this.shard = shard;
     this.key = key;
     this.txn = txn;
+    this.version = version;
   }
 
   /// Neither a key nor a transaction can be told.
   public CorruptRecord(ShardId shard, String what) {
-    this(shard, Optional.empty(), Optional.empty(), "", what);
+    this(shard, Optional.empty(), Optional.empty(), Optional.empty(), "", what);
   }
 
   /// A version.
-  public CorruptRecord(ShardId shard, Key key, String what) {
-    this(shard, Optional.of(key), Optional.empty(), " at key " + key, what);
+  public CorruptRecord(ShardId shard, Key key, Timestamp version, String what) {
+    this(shard, Optional.of(key), Optional.of(version), Optional.empty(), " at key " + key, what);
   }
 
   /// An outcome.
   public CorruptRecord(ShardId shard, TxnId txn, String what) {
-    this(shard, Optional.empty(), Optional.of(txn), " about " + txn, what);
+    this(shard, Optional.empty(), Optional.empty(), Optional.of(txn), " about " + txn, what);
   }
 
   public ShardId shard() {
@@ -48,6 +56,11 @@ public final class CorruptRecord extends RuntimeException {
   /// The key whose version it is, where a key can be told.
   public Optional<Key> key() {
     return key;
+  }
+
+  /// The timestamp of the damaged version, if it is one.
+  public Optional<Timestamp> version() {
+    return version;
   }
 
   /// The transaction whose outcome it is, where one can be told.

@@ -7,7 +7,6 @@ import java.util.function.Predicate;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.log.Ballot;
-import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -68,7 +67,7 @@ public final class SnapshotReads {
   private boolean dirty;
 
   private long lookedMicros;
-  private Optional<Key> damagedKey = Optional.empty();
+  private Optional<CorruptRecord> damage = Optional.empty();
 
   public SnapshotReads(ShardState shardState, int waitersMax, Budgets budgets, Host host) {
     this.shard = shardState.shard();
@@ -207,7 +206,7 @@ public final class SnapshotReads {
         bytes += builder.bytes();
       }
     } catch (CorruptRecord damaged) {
-      damagedKey = damaged.key();
+      damage = Optional.of(damaged);
       refuse(request, from, "a stored copy is damaged and is being fetched from a peer", out);
       return;
     }
@@ -217,10 +216,10 @@ public final class SnapshotReads {
         new CoordinatorMessage.ReadReply(shard, request.id(), pages, false, Ballot.ZERO, deletion));
   }
 
-  /// A key whose stored copy was found damaged since this was last asked.
-  public Optional<Key> takeDamagedKey() {
-    Optional<Key> key = damagedKey;
-    damagedKey = Optional.empty();
-    return key;
+  /// A stored record that was found damaged since this was last asked.
+  public Optional<CorruptRecord> takeDamage() {
+    Optional<CorruptRecord> met = damage;
+    damage = Optional.empty();
+    return met;
   }
 }

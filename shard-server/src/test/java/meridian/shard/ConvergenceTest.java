@@ -80,6 +80,9 @@ class ConvergenceTest {
     }
     bench.run(500_000, A, B);
     RepairTest.damageVersionAt(bench, B, K, early);
+    // As in an earlier release, the request names no version.
+    bench.lost = letter -> letter.message() instanceof StateMessage.RepairFetch;
+    bench.step(A, new Input.Deliver(B, Timestamp.ZERO, new StateMessage.RepairFetch(SHARD, K)));
     bench.run(5_000_000, A, B);
     assertTrue(shardState(B).horizon().isAfter(early) && !shardState(A).horizon().isAfter(early));
 

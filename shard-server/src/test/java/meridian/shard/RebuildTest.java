@@ -28,6 +28,7 @@ import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
 import meridian.state.StateMessage;
+import meridian.storage.CorruptRecord;
 import meridian.storage.LogWrite;
 import meridian.storage.Tables;
 import org.junit.jupiter.api.Test;
@@ -234,7 +235,12 @@ class RebuildTest {
     continueWithC();
     addB();
     bench.restart(C); // A leader would take no later slot in any case (rule M3).
-    replica(C).damage().met(Key.utf8("k"), bench.now(), new Effects());
+    replica(C)
+        .damage()
+        .met(
+            new CorruptRecord(SHARD, Key.utf8("k"), Timestamp.ZERO, "damaged"),
+            bench.now(),
+            new Effects());
 
     bench.step(C, new Input.Deliver(A, Timestamp.ZERO, late));
 

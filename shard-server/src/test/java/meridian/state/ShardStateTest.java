@@ -521,7 +521,7 @@ class ShardStateTest {
       replica.flush();
       replica.shardState.pieceTogether(wholeFrom);
     }
-    racing.failAfter(reads, new CorruptRecord(SHARD, A, "a version is damaged"));
+    racing.failAfter(reads, new CorruptRecord(SHARD, A, Timestamp.ZERO, "a version is damaged"));
     try {
       damaged.apply(command);
       racing.end();

@@ -1,6 +1,8 @@
 package meridian.watch;
 
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import meridian.model.ChangeCursor;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
@@ -30,6 +32,10 @@ final class Span {
 
   /// Refusals and timeouts since the last reply.
   int failures;
+
+  /// The replicas that have refused the cursor as too old since the last reply, with their
+  /// horizons.
+  final Map<NodeId, Timestamp> horizons = new TreeMap<>();
 
   final Congestion congestion = new Congestion();
 

@@ -1,5 +1,6 @@
 package meridian.watch;
 
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +86,7 @@ final class SpanReads {
     silent.answered(replica);
     span.replica = replica;
     span.requested = Optional.empty();
+    span.horizons.clear();
     span.failures = 0;
     retries.remove(span);
     if (span.stream.spans.size() > 1) {
@@ -97,6 +99,20 @@ final class SpanReads {
       span.requested = REFUSED;
       retries.set(span, now.monotonicMicros() + backoffMicros(span));
     }
+  }
+
+  /// Notes that a replica lacks a span's history. A repair may have raised its horizon alone, so
+  /// that is final only once all replicas were tried and a majority lacks it (rule W7).
+  ///
+  /// @return the earliest horizon, if the refusal is final
+  Optional<Timestamp> tooOld(Span span, NodeId replica, Timestamp horizon, Now now) {
+    span.horizons.put(replica, horizon);
+    List<NodeId> replicas = host.nearest(span.shard, now);
+    long lacking = replicas.stream().filter(span.horizons::containsKey).count();
+    boolean isFinal =
+        2 * lacking > replicas.size()
+            && (lacking == replicas.size() || span.failures >= replicas.size());
+    return isFinal ? Optional.of(Collections.min(span.horizons.values())) : Optional.empty();
   }
 
   void tick(Now now, Effects out) {

@@ -14,6 +14,7 @@ import meridian.model.ErrorReason;
 import meridian.model.Invariant;
 import meridian.model.Limits;
 import meridian.model.NodeId;
+import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.node.Effects;
 import meridian.node.Now;
@@ -97,16 +98,20 @@ public final class Watches {
     if (span.isEmpty()) {
       return;
     }
-    if (span.get().cursor.covers(refused.horizon())) {
+    Optional<Timestamp> horizon =
+        span.get().cursor.covers(refused.horizon())
+            ? Optional.empty()
+            : reads.tooOld(span.get(), from, refused.horizon(), now);
+    if (horizon.isEmpty()) {
       reads.refused(span.get(), from, now);
       return;
     }
     // The buffer goes too: after a rebuild it may hold commits that the shard has lost (rule W17).
     for (WaitingPoll poll : close(span.get().stream, now)) {
-      if (poll.after().covers(refused.horizon())) {
+      if (poll.after().covers(horizon.get())) {
         place(poll, now, out);
       } else {
-        refuse(poll, tooOld(poll, refused), now, out);
+        refuse(poll, tooOld(poll, refused.shard(), horizon.get()), now, out);
       }
     }
   }
@@ -159,11 +164,11 @@ public final class Watches {
         poll.isOpening() ? why : new Complaint(ErrorReason.UNAVAILABLE, why.message()));
   }
 
-  private static Complaint tooOld(WaitingPoll poll, CoordinatorMessage.ChangesRefused refused) {
+  private static Complaint tooOld(WaitingPoll poll, ShardId shard, Timestamp horizon) {
     return new Complaint(
         ErrorReason.SNAPSHOT_TOO_OLD,
         "the changes after %s are gone: %s retains those after %s; start from a snapshot"
-            .formatted(poll.after().timestamp(), refused.shard(), refused.horizon()));
+            .formatted(poll.after().timestamp(), shard, horizon));
   }
 
   private void place(WaitingPoll poll, Now now, Effects out) {

@@ -95,7 +95,7 @@ final class VersionContent {
 
   private static Version decode(byte[] name, byte[] start, byte[] body, ShardId shard, Key key) {
     if (!isWhole(name, start, body)) {
-      throw new CorruptRecord(shard, key, "a version is damaged");
+      throw new CorruptRecord(shard, key, Layer.timestampOf(name), "a version is damaged");
     }
     ByteBuffer head = Seal.headOfWhole(start);
     long slot = head.getLong();
@@ -111,7 +111,8 @@ final class VersionContent {
           LifetimeCodec.expiring(
               (value, lifetime) -> new Version(ts, slot, Optional.of(value), lifetime)));
     } catch (BadMessage unreadable) {
-      throw new CorruptRecord(shard, key, "a version is unreadable: " + unreadable.getMessage());
+      throw new CorruptRecord(
+          shard, key, ts, "a version is unreadable: " + unreadable.getMessage());
     }
   }
 }

@@ -175,10 +175,7 @@ final class ReadProxy implements SnapshotReads.Host {
     turnBytes = 0;
     serveWaiting(now, out);
     snapshots.serveWaiting(now, out);
-    snapshots
-        .takeDamagedKey()
-        .map(key -> new CorruptRecord(state.shard(), key, "met by a snapshot read"))
-        .ifPresent(replica::damaged);
+    snapshots.takeDamage().ifPresent(replica::damaged);
   }
 
   private void serveWaiting(Now now, Effects out) {
