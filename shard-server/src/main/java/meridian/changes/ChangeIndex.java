@@ -13,14 +13,16 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.state.ChangeJournal;
 import meridian.state.VersionCursor;
 import meridian.state.VersionStore;
 import meridian.storage.Version;
+import meridian.validation.ScanBudget;
 
 /// The positions of a range's versions after a cursor, in timestamp order (rule W11). Versions are
 /// stored by key, so a catch-up scan finds the existing ones, while new ones are added as they are
 /// applied. If memory runs out, the index drops its latest positions and scans their zones again
-/// when the reader gets there.
+/// when the reader gets there, or finds them through the [ChangeJournal] (rule W19).
 final class ChangeIndex {
   private static final int POSITION_BYTES = 160;
 
@@ -74,6 +76,16 @@ final class ChangeIndex {
 
   private final Deque<Scan> scans = new ArrayDeque<>(1);
 
+  /// The generations that are still to be read, oldest first.
+  private final Deque<ListedScan> listed = new ArrayDeque<>(0);
+
+  private Timestamp refilledAt = Timestamp.ZERO;
+
+  /// What scans have cost since the last refill from zones.
+  private long scanVisits;
+
+  private long zoneRefills;
+
   ChangeIndex(KeyRange range, ChangeCursor after, VersionStore versions, Budget budget) {
     this.range = range;
     this.after = after;
@@ -89,18 +101,19 @@ final class ChangeIndex {
   }
 
   boolean isScanning() {
-    return !scans.isEmpty();
+    return !scans.isEmpty() || !listed.isEmpty();
   }
 
   /// The cursor up to which no applied version is missing.
   ChangeCursor completeThrough() {
-    ChangeCursor through = limit;
+    Timestamp missing = listed.isEmpty() ? Timestamp.MAX : listed.getFirst().from();
     for (Scan scan : scans) {
-      through =
-          ChangeCursor.min(
-              through, ChangeCursor.after(new Timestamp(Math.max(0, scan.from().packed() - 1))));
+      missing = Timestamp.min(missing, scan.from());
     }
-    return through;
+    return isScanning()
+        ? ChangeCursor.min(
+            limit, ChangeCursor.after(new Timestamp(Math.max(0, missing.packed() - 1))))
+        : limit;
   }
 
   /// Some keys may have versions from a timestamp on that were not added.
@@ -144,6 +157,7 @@ final class ChangeIndex {
 
   private void drop(KeyRange keys, Timestamp from) {
     if (dropped.isEmpty()) {
+      versions.journal().retain();
       dropped = Optional.of(new ZoneMap(Math.clamp(positions.size(), POSITIONS_MIN, ZONES_MAX)));
     }
     dropped.get().add(keys, from);
@@ -158,8 +172,13 @@ final class ChangeIndex {
     if (endsAt(after)) {
       refill();
     } else if (completeThrough().equals(ChangeCursor.MAX)) {
-      dropped = Optional.empty();
+      forgetDropped();
     }
+  }
+
+  private void forgetDropped() {
+    dropped.ifPresent(_ -> versions.journal().release());
+    dropped = Optional.empty();
   }
 
   /// Whether later positions need another scan.
@@ -170,9 +189,52 @@ final class ChangeIndex {
   private void refill() {
     scans.forEach(scan -> drop(scan.keys(), scan.from()));
     scans.clear();
+    dropListed();
     limit = ChangeCursor.MAX;
-    for (ZoneMap.Zone zone : dropped.map(ZoneMap::drain).orElse(List.of())) {
-      scanLater(zone.keys(), Timestamp.max(zone.oldest(), after.timestamp()));
+    List<ZoneMap.Zone> zones = dropped.map(ZoneMap::drain).orElse(List.of());
+    Timestamp from = after.timestamp();
+    var generations = versions.journal().since(from).filter(this::areCheaperThanZones);
+    refilledAt = from;
+    if (generations.isPresent()) {
+      generations.get().forEach(one -> listed.add(new ListedScan(one, range, from)));
+      versions.tombstones().stream()
+          .filter(one -> !one.ts().isBefore(from) && one.range().overlaps(range))
+          .forEach(one -> scanLater(one.range(), one.ts()));
+    } else {
+      scanVisits = 0;
+      zoneRefills++;
+      zones.forEach(zone -> scanLater(zone.keys(), Timestamp.max(zone.oldest(), from)));
+    }
+  }
+
+  /// Within one large revision or generation, only zones skip what was delivered. Their first scan
+  /// also splits them, so only the second shows what they cost.
+  private boolean areCheaperThanZones(List<ChangeJournal.Generation> generations) {
+    return zoneRefills >= 2
+        && after.timestamp().isAfter(refilledAt)
+        && (generations.isEmpty() || 2 * generations.getFirst().versions() < scanVisits);
+  }
+
+  private void dropListed() {
+    if (!listed.isEmpty()) {
+      drop(range, listed.getFirst().from());
+      listed.clear();
+    }
+  }
+
+  private void scanListed(int visitsMax) {
+    ListedScan first = listed.getFirst();
+    if (limit.timestamp().isBefore(first.from())) {
+      dropListed();
+      return;
+    }
+    switch (first.step(versions, new ScanBudget(visitsMax), this::add)) {
+      case UNFINISHED -> {}
+      case FINISHED -> listed.removeFirst();
+      case FAILED -> {
+        listed.clear();
+        scanLater(range, first.from());
+      }
     }
   }
 
@@ -180,6 +242,10 @@ final class ChangeIndex {
   ///
   /// @throws meridian.storage.CorruptRecord if a version is damaged
   boolean scan(int visitsMax) {
+    if (!listed.isEmpty()) {
+      scanListed(visitsMax);
+      return isScanning();
+    }
     int visits = 0;
     while (isScanning() && visits < visitsMax) {
       Scan scan = scans.removeFirst();
@@ -189,10 +255,12 @@ final class ChangeIndex {
       }
       visits += 1 + step.visits;
     }
+    scanVisits += visits;
     return isScanning();
   }
 
   void close() {
+    forgetDropped();
     resize(0);
   }
 

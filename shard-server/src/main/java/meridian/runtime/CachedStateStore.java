@@ -187,6 +187,11 @@ public final class CachedStateStore implements StateStore {
   }
 
   @Override
+  public Optional<List<Key>> listedKeys(ShardId shard, long slot, int page) {
+    return store.listedKeys(shard, slot, page);
+  }
+
+  @Override
   public StoredChains chains() {
     return store.chains();
   }

@@ -95,6 +95,11 @@ final class InterleavedStore implements StateStore {
   }
 
   @Override
+  public Optional<List<Key>> listedKeys(ShardId shard, long slot, int page) {
+    return reading().listedKeys(shard, slot, page);
+  }
+
+  @Override
   public StoredChains chains() {
     return store.chains();
   }

@@ -37,6 +37,7 @@ public final class VersionStore {
 
   private final ShardId shard;
   private final StateReader flushed;
+  private final ChangeJournal journal;
   private final RangeTombstones tombstones = new RangeTombstones();
 
   /// What came since the last flush began, and what that flush is bringing to disk. The newest
@@ -127,6 +128,7 @@ public final class VersionStore {
     this.flushed = flushed;
     this.flushedThrough = flushed.newestOutcome(shard);
     this.flushedTsMax = flushed.tables(shard).map(VersionStore::tsMax).orElse(Timestamp.ZERO);
+    this.journal = new ChangeJournal(shard, flushed, flushedTsMax, fresh.versions.keySet());
   }
 
   /// The largest timestamp among the rows that belong to these tables. Rows of a snapshot that is
@@ -142,6 +144,11 @@ public final class VersionStore {
   /// Rows of later slots are about to be stored without coming by here.
   public void pieceTogether() {
     flushedTsMax = Timestamp.MAX;
+    journal.invalidate();
+  }
+
+  public ChangeJournal journal() {
+    return journal;
   }
 
   /// Whether a version of a key waits in memory, where it hides all that is flushed of later ones.
@@ -187,6 +194,7 @@ public final class VersionStore {
   /// Adds a version. It is not older than any other of its key.
   public void put(Key key, Version version) {
     fresh.put(key, version);
+    journal.written(version.ts());
     count(key, version, 1);
   }
 
@@ -551,12 +559,13 @@ public final class VersionStore {
     flushedTsMax = tsMax(tables);
     flushing = Optional.of(fresh);
     fresh = new Memtable();
-    return flush;
+    return journal.rotate(flush, flushedTsMax, fresh.versions.keySet());
   }
 
   /// The flush that was begun is durable.
   public void flushed() {
     flushedBytes += flushing.map(done -> done.versionBytes).orElse(0L);
     flushing = Optional.empty();
+    journal.flushed();
   }
 }

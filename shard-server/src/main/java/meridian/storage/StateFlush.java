@@ -25,6 +25,7 @@ import meridian.model.TxnId;
 /// @param usesBlocks whether the store may write the layout of [Feature#STATE_BLOCKS]
 /// @param forgetsUnder if present, the store forgets the outcomes that are settled according to the
 ///   tables and this map (rule G3)
+/// @param listsAllKeys whether [StateReader#listedKeys] is to include every row
 public record StateFlush(
     ShardId shard,
     List<SnapshotRow> rows,
@@ -36,7 +37,8 @@ public record StateFlush(
     boolean erases,
     Optional<ChainFlush> chain,
     boolean usesBlocks,
-    Optional<ShardMap> forgetsUnder) {
+    Optional<ShardMap> forgetsUnder,
+    boolean listsAllKeys) {
   public StateFlush {
     rows = List.copyOf(rows);
     outcomes = List.copyOf(outcomes);
@@ -57,7 +59,8 @@ public record StateFlush(
         erases,
         Optional.of(changes),
         usesBlocks,
-        forgetsUnder);
+        forgetsUnder,
+        listsAllKeys);
   }
 
   /// The same flush in the layout of [Feature#STATE_BLOCKS].
@@ -73,7 +76,24 @@ public record StateFlush(
         erases,
         chain,
         true,
-        forgetsUnder);
+        forgetsUnder,
+        listsAllKeys);
+  }
+
+  public StateFlush listingAllKeys() {
+    return new StateFlush(
+        shard,
+        rows,
+        outcomes,
+        forgotten,
+        tables,
+        repaired,
+        substitutes,
+        erases,
+        chain,
+        usesBlocks,
+        forgetsUnder,
+        true);
   }
 
   /// One that erases some of a shard.
@@ -89,7 +109,8 @@ public record StateFlush(
         true,
         Optional.empty(),
         false,
-        Optional.empty());
+        Optional.empty(),
+        false);
   }
 
   /// One that repairs something.
@@ -112,7 +133,8 @@ public record StateFlush(
         false,
         Optional.empty(),
         false,
-        Optional.empty());
+        Optional.empty(),
+        false);
   }
 
   /// A flush that repairs nothing.

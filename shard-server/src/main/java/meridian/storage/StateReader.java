@@ -84,6 +84,12 @@ public interface StateReader {
   /// The tables of the last flush, or nothing before the first.
   Optional<Tables> tables(ShardId shard);
 
+  /// One page of the keys that the flush of a slot has listed, in any order. Pages count from zero,
+  /// and the first without keys is the end. Empty if the list is damaged or behind the horizon.
+  default Optional<List<Key>> listedKeys(ShardId shard, long slot, int page) {
+    return Optional.empty();
+  }
+
   /// The ledger archive.
   default StoredChains chains() {
     return StoredChains.NONE;

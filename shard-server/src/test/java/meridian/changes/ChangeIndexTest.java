@@ -1,6 +1,7 @@
 package meridian.changes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -9,15 +10,24 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
+import meridian.log.Ballot;
+import meridian.log.Command;
+import meridian.log.LogEntry;
 import meridian.model.ChangeCursor;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.participant.LeaderBench;
+import meridian.state.ShardState;
 import meridian.state.VersionStore;
 import meridian.storage.RangeTombstone;
-import meridian.storage.Version;
+import meridian.storage.StateFlush;
+import meridian.storage.StateStore;
+import meridian.storage.Tables;
+import meridian.storage.lmdb.StoredRecords;
+import meridian.storage.memory.MemoryDisk;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
@@ -26,7 +36,9 @@ import org.junit.jupiter.api.Test;
 class ChangeIndexTest {
   private static final int KEYS = 20_000;
 
-  private final VersionStore versions = new LeaderBench().shardState().versions();
+  private final StateStore store = new MemoryDisk(new StoredRecords()).openState();
+  private final VersionStore versions = new VersionStore(LeaderBench.SHARD, store);
+  private final ShardState state = new ShardState(LeaderBench.SHARD, versions, Tables.empty());
   private final NavigableSet<Key> present = new TreeSet<>();
   private final List<ChangeCursor> expected = new ArrayList<>();
   private final List<ChangeCursor> found = new ArrayList<>();
@@ -63,11 +75,58 @@ class ChangeIndexTest {
       } else {
         put(key(number));
       }
+      if (random.nextInt(40) == 0) {
+        flush();
+      }
       if (random.nextInt(4) == 0) {
         read(1 + random.nextInt(40));
       }
     }
     assertCatchesUpWithin(1_000_000);
+  }
+
+  /// Each scan of all keys takes as long as 1,000 writes, and fills the index with 100.
+  @Test
+  void scatteredWritesThatOutrunScansAreCaughtUpWith() {
+    startAfter(10_000, 100);
+    var random = new SplittableRandom(1);
+    for (int i = 0; i < 8_000; i++) {
+      put(key(random.nextInt(10_000)));
+      if (i % 30 == 0) {
+        flush();
+      }
+      if (i > 300) {
+        read(10);
+      }
+    }
+    assertCatchesUpWithin(1_000);
+  }
+
+  @Test
+  void aMissingListIsReplacedByAScan() {
+    startAfter(1_000, 20);
+    IntStream.range(0, 100).forEach(i -> put(key(i * 379 % 1_000)));
+    StateFlush flush = versions.flush(state.tables());
+    assertTrue(flush.listsAllKeys());
+    store.flush(
+        new StateFlush(flush.shard(), flush.rows(), List.of(), List.of(), flush.tables())
+            .inBlocks(Optional.empty()));
+    versions.flushed();
+    assertCatchesUpWithin(20_000);
+    assertFalse(versions.flush(state.tables()).listsAllKeys());
+  }
+
+  private void startAfter(int keys, int positions) {
+    IntStream.range(0, keys).forEach(i -> put(key(i)));
+    index.close();
+    flush();
+    expected.clear();
+    index = index(positions);
+  }
+
+  private void flush() {
+    store.flush(versions.flush(state.tables()).inBlocks(Optional.empty()));
+    versions.flushed();
   }
 
   private ChangeIndex index(int positions) {
@@ -84,7 +143,10 @@ class ChangeIndexTest {
 
   private void put(Key key) {
     ts = ts.next();
-    versions.put(key, new Version(ts, ts.packed(), Optional.of(Value.EMPTY)));
+    var row = new Command.Import.Row(key, ts, Optional.of(Value.EMPTY));
+    state.apply(
+        new LogEntry(
+            state.slot() + 1, Ballot.ZERO, new Command.Import(List.of(row), Timestamp.ZERO)));
     index.add(key, ts);
     present.add(key);
     expected.add(ChangeCursor.after(ts, key));

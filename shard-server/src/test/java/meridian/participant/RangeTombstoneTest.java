@@ -118,6 +118,7 @@ class RangeTombstoneTest {
 
   @Test
   void aReplayedAdditionStartsFromZero() {
+    bench.useFeaturesExcept(Feature.COMPLETE_SWEEPS);
     committed(DELETE);
     logged(new Write.Add(B, 1));
     bench.shardState().pieceTogether(bench.log().slotLast());

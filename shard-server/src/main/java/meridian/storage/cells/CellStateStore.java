@@ -122,6 +122,11 @@ public final class CellStateStore implements StateStore {
   }
 
   @Override
+  public Optional<List<Key>> listedKeys(ShardId shard, long slot, int page) {
+    return cells.read(reader -> GarbageLists.read(reader, shard, slot, page));
+  }
+
+  @Override
   public StoredChains chains() {
     return new ChainCells(cells);
   }
@@ -221,6 +226,9 @@ public final class CellStateStore implements StateStore {
     for (SnapshotRow row : flush.substitutes()) {
       versions.substitute(row);
       versions.collectRepaired(row.key());
+    }
+    if (flush.listsAllKeys()) {
+      rows.forEach(row -> versions.garbage().add(row.key()));
     }
     versions.garbage().write();
     versions.collectListed(Math.max(LISTED_MAX, LISTED_PER_CHANGED * rows.size()));

@@ -3,7 +3,10 @@ package meridian.storage.cells;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import meridian.model.Key;
 import meridian.model.ShardId;
 
@@ -24,7 +27,7 @@ final class GarbageLists {
   /// No version is of a later slot when this flush is done.
   private final long slotLast;
 
-  private final List<Key> listed = new ArrayList<>();
+  private final Set<Key> listed = new LinkedHashSet<>();
 
   GarbageLists(Cells.Writer cells, ShardId shard, long slotLast) {
     this.cells = cells;
@@ -92,6 +95,16 @@ final class GarbageLists {
       keys.forEach(key -> visitor.visit(key, StateNames.slotOfGarbage(name)));
       taken += Math.max(1, keys.size());
     }
+  }
+
+  /// See [meridian.storage.StateReader#listedKeys]. Cells are taken away from the first on, so a
+  /// list that has its first cell is whole.
+  static Optional<List<Key>> read(Cells.Reader cells, ShardId shard, long slot, int number) {
+    byte[] name = StateNames.garbage(shard, slot, number);
+    Optional<byte[]> content = cells.get(name);
+    return content.isPresent()
+        ? Seal.body(name, content.get()).map(GarbageLists::keys)
+        : cells.get(StateNames.garbage(shard, slot, 0)).map(first -> List.of());
   }
 
   private static List<Key> keys(byte[] body) {

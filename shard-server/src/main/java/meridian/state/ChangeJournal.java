@@ -1,0 +1,141 @@
+package meridian.state;
+
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.storage.StateFlush;
+import meridian.storage.StateReader;
+
+/// Finds the keys that changed around a time without a scan of the shard (rule W19). While a watch
+/// lags, flushes store a list of their keys, and this remembers the timestamps that each list
+/// spans. It is volatile: what it does not cover, a watch finds by scanning.
+public final class ChangeJournal {
+  /// Reads a list of keys.
+  public interface Pages {
+    /// See [StateReader#listedKeys].
+    Optional<List<Key>> get(int page);
+  }
+
+  /// The versions that one flush stores, or will store.
+  public final class Generation {
+    private Timestamp oldest = Timestamp.MAX;
+    private Timestamp newest = Timestamp.ZERO;
+    private Optional<Set<Key>> inMemory;
+    private long slot;
+    private long versions;
+    private boolean isListed;
+
+    private Generation(Set<Key> keys) {
+      this.inMemory = Optional.of(keys);
+    }
+
+    public Timestamp oldest() {
+      return oldest;
+    }
+
+    public Timestamp newest() {
+      return newest;
+    }
+
+    public long versions() {
+      return versions;
+    }
+
+    /// The keys so far, including those within a range.
+    public Pages keys(KeyRange range) {
+      if (inMemory.isEmpty()) {
+        return page -> isListed ? flushed.listedKeys(shard, slot, page) : Optional.empty();
+      }
+      List<Key> keys = inMemory.get().stream().filter(range::contains).toList();
+      return page -> Optional.of(page == 0 ? keys : List.of());
+    }
+  }
+
+  private final ShardId shard;
+  private final StateReader flushed;
+
+  /// In log order, without `fresh`.
+  private final Deque<Generation> earlier = new ArrayDeque<>(0);
+
+  private Generation fresh;
+  private Optional<Generation> flushing = Optional.empty();
+
+  /// Every stored version with a later timestamp is in one of the generations.
+  private Timestamp completeAfter;
+
+  private int readers;
+
+  /// @param keys a live view of the unflushed keys
+  ChangeJournal(ShardId shard, StateReader flushed, Timestamp flushedTsMax, Set<Key> keys) {
+    this.shard = shard;
+    this.flushed = flushed;
+    this.completeAfter = flushedTsMax;
+    this.fresh = new Generation(keys);
+  }
+
+  /// Makes flushes list their keys until the matching [#release].
+  public void retain() {
+    readers++;
+  }
+
+  public void release() {
+    readers--;
+  }
+
+  /// The generations with versions at or after a timestamp, oldest first; empty if some are
+  /// unknown.
+  public Optional<List<Generation>> since(Timestamp ts) {
+    if (!ts.isAfter(completeAfter)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Stream.concat(earlier.stream(), Stream.of(fresh))
+            .filter(one -> !one.newest.isBefore(ts))
+            .sorted(Comparator.comparing(Generation::oldest))
+            .toList());
+  }
+
+  void written(Timestamp ts) {
+    fresh.versions++;
+    fresh.oldest = Timestamp.min(fresh.oldest, ts);
+    fresh.newest = Timestamp.max(fresh.newest, ts);
+  }
+
+  /// A transfer or a repair is about to store versions that no list has.
+  void invalidate() {
+    completeAfter = Timestamp.MAX;
+  }
+
+  /// Begins the next generation, and returns the flush of the present one.
+  ///
+  /// @param tsMax of all that is stored after the flush
+  StateFlush rotate(StateFlush flush, Timestamp tsMax, Set<Key> nextKeys) {
+    Generation ended = fresh;
+    ended.slot = flush.tables().slot();
+    ended.isListed = readers > 0 && completeAfter.isBefore(Timestamp.MAX);
+    flushing = Optional.of(ended);
+    fresh = new Generation(nextKeys);
+    if (!ended.isListed) {
+      earlier.clear();
+      completeAfter = tsMax;
+      return flush;
+    }
+    while (!earlier.isEmpty() && earlier.getFirst().slot <= flush.tables().horizonSlot()) {
+      completeAfter = Timestamp.max(completeAfter, earlier.removeFirst().newest);
+    }
+    earlier.add(ended);
+    return flush.listingAllKeys();
+  }
+
+  void flushed() {
+    flushing.ifPresent(done -> done.inMemory = Optional.empty());
+  }
+}
