@@ -138,10 +138,11 @@ final class ProgramRunner {
         transaction.end() instanceof TxnEnd.Committed(var ts) ? ts : Optional.empty(),
         transaction.txn(),
         transaction.attempts(),
-        transaction.shards(),
+        result.isIntermediate()
+            ? new IntermediateShards(transaction.shards())
+            : transaction.shards(),
         transaction.regions(),
-        Duration.ofNanos(System.nanoTime() - startedNanos),
-        result.isIntermediate());
+        Duration.ofNanos(System.nanoTime() - startedNanos));
   }
 
   // --- for a history ---

@@ -20,7 +20,6 @@ import meridian.model.TxnId;
 /// @param shards the shards read or written, in order
 /// @param regions the regions of the coordinators that responded
 /// @param elapsed the time from start to commit
-/// @param isIntermediate whether later programs may have written at the same commit timestamp
 public record Result<T extends @org.jspecify.annotations.Nullable Object>(
     T value,
     Optional<Timestamp> commitTimestamp,
@@ -28,35 +27,26 @@ public record Result<T extends @org.jspecify.annotations.Nullable Object>(
     int attempts,
     List<ShardId> shards,
     List<RegionId> regions,
-    Duration elapsed,
-    boolean isIntermediate) {
+    Duration elapsed) {
   public Result {
-    shards = List.copyOf(shards);
+    shards = shards instanceof IntermediateShards ? shards : List.copyOf(shards);
     regions = List.copyOf(regions);
   }
 
-  /// Creates the result of a transaction that does not share its commit timestamp.
-  public Result(
-      T value,
-      Optional<Timestamp> commitTimestamp,
-      TxnId txn,
-      int attempts,
-      List<ShardId> shards,
-      List<RegionId> regions,
-      Duration elapsed) {
-    this(value, commitTimestamp, txn, attempts, shards, regions, elapsed, false);
+  /// Returns whether later programs may have written at the same commit timestamp.
+  public boolean isIntermediate() {
+    return shards instanceof IntermediateShards;
   }
 
   /// Returns the timestamp at which this transaction's keys are exactly as it left them, for
   /// [ReadOptions#at] and for comparison with an entry's version. It is empty if the result is
   /// intermediate, because that state was never stored.
   public Optional<Timestamp> version() {
-    return isIntermediate ? Optional.empty() : commitTimestamp;
+    return isIntermediate() ? Optional.empty() : commitTimestamp;
   }
 
   /// The same with what its value comes to.
   <U> Result<U> map(Function<T, U> to) {
-    return new Result<>(
-        to.apply(value), commitTimestamp, txn, attempts, shards, regions, elapsed, isIntermediate);
+    return new Result<>(to.apply(value), commitTimestamp, txn, attempts, shards, regions, elapsed);
   }
 }
