@@ -26,7 +26,8 @@ record Environment(long filesMax, long heapBytes, String system) {
           "the limit of %d open files allows only %d connections: raise `ulimit -n` to %d or more"
               .formatted(filesMax, ConnectionBudget.connectionsFor(filesMax), FILES_MIN));
     }
-    if ((heapBytes >> 20) < HEAP_MIB_MIN) {
+    // Some collectors report a few percent less than -Xmx.
+    if ((heapBytes >> 20) < HEAP_MIB_MIN * 7 / 8) {
       warnings.add(
           "a heap of %d MiB can fill up under heavy writes: set MERIDIAN_JAVA_HEAP or -Xmx to %dm or more"
               .formatted(heapBytes >> 20, HEAP_MIB_MIN));

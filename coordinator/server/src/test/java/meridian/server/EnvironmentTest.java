@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 class EnvironmentTest {
   @Test
   void warnsOnlyBelowTheLimits() {
-    assertEquals(List.of(), new Environment(16_384, 256 << 20, "Linux").warnings());
-    String warnings = new Environment(16_383, 255 << 20, "Mac OS X").warnings().toString();
-    assertTrue(warnings.matches(".*only 12287 connections.*255 MiB.*macOS.*"), warnings);
+    assertEquals(List.of(), new Environment(16_384, 224 << 20, "Linux").warnings());
+    String warnings = new Environment(16_383, 223 << 20, "Mac OS X").warnings().toString();
+    assertTrue(warnings.matches(".*only 12287 connections.*223 MiB.*macOS.*"), warnings);
   }
 }

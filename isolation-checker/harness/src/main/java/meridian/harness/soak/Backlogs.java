@@ -1,28 +1,24 @@
 package meridian.harness.soak;
 
+import io.vertx.core.json.JsonObject;
+import java.util.HashSet;
 import java.util.Map;
-import java.util.regex.Pattern;
-import java.util.stream.LongStream;
+import java.util.Set;
 
-/// Reads the backlogs of one server from its metrics.
+/// Reads the backlogs of one server from its metrics and its cluster map.
 final class Backlogs {
-  private static final Pattern SHARD = Pattern.compile("[{,]shard=\"(\\d+)\"");
+  /// The map lists only the recent ones.
+  private final Set<Object> withdrawals = new HashSet<>();
 
-  private volatile long lastShard = SoakCluster.LETTERS.size();
-  private double lastSplitSecond;
+  private volatile long migrations;
+  private double lastMigrationSecond;
 
-  Map<Gauge, Long> read(String metrics, double second) {
-    long[] shards =
-        SHARD
-            .matcher(metrics)
-            .results()
-            .mapToLong(match -> Long.parseLong(match.group(1)))
-            .distinct()
-            .toArray();
-    long highest = LongStream.of(shards).max().orElse(0);
-    if (highest > lastShard) {
-      lastShard = highest;
-      lastSplitSecond = second;
+  Map<Gauge, Long> read(String metrics, JsonObject map, double second) {
+    map.getJsonArray("withdrawals").forEach(withdrawals::add);
+    long finished = map.getLong("cessions") - withdrawals.size();
+    if (finished > migrations) {
+      migrations = finished;
+      lastMigrationSecond = second;
     }
     return Map.of(
         Gauge.UNAPPLIED, largest(metrics, "meridian_replica_lag_entries"),
@@ -31,13 +27,13 @@ final class Backlogs {
         Gauge.LEASES, largest(metrics, "meridian_leases"),
         Gauge.FEED_LAG, largest(metrics, "meridian_feed_lag_seconds"),
         Gauge.HISTORY, largest(metrics, "meridian_protected_history_seconds"),
-        Gauge.SHARDS, (long) shards.length,
-        Gauge.SINCE_SPLIT, Math.round(second - lastSplitSecond));
+        Gauge.SHARDS, (long) map.getJsonArray("shards").size(),
+        Gauge.SINCE_SPLIT, Math.round(second - lastMigrationSecond));
   }
 
-  /// The shards that splits and merges have created.
-  long newShards() {
-    return lastShard - SoakCluster.LETTERS.size();
+  /// The splits and merges that have finished, without withdrawn ones.
+  long migrations() {
+    return migrations;
   }
 
   private static long largest(String metrics, String name) {

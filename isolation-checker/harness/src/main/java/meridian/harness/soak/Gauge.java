@@ -28,7 +28,7 @@ enum Gauge {
   FEED_LAG("lag of feed and backup", Unit.SECONDS, 0.5, 10),
   HISTORY("history kept for feeds", Unit.SECONDS, 0.5, 10),
   SHARDS("shards", Unit.COUNT, 0.5, 4),
-  SINCE_SPLIT("time since a new shard", Unit.SECONDS, 0, 120),
+  SINCE_SPLIT("time since a migration", Unit.SECONDS, 0, 120),
   P99("p99 of all queues' commits", Unit.MILLISECONDS, 1, 50);
 
   private static final double CACHE_SHARE = 1 / 8.0;

@@ -29,7 +29,10 @@ import meridian.model.Value;
 final class MixedLoad implements AutoCloseable {
   private static final String BACKUP = "backup";
   private static final Duration TRIM_EVERY = Duration.ofMillis(100);
-  private static final Duration LEASE = Duration.ofSeconds(2);
+
+  /// Long enough to survive the full collection that each heap sample causes.
+  private static final Duration LEASE = Duration.ofSeconds(4);
+
   private static final Duration CONFIRM_EVERY = Duration.ofSeconds(2);
   private static final Value JOB = Value.utf8("x".repeat(1_000));
   private static final int JOBS = 10;

@@ -38,7 +38,7 @@ final class Outcome {
   }
 
   /// A run without a split says nothing about splits.
-  void addMixed(Optional<String> backupFailure, long newShards) {
+  void addMixed(Optional<String> backupFailure, long migrations) {
     rows.add(
         Row.atMost(
             CLUSTER,
@@ -50,9 +50,9 @@ final class Outcome {
     rows.add(
         Row.count(
             CLUSTER,
-            "shards created",
-            newShards,
-            newShards > 0 ? Row.Standing.OK : Row.Standing.UNKNOWN,
+            "splits and merges",
+            migrations,
+            migrations > 0 ? Row.Standing.OK : Row.Standing.UNKNOWN,
             ""));
   }
 

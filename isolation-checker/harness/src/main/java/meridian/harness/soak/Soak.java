@@ -76,7 +76,7 @@ final class Soak {
           outcome.addPauses(mixed.get().progress(), System.nanoTime());
           // Ctrl-C also ends the backup.
           outcome.addMixed(
-              mixed.get().backupFailure().filter(_ -> !isStopped), watches.getFirst().newShards());
+              mixed.get().backupFailure().filter(_ -> !isStopped), watches.getFirst().migrations());
         }
         over.countDown();
         freezing.interrupt();

@@ -82,7 +82,7 @@ final class SoakCluster implements AutoCloseable {
       Files.createDirectories(temporary(node));
       boolean isFull = node == FULL && settings.has(Fault.FULL);
       long headroom = isFull ? Math.round(freeMib * HEADROOM_OVER_FREE) : HEADROOM_MIB;
-      Files.writeString(folder.resolve(name(node) + ".yaml"), config(node, headroom));
+      Files.writeString(folder.resolve(name(node) + ".yaml"), config(node, headroom, settings));
       // A relative path, as blanks separate options.
       String options =
           "-Xms%1$dm -Xmx%1$dm -XX:+AlwaysPreTouch -Djava.io.tmpdir=tmp-%2$d %3$s"
@@ -101,7 +101,9 @@ final class SoakCluster implements AutoCloseable {
 
   /// Whatever is kept for a while is kept for a short one, so that it is level before growth is
   /// measured. The segments and spares of the log follow its retained entries, in steps.
-  private String config(int node, long headroomMib) {
+  private String config(int node, long headroomMib, Settings settings) {
+    // A split is withdrawn if it stalls for this long, and sampling the heap stalls a server.
+    int snapshotSeconds = settings.isMixed() ? 15 : 1;
     return """
         node: %d
         cluster: cluster.yaml
@@ -109,12 +111,12 @@ final class SoakCluster implements AutoCloseable {
         health: 127.0.0.1:%d
         tuning:
           disk-headroom: %dMiB
-          snapshots: 1s
+          snapshots: %ds
           flush-after: 2s
           flush-bytes: 1MiB
           retained-entries: 100
         """
-        .formatted(node, node, ports.get(NODES + node - 1), headroomMib);
+        .formatted(node, node, ports.get(NODES + node - 1), headroomMib, snapshotSeconds);
   }
 
   static String name(int node) {

@@ -1,5 +1,6 @@
 package meridian.harness.soak;
 
+import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,8 +57,8 @@ final class Watch {
     return samples;
   }
 
-  long newShards() {
-    return backlogs.newShards();
+  long migrations() {
+    return backlogs.migrations();
   }
 
   /// Looks once.
@@ -67,7 +68,7 @@ final class Watch {
     Map<Gauge, Long> values = new EnumMap<>(Gauge.class);
     Histogram left = collect();
     values.put(Gauge.HEAP, left.bytes());
-    String metrics = metrics();
+    String metrics = page("/metrics");
     for (Map.Entry<Gauge, String> metric : METRICS.entrySet()) {
       values.put(metric.getKey(), number(metrics, metric.getValue()));
     }
@@ -75,7 +76,7 @@ final class Watch {
     values.put(Gauge.STATE, onDisk(cluster.data(node).resolve("state")));
     values.put(Gauge.TEMPORARY, bytes(cluster.temporary(node)));
     if (mixed.isPresent()) {
-      values.putAll(backlogs.read(metrics, second));
+      values.putAll(backlogs.read(metrics, map(), second));
       values.put(Gauge.P99, mixed.get().p99Millis());
     }
     samples.add(new Samples.Sample(second, values), left.instances());
@@ -90,10 +91,18 @@ final class Watch {
     return left;
   }
 
-  private String metrics() throws IOException, InterruptedException {
-    URI where = URI.create("http://127.0.0.1:" + cluster.healthPort(node) + "/metrics");
+  private String page(String path) throws IOException, InterruptedException {
+    URI where = URI.create("http://127.0.0.1:" + cluster.healthPort(node) + path);
     HttpRequest request = HttpRequest.newBuilder(where).timeout(ANSWER_MAX).build();
     return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+  }
+
+  private JsonObject map() throws IOException, InterruptedException {
+    String text = page("/map");
+    if (!text.startsWith("{")) {
+      throw new IOException("/map failed: " + text.strip());
+    }
+    return new JsonObject(text);
   }
 
   private static long number(String metrics, String name) throws IOException {

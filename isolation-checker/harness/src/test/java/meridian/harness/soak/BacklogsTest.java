@@ -2,6 +2,8 @@ package meridian.harness.soak;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -18,11 +20,15 @@ class BacklogsTest {
           meridian_range_tombstones{shard="4"} 30
           """
               .formatted(second);
-      samples.add(new Samples.Sample(second, backlogs.read(metrics, second)), Map.of());
+      int ended = 2 + second / 100; // all but the first are withdrawn
+      var map =
+          JsonObject.of(
+              "cessions", ended, "withdrawals", JsonArray.of(ended), "shards", JsonArray.of());
+      samples.add(new Samples.Sample(second, backlogs.read(metrics, map, second)), Map.of());
     }
     assertEquals(700, samples.since(0, Gauge.FEED_LAG).orElseThrow().growth());
     assertEquals(700, samples.since(0, Gauge.SINCE_SPLIT).orElseThrow().growth());
     assertEquals(0, samples.since(0, Gauge.TOMBSTONES).orElseThrow().growth());
-    assertEquals(1, backlogs.newShards());
+    assertEquals(1, backlogs.migrations());
   }
 }
