@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -13,6 +15,8 @@ import meridian.client.Lease;
 import meridian.client.ReadOptions;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.LeaseId;
+import meridian.model.LeaseSpace;
 import meridian.model.Value;
 import meridian.txn.Attempt;
 import meridian.txn.Body;
@@ -60,8 +64,41 @@ class ContendedLeaseTest {
     assertEndsDespite(attempt -> attempt.addBlind(key(0), 1));
   }
 
+  @Test
+  void manyHoldersDieAtOnce() {
+    List<Key> locks = IntStream.range(0, 100).mapToObj(i -> Key.utf8("lock/" + i)).toList();
+    List<LeaseId> leases = new ArrayList<>();
+    try (Database holder = cluster.connect(SERVERS.getFirst()).database()) {
+      for (Key lock : locks) {
+        Lease lease = holder.leases().grant(Duration.ofMinutes(10));
+        assertTrue(holder.tryLock(lock, lease).isPresent());
+        holder.transact(
+            tx -> {
+              tx.put(key(0), Value.EMPTY, lease);
+            });
+        leases.add(lease.id());
+      }
+    }
+    startReaper();
+    keepWriting(attempt -> attempt.put(key(0), Value.EMPTY));
+    db.transact(
+        tx -> {
+          leases.forEach(lease -> tx.delete(LeaseSpace.keepAlive(lease)));
+        });
+    cluster.pass(2_000 + COMMIT_MILLIS);
+    assertEquals(
+        0, locks.stream().filter(lock -> db.get(lock, ReadOptions.NEAREST).isPresent()).count());
+  }
+
   private void assertEndsDespite(Consumer<Attempt> write) {
     long expiry = dieWith(900);
+    keepWriting(write);
+    awaitLock(expiry);
+    cluster.pass(15_000);
+    assertEquals(0, leasedKeys());
+  }
+
+  private void keepWriting(Consumer<Attempt> write) {
     VirtualCluster.Client writer = cluster.connect(SERVERS.getFirst());
     Body body =
         attempt -> {
@@ -72,15 +109,16 @@ class ContendedLeaseTest {
         50,
         () ->
             writer.step(session -> session.transact(TxnOptions.within(1_000_000), body, _ -> {})));
-    awaitLock(expiry);
-    cluster.pass(15_000);
-    assertEquals(0, leasedKeys());
+  }
+
+  private void startReaper() {
+    VirtualCluster.Client reaper = cluster.connect(SERVERS.get(1));
+    cluster.every(250, () -> reaper.step(session -> Reaper.pass(session, KeyRange.ALL, _ -> {})));
   }
 
   /// Returns when the holder's lease expires.
   private long dieWith(int keys) {
-    VirtualCluster.Client reaper = cluster.connect(SERVERS.get(1));
-    cluster.every(250, () -> reaper.step(session -> Reaper.pass(session, KeyRange.ALL, _ -> {})));
+    startReaper();
     try (Database holder = cluster.connect(SERVERS.getFirst()).database()) {
       Lease lease = holder.leases().grant(Duration.ofMillis(TTL_MILLIS));
       long expiry = cluster.millis() + TTL_MILLIS;

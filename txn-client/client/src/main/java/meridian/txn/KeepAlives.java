@@ -74,11 +74,12 @@ public final class KeepAlives {
     List.copyOf(held.keySet()).forEach(this::end);
   }
 
-  /// The last tenth allows for clocks that differ. Whether no lease is being renewed.
+  /// Whether no lease is being renewed.
   public boolean isEmpty() {
     return held.isEmpty();
   }
 
+  /// The last tenth allows for clocks that differ.
   private void renewed(Held lease, long sentMicros) {
     lease.renewedMicros = sentMicros;
     timers.cancel(lease.loss);

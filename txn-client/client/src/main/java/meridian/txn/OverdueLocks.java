@@ -1,9 +1,12 @@
 package meridian.txn;
 
-import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.function.Consumer;
 import meridian.model.LeaseId;
 
 /// Releases the locks of expired leases that [ExpiredLeases] has not ended in time (rule X7). The
@@ -15,12 +18,20 @@ final class OverdueLocks {
 
   private static final long RETRY_MICROS = 5_000_000;
   private static final TxnOptions UNLOCKING = TxnOptions.within(RETRY_MICROS);
-  private static final int RUNNING_MAX = 8;
+
+  /// Bounds memory. A small transaction does not count as a reader while it commits.
+  private static final int READERS_MAX = 8;
+
+  private static final long SMALL_BYTES = 64 * 1024;
+  private static final int RUNNING_MAX = 128;
   private static final int LEASES_MAX = 100_000;
 
   private final Session session;
   private final SequencedMap<LeaseId, Long> dueMicros = new LinkedHashMap<>();
-  private int running;
+  private final SequencedSet<LeaseId> waiting = new LinkedHashSet<>();
+  private final Set<LeaseId> running = new LinkedHashSet<>();
+  private final Set<LeaseId> readers = new LinkedHashSet<>();
+  private boolean isProceeding;
 
   OverdueLocks(Session session) {
     this.session = session;
@@ -31,27 +42,61 @@ final class OverdueLocks {
     long now = session.keepAlives().nowMicros();
     leases.forEach(lease -> dueMicros.putIfAbsent(lease, now + GRACE_MICROS));
     while (dueMicros.size() > LEASES_MAX) {
-      dueMicros.pollFirstEntry();
+      ended(dueMicros.firstEntry().getKey());
     }
     leases.stream()
         .filter(lease -> dueMicros.getOrDefault(lease, Long.MAX_VALUE) <= now)
-        .sorted(Comparator.comparing(lease -> dueMicros.getOrDefault(lease, now)))
-        .limit(RUNNING_MAX - running)
-        .toList()
-        .forEach(lease -> unlock(lease, now));
+        .filter(lease -> !running.contains(lease))
+        .forEach(waiting::add);
+    proceed();
   }
 
   void ended(LeaseId lease) {
     dueMicros.remove(lease);
+    waiting.remove(lease);
   }
 
-  private void unlock(LeaseId lease, long now) {
-    dueMicros.put(lease, now + RETRY_MICROS);
-    running++;
+  /// A transaction may call back at once, which must not recurse.
+  private void proceed() {
+    if (isProceeding) {
+      return;
+    }
+    isProceeding = true;
+    try {
+      while (!waiting.isEmpty() && readers.size() < READERS_MAX && running.size() < RUNNING_MAX) {
+        start(waiting.removeFirst());
+      }
+    } finally {
+      isProceeding = false;
+    }
+  }
+
+  private void start(LeaseId lease) {
+    dueMicros.put(lease, session.keepAlives().nowMicros() + RETRY_MICROS);
+    running.add(lease);
+    readers.add(lease);
     Steps.<Boolean>transact(
         session,
         UNLOCKING,
-        (attempt, then) -> LeaseSteps.unlockIfExpired(attempt, lease, then),
-        any -> running--);
+        (attempt, then) -> unlock(attempt, lease, then),
+        any -> {
+          running.remove(lease);
+          readers.remove(lease);
+          proceed();
+        });
+  }
+
+  private void unlock(Attempt attempt, LeaseId lease, Consumer<Answer<Boolean>> then) {
+    readers.add(lease);
+    LeaseSteps.unlockIfExpired(
+        attempt,
+        lease,
+        answer -> {
+          if (attempt.buffer().bytesRead() <= SMALL_BYTES) {
+            readers.remove(lease);
+          }
+          then.accept(answer);
+          proceed();
+        });
   }
 }
