@@ -37,11 +37,19 @@ final class KeyCopy {
   /// A copy that had to begin anew more often is slower than its clients.
   private static final int RESTARTS_MAX = 2;
 
+  /// So is a copy whose scans of deleted ranges are overtaken by new deletions more often in a row.
+  private static final int ROUNDS_MAX = 3;
+
+  /// An extent of more ranges is scanned as one, so that a single deletion causes no restart.
+  private static final int EXTENT_RANGES_MAX = 32;
+
   private final ShardState shardState;
   private final KeyRange keys;
 
   /// Keys of which the target may lack the versions from a timestamp on.
-  private record Unseen(KeyRange keys, Timestamp from) {}
+  ///
+  /// @param round one more than the round during which they were deleted
+  private record Unseen(KeyRange keys, Timestamp from, int round) {}
 
   /// The keys that the pass over all keys has not reached.
   private KeyRange unscanned;
@@ -56,6 +64,9 @@ final class KeyCopy {
 
   /// No version that existed when the pass began is later.
   private Timestamp begun;
+
+  /// Of the last scan; zero during the pass over all keys, and once the copy has caught up.
+  private int round;
 
   private int restarts;
   private long backlogMin = Long.MAX_VALUE;
@@ -72,7 +83,7 @@ final class KeyCopy {
   void written(TxnPart part, Timestamp ts) {
     for (Write write : part.writes()) {
       if (write instanceof Write.DeleteRange) {
-        shardState.extents().of(write.keys(), ts).forEach(deleted -> changed(deleted, ts));
+        extent(write.keys(), ts).forEach(deleted -> changed(deleted, ts));
       } else {
         changed(write.keys(), ts);
       }
@@ -87,6 +98,13 @@ final class KeyCopy {
     }
   }
 
+  private List<KeyRange> extent(KeyRange deleted, Timestamp ts) {
+    List<KeyRange> parts = shardState.extents().of(deleted, ts);
+    return parts.stream().filter(part -> !part.isPoint()).count() > EXTENT_RANGES_MAX
+        ? List.of(new KeyRange(parts.getFirst().start(), parts.getLast().end()))
+        : parts;
+  }
+
   private void changed(KeyRange range, Timestamp ts) {
     KeyRange changed =
         range.intersect(unscanned.isEmpty() ? keys : KeyRange.of(keys.start(), unscanned.start()));
@@ -96,7 +114,7 @@ final class KeyCopy {
     if (changed.isPoint()) {
       note(changed.start(), ts);
     } else {
-      unseen.add(new Unseen(changed, ts));
+      unseen.add(new Unseen(changed, ts, round + 1));
     }
   }
 
@@ -142,24 +160,27 @@ final class KeyCopy {
     return new Import(rows, shardState.horizon());
   }
 
-  /// Scans count as progress, because the copy restarts if they pile up.
+  /// Scans count as progress, unless they keep piling up or repeating.
   private void noteProgress(boolean hasScannedKeys) {
-    isConverging =
-        isDone() || (restarts <= RESTARTS_MAX && (hasScannedKeys || unsent.size() < backlogMin));
+    round = isDone() ? 0 : round;
+    boolean keepsUp = restarts <= RESTARTS_MAX && round <= ROUNDS_MAX;
+    isConverging = isDone() || (keepsUp && (hasScannedKeys || unsent.size() < backlogMin));
     backlogMin = hasScannedKeys ? unsent.size() : Math.min(backlogMin, unsent.size());
   }
 
   /// Deleted ranges come first, or they would pile up during the pass over a large shard.
   private void scan() {
     if (unseen.isEmpty()) {
+      round = 0;
       unscanned = scan(unscanned, Timestamp.ZERO);
       return;
     }
     Unseen first = unseen.getFirst();
+    round = first.round();
     KeyRange rest = scan(first.keys(), first.from());
     unseen.removeFirst();
     if (!rest.isEmpty()) {
-      unseen.addFirst(new Unseen(rest, first.from()));
+      unseen.addFirst(new Unseen(rest, first.from(), first.round()));
     }
   }
 

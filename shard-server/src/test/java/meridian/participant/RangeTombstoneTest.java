@@ -9,7 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -33,6 +36,9 @@ import meridian.txn.Reading;
 import meridian.validation.Budgets;
 import meridian.validation.PageBuilder;
 import meridian.validation.ScanBudget;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Rules X12 to X14, and X17.
@@ -231,6 +237,105 @@ class RangeTombstoneTest {
     assertFalse(copy.isConverging());
     assertEquals(1, copy.next().rows().size());
     assertTrue(copy.isConverging());
+  }
+
+  @Test
+  void aDeletionAcrossManyEarlierOnesDoesNotRestartACopy() {
+    committed(
+        IntStream.range(10_000, 11_100)
+            .mapToObj(i -> new Write.DeleteRange(KeyRange.prefix(Key.utf8("e" + i + "/"))))
+            .toArray(Write[]::new));
+    var copy = new KeyCopy(bench.shardState(), KeyRange.ALL);
+    assertEquals(1, copy.next().rows().size());
+    commitDuring(copy, new Write.DeleteRange(KeyRange.prefix(Key.utf8("e"))));
+    assertEquals(List.of(), copy.next().rows());
+  }
+
+  /// Between two deletions, clients write more bytes of keys than a replica remembers (rule X17),
+  /// and more than a piece holds.
+  @Test
+  @Tag("slow")
+  void aCopyThatOnlyRepeatsItsScansDoesNotConverge() {
+    var copy = new KeyCopy(bench.shardState(), KeyRange.ALL);
+    assertEquals(1, copy.next().rows().size());
+    Write[] refill =
+        IntStream.range(0, 270)
+            .mapToObj(i -> put("e" + i + "k".repeat(4_000), "v"))
+            .toArray(Write[]::new);
+    for (int piece = 0; piece < 40 && copy.isConverging(); piece++) {
+      bench.skip(100_000);
+      commitDuring(copy, new Write.DeleteRange(KeyRange.prefix(Key.utf8("e"))));
+      commitDuring(copy, refill);
+      assertFalse(copy.next().rows().isEmpty());
+    }
+    assertFalse(copy.isConverging());
+    while (!copy.isDone()) {
+      var _ = copy.next();
+    }
+    assertTrue(copy.isConverging());
+  }
+
+  private void commitDuring(KeyCopy copy, Write... writes) {
+    Command.OnePhase commit = logged(writes);
+    bench.chooseAll();
+    copy.written(commit.part(), commit.ts());
+  }
+
+  @RepeatedTest(20)
+  @Tag("slow")
+  void everySnapshotSurvivesLeaderChangesWithUnappliedSweeps(RepetitionInfo repetition) {
+    var random = new SplittableRandom(repetition.getCurrentRepetition());
+    List<Command.OnePhase> commits = new ArrayList<>();
+    for (int step = 0; step < 200; step++) {
+      int first = random.nextInt(8);
+      Write put = put("e" + random.nextInt(9), "v" + step);
+      Write delete =
+          new Write.DeleteRange(
+              KeyRange.of(Key.utf8("e" + first), Key.utf8("e" + random.nextInt(first + 1, 10))));
+      switch (random.nextInt(8)) {
+        case 0 -> commits.add(logged(delete));
+        case 1 -> commits.add(logged(delete, put));
+        case 2 -> bench.pass(60_000);
+        case 3 ->
+            bench.choose(random.nextLong(bench.shardState().slot(), bench.log().slotLast() + 1));
+        default -> commits.add(logged(put));
+      }
+      if (step % 50 == 49) {
+        commits.add(commitAcrossLeaderChange(put, random.nextBoolean()));
+      }
+    }
+    pass(3);
+    VersionStore swept = bench.shardState().versions();
+    assertTrue(swept.tombstones().isEmpty());
+    for (int number = 0; number < 9; number++) {
+      Key key = Key.utf8("e" + number);
+      Map<Timestamp, Optional<Value>> history = new TreeMap<>();
+      for (Command.OnePhase commit : commits) {
+        for (Write write : commit.part().writes()) {
+          if (write instanceof Write.Put put && put.key().equals(key)) {
+            history.put(commit.ts(), Optional.of(put.value()));
+          } else if (write.keys().contains(key)) {
+            history.putIfAbsent(commit.ts(), Optional.empty());
+          }
+        }
+      }
+      history.forEach(
+          (ts, value) -> assertEquals(value, swept.asOf(key, ts).flatMap(Version::value)));
+    }
+  }
+
+  /// The next leader logs the decision before it has applied its predecessor's sweeps.
+  private Command.OnePhase commitAcrossLeaderChange(Write write, boolean restarts) {
+    TxnPart part = bench.prepared(bench.txn(), List.of(), write);
+    Timestamp ts = bench.ts(part.txn());
+    bench.pass(60_000);
+    bench.follow(LeaderBench.PEER, bench.shardState().electorate());
+    if (restarts) {
+      bench.restart();
+    }
+    bench.leadAgain();
+    bench.commit(part.txn(), ts);
+    return new Command.OnePhase(part, ts);
   }
 
   private Command.OnePhase putKeys(String prefix, int count, String value) {
