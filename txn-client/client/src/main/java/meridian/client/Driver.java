@@ -74,6 +74,10 @@ final class Driver implements AutoCloseable {
     return new Driver(this, new Object(), trace);
   }
 
+  void leaseGranted() {
+    guard.leaseGranted();
+  }
+
   void viewClosed() {
     try {
       guard.viewClosed();

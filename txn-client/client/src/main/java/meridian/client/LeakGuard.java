@@ -25,6 +25,11 @@ final class LeakGuard {
     CLEANER.register(handle, () -> release(origin));
   }
 
+  /// Closing an earlier view says nothing about this lease.
+  void leaseGranted() {
+    hasClosedView = false;
+  }
+
   void viewClosed() {
     hasClosedView = true;
   }

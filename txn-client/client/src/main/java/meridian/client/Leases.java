@@ -43,6 +43,7 @@ public final class Leases {
                       LeaseSteps.grant(tx.attempt(), id, millis);
                       return new Grant(id, session.keepAlives().nowMicros());
                     }));
+    driver.leaseGranted();
     Lease lease = new Lease(this, driver, grant.id(), ttl);
     driver.enter(
         session ->

@@ -53,6 +53,7 @@ class LeakGuardTest {
 
   private static CompletableFuture<Void> leakLock(boolean closesView) {
     Database db = view();
+    db.newSession().close();
     Lease lease = db.leases().grant(Duration.ofMinutes(5));
     db.lock(KEY, lease);
     if (closesView) {
