@@ -1,8 +1,9 @@
 package meridian.participant;
 
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,11 +21,9 @@ import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.state.RangeTombstones;
 import meridian.state.ShardState;
-import meridian.state.VersionStore;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Feature;
 import meridian.storage.RangeTombstone;
-import meridian.storage.Version;
 import meridian.validation.ScanBudget;
 import meridian.validation.Tail;
 
@@ -42,16 +41,17 @@ final class TombstoneSweeper {
 
   private static final long STEP_MICROS = 50_000;
   private static final int KEYS_PER_STEP = 2_000;
-  private static final int TOMBSTONES_PER_STEP = 128;
+  private static final int PASSES_MAX = 128;
 
   private final Group group;
   private final ShardState shardState;
   private final Voter voter;
   private final UnappliedSweeps unapplied = new UnappliedSweeps();
 
-  /// The slot of each unfinished tombstone's last step. Tombstones take turns, so that small ones
-  /// do not pile up behind a large one.
-  private final Map<RangeTombstone.Id, Long> lastSteps = new LinkedHashMap<>();
+  /// Passes take turns, so that small tombstones do not pile up behind a large one.
+  private final Deque<SweepPass> passes = new ArrayDeque<>();
+
+  private final Set<RangeTombstone.Id> inPasses = new LinkedHashSet<>();
 
   private long dueMicros;
 
@@ -138,21 +138,35 @@ final class TombstoneSweeper {
     }
     dueMicros = now.monotonicMicros() + STEP_MICROS;
     var budget = new ScanBudget(Math.min(KEYS_PER_STEP, group.closing().budgets().scanKeysMax()));
-    for (RangeTombstone tombstone :
-        tombstones.stream()
-            .filter(one -> !one.unswept().isEmpty())
-            .sorted(Comparator.comparing(one -> lastSteps.getOrDefault(one.id(), one.slot())))
-            .limit(TOMBSTONES_PER_STEP)
-            .toList()) {
-      if (!budget.isSpent()) {
-        Command.Sweep sweep = new Step(tombstone, budget).run();
+    tombstones.stream()
+        .filter(one -> !one.unswept().isEmpty() && !inPasses.contains(one.id()))
+        .takeWhile(_ -> passes.size() < PASSES_MAX)
+        .forEach(this::assign);
+    while (!passes.isEmpty() && !budget.isSpent()) {
+      SweepPass pass = passes.removeFirst();
+      passes.addLast(pass);
+      for (Command.Sweep sweep : pass.step(budget, group.isInUse(Feature.COMPLETE_SWEEPS))) {
         slotLogged = log(sweep, out);
         if (sweep.unswept().isEmpty()) {
-          lastSteps.remove(tombstone.id());
-        } else {
-          lastSteps.put(tombstone.id(), slotLogged);
+          inPasses.remove(new RangeTombstone.Id(sweep.slot(), sweep.range()));
         }
       }
+      if (pass.isDone()) {
+        passes.removeLast();
+      }
+    }
+  }
+
+  /// The tombstones that arrive during a scan of their keys wait, and then share the next one.
+  private void assign(RangeTombstone tombstone) {
+    KeyRange span = SweepPass.span(tombstone, shardState);
+    Optional<SweepPass> earlier =
+        passes.stream().filter(pass -> pass.precedes(tombstone, span)).findFirst();
+    if (earlier.map(SweepPass::isOpen).orElse(true)) {
+      inPasses.add(tombstone.id());
+      earlier.ifPresentOrElse(
+          pass -> pass.add(tombstone),
+          () -> passes.add(new SweepPass(tombstone, shardState, voter.tail(), unapplied)));
     }
   }
 
@@ -167,59 +181,5 @@ final class TombstoneSweeper {
     long slot = voter.append(sweep, out);
     unapplied.logged(slot, sweep);
     return slot;
-  }
-
-  /// Passes as much of a tombstone's extent as a budget allows.
-  private final class Step implements VersionStore.PastVisitor {
-    private final RangeTombstone tombstone;
-    private final ScanBudget budget;
-    private final List<Key> hidden = new ArrayList<>();
-    private boolean isComplete = group.isInUse(Feature.COMPLETE_SWEEPS);
-    private KeyRange rest = KeyRange.NONE;
-
-    Step(RangeTombstone tombstone, ScanBudget budget) {
-      this.tombstone = tombstone;
-      this.budget = budget;
-    }
-
-    Command.Sweep run() {
-      for (KeyRange part : shardState.extents().of(tombstone.range(), tombstone.ts())) {
-        if (!budget.isSpent()) {
-          shardState
-              .versions()
-              .scanStored(part.intersect(tombstone.unswept()), false, tombstone.ts(), this);
-        }
-      }
-      return new Command.Sweep(tombstone.slot(), tombstone.range(), hidden, rest, isComplete);
-    }
-
-    @Override
-    public boolean visit(Key key, Optional<Version> then, Version newest) {
-      boolean isRewritten = newest.ts().isAfter(tombstone.ts());
-      if (then.filter(version -> lacksDeletion(key, version)).isPresent()) {
-        // Replicas store the deletion without a read, so it must be the key's newest version.
-        if (!isRewritten && voter.tail().unapplied(key).isEmpty()) {
-          hidden.add(key);
-        } else {
-          isComplete = false;
-        }
-      } else if (isRewritten && shardState.horizon().isAfter(tombstone.ts())) {
-        isComplete = false; // A repair may have dropped a value that other replicas still store.
-      }
-      budget.visited(key, newest);
-      if (budget.isSpent()) {
-        rest = new KeyRange(key.next(), tombstone.range().end());
-      }
-      return !budget.isSpent();
-    }
-
-    private boolean lacksDeletion(Key key, Version stored) {
-      return !unapplied.deletes(tombstone, key)
-          && shardState
-              .versions()
-              .tombstones()
-              .firstOver(key, stored)
-              .equals(Optional.of(tombstone));
-    }
   }
 }

@@ -275,7 +275,8 @@ public final class VersionStore {
     return storedAsOf(key, at).map(stored -> tombstones.mask(key, stored, at));
   }
 
-  private Optional<Version> storedAsOf(Key key, Timestamp at) {
+  /// The same without the effect of range tombstones.
+  public Optional<Version> storedAsOf(Key key, Timestamp at) {
     return inMemoryAsOf(key, at).or(() -> flushedAsOf(key, at));
   }
 

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Electorate;
@@ -190,6 +191,33 @@ class RangeTombstoneTest {
     List<Boolean> areValues = new ArrayList<>();
     versions.history(B, (_, version) -> areValues.add(version.value().isPresent()));
     assertEquals(List.of(true, false, true), areValues);
+  }
+
+  @Test
+  void overlappingTombstonesShareAScan() {
+    putKeys("b5", 5_000, "dead");
+    List<Timestamp> deletions = new ArrayList<>();
+    for (int round = 0; round < 16; round++) {
+      // These long keys lie on both sides of the dead ones, and overflow the cache of empty ranges.
+      Stream<Write> puts =
+          IntStream.range(0, 270).mapToObj(i -> put("b" + i + "x".repeat(4_000), "v"));
+      committed(Stream.concat(Stream.of(put("b55", "v")), puts).toArray(Write[]::new));
+      deletions.add(committed(DELETE));
+      pass(1);
+      assertTrue(versions.tombstones().stream().count() <= 6, "round " + round);
+    }
+    pass(6);
+    assertTrue(versions.tombstones().isEmpty());
+    for (Timestamp deleted : deletions) {
+      versions.scanAsOf(
+          KeyRange.ALL,
+          false,
+          deleted,
+          (_, then, _) -> {
+            assertEquals(Optional.empty(), then.flatMap(Version::value));
+            return true;
+          });
+    }
   }
 
   @Test
