@@ -80,6 +80,7 @@ public final class FeedAdmin {
         .<Refused>transact(
             tx -> {
               Optional<ChangeFeed> existing = FeedRows.find(tx, feed.name());
+              checkPosition(feed);
               if (existing.isEmpty()) {
                 if (FeedRows.all(tx).size() >= ChangeFeed.COUNT_MAX) {
                   throw new Refused(
@@ -103,6 +104,7 @@ public final class FeedAdmin {
         .<Refused>transact(
             tx -> {
               ChangeFeed stored = stored(tx, feed);
+              checkPosition(feed);
               if (feed.position().isAfter(stored.position())) {
                 FeedRows.put(tx, stored.at(feed.position()));
               }
@@ -157,6 +159,11 @@ public final class FeedAdmin {
           "a feed needs a nonempty range between keys of at most %s bytes"
               .formatted(Limits.KEY_BYTES_MAX));
     }
+  }
+
+  /// Must follow a read. The directory's client learns the cluster's time from replies, and that of
+  /// a standalone coordinator may not have had one yet.
+  private void checkPosition(ChangeFeed feed) throws Refused {
     if (feed.position().millis() > now().millis() + AHEAD_MILLIS_MAX) {
       throw new Refused(
           "the position %s is in the future: use the timestamp of a revision"
