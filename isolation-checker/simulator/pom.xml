@@ -31,6 +31,14 @@
       <artifactId>meridian-checker</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.meridian</groupId>
+      <artifactId>meridian-gateway</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.meridian</groupId>
+      <artifactId>meridian-backup</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -160,11 +168,6 @@
           <artifactId>meridian-client</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>dev.meridian</groupId>
-          <artifactId>meridian-backup</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

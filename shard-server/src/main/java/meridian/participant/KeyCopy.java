@@ -20,6 +20,7 @@ import meridian.state.VersionCursor;
 import meridian.state.VersionStore;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Version;
+import meridian.validation.Budgets;
 
 /// What a leader has still to send to a target: the keys that it has not come to yet, and those
 /// that were written after it had (rule H2). The next leader begins anew.
@@ -45,6 +46,7 @@ final class KeyCopy {
 
   private final ShardState shardState;
   private final KeyRange keys;
+  private final int pieceKeys;
 
   /// Keys of which the target may lack the versions from a timestamp on.
   ///
@@ -73,6 +75,12 @@ final class KeyCopy {
   private boolean isConverging = true;
 
   KeyCopy(ShardState shardState, KeyRange keys) {
+    this(shardState, keys, Budgets.DEFAULT);
+  }
+
+  /// @param budgets only those of a simulation make pieces smaller
+  KeyCopy(ShardState shardState, KeyRange keys, Budgets budgets) {
+    this.pieceKeys = (int) Math.min(PIECE_KEYS, 16L * budgets.scanKeysMax());
     this.shardState = shardState;
     this.keys = keys;
     this.unscanned = keys;
@@ -143,7 +151,7 @@ final class KeyCopy {
     boolean hasScanned = false;
     long bytes = 0;
     try {
-      for (int taken = 0; taken < PIECE_KEYS && bytes < PIECE_BYTES && !isDone(); taken++) {
+      for (int taken = 0; taken < pieceKeys && bytes < PIECE_BYTES && !isDone(); taken++) {
         if (unsent.isEmpty()) {
           scan();
           hasScanned = true;

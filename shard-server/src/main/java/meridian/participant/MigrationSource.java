@@ -193,7 +193,8 @@ final class MigrationSource {
   }
 
   private void copy(ShardMap map, Migrations.Plan plan, Timestamp clock, Now now, Effects out) {
-    KeyCopy running = copy.orElseGet(() -> new KeyCopy(shardState, plan.keys()));
+    KeyCopy running =
+        copy.orElseGet(() -> new KeyCopy(shardState, plan.keys(), group.closing().budgets()));
     copy = Optional.of(running);
     if (now.monotonicMicros() >= turnMicros && (isClosed || mayClose(clock))) {
       isClosed = !isClosed;

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.LongSupplier;
@@ -45,9 +46,7 @@ public final class Prefetcher implements ForwardingNode, AutoCloseable {
   private final StateReader store;
   private final LongSupplier pageFaults;
   private final Map<QueueId, Queue> queues = new LinkedHashMap<>();
-  private final ExecutorService threads =
-      Executors.newFixedThreadPool(
-          THREADS, Thread.ofPlatform().daemon().name("meridian-prefetch-", 1).factory());
+  private final Executor threads;
   private volatile Runnable wakeUp = () -> {};
   private long heldBytes;
   private long faults;
@@ -56,6 +55,17 @@ public final class Prefetcher implements ForwardingNode, AutoCloseable {
 
   /// @param store read by several threads at once, so not a [CachedStateStore]
   public Prefetcher(Node node, StateReader store, LongSupplier pageFaults) {
+    this(
+        node,
+        store,
+        pageFaults,
+        Executors.newFixedThreadPool(
+            THREADS, Thread.ofPlatform().daemon().name("meridian-prefetch-", 1).factory()));
+  }
+
+  /// @param threads runs the reads; closed with this prefetcher if it is a service
+  public Prefetcher(Node node, StateReader store, LongSupplier pageFaults, Executor threads) {
+    this.threads = threads;
     this.node = node;
     this.store = store;
     this.pageFaults = pageFaults;
@@ -158,6 +168,8 @@ public final class Prefetcher implements ForwardingNode, AutoCloseable {
   /// Waits for the reads under way. The driver must have stopped.
   @Override
   public void close() {
-    threads.close();
+    if (threads instanceof ExecutorService pool) {
+      pool.close();
+    }
   }
 }

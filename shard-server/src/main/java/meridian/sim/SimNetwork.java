@@ -3,6 +3,7 @@ package meridian.sim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
@@ -86,6 +87,12 @@ public final class SimNetwork {
   /// When the last message from one machine to another arrives, where order is kept.
   private Optional<SortedMap<NodeId, SortedMap<NodeId, Long>>> lastArrivals = Optional.empty();
 
+  /// Of each link, in each direction.
+  private OptionalLong bytesPerSecond = OptionalLong.empty();
+
+  /// When each link will have transmitted all that it was given.
+  private final SortedMap<NodeId, SortedMap<NodeId, Long>> busyUntil = new TreeMap<>();
+
   private Tampering tampering = (from, to, message) -> List.of(0L);
 
   SimNetwork(World world, Wire wire, Delays delays) {
@@ -105,6 +112,11 @@ public final class SimNetwork {
   /// From here on every message between two machines passes through it.
   public void tamper(Tampering with) {
     tampering = with;
+  }
+
+  /// From here on a message waits until its link has transmitted it and all earlier ones.
+  public void limitBandwidth(long bytesPerSecondMax) {
+    bytesPerSecond = OptionalLong.of(bytesPerSecondMax);
   }
 
   /// Puts a rule in force.
@@ -146,7 +158,9 @@ public final class SimNetwork {
       world.tally().count("lost");
       return;
     }
-    for (long late : tampering.delays(from, to, message)) {
+    long queued = transmit(from, to, bytes.length);
+    for (long tampered : tampering.delays(from, to, message)) {
+      long late = queued + tampered;
       deliverAfter(late + delay(from, to, inForce), from, to, stamp, bytes);
       // A client's stream delivers a request at most once, and refusals rely on that (rule C6).
       if (happens(inForce, Rule::duplicatePpm) && !(message instanceof ClientMessage.Request)) {
@@ -154,6 +168,19 @@ public final class SimNetwork {
         deliverAfter(late + delay(from, to, inForce), from, to, stamp, bytes);
       }
     }
+  }
+
+  /// Occupies a link, and returns the microseconds until the last byte has left.
+  private long transmit(NodeId from, NodeId to, int bytes) {
+    if (bytesPerSecond.isEmpty()) {
+      return 0;
+    }
+    SortedMap<NodeId, Long> links = busyUntil.computeIfAbsent(from, _ -> new TreeMap<>());
+    long end =
+        Math.max(world.nowMicros(), links.getOrDefault(to, 0L))
+            + Math.ceilDiv(bytes * 1_000_000L, bytesPerSecond.getAsLong());
+    links.put(to, end);
+    return end - world.nowMicros();
   }
 
   /// Tells a machine that a server is down, unless the network loses a packet. That takes three

@@ -30,14 +30,17 @@ class BusyTransferTest {
   private static final int PIECE_BYTES = 4_096;
   private static final long STEP_MICROS = 50_000;
 
-  private final TransferBench bench =
-      new TransferBench(
-          new Tuning(Timing.WIDE_AREA, Settings.DEFAULT, PIECE_BYTES, 1, 1, 0, 500, FastPath.OFF));
+  private TransferBench bench = start(true);
 
   private int keys;
 
   /// The state has 60 pieces, and the log in memory as much as 8. C stores four in each step.
-  BusyTransferTest() {
+  private static TransferBench start(boolean usesSegments) {
+    var bench =
+        new TransferBench(
+            new Tuning(
+                Timing.WIDE_AREA, Settings.DEFAULT, PIECE_BYTES, 1, 1, 0, 500, FastPath.OFF));
+    bench.usesSegments = usesSegments;
     bench.run(STEP_MICROS, A, B, C);
     bench.run(1_000_000, A, B);
     for (int i = 0; i < 60; i++) {
@@ -45,6 +48,7 @@ class BusyTransferTest {
     }
     bench.run(1_000_000, A, B);
     bench.machines.get(C).isSlow = true;
+    return bench;
   }
 
   @Test
@@ -147,9 +151,19 @@ class BusyTransferTest {
     assertEquals(0, archived());
   }
 
-  /// C stores one piece in a second, in which clients write twenty.
   @Test
   void aSlowReceiverHoldsBackNoWriteAndFillsNeitherHeapNorDisk() {
+    assertSlowReceiverIsHarmless();
+  }
+
+  @Test
+  void theLegacyLogLimitsItsArchiveToo() {
+    bench = start(false);
+    assertSlowReceiverIsHarmless();
+  }
+
+  /// C stores one piece in a second, in which clients write twenty.
+  private void assertSlowReceiverIsHarmless() {
     bench.machines.get(A).disk.limitArchive(40 * PIECE_BYTES);
     loadUntilArchived();
     bench.machines.get(C).isStuck = true;

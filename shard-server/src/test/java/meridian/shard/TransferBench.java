@@ -106,7 +106,7 @@ final class TransferBench {
     LogStore openLog() {
       var options =
           new LogOptions(new StoredRecords(), 16 << 10, 1 << 20, disk::archiveBytesMax, salts);
-      return MigratingLog.open(logFiles, options, disk::openLog, () -> true);
+      return MigratingLog.open(logFiles, options, disk::openLog, () -> usesSegments);
     }
 
     final ShardNode boot(NodeId id, Now now) {
@@ -131,6 +131,7 @@ final class TransferBench {
   final List<Letter> delivered = new ArrayList<>();
 
   boolean usesBlocks = true;
+  boolean usesSegments = true;
 
   /// What is never delivered.
   Predicate<Letter> lost = _ -> false;

@@ -42,6 +42,17 @@ class WorldTest {
     assertTrue(String.valueOf(failure.getMessage()).contains("two outcomes"));
   }
 
+  @Test
+  void aNarrowLinkDelaysWhatItCannotCarry() {
+    World world = Toy.world(1, false);
+    world.network().limitBandwidth(50);
+    world.runUntil(SECOND);
+
+    // Of 100 counts, the nine with one digit and twenty with two fit into 50 bytes.
+    int heard = ((Toy) world.machine(B).node().orElseThrow()).heard().size();
+    assertTrue(heard >= 25 && heard <= 29, heard + " counts");
+  }
+
   private static void contradict(TxnId txn, TxnId lost) {
     World world = Toy.world(1, false);
     world.observe(

@@ -8,7 +8,7 @@ import meridian.control.Chore;
 
 /// The chore that ends the expired leases of the shards that a server leads (rule X7). A lease's
 /// row has a lifetime, so shards without lifetimes are never read.
-final class LeaseReaping {
+public final class LeaseReaping {
   private static final Duration PAUSE = Duration.ofMillis(250);
 
   /// Each pass reads all leases, so passes get rarer as leases get more.
@@ -19,7 +19,7 @@ final class LeaseReaping {
   private int pausesLeft;
   private volatile int leases;
 
-  LeaseReaping(Supplier<List<NodeView.Replica>> led, Supplier<Database> database) {
+  public LeaseReaping(Supplier<List<NodeView.Replica>> led, Supplier<Database> database) {
     this.led = led;
     this.database = database;
   }
@@ -28,7 +28,7 @@ final class LeaseReaping {
     return leases;
   }
 
-  Chore chore() {
+  public Chore chore() {
     return new Chore("lease-reaper", PAUSE, this::run);
   }
 

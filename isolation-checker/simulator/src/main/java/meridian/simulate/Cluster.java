@@ -235,12 +235,13 @@ final class Cluster extends Fleet {
     List<NodeId> coordinators = plan.nearestTo(boot.id());
     Session session =
         new Session(SessionConfig.of(coordinators.size()), name, boot.chance().split("session"));
+    Workload workload = workloads.get(number % workloads.size());
     SimClient client =
         new SimClient(
             session,
             name,
             coordinators,
-            workloads.get(number % workloads.size()),
+            workload,
             new SimClient.Setting(
                 stage,
                 oracles().history(),
@@ -255,8 +256,9 @@ final class Cluster extends Fleet {
             boot.chance().split("client"),
             number == 0);
     for (int i = 0; i < watchersPerClient; i++) {
-      client.addWatcher(new SimWatcher(session, this, boot.chance().split("watcher " + i)));
+      client.add(new SimWatcher(session, this, boot.chance().split("watcher " + i)));
     }
+    workload.tasks(session, this, boot.chance().split("tasks")).forEach(client::add);
     clients.put(boot.id(), client);
     return client;
   }

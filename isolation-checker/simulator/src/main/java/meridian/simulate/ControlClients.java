@@ -145,7 +145,7 @@ final class ControlClients implements Observer {
             boot.id().equals(roaming.getFirst()));
     client.followBound(() -> trustsClocks && ControlPlan.rule(cluster.map()).bound().isKnown());
     if (hasWatchers) {
-      client.addWatcher(new SimWatcher(session, cluster, boot.chance().split("watcher")));
+      client.add(new SimWatcher(session, cluster, boot.chance().split("watcher")));
     }
     running.put(boot.id(), client);
     return client;

@@ -20,6 +20,7 @@ import meridian.control.Census;
 import meridian.control.Chore;
 import meridian.control.Controller;
 import meridian.control.Enrollment;
+import meridian.control.FeedAdmin;
 import meridian.control.Host;
 import meridian.control.LocalMap;
 import meridian.control.LocalReplica;
@@ -34,6 +35,7 @@ import meridian.coordinate.ServerNode;
 import meridian.directory.ClusterMap;
 import meridian.directory.Refused;
 import meridian.directory.Succession;
+import meridian.host.LeaseReaping;
 import meridian.host.LostServer;
 import meridian.host.NodeView;
 import meridian.identity.Dismissal;
@@ -60,9 +62,6 @@ import meridian.sim.Chance;
 import meridian.sim.Machine;
 import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
-import meridian.txn.Output;
-import meridian.txn.Session;
-import meridian.txn.SessionConfig;
 
 /// One life of a simulated process with the production control plane and gatekeeper. Its threads
 /// run in turns within the node's steps, so they pause and die with the process.
@@ -77,26 +76,34 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
 
   private static final Options DIRECTORY = Options.defaults().withTimeout(Duration.ofSeconds(5));
 
-  /// A thread, with a client of the directory that yields its turn while it waits.
-  private record Worker(ApplicationThread thread, Database directory) {}
+  /// A thread, with a client that yields its turn while it waits.
+  private record Worker(ApplicationThread thread, Database database) {}
+
+  private record Task(InternalClient client, Runnable work) {}
 
   private final Fleet cluster;
   private final Site site;
   private final Peer peer;
   private final Router router;
   private final Node node;
-  private final Session session;
+  private final InternalClient directoryClient;
+
+  /// The lease reaper adds its own when it starts.
+  private final List<InternalClient> clients = new ArrayList<>();
+
+  private final Machine.Boot boot;
   private final LocalMap local;
   private final Admin admin;
   private final Traffic traffic = new Traffic();
   private final Census census = new Census();
   private final List<Worker> workers = new ArrayList<>();
-  private final ArrayDeque<Runnable> unstarted = new ArrayDeque<>();
+  private final ArrayDeque<Task> unstarted = new ArrayDeque<>();
   private final List<Effects.Send> outbox = new ArrayList<>();
   private Optional<Worker> running = Optional.empty();
-  private List<LocalReplica> view = List.of();
+  private List<NodeView.Replica> view = List.of();
   private long viewedMicros;
   private boolean syncsFeeds;
+  private boolean reapsLeases;
   private Optional<List<ShardId>> leaderless = Optional.empty();
   private Now now;
 
@@ -106,6 +113,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
   ControlledNode(Fleet cluster, Site site, Machine.Boot boot) {
     this.cluster = cluster;
     this.site = site;
+    this.boot = boot;
     this.now = boot.now();
     this.followed = firstMap();
     Gatekeeper gatekeeper =
@@ -123,17 +131,18 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
               .server(
                   RecoveredStores.of(boot.log(), boot.state()), host, boot.chance(), boot.now());
       this.router = server.coordinator().router();
-      this.node = guarded(server, boot);
+      this.node = guarded(server);
     } else {
       CoordinatorNode alone = assembly().standalone(cluster.plan().founders().size());
       this.router = alone.coordinator().router();
       this.node = alone;
     }
-    this.session =
-        new Session(
-            SessionConfig.of(1),
+    this.directoryClient =
+        InternalClient.of(
+            NodeId.DIRECTORY_CLIENT,
             ControlClients.name(boot),
             boot.chance().split("directory client"));
+    clients.add(directoryClient);
 
     this.admin = new Admin(this, local);
     cluster.peers().add(peer, site.id().isServer());
@@ -178,14 +187,30 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
             cluster::serverOf,
             () -> peer.identity().roster().cluster(),
             Gate.OPEN,
-            (_, _) -> Optional.empty()));
+            this::answer));
   }
 
-  private Node guarded(ServerNode server, Machine.Boot boot) {
+  /// A request that fails gets no reply, so its client sees a timeout.
+  private Optional<ClientMessage.Reply> answer(ClientMessage.OfDirectory request, NodeId client) {
+    if (request instanceof ClientMessage.FeedRequest feed) {
+      spawn(
+          () -> {
+            try {
+              outbox.add(new Effects.Send(client, new FeedAdmin(this).answer(feed)));
+            } catch (Refused | MeridianException failure) {
+              log(Level.DEBUG, feed + " has failed: " + failure.getMessage());
+            }
+          });
+    }
+    return Optional.empty();
+  }
+
+  private Node guarded(ServerNode server) {
     long others =
         cluster.plan().founders().stream().filter(founder -> !founder.equals(site.id())).count();
     return new FirstSleep(
-        new Quarantine(server, peer.features()::isConfirmed),
+        new Quarantine(
+            ColdCache.prefetching(server, cluster, boot, this), peer.features()::isConfirmed),
         boot.log().recovered().isEmpty(),
         () -> peer.admitted().size() >= others);
   }
@@ -232,7 +257,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
 
   /// Runs work on a new thread of this process, from its next step on.
   void spawn(Runnable work) {
-    unstarted.add(work);
+    unstarted.add(new Task(directoryClient, work));
   }
 
   /// The process has died.
@@ -276,13 +301,34 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     }
     node.step(input, at, out);
     if (input instanceof Input.Tick) {
-      session.tick(at.monotonicMicros());
+      clients.forEach(client -> client.session().tick(at.monotonicMicros()));
       startFeedSync();
       if (at.monotonicMicros() - viewedMicros >= VIEW_MICROS) {
         viewedMicros = at.monotonicMicros();
-        view = Replicas.shards(node).stream().map(one -> NodeView.Replica.of(one).local()).toList();
+        view = Replicas.shards(node).stream().map(NodeView.Replica::of).toList();
+        startReaper();
       }
     }
+  }
+
+  /// Runs without lifetimes need no thread for leases.
+  private void startReaper() {
+    if (!reapsLeases && view.stream().anyMatch(replica -> replica.changes().hasLifetimes())) {
+      reapsLeases = true;
+      var client =
+          InternalClient.of(
+              NodeId.REAPER_CLIENT, -ControlClients.name(boot), boot.chance().split("reaper"));
+      client.session().tick(now.monotonicMicros());
+      clients.add(client);
+      Chore reaping = new LeaseReaping(this::led, () -> running.orElseThrow().database()).chore();
+      unstarted.add(new Task(client, () -> repeat(reaping, () -> false)));
+    }
+  }
+
+  private List<NodeView.Replica> led() {
+    return view.stream()
+        .filter(one -> one.serves() && one.ballot().leader().equals(site.id()))
+        .toList();
   }
 
   /// Runs without feeds need no thread for them.
@@ -321,35 +367,22 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
   @Override
   public void finish(Now at, Effects out) {
     node.finish(at, out);
-    takeReplies(out.sends());
-    takeReplies(out.sendsAhead());
+    for (InternalClient client : clients) {
+      client.takeReplies(out.sends());
+      client.takeReplies(out.sendsAhead());
+    }
     while (!unstarted.isEmpty()) {
-      ApplicationThread thread = new ApplicationThread(session);
+      Task task = unstarted.remove();
+      ApplicationThread thread = new ApplicationThread(task.client().session());
       Worker worker = new Worker(thread, Meridian.over(thread, DIRECTORY));
       workers.add(worker);
-      inTurn(worker, () -> thread.start(unstarted.remove()));
+      inTurn(worker, () -> thread.start(task.work()));
     }
     workers.forEach(worker -> inTurn(worker, worker.thread()::proceed));
     workers.removeIf(worker -> worker.thread().isIdle());
-    for (Output output : session.takeOutputs()) {
-      switch (output) {
-        case Output.Open open -> session.onUp(open.endpoint());
-        case Output.Send send ->
-            arrive(new Input.Deliver(NodeId.DIRECTORY_CLIENT, Timestamp.ZERO, send.request()));
-      }
-    }
+    clients.forEach(client -> client.sendRequests(this::arrive));
     outbox.forEach(send -> out.send(send.to(), send.message()));
     outbox.clear();
-  }
-
-  private void takeReplies(List<Effects.Send> sends) {
-    for (var each = sends.iterator(); each.hasNext(); ) {
-      Effects.Send send = each.next();
-      if (send.to().equals(NodeId.DIRECTORY_CLIENT)) {
-        each.remove();
-        session.onReply(0, (ClientMessage.Reply) send.message());
-      }
-    }
   }
 
   private void arrive(Input input) {
@@ -416,12 +449,12 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
 
   @Override
   public Database directory() {
-    return running.orElseThrow().directory();
+    return running.orElseThrow().database();
   }
 
   @Override
   public List<LocalReplica> replicas() {
-    return view;
+    return view.stream().map(NodeView.Replica::local).toList();
   }
 
   @Override

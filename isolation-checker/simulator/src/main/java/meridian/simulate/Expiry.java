@@ -42,7 +42,7 @@ final class Expiry implements Workload {
                 }),
             tx ->
                 tx.readPrivately(
-                    KeyRange.from(one),
+                    KeyRange.of(one, Key.utf8("z")),
                     rows -> {
                       tx.addPrivately(one, 1);
                       tx.commit();

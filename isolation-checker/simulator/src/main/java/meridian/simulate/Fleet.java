@@ -47,6 +47,9 @@ abstract sealed class Fleet implements Observer, Topology permits Cluster, Contr
     this.peers = new PeerNetwork(world, this::oneWayMicros, new IdentityChecks(this));
     this.interference = new Interference(world, this);
     world.observe(this);
+    if (mix.contains(Ingredient.NARROW_LINKS)) {
+      world.network().limitBandwidth(world.chance("bandwidth").pick(List.of(250_000L, 2_500_000L)));
+    }
     if (mix.contains(Ingredient.REFUSED_CONNECTIONS)) {
       world.observe(new ClosedPorts(world));
     }
@@ -163,6 +166,7 @@ abstract sealed class Fleet implements Observer, Topology permits Cluster, Contr
   }
 
   void trace(String kind, NodeId node, String line) {
+
     world.trace().event(world.nowMicros(), kind, node, 0, () -> line);
   }
 

@@ -46,7 +46,11 @@ enum Ingredient {
   /// Peers notice most crashes at once (rule B11).
   REFUSED_CONNECTIONS(85),
   /// Leaders gather and spread, and shards become idle, far sooner than in production.
-  EAGER_PLACEMENT(85);
+  EAGER_PLACEMENT(85),
+  /// Servers take page faults, so messages that name keys wait for the prefetcher.
+  COLD_CACHES(25),
+  /// Each link carries 2 to 20 Mbit/s, so large messages delay the following ones.
+  NARROW_LINKS(30);
 
   private final int percent;
 

@@ -60,13 +60,14 @@ final class Lifetimes {
         .orElse(Lifetime.none());
   }
 
-  /// A key that has a deadline and still exists, if there is one.
-  Optional<String> unexpired() {
+  /// A key that still exists although its deadline is before a time, if there is one.
+  Optional<String> unexpired(Timestamp time) {
     return lifetimes.keySet().stream()
         .flatMap(
             key ->
                 asOf(key, Timestamp.MAX)
                     .deadline()
+                    .filter(at -> at.isBefore(time))
                     .map(at -> key + " has not expired at " + at)
                     .stream())
         .findFirst();

@@ -59,6 +59,7 @@ final class Oracles {
     this.clocks = new Clocks(world);
     List.of(chosenLog, outcomes, clocks, replicas, new Claims(chosenLog)).forEach(world::observe);
     world.observe(proofs);
+    world.observe(watches);
     world.observe(new Transfers());
     world.observe(new PageSizes(tuning.settings().budgets().scanKeysMax()));
   }
@@ -204,6 +205,7 @@ final class Oracles {
         .or(history::complaint)
         .or(promises::complaint)
         .or(watches::complaint)
+        .or(new LeaseChecks(versions)::lostKey)
         .or(clocks::complaint);
   }
 

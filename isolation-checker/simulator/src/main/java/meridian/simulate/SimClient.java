@@ -100,7 +100,7 @@ final class SimClient implements Node {
   /// Whether it may read by a clock bound that an operator has set.
   private BooleanSupplier hasLiveBound = () -> false;
 
-  private final List<SimWatcher> watchers = new ArrayList<>();
+  private final List<ClientTask> tasks = new ArrayList<>();
 
   private boolean busy;
   private long commits;
@@ -151,8 +151,8 @@ final class SimClient implements Node {
     this.keeping = chance.split("keeping");
   }
 
-  void addWatcher(SimWatcher watcher) {
-    watchers.add(watcher);
+  void add(ClientTask task) {
+    tasks.add(task);
   }
 
   /// Reads by the clock whenever a bound is in force, although the cluster began without one.
@@ -175,7 +175,7 @@ final class SimClient implements Node {
       case Input.RoomLeft left -> {}
     }
     sql.proceed();
-    watchers.forEach(watcher -> watcher.step(setting.stage().act() == Stage.Act.WORK, nowMicros));
+    tasks.forEach(task -> task.step(setting.stage().act() == Stage.Act.WORK, nowMicros));
   }
 
   private void deliver(Input.Deliver deliver) {
@@ -235,12 +235,13 @@ final class SimClient implements Node {
 
   /// Whether it waits for nothing.
   boolean isIdle() {
-    return !busy && watchers.stream().allMatch(SimWatcher::isIdle);
+    return !busy && tasks.stream().allMatch(ClientTask::isIdle);
   }
 
   /// The process is gone: nobody knows any more what becomes of what it had under way.
   void abandon() {
     sql.abandon();
+    tasks.forEach(ClientTask::abandon);
     open.ifPresent(trial -> record(trial, End.UNKNOWN, Optional.empty()));
     open = Optional.empty();
     openProgram.ifPresent(

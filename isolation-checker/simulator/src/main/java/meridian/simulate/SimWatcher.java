@@ -20,7 +20,7 @@ import meridian.txn.Watcher;
 
 /// Watches random ranges beside a client's transactions. It stalls, closes its watch, and resumes
 /// from the tokens of any client. When the work ends, it must catch up with the last commit.
-final class SimWatcher {
+final class SimWatcher implements ClientTask {
   /// The name of the runs with watchers.
   static final String WORKLOAD = "watch";
 
@@ -45,11 +45,13 @@ final class SimWatcher {
     this.chance = chance;
   }
 
-  boolean isIdle() {
+  @Override
+  public boolean isIdle() {
     return !isStarting && watcher.isEmpty();
   }
 
-  void step(boolean isWorking, long nowMicros) {
+  @Override
+  public void step(boolean isWorking, long nowMicros) {
     if (isStarting || (isWorking && nowMicros < stalledUntilMicros)) {
       return;
     }
@@ -140,14 +142,7 @@ final class SimWatcher {
     }
     if (refusal.reason() == ErrorReason.SNAPSHOT_TOO_OLD) {
       cluster.world().tally().count("watches too old");
-      // A repair raises only its own replica's horizon.
-      return !position
-          .cursor()
-          .covers(
-              cluster
-                  .replicas()
-                  .map(replica -> replica.shardState().horizon())
-                  .reduce(history.loggedHorizon(), Timestamp::max));
+      return history.isTooOld(position.cursor(), cluster.map().shardMap());
     }
     // A coordinator with a slow clock takes the start for a time in the future.
     return (watcher.isEmpty() || position.isInSnapshot())

@@ -12,6 +12,7 @@ import meridian.model.Invariant;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.model.Timestamp;
 import meridian.participant.Settings;
 import meridian.sim.Chance;
 import meridian.sim.FaultPlan;
@@ -51,6 +52,10 @@ public final class Simulation {
       boolean isSwarm,
       Optional<Integer> leaderless) {
     public static final String ALL = "all";
+
+    public Options {
+      isSwarm |= workload.equals(MixedLoad.NAME); // It needs the short history of a swarm run.
+    }
 
     /// A run with leader-based shards only.
     public Options(
@@ -165,6 +170,7 @@ public final class Simulation {
   private final Changes changes;
   private final Optional<LedgerChecks> ledger;
   private final Optional<LeaderlessPolicy> leaderless;
+  private final Optional<MixedLoad> mixed;
   private final Handovers handovers = new Handovers();
 
   private Simulation(Options options, Trace trace) {
@@ -177,8 +183,9 @@ public final class Simulation {
           case Queues.NAME -> drawn.cutFor(new Queues());
           default -> drawn;
         };
-    List<Workload> all = workloads(options.workload(), plan);
-    this.workloads = plan.isSwarm() ? List.of(oneOf(all, chance.split("workload"))) : all;
+    this.mixed =
+        options.workload().equals(MixedLoad.NAME) ? Optional.of(new MixedLoad()) : Optional.empty();
+    this.workloads = mixed.isPresent() ? mixed.get().workloads() : drawWorkloads(chance);
     this.stage = new Stage(workloads);
     this.cluster =
         new Cluster(options.seed(), plan, profile(options, chance), workloads, stage, trace);
@@ -218,10 +225,18 @@ public final class Simulation {
             .leaderless()
             .map(replicas -> Plan.drawLeaderless(chance, scale, servers, replicas, mix))
             .orElseGet(() -> Plan.draw(chance, scale, servers, options.electors(), mix));
-    Plan drawn = options.isSwarm() ? Swarm.of(full, chance.split("swarm")) : full;
+    Plan drawn =
+        options.workload().equals(MixedLoad.NAME)
+            ? Swarm.mixed(full, chance.split("swarm"))
+            : options.isSwarm() ? Swarm.of(full, chance.split("swarm")) : full;
     return options.leaderless().isPresent()
         ? drawn.with(LeaderlessPolicy.tuning(drawn.tuning(), chance))
         : drawn;
+  }
+
+  private List<Workload> drawWorkloads(Chance chance) {
+    List<Workload> all = workloads(options.workload(), plan);
+    return plan.isSwarm() ? List.of(oneOf(all, chance.split("workload"))) : all;
   }
 
   /// The other workloads rarely send a program across a split that a coordinator has missed, or
@@ -262,6 +277,7 @@ public final class Simulation {
                 Expiry.NAME,
                 LedgerChecks.WORKLOAD,
                 Locks.NAME,
+                MixedLoad.NAME,
                 Queues.NAME,
                 SimWatcher.WORKLOAD,
                 RangeDeletions.NAME,
@@ -284,7 +300,8 @@ public final class Simulation {
     if (name.equals(SimWatcher.WORKLOAD)) {
       // Range deletions would remove the keys of other workloads, and a swarm run has only one.
       return plan.isSwarm()
-          ? Stream.concat(all().stream(), Stream.of(new RangeDeletions(), Bank.ofPrograms()))
+          ? Stream.concat(
+                  all().stream(), Stream.of(new RangeDeletions(), new Expiry(), Bank.ofPrograms()))
               .toList()
           : all();
     }
@@ -335,6 +352,7 @@ public final class Simulation {
         return simulation.run();
       } finally {
         simulation.cluster.close();
+        simulation.mixed.ifPresent(load -> load.backup().close());
       }
     } catch (World.Failure | Invariant.Broken failure) {
       throw new SimulationFailed(
@@ -345,10 +363,13 @@ public final class Simulation {
   private Summary run() {
     cluster.boot();
     changes.prepare();
+    mixed.ifPresent(
+        load -> load.backup().createFeed(cluster, new Terminal(cluster, world.chance("feed"))));
     // Regions may be far apart and clients in a hurry, so that it takes some attempts.
     await(SETUP_AT_MOST, () -> Optional.of("the store was not set up").filter(any -> !isSetUp()));
     stage.workingSince(world.nowMicros());
     workAmidFaults();
+    mixed.ifPresent(this::awaitProgressUnderLoad);
     // With tiny limits, busy clients can outrun a state transfer: they stop after a while.
     long calmUntil = world.nowMicros() + CALM;
     while (world.nowMicros() < calmUntil && (!plan.isSwarm() || changes.unfinished().isPresent())) {
@@ -360,7 +381,10 @@ public final class Simulation {
     await(RECOVERY, new Availability(world, plan, cluster.map().shardMap())::unanswered);
     // A full write buffer could delay the last reads until the shards have forgotten them.
     await(RECOVERY, troubles::remaining);
-    await(RECOVERY, oracles.lifetimes()::unexpired);
+    // Only the receipts of request ids live longer.
+    Timestamp lastDeadline = oracles.versions().newest().plusMillis(60_000);
+    await(RECOVERY, () -> oracles.lifetimes().unexpired(lastDeadline));
+    await(RECOVERY, () -> new LeaseChecks(oracles.versions()).unreapedSince(Timestamp.MAX));
     stage.finish(workloads);
     while (stage.act() != Act.OVER) {
       Optional<Workload.Script> read = stage.errand();
@@ -390,6 +414,7 @@ public final class Simulation {
   private boolean isSetUp() {
     return stage.act() == Act.WORK
         && changes.isPrepared()
+        && mixed.map(load -> load.backup().hasFeed()).orElse(true)
         && plan.servers().stream()
             .flatMap(server -> Replicas.shards(world.machine(server).node().orElseThrow()).stream())
             .allMatch(replica -> replica.shardState().slot() > 0);
@@ -406,6 +431,17 @@ public final class Simulation {
     leaderless.ifPresent(LeaderlessPolicy::stopSwitching);
     troubles.heal();
     troubles.starveSplit(changes::isSplitOpen);
+  }
+
+  /// The second round covers the work that has arrived during the first.
+  private void awaitProgressUnderLoad(MixedLoad load) {
+    awaitUnderLoad(changes::unfinished);
+    awaitUnderLoad(load.backlog(cluster));
+    awaitUnderLoad(load.backlog(cluster));
+  }
+
+  private void awaitUnderLoad(Supplier<Optional<String>> amiss) {
+    await(COLLECTION_AT_MOST, () -> amiss.get().map(what -> "under load, " + what));
   }
 
   private void strikeFor(long micros) {
@@ -486,6 +522,7 @@ public final class Simulation {
       require(
           world.nowMicros() < untilMicros,
           "after " + microsMax / SECONDS + " s without faults: " + what.get());
+
       runFor(100 * MILLIS);
     }
   }
@@ -507,6 +544,8 @@ public final class Simulation {
 
   private Summary judge() {
     oracles.complaint(workloads).ifPresent(this::fail);
+    mixed.flatMap(load -> load.complaint(oracles.versions())).ifPresent(this::fail);
+    mixed.ifPresent(load -> load.backup().checkRestores(cluster));
     world.tally().count("snapshots read", oracles.promises().snapshots());
     world.tally().count("reads of the present by the clock", oracles.promises().presents());
     world.tally().count("leaders handed over", handovers.asked());

@@ -26,6 +26,10 @@ public final class Swarm {
   /// The special workloads, by the remainder of the seed.
   private static final Map<Long, String> WORKLOADS =
       Map.of(
+          5L,
+          MixedLoad.NAME,
+          15L,
+          MixedLoad.NAME,
           3L,
           Expiry.NAME,
           9L,
@@ -66,11 +70,22 @@ public final class Swarm {
   }
 
   static Plan of(Plan full, Chance chance) {
-    Tuning tuning = tuning(full.tuning(), full.roundTripMicrosMax(), fewWaiters(full), chance);
+    return of(full, chance, false);
+  }
+
+  /// With the clients of a [MixedLoad], and so little history that a run can wait for its
+  /// collection.
+  static Plan mixed(Plan full, Chance chance) {
+    return of(full, chance, true);
+  }
+
+  private static Plan of(Plan full, Chance chance, boolean isMixed) {
+    Tuning tuning =
+        tuning(full.tuning(), full.roundTripMicrosMax(), fewWaiters(full), isMixed, chance);
     return new Plan(
         full.servers(),
         full.coordinators(),
-        full.clients().subList(0, (int) chance.between(2, 5)),
+        full.clients().subList(0, isMixed ? MixedLoad.CLIENTS : (int) chance.between(2, 5)),
         full.delaysMicros(),
         full.layout(),
         memory(
@@ -78,8 +93,8 @@ public final class Swarm {
             (full.roundTripMicrosMax() + 300 * MILLIS) / tuning.settings().closeMicros(),
             512,
             chance.split("memory")),
-        chance.pick(List.of(30 * MILLIS, 100 * MILLIS, 300 * MILLIS)),
-        full.mixesLevels(),
+        isMixed ? 400 * MILLIS : chance.pick(List.of(30 * MILLIS, 100 * MILLIS, 300 * MILLIS)),
+        full.mixesLevels() && !isMixed,
         full.clocks(),
         full.oneKeyShards(),
         full.mix(),
@@ -95,10 +110,14 @@ public final class Swarm {
   }
 
   /// Limits grow with the distances, or no transaction could end within them.
-  private static Tuning tuning(Tuning full, long roundTripMicros, int fewWaiters, Chance chance) {
+  private static Tuning tuning(
+      Tuning full, long roundTripMicros, int fewWaiters, boolean isMixed, Chance chance) {
     Settings usual = full.settings();
     long txnMillisMax = chance.pick(List.of(1_000L, 3_000L)) + 15 * roundTripMicros / MILLIS;
-    Budgets budgets = budgets(chance.split("budgets"), roundTripMicros);
+    Budgets drawn = budgets(chance.split("budgets"), roundTripMicros);
+    // A sweep takes one step per round trip, which must cover more than a trimmed queue's writes.
+    Budgets budgets =
+        isMixed ? new Budgets(Math.max(10, drawn.scanKeysMax()), drawn.horizonSamplesMax()) : drawn;
     // Frequent closing keeps entries in flight at all times, as on a busy shard.
     boolean isBusy = chance.split("busy").percent(BUSY_PERCENT);
     Settings settings =
@@ -108,7 +127,7 @@ public final class Swarm {
             chance.pick(List.of(300 * MILLIS, SECONDS)),
             usual.closedLagMillis(),
             isBusy ? 20 * MILLIS : usual.closeMicros(),
-            budgets.horizonSamplesMax() < usual.budgets().horizonSamplesMax()
+            isMixed || budgets.horizonSamplesMax() < usual.budgets().horizonSamplesMax()
                 ? 1_500L
                 : chance.pick(List.of(1_500L, 1_500L, usual.snapshotMillis())),
             usual.aheadMillisMax(),

@@ -16,7 +16,6 @@ import meridian.model.Change;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.KeyRange;
-import meridian.model.Lifetime;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -163,7 +162,11 @@ final class Versions {
                 .map(Row::value);
         changes.add(
             new Change(
-                key.getKey(), ts, asOf(key.getKey(), ts).map(Row::value), old, Lifetime.none()));
+                key.getKey(),
+                ts,
+                asOf(key.getKey(), ts).map(Row::value),
+                old,
+                lifetimes.asOf(key.getKey(), ts)));
       }
     }
     return changes;

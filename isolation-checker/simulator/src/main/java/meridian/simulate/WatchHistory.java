@@ -3,26 +3,35 @@ package meridian.simulate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import meridian.log.Command;
 import meridian.model.Change;
 import meridian.model.ChangeCursor;
 import meridian.model.Key;
 import meridian.model.KeyRange;
-import meridian.model.Lifetime;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.WatchSpec;
 import meridian.sim.Chance;
+import meridian.sim.Observer;
+import meridian.storage.StateFlush;
 import meridian.txn.WatchEvent;
 import meridian.txn.WatchToken;
 
 /// Compares what watchers have received with the versions that the logs have chosen. It does so at
 /// the end of a run, so that it also finds a commit that appeared behind a cursor.
-final class WatchHistory {
+final class WatchHistory implements Observer {
   private record Delivery(WatchSpec spec, WatchToken before, WatchEvent event) {}
 
   private final Versions versions;
   private final List<Delivery> deliveries = new ArrayList<>();
   private Timestamp loggedHorizon = Timestamp.ZERO;
+
+  /// The latest horizon that each replica has stored.
+  private final SortedMap<ShardId, SortedMap<NodeId, Timestamp>> storedHorizons = new TreeMap<>();
 
   WatchHistory(Versions versions) {
     this.versions = versions;
@@ -31,12 +40,29 @@ final class WatchHistory {
   void chosen(Command command) {
     if (command instanceof Command.Collect collect) {
       loggedHorizon = Timestamp.max(loggedHorizon, collect.horizon());
+    } else if (command instanceof Command.Import piece) {
+      loggedHorizon = Timestamp.max(loggedHorizon, piece.horizon());
     }
   }
 
-  /// The largest horizon of any shard.
-  Timestamp loggedHorizon() {
-    return loggedHorizon;
+  @Override
+  public void flushed(NodeId machine, StateFlush flush) {
+    storedHorizons
+        .computeIfAbsent(flush.shard(), _ -> new TreeMap<>())
+        .merge(machine, flush.tables().horizon(), Timestamp::max);
+  }
+
+  /// Whether a log has passed a cursor, or repairs have on a majority of a shard (rule W7).
+  boolean isTooOld(ChangeCursor cursor, ShardMap map) {
+    return !cursor.covers(loggedHorizon)
+        || map.all().stream()
+            .anyMatch(shard -> 2 * replicasBeyond(cursor, shard.id()) > shard.replicas().size());
+  }
+
+  private long replicasBeyond(ChangeCursor cursor, ShardId shard) {
+    return storedHorizons.getOrDefault(shard, new TreeMap<>()).values().stream()
+        .filter(horizon -> !cursor.covers(horizon))
+        .count();
   }
 
   Timestamp newestCommit() {
@@ -57,7 +83,7 @@ final class WatchHistory {
 
   Optional<String> complaint() {
     return deliveries.stream()
-        .filter(one -> !isWhole(one) || !withoutLifetimes(one.event()).equals(expected(one)))
+        .filter(one -> !isWhole(one) || !one.event().changes().equals(expected(one)))
         .findFirst()
         .map(one -> "a watcher got %s, and the logs say %s".formatted(one, expected(one)));
   }
@@ -93,16 +119,7 @@ final class WatchHistory {
                     row.version(),
                     Optional.of(row.value()),
                     Optional.empty(),
-                    Lifetime.none()))
-        .toList();
-  }
-
-  private static List<Change> withoutLifetimes(WatchEvent event) {
-    return event.changes().stream()
-        .map(
-            one ->
-                new Change(
-                    one.key(), one.timestamp(), one.value(), one.oldValue(), Lifetime.none()))
+                    row.lifetime()))
         .toList();
   }
 }

@@ -12,6 +12,7 @@ import meridian.program.Program;
 import meridian.program.ProgramEnd.Returning;
 import meridian.sim.Chance;
 import meridian.simulate.History.Op;
+import meridian.txn.Session;
 
 /// What clients do in a run, and how to tell from what they saw whether the store was right.
 interface Workload {
@@ -75,6 +76,12 @@ interface Workload {
 
   /// Transactions that come before all others, one after the other, until each has committed.
   default List<Script> setup() {
+    return List.of();
+  }
+
+  /// What each process of this workload runs beside its scripts. Tasks may write only if there are
+  /// no scripts, since all commits of a session count as attempts of its current script.
+  default List<ClientTask> tasks(Session session, Fleet fleet, Chance chance) {
     return List.of();
   }
 

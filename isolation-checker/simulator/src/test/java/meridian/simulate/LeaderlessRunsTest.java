@@ -1,9 +1,8 @@
 package meridian.simulate;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import java.util.List;
 import java.util.Optional;
+import meridian.shard.Tuning;
+import meridian.sim.Trace;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -12,24 +11,31 @@ import org.junit.jupiter.api.Test;
 class LeaderlessRunsTest {
   @Test
   void runsKeepEveryPromiseAndCommitWithoutALeader() {
-    List<Summary> runs = List.of(run(3, 1), run(3, 11), run(5, 1));
-
-    for (var event :
-        List.of(
-            LeaderlessCounts.Event.PROOFS_WITHOUT_A_LEADER,
-            LeaderlessCounts.Event.CLAIMS_OF_TRANSACTIONS,
-            LeaderlessCounts.Event.QUORUM_READS)) {
-      assertTrue(
-          runs.stream().anyMatch(run -> run.counts().containsKey(event.label())), "no " + event);
-    }
+    Seeds.runUntil(
+        3,
+        seed -> run(seed % 2 == 0 ? 5 : 3, seed),
+        Seeds.reached(
+            LeaderlessCounts.Event.PROOFS_WITHOUT_A_LEADER.label(),
+            LeaderlessCounts.Event.CLAIMS_OF_TRANSACTIONS.label(),
+            LeaderlessCounts.Event.QUORUM_READS.label()));
   }
 
   @Test
   void aPolicyInTheDirectoryMakesShardsLeaderless() {
-    Summary run = run(3, 720);
-
-    assertTrue(run.counts().containsKey("fault: " + PolicyEpisode.SET));
-    assertTrue(run.counts().containsKey(LeaderlessCounts.Event.PROOFS.label()));
+    var cluster =
+        new ControlCluster(1, ControlPlan.of(3, 3, Tuning.DEFAULT, 10_000), Trace.silent());
+    try {
+      cluster.world().observe(new LeaderlessCounts(cluster));
+      var operator = new Operator(cluster, 60 * Operator.SECONDS);
+      operator.awaitSetup();
+      new PolicyEpisode(cluster, operator).begin();
+      operator.await(
+          "a proof",
+          () -> cluster.world().tally().all().containsKey(LeaderlessCounts.Event.PROOFS.label()));
+      ControlSimulation.judge(cluster, operator);
+    } finally {
+      cluster.close();
+    }
   }
 
   private static Summary run(int replicas, long seed) {

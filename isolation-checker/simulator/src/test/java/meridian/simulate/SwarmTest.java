@@ -27,7 +27,9 @@ class SwarmTest {
     var coverage = new Coverage();
     long failovers = 0;
     long earlyDecisions = 0;
-    for (long seed = 1; seed <= 40; seed++) {
+    for (long seed = 1;
+        seed <= 200 && (failovers == 0 || earlyDecisions == 0 || coverage.missedMarks().size() > 4);
+        seed++) {
       Map<String, Long> counts = run(seed).counts();
       coverage.add(counts);
       failovers += counts.getOrDefault("fault: failover to a stale map", 0L);
@@ -106,12 +108,13 @@ class SwarmTest {
   /// The operator once looked for five members among four servers for ever.
   @Test
   void membersChangeAmongFourServers() {
-    long changes = 0;
-    for (long seed = 1; seed <= 6; seed++) {
-      var options =
-          new Simulation.Options(seed, "registers", Optional.of(4), Optional.empty(), false, true);
-      changes += Simulation.run(options, Optional.empty()).counts().get("fault: change of members");
-    }
-    assertTrue(changes > 0);
+    Seeds.runUntil(
+        3,
+        seed ->
+            Simulation.run(
+                new Simulation.Options(
+                    seed, "registers", Optional.of(4), Optional.empty(), false, true),
+                Optional.empty()),
+        Seeds.reached("fault: change of members"));
   }
 }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import meridian.model.KeyRange;
 import meridian.model.WatchSpec;
 import meridian.node.ClockBound;
@@ -22,15 +21,10 @@ class WatchRunsTest {
   @Test
   @Tag("slow")
   void watchersReceiveExactlyTheCommittedVersions() {
-    long changes = 0;
-    for (long seed = 2; seed <= 3; seed++) {
-      var options =
-          new Simulation.Options(
-              seed, SimWatcher.WORKLOAD, Optional.empty(), Optional.empty(), true, true);
-      changes +=
-          Simulation.run(options, Optional.empty()).counts().getOrDefault("changes watched", 0L);
-    }
-    assertTrue(changes > 100, changes + " changes");
+    Seeds.runUntil(
+        2,
+        Seeds.resharding(SimWatcher.WORKLOAD),
+        counts -> counts.getOrDefault("changes watched", 0L) > 100);
   }
 
   /// W8: regular closed timestamps alone would add 300 ms or more.
@@ -67,7 +61,7 @@ class WatchRunsTest {
     return receivedMicros - committed.getFirst();
   }
 
-  private static <T> T value(Answer<T> answer) {
+  static <T> T value(Answer<T> answer) {
     return switch (answer) {
       case Answer.Ok<T>(T value) -> value;
       case Answer.Failed<T>(RuntimeException why) -> throw why;

@@ -1,0 +1,172 @@
+package meridian.simulate;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.backup.SimulatedBackup;
+import meridian.client.Database;
+import meridian.client.EntryWithLifetime;
+import meridian.client.PermanentException;
+import meridian.client.ReadOptions;
+import meridian.client.RetriableException;
+import meridian.client.Revision;
+import meridian.client.UnknownOutcomeException;
+import meridian.client.Watch;
+import meridian.control.FeedAdmin;
+import meridian.model.ChangeFeed;
+import meridian.model.ErrorReason;
+import meridian.model.Invariant;
+import meridian.model.KeyRange;
+import meridian.model.LeaseSpace;
+import meridian.model.Lifetime;
+import meridian.model.Timestamp;
+import meridian.sim.Chance;
+
+/// Backs up all keys behind a feed. Its reader is away for longer than shards keep history by
+/// themselves, and must never lose any (rule W13). Restores to random times must equal the logs.
+final class ContinuousBackup {
+  static final String RESTORES = "restores checked";
+  private static final String FEED = "backup";
+  private static final long SECONDS = 1_000_000;
+  private static final int RESTORES_PER_RUN = 3;
+
+  private Optional<ChangeFeed> feed = Optional.empty();
+  private Optional<SimulatedBackup> files = Optional.empty();
+  private Timestamp through = Timestamp.ZERO;
+
+  /// Whether servers have given up the feed's history for lack of disk space.
+  private boolean isLost;
+
+  /// Repeats `admin feed create` until it has succeeded.
+  void createFeed(Fleet fleet, Terminal terminal) {
+    if (feed.isEmpty()) {
+      terminal.offer(
+          server -> {
+            var admin = new FeedAdmin(server);
+            admin.create(
+                new ChangeFeed(FEED, KeyRange.ALL, Timestamp.ZERO, ChangeFeed.KEEP_MILLIS_MAX));
+            Optional<ChangeFeed> found = admin.find(FEED);
+            feed = feed.or(() -> found);
+          });
+      fleet.world().after(SECONDS / 10, () -> createFeed(fleet, terminal));
+    }
+  }
+
+  boolean hasFeed() {
+    return feed.isPresent();
+  }
+
+  /// One run of the reader, after an absence.
+  void follow(BlockingTask task, Fleet fleet, Chance chance) {
+    task.sleep(chance.percent(30) ? chance.between(3 * SECONDS, 8 * SECONDS) : SECONDS / 10);
+    if (feed.isEmpty() || !task.isWorking()) {
+      return;
+    }
+    try {
+      if (isLost) {
+        task.database().feeds().confirm(feed.get(), task.database().now());
+      } else if (files.isEmpty()) {
+        copySnapshot(task.database(), feed.get().position());
+      } else {
+        copyChanges(task, files.get(), chance);
+      }
+    } catch (RetriableException | UnknownOutcomeException notNow) {
+      fleet.world().tally().count("interrupted backups");
+    } catch (PermanentException refused) {
+      if (refused.errorReason() == ErrorReason.SNAPSHOT_TOO_OLD) {
+        Invariant.check(
+            fleet.has(Ingredient.FULL_DISKS),
+            "the feed has lost its history after %s: %s",
+            through,
+            refused);
+        isLost = true;
+      } else if (!String.valueOf(refused.getMessage())
+          .contains("a time in the past")) { // A coordinator's clock may be slow.
+        throw refused;
+      }
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  private void copySnapshot(Database database, Timestamp moment) throws IOException {
+    List<EntryWithLifetime> rows = new ArrayList<>();
+    var pages = database.pagesWithLifetimes(KeyRange.ALL, ReadOptions.at(moment), () -> {});
+    for (var page = pages.get(); !page.isEmpty(); page = pages.get()) {
+      rows.addAll(page);
+    }
+    files = Optional.of(new SimulatedBackup(moment, rows));
+    through = moment;
+  }
+
+  private void copyChanges(BlockingTask task, SimulatedBackup backup, Chance chance)
+      throws IOException {
+    Database database = task.database();
+    try (Watch watch = database.watch(KeyRange.ALL, backup.end().batched())) {
+      while (task.isWorking() && chance.percent(85)) {
+        List<Revision> revisions = new ArrayList<>();
+        long dueMicros = task.nowMicros() + SECONDS;
+        while (task.nowMicros() < dueMicros) {
+          watch.poll(Duration.ofMillis(300)).ifPresent(revisions::add);
+        }
+        Timestamp reached =
+            revisions.stream()
+                .filter(Revision::isComplete)
+                .map(Revision::timestamp)
+                .reduce(through, Timestamp::max);
+        backup.append(database, revisions, reached, watch.token());
+        through = reached;
+        database.feeds().confirm(feed.orElseThrow(), through);
+      }
+    }
+  }
+
+  Optional<String> behind(Timestamp time) {
+    return Optional.of("the backup ends at " + through + ", before " + time)
+        .filter(_ -> !isLost && through.isBefore(time));
+  }
+
+  void checkRestores(Fleet fleet) {
+    Chance chance = fleet.world().chance("restores");
+    for (int i = 0; i < RESTORES_PER_RUN && files.isPresent(); i++) {
+      var time =
+          new Timestamp(chance.between(feed.orElseThrow().position().packed(), through.packed()));
+      List<SimulatedBackup.Restored> expected =
+          fleet.oracles().versions().asOf(KeyRange.ALL, time).values().stream()
+              .filter(
+                  row ->
+                      !(row.lifetime() instanceof Lifetime.Leased)
+                          && !LeaseSpace.contains(row.key()))
+              .map(
+                  row ->
+                      new SimulatedBackup.Restored(
+                          row.key(), row.value(), row.lifetime().deadline()))
+              .toList();
+      try {
+        List<SimulatedBackup.Restored> restored = files.get().restore(time);
+        Invariant.check(
+            restored.equals(expected),
+            "a restore to %s gives %s, and the logs say %s",
+            time,
+            restored,
+            expected);
+      } catch (IOException failure) {
+        throw new UncheckedIOException(failure);
+      }
+      fleet.world().tally().count(RESTORES);
+    }
+  }
+
+  void close() {
+    try {
+      if (files.isPresent()) {
+        files.get().close();
+      }
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+}

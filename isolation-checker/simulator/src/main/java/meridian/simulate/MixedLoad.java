@@ -1,0 +1,142 @@
+package meridian.simulate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import meridian.model.KeyRange;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.shard.ShardReplica;
+import meridian.sim.Chance;
+import meridian.storage.CorruptRecord;
+import meridian.txn.Session;
+
+/// Runs a trimmed queue, expiring keys, leases, programs, request ids and a continuous backup
+/// together, and names the background work that has not kept up with them.
+final class MixedLoad {
+  static final String NAME = "mixed";
+  static final int CLIENTS = 4;
+
+  private final TrimmedQueue queue = new TrimmedQueue();
+  private final RepeatedRequests requests = new RepeatedRequests();
+  private final ProgramBursts programs = new ProgramBursts();
+  private final ContinuousBackup backup = new ContinuousBackup();
+
+  /// One for each client.
+  List<Workload> workloads() {
+    return List.of(queue, new Expiry(), new Application(true), new Application(false));
+  }
+
+  ContinuousBackup backup() {
+    return backup;
+  }
+
+  /// Names work that is due now, for as long as some of it is left. A backlog that is cleared
+  /// within a fixed time under a steady load is bounded.
+  Supplier<Optional<String>> backlog(Fleet fleet) {
+    Versions versions = fleet.oracles().versions();
+    Timestamp time = versions.newest();
+    KeyRange trimmed = queue.trimmed();
+    return () ->
+        backup
+            .behind(time)
+            .or(
+                () ->
+                    Optional.of("the queue accepts no writes")
+                        .filter(_ -> queue.trimmed().equals(trimmed)))
+            .or(() -> versions.lifetimes().unexpired(time))
+            .or(
+                () ->
+                    fleet
+                        .replicas()
+                        .filter(
+                            one ->
+                                !one.shard().id().equals(ShardId.DIRECTORY)
+                                    && !one.shard().range().isEmpty())
+                        .flatMap(
+                            one ->
+                                garbage(fleet, one, time, trimmed)
+                                    .map(
+                                        what ->
+                                            one.shard().id()
+                                                + " on "
+                                                + one.group().self()
+                                                + " "
+                                                + what)
+                                    .stream())
+                        .findFirst())
+            .or(() -> new LeaseChecks(versions).unreapedSince(time));
+  }
+
+  private static Optional<String> garbage(
+      Fleet fleet, ShardReplica replica, Timestamp time, KeyRange trimmed) {
+    if (replica.shardState().horizon().isBefore(time)) {
+      return Optional.of(
+          "has its horizon at " + replica.shardState().horizon() + ", before " + time);
+    }
+    if (replica.shardState().versions().tombstones().stream()
+        .anyMatch(one -> one.ts().isBefore(time))) {
+      return Optional.of("keeps a range tombstone from before " + time);
+    }
+    try {
+      return fleet
+          .world()
+          .machine(replica.group().self())
+          .disk()
+          .state()
+          .piece(replica.shard().id(), trimmed, Timestamp.MAX, 1)
+          .rows()
+          .stream()
+          .findFirst()
+          .map(row -> "still stores " + row);
+    } catch (CorruptRecord damaged) {
+      return Optional.of("still stores a damaged version in " + trimmed);
+    }
+  }
+
+  Optional<String> complaint(Versions versions) {
+    return requests
+        .complaint(versions)
+        .or(() -> programs.complaint(versions))
+        .or(new LeaseChecks(versions)::earlyEnd);
+  }
+
+  /// A client with tasks and no scripts.
+  private final class Application implements Workload {
+    private final boolean runsBackup;
+
+    Application(boolean runsBackup) {
+      this.runsBackup = runsBackup;
+    }
+
+    @Override
+    public String name() {
+      return "application";
+    }
+
+    @Override
+    public boolean hasNext() {
+      return false;
+    }
+
+    @Override
+    public Script next(Chance chance) {
+      throw new IllegalStateException("an application has no scripts");
+    }
+
+    @Override
+    public List<ClientTask> tasks(Session session, Fleet fleet, Chance chance) {
+      List<ClientTask> tasks = new ArrayList<>();
+      tasks.add(new LeaseHolder(session, fleet.world().tally(), chance));
+      tasks.add(
+          new BlockingTask(session, task -> requests.send(task, fleet.world().tally(), chance)));
+      if (runsBackup) {
+        tasks.add(new BlockingTask(session, task -> backup.follow(task, fleet, chance)));
+      } else {
+        tasks.add(programs.task(session, chance));
+      }
+      return tasks;
+    }
+  }
+}

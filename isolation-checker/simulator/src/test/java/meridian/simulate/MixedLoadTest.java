@@ -1,0 +1,65 @@
+package meridian.simulate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.Optional;
+import meridian.control.FeedAdmin;
+import meridian.model.ChangeFeed;
+import meridian.model.KeyRange;
+import meridian.model.Timestamp;
+import meridian.shard.Tuning;
+import meridian.sim.Trace;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// For more seeds, run `meridian simulate --workload mixed`.
+class MixedLoadTest {
+  @Test
+  @Tag("slow")
+  void backgroundWorkKeepsUp() {
+    Seeds.runUntil(
+        1,
+        Seeds.resharding(MixedLoad.NAME),
+        Seeds.reached(ContinuousBackup.RESTORES, RepeatedRequests.ANSWERED, LeaseHolder.RENEWED));
+  }
+
+  @Test
+  @Tag("slow")
+  void oneSeedIsOneRun() {
+    var run = Seeds.resharding(MixedLoad.NAME);
+    assertEquals(run.apply(2), run.apply(2));
+  }
+
+  /// While the map is unchanged, such a coordinator never reads the directory by itself.
+  @Test
+  void anIdleStandaloneCoordinatorConfirmsAFeed() {
+    var cluster =
+        new ControlCluster(1, ControlPlan.of(3, 3, Tuning.DEFAULT, 1_000), Trace.silent());
+    try {
+      var operator = new Operator(cluster, 10 * Operator.SECONDS);
+      operator.awaitSetup();
+      ChangeFeed feed =
+          operator.insist(
+              "a feed",
+              server -> {
+                var feeds = new FeedAdmin(server);
+                feeds.create(
+                    new ChangeFeed("f", KeyRange.ALL, Timestamp.ZERO, ChangeFeed.KEEP_MILLIS_MAX));
+                return feeds.find("f").orElseThrow();
+              });
+      ChangeFeed advanced = feed.at(feed.position().next());
+
+      assertEquals(
+          Optional.of(advanced),
+          operator.ask(
+              ControlCluster.COORDINATOR,
+              node -> {
+                var feeds = new FeedAdmin(node);
+                feeds.confirm(advanced);
+                return feeds.find("f").orElseThrow();
+              }));
+    } finally {
+      cluster.close();
+    }
+  }
+}
