@@ -78,6 +78,7 @@ record Fingerprint(long high, long low) {
           "meridian.participant.QuickClosing",
           "meridian.watch.Watches",
           "meridian.state.VersionStore.observer",
+          "meridian.state.VersionStore.journal",
           // For people alone.
           "meridian.coordinate.Activity",
           "meridian.coordinate.Contention",
