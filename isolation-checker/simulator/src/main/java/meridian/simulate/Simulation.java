@@ -16,6 +16,7 @@ import meridian.model.Timestamp;
 import meridian.participant.Settings;
 import meridian.sim.Chance;
 import meridian.sim.FaultPlan;
+import meridian.sim.SimClock;
 import meridian.sim.Trace;
 import meridian.sim.World;
 import meridian.simulate.Stage.Act;
@@ -435,9 +436,15 @@ public final class Simulation {
 
   /// The second round covers the work that has arrived during the first.
   private void awaitProgressUnderLoad(MixedLoad load) {
+    Chance clocks = world.chance("fast clock");
+    SimClock clock = world.machine(clocks.pick(cluster.servers())).clock();
+    // Without a clock bound, no background work may depend on one machine's clock (rule K3).
+    long aheadMicros = !plan.clocks().isKnown() && clocks.flip() ? 10 * SECONDS : 0;
     awaitUnderLoad(changes::unfinished);
     awaitUnderLoad(load.backlog(cluster));
+    clock.step(aheadMicros);
     awaitUnderLoad(load.backlog(cluster));
+    clock.step(-aheadMicros);
   }
 
   private void awaitUnderLoad(Supplier<Optional<String>> amiss) {

@@ -70,9 +70,17 @@ class MutantHuntTest {
           "a server is retired while an order names it",
           "a late copy of a program stays in the sequencer");
 
+  /// Faults of programs, leases, watches and feeds that the seeds of release 0.3.0 missed.
+  private static final List<String> STREAMS_NAMES =
+      List.of(
+          "every program of a batch takes its timestamp as a version",
+          "the end of a lease deletes the keys of any lease",
+          "a change loses its lifetime",
+          "feeds are read at the time of the machine");
+
   /// The sets of mutants that seeds must find without a written schedule.
   private static final Map<String, List<String>> SETS =
-      Map.of(SAMPLE, SAMPLE_NAMES, "released", RELEASED_NAMES);
+      Map.of(SAMPLE, SAMPLE_NAMES, "released", RELEASED_NAMES, "streams", STREAMS_NAMES);
 
   @Test
   void everySetNamesMutantsOfTheBank() {
