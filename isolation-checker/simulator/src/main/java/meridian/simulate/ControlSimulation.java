@@ -172,6 +172,9 @@ public final class ControlSimulation {
     stage.finish(workloads);
     operator.await("the last reads", () -> stage.act() == Stage.Act.OVER);
     awaitEqualReplicas(oracles.replicas(), operator, cluster.world().chance("looks"));
+    if (oracles.clocks().complaint().isPresent()) {
+      operator.pause(Math.max(0, oracles.clocks().settledMicros() - cluster.world().nowMicros()));
+    }
     Optional<String> complaint = oracles.complaint(workloads);
     Invariant.check(complaint.isEmpty(), "%s", complaint.orElse(""));
   }
