@@ -54,7 +54,7 @@ public final class SimulateCommand implements Callable<Integer> {
       paramLabel = "NAME",
       defaultValue = Simulation.Options.ALL,
       description =
-          "list-append, bank, registers, scans, churn, all (these five, the default), expiry, locks, queues, watch or sql.")
+          "list-append, bank, registers, scans, churn, all (these five, the default), expiry, ledger, locks, mixed, queues, ranges, watch or sql.")
   private String workload = Simulation.Options.ALL;
 
   @Option(
