@@ -42,7 +42,7 @@ class SimulationTest {
   void everyElectorateKeepsEveryPromise(int replicas, int members, long firstSeed) {
     Optional<Electors> sizes = Optional.of(new Electors(replicas, members));
     long fast = 0;
-    for (long seed = firstSeed; seed < firstSeed + 2; seed++) {
+    for (long seed = firstSeed; seed < firstSeed + 3; seed++) {
       fast +=
           Simulation.run(new Options(seed, Options.ALL, Optional.empty(), sizes), Optional.empty())
               .fast();

@@ -28,7 +28,9 @@ class SwarmTest {
     long failovers = 0;
     long earlyDecisions = 0;
     for (long seed = 1;
-        seed <= 200 && (failovers == 0 || earlyDecisions == 0 || coverage.missedMarks().size() > 4);
+        seed <= 40
+            || (seed <= 200
+                && (failovers == 0 || earlyDecisions == 0 || coverage.missedMarks().size() > 4));
         seed++) {
       Map<String, Long> counts = run(seed).counts();
       coverage.add(counts);
