@@ -250,6 +250,35 @@ class ChangeCaptureTest {
   }
 
   @Test
+  void confirmedChangesAreRepeatedAfterTheFileIsTruncated() throws Exception {
+    Path file = folder.resolve("truncated.jsonl");
+    try (var _ =
+        new InProcessCommand(
+            new ChangesCommand(),
+            "-c",
+            at,
+            "--prefix=cut/",
+            "--follow",
+            "--resolved",
+            "--to",
+            file)) {
+      Look.await("the first line", () -> file.toFile().length() > 0);
+      db.put(Key.utf8("cut/1"), ONE);
+      awaitText(file, "cut/1.*resolved");
+      db.put(Key.utf8("cut/2"), ONE);
+      awaitText(file, "cut/2"); // so the sync of the first change has ended
+      Files.writeString(file, "");
+      awaitText(file, "cut/1.*cut/2");
+    }
+  }
+
+  private static void awaitText(Path file, String pattern) throws Exception {
+    Look.await(
+        pattern,
+        () -> assertDoesNotThrow(() -> Files.readString(file)).matches("(?s).*" + pattern + ".*"));
+  }
+
+  @Test
   void aTruncationCanBeWrittenAsDeletions() throws Exception {
     Path file = folder.resolve("deletions.jsonl");
     sql("CREATE TABLE gone (id INT PRIMARY KEY)", "INSERT INTO gone VALUES (1), (2)");

@@ -117,8 +117,8 @@ public final class ChangesCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  /// The token up to which the output is safe; empty until a requested snapshot is.
-  private Optional<String> synced = Optional.empty();
+  /// Empty until a requested snapshot is synced.
+  private final RecentTokens synced = new RecentTokens();
 
   @Override
   public Integer call() {
@@ -151,16 +151,29 @@ public final class ChangesCommand implements Callable<Integer> {
           write(database, keys, feed, first, err);
           return;
         } catch (EventFile.Displaced rotated) {
+          if (rotated.isTruncated) {
+            rewind(rotated);
+          }
           err.println(
               "warning: "
                   + rotated.getMessage()
-                  + ": reopening it, and repeating the unconfirmed changes");
+                  + ": reopening it, and repeating the latest changes");
           err.flush();
         }
       }
     } catch (PermanentException never) {
       throw FeedReader.explained(never, "start again with --snapshot");
     }
+  }
+
+  private void rewind(EventFile.Displaced truncation) {
+    if (hasSnapshot && synced.isShorterThanPeriod()) {
+      throw new BackupException(
+          ExitCode.IO,
+          truncation.getMessage()
+              + ", and the end of the snapshot may be lost: start again with --snapshot");
+    }
+    synced.rewind();
   }
 
   private void write(
@@ -174,6 +187,7 @@ public final class ChangesCommand implements Callable<Integer> {
     try (var out = new EventOutput(file, rotateBytes)) {
       From from =
           synced
+              .last()
               .map(From::after)
               .orElseGet(
                   () -> from(first.or(() -> out.earlierToken().map(ChangesCommand::position))));
@@ -189,10 +203,10 @@ public final class ChangesCommand implements Callable<Integer> {
       Database database, Watch watch, Optional<ChangeFeed> feed, EventOutput out, PrintWriter err)
       throws IOException {
     Timestamp end = follows ? Timestamp.MAX : Moment.next(database);
-    boolean isFirst = synced.isEmpty();
+    boolean isFirst = synced.last().isEmpty();
     boolean writesSnapshot = hasSnapshot && isFirst;
     if (!writesSnapshot) {
-      synced = Optional.of(watch.token());
+      synced.add(System.nanoTime(), watch.token());
     }
     try (EventFormat format =
         tables.isEmpty()
@@ -311,7 +325,7 @@ public final class ChangesCommand implements Callable<Integer> {
         resolved(through, () -> token);
       }
       out.sync();
-      synced = lastComplete.map(Revision::token).or(() -> synced);
+      lastComplete.ifPresent(revision -> synced.add(System.nanoTime(), revision.token()));
     }
   }
 }

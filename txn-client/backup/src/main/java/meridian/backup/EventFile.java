@@ -24,8 +24,15 @@ record EventFile(
   static final class Displaced extends IOException {
     private static final long serialVersionUID = 1;
 
-    Displaced(Path path) {
-      super(path + " was renamed, deleted or changed by another program");
+    /// If so, even synced lines may be lost.
+    final boolean isTruncated;
+
+    Displaced(Path path, boolean isTruncated) {
+      super(
+          path
+              + " was %s by another program"
+                  .formatted(isTruncated ? "truncated" : "renamed, deleted or changed"));
+      this.isTruncated = isTruncated;
     }
   }
 
@@ -68,7 +75,7 @@ record EventFile(
     try {
       return Files.readAttributes(path, BasicFileAttributes.class);
     } catch (NoSuchFileException gone) {
-      throw new Displaced(path);
+      throw new Displaced(path, false);
     }
   }
 
@@ -84,7 +91,8 @@ record EventFile(
     // A truncation just before a write leaves the expected size, with zeros at the start.
     ByteBuffer first = ByteBuffer.allocate(1);
     if (channel.read(first, 0) > 0 && first.get(0) == 0) {
-      throw new Displaced(path);
+      channel.truncate(0); // or `open` would refuse it
+      throw new Displaced(path, true);
     }
   }
 
@@ -92,7 +100,7 @@ record EventFile(
     BasicFileAttributes named = attributes(path);
     if (!identity.equals(Optional.ofNullable(named.fileKey()))
         || named.size() != channel.position()) {
-      throw new Displaced(path);
+      throw new Displaced(path, channel.size() < channel.position());
     }
   }
 

@@ -2,6 +2,7 @@ package meridian.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,6 +58,30 @@ class EventFileTest {
         assertThrows(EventFile.Displaced.class, () -> file.append(new byte[1]));
       }
     }
+  }
+
+  @Test
+  void aFileThatWasTruncatedDuringAWriteCanBeReopened() throws IOException {
+    Path path = Files.writeString(directory.resolve("out"), KEY + KEY);
+    EventFile file = EventFile.open(path);
+    try (var _ = file.channel()) {
+      Files.writeString(path, "\0".repeat((int) Files.size(path) / 2) + KEY);
+      assertTrue(assertThrows(EventFile.Displaced.class, file::sync).isTruncated);
+    }
+    try (var reopened = EventFile.open(path).channel()) {
+      assertEquals(0, reopened.size());
+    }
+  }
+
+  @Test
+  void aTruncationRepeatsTheLastPeriod() {
+    var synced = new RecentTokens();
+    for (long second = 0; second <= 70; second += 7) {
+      synced.add(second * 1_000_000_000, "at " + second);
+      assertEquals(second < 30, synced.isShorterThanPeriod());
+    }
+    synced.rewind();
+    assertEquals(Optional.of("at 35"), synced.last());
   }
 
   @Test
