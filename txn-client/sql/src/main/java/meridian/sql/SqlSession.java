@@ -183,6 +183,14 @@ public final class SqlSession implements AutoCloseable {
   /// itself.
   public void setDefaultTimeout(Duration timeout) {
     defaultTimeout = timeout;
+    transaction.setStoreTimeout(storeTimeout(timeout));
+  }
+
+  /// A statement's timeout raises the connection's, up to the lifetime of a transaction.
+  private Duration storeTimeout(Duration timeout) {
+    return timeout.compareTo(kv.options().timeout()) <= 0
+        ? kv.options().timeout()
+        : Duration.ofMillis(Math.min(timeout.toMillis(), Limits.TXN_MILLIS_MAX));
   }
 
   /// Makes statements compute their constants again.
@@ -313,8 +321,7 @@ public final class SqlSession implements AutoCloseable {
     if (timeout.compareTo(kv.options().timeout()) <= 0) {
       return single;
     }
-    Duration allowed = Duration.ofMillis(Math.min(timeout.toMillis(), Limits.TXN_MILLIS_MAX));
-    var patient = new SingleStatement(kv.withTimeout(allowed), engine, known, runner);
+    var patient = new SingleStatement(kv.withTimeout(storeTimeout(timeout)), engine, known, runner);
     patient.setReads(single.reads());
     return patient;
   }

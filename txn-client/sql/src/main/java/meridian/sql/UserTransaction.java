@@ -33,6 +33,9 @@ final class UserTransaction implements AutoCloseable {
   /// An [OpenTransaction], except within [#retrying].
   private Optional<Transaction> open = Optional.empty();
 
+  /// How long each read and the commit of the next transaction wait for the store.
+  private Duration storeTimeout;
+
   private long openedNanos;
   private boolean isAutoCommit = true;
 
@@ -58,6 +61,11 @@ final class UserTransaction implements AutoCloseable {
     this.kv = kv;
     this.engine = engine;
     this.known = known;
+    this.storeTimeout = kv.options().timeout();
+  }
+
+  void setStoreTimeout(Duration timeout) {
+    storeTimeout = timeout;
   }
 
   boolean isOpen() {
@@ -111,7 +119,7 @@ final class UserTransaction implements AutoCloseable {
       return error;
     }
     try {
-      kv.validateReads(tx);
+      kv.withTimeout(storeTimeout).validateReads(tx);
       return error;
     } catch (RetriableException failed) {
       hasLost = true;
@@ -159,13 +167,14 @@ final class UserTransaction implements AutoCloseable {
   private OpenTransaction beginAtStore() {
     Duration most = Duration.ofMillis(Limits.TXN_MILLIS_MAX);
     openedNanos = System.nanoTime();
+    Database store = kv.withTimeout(storeTimeout);
     if (isOfOneMoment && !hasLost) {
-      return kv.begin(most, ReadOptions.SESSION);
+      return store.begin(most, ReadOptions.SESSION);
     }
     // The session's moment may be a second old. On a busy row every attempt would lose by that.
     return isOfOneMoment || isReadOnly || isMeantToRead
-        ? kv.begin(most, ReadOptions.stale(Duration.ZERO))
-        : kv.begin(most);
+        ? store.begin(most, ReadOptions.stale(Duration.ZERO))
+        : store.begin(most);
   }
 
   /// Has the next ones read one moment, even if that means to wait for what was just written.

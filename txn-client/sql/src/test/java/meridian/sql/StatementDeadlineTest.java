@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import meridian.jdbc.MeridianDriver;
 import meridian.sql.h2.Plan;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,23 @@ class StatementDeadlineTest {
             assertThrows(
                 SQLException.class, () -> slowQuery(session, other, "insert into t values (2)"));
         assertEquals("54000", outdated.getSQLState(), "the driver then reads a snapshot");
+      }
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aLongerTimeoutAlsoAppliesWithinATransaction() throws SQLException {
+    try (var store = new Local(1_000);
+        Connection other = store.connect()) {
+      each(other, "create table t(n int)", "insert into t values (1)");
+      try (Connection c = MeridianDriver.connect(store.database().withTimeout(TIMEOUT))) {
+        c.unwrap(SqlSession.class).setDefaultTimeout(Duration.ofMinutes(5));
+        each(c, "begin");
+        long dueNanos = System.nanoTime() + TIMEOUT.plusMillis(500).toNanos();
+        store.transport().lose(0, request -> dueNanos - System.nanoTime() > 0, reply -> false);
+        assertEquals("1", rows(c, QUERY));
+        each(c, "commit");
       }
     }
   }
