@@ -13,6 +13,7 @@ import meridian.client.RetriableException;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.dialect.Subscripts;
 import meridian.txn.ReleasedErrors;
 
 /// What the store's errors are called in SQL.
@@ -102,6 +103,12 @@ public final class Errors {
 
   /// The same error, unless it is an internal one of H2 for a statement that it cannot execute.
   static SQLException explained(SQLException error) {
+    if (String.valueOf(error.getMessage()).contains(Subscripts.ARRAY_CHECK + " array argument")) {
+      return new SQLFeatureNotSupportedException(
+          "this expression is not an array: for a subscript of JSON, use ->, or cast the expression to JSONB",
+          "0A000",
+          error);
+    }
     if (isInternal(error, "ValueNull") && isInternal(error, "WindowFunction")) {
       return new SQLFeatureNotSupportedException(
           "NULL as the offset or count of a window function is not supported: use COALESCE",

@@ -5,9 +5,12 @@ import static meridian.sql.Local.rows;
 import static meridian.sql.Local.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import meridian.sql.h2.Dump;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -56,6 +59,35 @@ class JsonSubscriptsTest {
       each(c, "create or replace view v as " + query);
       assertEquals("20", rows(c, "select * from v"), json);
     }
-    assertEquals("0A000", state(c, "select (array[tags])[1][1] from doc"));
+  }
+
+  @Test
+  void jsonOfUnknownTypeIsRefusedEverywhere() {
+    for (String sql :
+        List.of(
+            "select (array[tags])[1][1] from doc",
+            "select (greatest('[10,20]'::jsonb, null))[1]",
+            "create view v as select (array[tags])[1][1] e from doc",
+            "create table g(t jsonb, e jsonb generated always as ((array[t])[1][1]) stored)")) {
+      assertEquals("0A000", state(c, sql), sql);
+    }
+  }
+
+  @Test
+  void aDumpKeepsSubscriptsThatCountFromOne() throws SQLException {
+    // These are stored as release 0.3.0 stored plain subscripts.
+    each(
+        c,
+        "create table g(t jsonb, s text default 'a[1]', e jsonb generated always as (t[ordinal(2)]) stored)",
+        "insert into g(t) select tags from doc",
+        "create view v as select t[ordinal(1)] a, t[1] b, (array[s] || array['x'])[2] c, e, s from g");
+    var dump = new StringWriter();
+    c.unwrap(SqlSession.class)
+        .upkeep()
+        .withSnapshot((then, engine) -> new Dump(engine, then, new PrintWriter(dump)).all());
+    assertEquals("10 20 x 20 a[1]", rows(c, "select * from v"));
+    each(c, "drop view v", "drop table g, doc");
+    each(c, dump.toString().strip().split(";\n", -1));
+    assertEquals("10 20 x 20 a[1]", rows(c, "select * from v"));
   }
 }

@@ -175,6 +175,7 @@ public final class Dialect {
     statement = Node.everywhere(statement, level -> Patterns.withoutComparisons(level, types));
     statement = Node.everywhere(statement, ConstantRows::comparedByField);
     statement = Node.everywhere(statement, RecursiveRounding::kept);
+    statement = Node.everywhere(statement, Subscripts::withoutOrdinals);
     if (types.definesView()) {
       statement = Node.everywhere(statement, ConstantSubqueries::kept);
     }

@@ -134,18 +134,8 @@ final class Terms {
           Term value = isTranslated ? term : Casts.operand(term, type, columns);
           term = Casts.cast(value, type, Node.sql("#::#", value.nodes(), type));
         }
-      } else if (!isTranslated
-          && peek(0).is("[")
-          && !peek(0).children().isEmpty()
-          && term.type() == SqlType.JSON) {
-        // H2 counts from 1. As in a path, a subscript is a name or a position from 0.
-        term =
-            Term.of(
-                Node.sql(
-                    "CAST(" + Operators.JSON_GET + "(#, ARRAY[CAST(# AS VARCHAR)]) AS JSON)",
-                    term.nodes(),
-                    level.get(at++).children()),
-                SqlType.JSON);
+      } else if (!isTranslated && Subscripts.isAt(level, at)) {
+        term = Subscripts.translated(term, level.get(at++));
       } else if (take("[")
           || take("FILTER", "(")
           || take("OVER", "(")

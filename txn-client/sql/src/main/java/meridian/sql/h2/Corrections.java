@@ -22,7 +22,6 @@ import org.h2.command.query.Query;
 import org.h2.command.query.Select;
 import org.h2.command.query.SelectUnion;
 import org.h2.command.query.TableValueConstructor;
-import org.h2.expression.ArrayElementReference;
 import org.h2.expression.Expression;
 import org.h2.expression.IntervalOperation;
 import org.h2.expression.OperationN;
@@ -138,7 +137,6 @@ final class Corrections implements DatabaseEventListener {
     var recursive = new HashSet<String>();
     var sources = new HashSet<Query>();
     var dateSums = new HashSet<IntervalOperation>();
-    boolean hasJsonSubscript = false;
     var searches = new ArrayList<ConditionInQuery>();
     for (Object part : PlanTree.parts(statement, table -> source(table, recursive))) {
       if (part instanceof Expression expression) {
@@ -164,8 +162,6 @@ final class Corrections implements DatabaseEventListener {
         case IntervalOperation sum when DateSums.dropsFraction(sum) -> dateSums.add(sum);
         case OperationN join when JoinedTexts.isJoin(join) && corrected.add(join) ->
             JoinedTexts.correct(join, engine);
-        case ArrayElementReference element ->
-            hasJsonSubscript |= isJson(element.getSubexpression(0));
         case Comparison comparison -> compareJsonValues(comparison, OPERANDS);
         case BetweenPredicate range when engine.hasPostgresDefaults() ->
             compareJsonValues(range, RANGE_OPERANDS);
@@ -176,7 +172,7 @@ final class Corrections implements DatabaseEventListener {
       }
     }
     searches.forEach(this::searchJsonValues);
-    if (!dateSums.isEmpty() || hasJsonSubscript) {
+    if (!dateSums.isEmpty()) {
       // A view of an earlier release must stay readable, and keeps H2's rule.
       for (Object part :
           PlanTree.parts(
@@ -185,11 +181,6 @@ final class Corrections implements DatabaseEventListener {
                   table.getTable() instanceof TableView ? List.of() : source(table, recursive))) {
         if (part instanceof IntervalOperation sum && dateSums.contains(sum) && corrected.add(sum)) {
           DateSums.refuseFraction(sum);
-        }
-        if (part instanceof ArrayElementReference element && isJson(element.getSubexpression(0))) {
-          throw DbException.fromUser(
-              "0A000",
-              "a subscript of this JSON expression is not supported: use ->, or cast the expression to JSONB");
         }
       }
     }

@@ -16,6 +16,7 @@ import meridian.sql.catalog.Guards;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.dialect.Subscripts;
 import org.h2.util.ParserUtil;
 
 /// Definitions as SQL for people, that makes the same again.
@@ -75,7 +76,10 @@ public final class SchemaText {
         var all = new ArrayList<String>();
         all.add(
             "CREATE VIEW %s(%s) AS\n%s"
-                .formatted(name(view.name()), names(view.columns()), unqualified(view.query())));
+                .formatted(
+                    name(view.name()),
+                    names(view.columns()),
+                    Subscripts.explicit(unqualified(view.query()))));
         comment("VIEW", name(view.name()), view.comment()).ifPresent(all::add);
         yield all;
       }
@@ -103,7 +107,8 @@ public final class SchemaText {
         parts.add(constraint(table, constraint));
       }
     }
-    return "CREATE TABLE %s(\n  %s\n)".formatted(name(table.name()), String.join(",\n  ", parts));
+    return "CREATE TABLE %s(\n  %s\n)"
+        .formatted(name(table.name()), Subscripts.explicit(String.join(",\n  ", parts)));
   }
 
   /// Says what people have noted of a table and its columns.
