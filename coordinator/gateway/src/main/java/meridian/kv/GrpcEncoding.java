@@ -11,7 +11,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -118,14 +117,22 @@ enum GrpcEncoding implements Encoding {
     Failure details = failure.toMessage();
     Map<String, String> status = new TreeMap<>();
     status.put("grpc-status", String.valueOf(failure.reason().grpcStatus.code));
-    status.put(
-        "grpc-message",
-        URLEncoder.encode(details.getMessage(), StandardCharsets.UTF_8).replace("+", "%20"));
+    status.put("grpc-message", percentEncoded(details.getMessage()));
     status.put("meridian-reason", details.getReason());
     if (details.hasOutcomeToken()) {
       status.put("meridian-outcome-token", details.getOutcomeToken());
     }
     return end(response, status);
+  }
+
+  /// Leaves punctuation as it is, because grpc-js does not decode it.
+  static String percentEncoded(String message) {
+    var encoded = new StringBuilder();
+    for (byte b : message.getBytes(StandardCharsets.UTF_8)) {
+      encoded.append(
+          b > ' ' && b <= '~' && b != '%' ? Character.toString(b) : "%%%02X".formatted(b));
+    }
+    return encoded.toString();
   }
 
   private Future<Void> end(HttpServerResponse response, Map<String, String> status) {

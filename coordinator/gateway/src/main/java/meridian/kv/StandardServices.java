@@ -7,12 +7,17 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.internal.http.HttpServerRequestInternal;
 import io.vertx.core.internal.http.HttpServerRequestWrapper;
+import io.vertx.core.streams.WriteStream;
 import io.vertx.grpc.common.ServiceName;
 import io.vertx.grpc.health.HealthService;
+import io.vertx.grpc.health.handler.GrpcHealthWatchV1Handler;
+import io.vertx.grpc.health.v1.HealthCheckResponse;
+import io.vertx.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.vertx.grpc.reflection.ReflectionService;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerOptions;
 import io.vertx.grpc.server.Service;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -21,6 +26,7 @@ final class StandardServices {
   static final String PATH_PREFIX = "/grpc.";
 
   private static final int MESSAGE_BYTES_MAX = 1_024;
+  private static final long REPORT_MILLIS = 2_500;
 
   private final GrpcServer server;
 
@@ -32,6 +38,33 @@ final class StandardServices {
             .addService(Service.service(name, Rpc.service()).build())
             .addService(HealthService.create(vertx).register("", check).register(name, check))
             .addService(ReflectionService.v1());
+    // The library's handler keeps closed watches, and one of those stops the reports to the others.
+    server.callHandler(GrpcHealthWatchV1Handler.SERVICE_METHOD, null);
+    server.callHandler(
+        GrpcHealthWatchV1Handler.SERVICE_METHOD,
+        call ->
+            call.last()
+                .onSuccess(
+                    request -> {
+                      boolean isKnown =
+                          List.of("", name.fullyQualifiedName()).contains(request.getService());
+                      report(
+                          vertx,
+                          call.response(),
+                          () -> isKnown ? status(isServing) : ServingStatus.SERVICE_UNKNOWN);
+                    }));
+  }
+
+  private static ServingStatus status(BooleanSupplier isServing) {
+    return isServing.getAsBoolean() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+  }
+
+  /// Repeats the status, which keeps the connection from idling, until a write fails or throws.
+  private static void report(
+      Vertx vertx, WriteStream<HealthCheckResponse> watch, Supplier<ServingStatus> status) {
+    Future.succeededFuture(HealthCheckResponse.newBuilder().setStatus(status.get()).build())
+        .compose(watch::write)
+        .onSuccess(_ -> vertx.setTimer(REPORT_MILLIS, _ -> report(vertx, watch, status)));
   }
 
   void handle(HttpServerRequest request) {

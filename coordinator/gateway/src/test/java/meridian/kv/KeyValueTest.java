@@ -17,6 +17,7 @@ import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -24,6 +25,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
@@ -419,6 +422,46 @@ class KeyValueTest {
             .firstValue("access-control-allow-headers")
             .orElseThrow()
             .contains("traceparent"));
+  }
+
+  @Test
+  @Tag("slow")
+  void cancelledHealthWatchesDoNotStopTheOthers() throws Exception {
+    Vertx vertx = NodeServer.vertx(1);
+    try (var own = new TestPort(server.callers())) {
+      var client =
+          vertx.createHttpClient(
+              new HttpClientOptions()
+                  .setProtocolVersion(HttpVersion.HTTP_2)
+                  .setHttp2ClearTextUpgrade(false));
+      var lasting = new ArrayList<Semaphore>();
+      for (int i = 0; i < 40; i++) {
+        var reports = new Semaphore(0);
+        HttpClientResponse watch =
+            client
+                .request(
+                    HttpMethod.POST, own.server.port(), "127.0.0.1", "/grpc.health.v1.Health/Watch")
+                .compose(
+                    request ->
+                        request.putHeader("content-type", "application/grpc").send("\0".repeat(5)))
+                .map(response -> response.exceptionHandler(_ -> {}).handler(_ -> reports.release()))
+                .await();
+        if (i % 2 == 0) {
+          watch
+              .request()
+              .reset((i % 4 == 0 ? Http2Error.CANCEL : Http2Error.NO_ERROR).code())
+              .await();
+        } else {
+          lasting.add(reports);
+        }
+      }
+      for (Semaphore reports : lasting) {
+        assertTrue(reports.tryAcquire(3, 20, TimeUnit.SECONDS));
+      }
+      client.close().await();
+    } finally {
+      vertx.close().await();
+    }
   }
 
   @Test
