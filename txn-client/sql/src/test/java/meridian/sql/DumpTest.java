@@ -32,6 +32,26 @@ class DumpTest {
   }
 
   @Test
+  void aConstraintFollowsTheTablesAndViewsThatItReads() throws SQLException {
+    try (var first = new Local(1_000);
+        var second = new Local(1_000);
+        Connection source = first.connect();
+        Connection copy = second.connect()) {
+      each(
+          source,
+          "create table a(x int)",
+          "create table b(y int)",
+          "create view v as select y from b",
+          "alter table a add check (x in (select y from v))",
+          "insert into b values (1)",
+          "insert into a values (1)");
+      each(copy, dump(source, Dump::all).strip().split(";\n", -1));
+      assertEquals("1", rows(copy, "select x from a"));
+      assertEquals("23513", Local.state(copy, "insert into a values (2)"));
+    }
+  }
+
+  @Test
   void aDumpMakesTheSameAgain() throws SQLException {
     each(
         a,

@@ -96,14 +96,14 @@ public final class SchemaText {
 
   /// Makes a table without its plain indexes.
   ///
-  /// @param isWhole whether its foreign keys come too, which want their parents to be there
+  /// @param isWhole whether to include the constraints that need other tables
   public String createTable(TableDefinition table, boolean isWhole) {
     var parts = new ArrayList<String>();
     table.columns().stream()
         .filter(column -> !Guards.isGuard(column.name()))
         .forEach(column -> parts.add(column(column)));
     for (ConstraintDefinition constraint : validated(table)) {
-      if (isWhole || !(constraint instanceof ConstraintDefinition.ForeignKey)) {
+      if (isWhole || !readsTables(constraint)) {
         parts.add(constraint(table, constraint));
       }
     }
@@ -129,11 +129,19 @@ public final class SchemaText {
   }
 
   /// Adds what `createTable` has left out.
-  public List<String> addForeignKeys(TableDefinition table) {
+  public List<String> addLateConstraints(TableDefinition table) {
     return validated(table).stream()
-        .filter(ConstraintDefinition.ForeignKey.class::isInstance)
+        .filter(SchemaText::readsTables)
         .map(key -> "ALTER TABLE %s ADD %s".formatted(name(table.name()), constraint(table, key)))
+        .map(Subscripts::explicit)
         .toList();
+  }
+
+  /// The word may also be in a string, but any constraint can be added late.
+  private static boolean readsTables(ConstraintDefinition constraint) {
+    return constraint instanceof ConstraintDefinition.ForeignKey
+        || (constraint instanceof ConstraintDefinition.Check check
+            && check.expression().contains("SELECT"));
   }
 
   /// Makes the indexes that belong to no constraint.
