@@ -104,6 +104,8 @@ final class SoakCluster implements AutoCloseable {
   private String config(int node, long headroomMib, Settings settings) {
     // A split is withdrawn if it stalls for this long, and sampling the heap stalls a server.
     int snapshotSeconds = settings.isMixed() ? 15 : 1;
+    // A merged shard keeps its log and its place in the map for this long (rule H9).
+    int outcomeSeconds = settings.isMixed() ? 60 : 600;
     return """
         node: %d
         cluster: cluster.yaml
@@ -112,11 +114,13 @@ final class SoakCluster implements AutoCloseable {
         tuning:
           disk-headroom: %dMiB
           snapshots: %ds
+          outcomes: %ds
           flush-after: 2s
           flush-bytes: 1MiB
           retained-entries: 100
         """
-        .formatted(node, node, ports.get(NODES + node - 1), headroomMib, snapshotSeconds);
+        .formatted(
+            node, node, ports.get(NODES + node - 1), headroomMib, snapshotSeconds, outcomeSeconds);
   }
 
   static String name(int node) {
