@@ -391,6 +391,11 @@ public final class Gatekeeper {
     return all.stream().filter(one -> !one.equals(self) && !roster().isRetired(one)).toList();
   }
 
+  /// Whether this server and its admitted peers are a majority of all servers.
+  public boolean reachesMajority() {
+    return 2 * absent().size() <= others().size();
+  }
+
   /// The other servers that are not admitted now.
   public List<NodeId> absent() {
     List<NodeId> admitted = admitted();

@@ -22,12 +22,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import meridian.client.Database;
 import meridian.client.Meridian;
+import meridian.client.MeridianException;
+import meridian.client.Options;
 import meridian.config.NodeConfig;
 import meridian.config.Overlay;
 import meridian.control.Chore;
 import meridian.directory.Refused;
 import meridian.host.ChoreThreads;
 import meridian.host.HostedNode;
+import meridian.host.NodeView;
 import meridian.http.HttpApi;
 import meridian.model.ChangeFeed;
 import meridian.model.Key;
@@ -89,6 +92,18 @@ class EmergencyTest {
   private static void await(Callable<Boolean> condition) throws Exception {
     while (!condition.call()) {
       Thread.sleep(20);
+    }
+  }
+
+  /// A new replica takes part only once it has heard from all others, so none may stop earlier.
+  private static void awaitFounded(DevCluster cluster) throws Exception {
+    assertEquals(List.of(), cluster.awaitLeaders(30_000));
+    for (HostedNode node : cluster.nodes()) {
+      await(() -> node.server().features().isInUse(Feature.WATCHES));
+      await(
+          () ->
+              !node.view().replicas().isEmpty()
+                  && node.view().replicas().stream().noneMatch(NodeView.Replica::isNewcomer));
     }
   }
 
@@ -160,11 +175,7 @@ class EmergencyTest {
             .plan(true);
     var late = new NodeId(3);
     try (var cluster = DevCluster.start(plan, _ -> {})) {
-      assertEquals(List.of(), cluster.awaitLeaders(30_000));
-      await(
-          () ->
-              cluster.nodes().stream()
-                  .allMatch(node -> node.server().features().isInUse(Feature.WATCHES)));
+      awaitFounded(cluster);
       cluster.kill(late);
       cluster.nodes().getFirst().addUser("root", "first-secret", true, List.of());
       cluster.restart(late);
@@ -173,6 +184,30 @@ class EmergencyTest {
       assertTrue(login.map(false).otherwise(true).await(), "an anonymous login is refused");
       var response = http(node.server().port(), "POST", "/leaders/s1?pin=n3");
       assertTrue(response.headers().firstValue("www-authenticate").isPresent(), response.body());
+    }
+  }
+
+  @Test
+  void aServerThatMissedTheFirstUserAdmitsNothingWhileItIsCutOff() throws Exception {
+    DevPlan plan =
+        CommandLine.populateCommand(
+                new DevOptions(), "--no-delay", "--shards", "1", "--data", folder.toString())
+            .plan(true);
+    var late = new NodeId(3);
+    try (var cluster = DevCluster.start(plan, _ -> {})) {
+      awaitFounded(cluster);
+      cluster.kill(late);
+      cluster.nodes().getFirst().addUser("root", "first-secret", true, List.of());
+      cluster.kill(new NodeId(1));
+      cluster.kill(new NodeId(2));
+      cluster.restart(late);
+      HostedNode node = cluster.node(late).orElseThrow();
+
+      var order = http(node.server().port(), "POST", "/map/members?shard=s1&present=0&members=n3");
+      var brief = Options.defaults().withConnectTimeout(Duration.ofSeconds(1));
+      assertThrows(MeridianException.class, () -> Meridian.connect(uri(node), brief).close());
+      assertTrue(
+          order.body().contains("start the other servers"), order.statusCode() + order.body());
     }
   }
 

@@ -7,6 +7,7 @@ import meridian.admin.AdminException;
 import meridian.admin.Route;
 import meridian.admin.Routes;
 import meridian.host.HostedNode;
+import meridian.identity.Gatekeeper;
 import meridian.identity.Greeting;
 import meridian.model.ErrorReason;
 import meridian.storage.Feature;
@@ -18,9 +19,6 @@ record FirstContact(HostedNode node) {
   private static final List<Route<?, ?>> DIRECTORY_READS =
       List.of(Routes.USERS, Routes.ROLES, Routes.TOKENS, Routes.FEEDS, Routes.EVENTS);
 
-  /// These may be needed to make the directory answer again.
-  private static final List<Route<?, ?>> REPAIRS = List.of(Routes.REBUILD, Routes.MEMBERS);
-
   /// Other reads stay available, so that an operator can diagnose a node that finds no peer.
   static boolean mustPrecede(Route<?, ?> route) {
     return route.isAudited() || DIRECTORY_READS.contains(route);
@@ -28,7 +26,17 @@ record FirstContact(HostedNode node) {
 
   /// Waits a few seconds for that peer, and otherwise fails with an [AdminException].
   Future<Void> await(Route<?, ?> route) {
-    return REPAIRS.contains(route) ? awaitPeer() : awaitPeer().compose(_ -> awaitDirectory());
+    return awaitPeer()
+        .compose(_ -> mayPrecedeDirectory(route))
+        .compose(may -> may ? Future.succeededFuture() : awaitDirectory());
+  }
+
+  /// Repairs may be needed to make the directory answer again. Only a rebuild must work without a
+  /// majority of the servers, whose greetings say whether there are users.
+  private Future<Boolean> mayPrecedeDirectory(Route<?, ?> route) {
+    return route.equals(Routes.MEMBERS)
+        ? node.server().ask(Gatekeeper::reachesMajority)
+        : Future.succeededFuture(route.equals(Routes.REBUILD));
   }
 
   private Future<Void> awaitDirectory() {
