@@ -2,6 +2,7 @@ package meridian.coordinate;
 
 import static meridian.coordinate.VirtualCluster.SERVERS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -88,6 +89,47 @@ class ContendedLeaseTest {
     cluster.pass(2_000 + COMMIT_MILLIS);
     assertEquals(
         0, locks.stream().filter(lock -> db.get(lock, ReadOptions.NEAREST).isPresent()).count());
+  }
+
+  @Test
+  void aRevokedHolderLosesItsLockAlthoughItsKeysAreContended() {
+    startReaper();
+    Database holder = cluster.connect(SERVERS.getFirst()).database();
+    Lease lease = holder.leases().grant(Duration.ofMillis(TTL_MILLIS));
+    assertTrue(holder.tryLock(LOCK, lease).isPresent());
+    holder.transact(
+        tx -> {
+          IntStream.range(0, 900).forEach(i -> tx.put(key(i), Value.wrap(new byte[1_000]), lease));
+        });
+    keepWriting(attempt -> attempt.put(key(0), Value.EMPTY));
+    Database remote = cluster.connect(SERVERS.get(1)).database();
+    long revoked = cluster.millis();
+    remote.leases().expire(lease.id());
+    awaitLock(revoked + COMMIT_MILLIS);
+  }
+
+  @Test
+  void aLockPassesFromOneDeadHolderToTheNextDuringASplit() {
+    startReaper();
+    for (int turn = 0; turn < 4; turn++) {
+      long began = cluster.millis();
+      try (Database holder = cluster.connect(SERVERS.get(turn % 3)).database()) {
+        var _ = holder.lock(LOCK, holder.leases().grant(Duration.ofMillis(TTL_MILLIS)));
+      }
+      long waited = cluster.millis() - began;
+      assertTrue(waited < TTL_MILLIS + 2_000 + COMMIT_MILLIS, waited + " ms");
+      if (turn == 0) {
+        cluster.after(1_000 * (TTL_MILLIS - 1_000), () -> cluster.planSplit(Key.utf8("k")));
+      }
+    }
+    assertFalse(
+        cluster
+            .state(SERVERS.getFirst())
+            .ownership()
+            .migrations()
+            .last()
+            .orElseThrow()
+            .isWithdrawal());
   }
 
   private void assertEndsDespite(Consumer<Attempt> write) {

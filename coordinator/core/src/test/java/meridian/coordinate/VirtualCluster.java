@@ -184,7 +184,7 @@ final class VirtualCluster {
     return Timestamp.ofMicros(now().wallMicros());
   }
 
-  private void after(long delayMicros, Runnable action) {
+  void after(long delayMicros, Runnable action) {
     events.add(new Event(micros + delayMicros, numbers++, action));
   }
 

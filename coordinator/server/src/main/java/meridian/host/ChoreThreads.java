@@ -35,6 +35,7 @@ public final class ChoreThreads implements AutoCloseable {
   private void repeat(Chore chore) {
     while (!isClosed) {
       try {
+        health.began(chore.name(), System.nanoTime());
         chore.work().run();
         health.succeeded(chore.name());
       } catch (Refused | MeridianException notNow) {

@@ -541,7 +541,7 @@ public final class HostedNode {
   /// The background tasks that keep failing.
   public List<FailingTask> failingTasks() {
     return Stream.of(map.tasks(), directory.tasks())
-        .flatMap(tasks -> tasks.failing().stream())
+        .flatMap(tasks -> tasks.failing(System.nanoTime()).stream())
         .toList();
   }
 

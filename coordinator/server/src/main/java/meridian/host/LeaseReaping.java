@@ -2,9 +2,11 @@ package meridian.host;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.control.Chore;
+import meridian.directory.Refused;
 
 /// The chore that ends the expired leases of the shards that a server leads (rule X7). A lease's
 /// row has a lifetime, so shards without lifetimes are never read.
@@ -17,6 +19,7 @@ public final class LeaseReaping {
   private final Supplier<List<NodeView.Replica>> led;
   private final Supplier<Database> database;
   private int pausesLeft;
+  private Optional<String> failure = Optional.empty();
   private volatile int leases;
 
   public LeaseReaping(Supplier<List<NodeView.Replica>> led, Supplier<Database> database) {
@@ -32,16 +35,23 @@ public final class LeaseReaping {
     return new Chore("lease-reaper", PAUSE, this::run);
   }
 
-  private void run() {
+  private void run() throws Refused {
     if (pausesLeft > 0) {
       pausesLeft--;
-      return;
+    } else {
+      pass();
     }
+    if (failure.isPresent()) {
+      throw Refused.temporary(failure.get());
+    }
+  }
+
+  private void pass() {
+    List<NodeView.Replica> shards =
+        led.get().stream().filter(replica -> replica.changes().hasLifetimes()).toList();
     leases =
-        led.get().stream()
-            .filter(replica -> replica.changes().hasLifetimes())
-            .mapToInt(replica -> database.get().leases().reap(replica.range()))
-            .sum();
+        shards.stream().mapToInt(replica -> database.get().leases().reap(replica.range())).sum();
+    failure = shards.isEmpty() ? Optional.empty() : database.get().leases().takeReapingFailure();
     pausesLeft = leases / LEASES_PER_PAUSE;
   }
 }

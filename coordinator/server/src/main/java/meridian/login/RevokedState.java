@@ -102,7 +102,7 @@ public final class RevokedState {
                       .orElse(User.NOBODY)
                       .may(Right.WRITE, KeyRange.point(key)))
           .filter(lease -> data.get().lifetime(key).equals(Optional.of(new Lifetime.Leased(lease))))
-          .ifPresent(data.get().leases()::revoke);
+          .ifPresent(data.get().leases()::expire);
     }
   }
 

@@ -70,6 +70,19 @@ public final class Leases {
     }
   }
 
+  /// Internal: ends a lease without waiting for its keys, which may be contended or unavailable.
+  /// Servers then delete them, as after an expiry.
+  public void expire(LeaseId lease) {
+    db.transaction(
+        tx -> driver.<Boolean>await(then -> LeaseSteps.expire(tx.attempt(), lease, then)));
+  }
+
+  /// Internal: why expired leases remain, according to the calls of [#reap] since the last call of
+  /// this method.
+  public Optional<String> takeReapingFailure() {
+    return driver.tell(Reaper::takeFailure);
+  }
+
   /// Internal: begins to end the expired leases whose rows lie in a range. Servers call this.
   ///
   /// @return the number of leases that it has examined

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -44,6 +45,7 @@ final class ExpiredLeases {
   /// The leases that have failed, oldest first, each with the number of its failed transactions.
   private final SequencedMap<LeaseId, Integer> failed = new LinkedHashMap<>();
 
+  private Optional<String> failure = Optional.empty();
   private boolean isProceeding;
 
   ExpiredLeases(Session session) {
@@ -53,9 +55,25 @@ final class ExpiredLeases {
 
   /// Begins to end those of the leases that are not in progress.
   void addAll(List<LeaseId> leases) {
+    leases.stream()
+        .filter(failed::containsKey)
+        .findFirst()
+        .ifPresent(
+            lease ->
+                report("the keys of the expired lease " + lease + " are unavailable or contended"));
     overdue.found(leases);
     leases.forEach(lease -> (failed.containsKey(lease) ? retries : first).add(lease));
     proceed();
+  }
+
+  void report(String why) {
+    failure = Optional.of(why);
+  }
+
+  Optional<String> takeFailure() {
+    Optional<String> taken = failure;
+    failure = Optional.empty();
+    return taken;
   }
 
   /// Does not recurse if transactions fail at once, as in a session that is closing.

@@ -181,6 +181,18 @@ public final class LeaseSteps {
             }));
   }
 
+  /// Ends a lease, and leaves its keys to the reaper. Answers whether it existed.
+  public static void expire(Attempt attempt, LeaseId lease, Consumer<Answer<Boolean>> done) {
+    attempt.get(
+        LeaseSpace.state(lease),
+        Steps.then(
+            done,
+            state -> {
+              state.ifPresent(row -> markEnded(attempt, lease, true));
+              done.accept(new Answer.Ok<>(state.isPresent()));
+            }));
+  }
+
   private static void markEnded(Attempt attempt, LeaseId lease, boolean hasKeys) {
     attempt.delete(LeaseSpace.keepAlive(lease));
     if (hasKeys) {

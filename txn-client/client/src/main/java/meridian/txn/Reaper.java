@@ -37,6 +37,11 @@ public final class Reaper {
     new Reaper(session, keys, done).search();
   }
 
+  /// Returns and forgets the last reason why a pass has left expired leases in place.
+  public static Optional<String> takeFailure(Session session) {
+    return session.expiredLeases().takeFailure();
+  }
+
   private void search() {
     if (unsearched.isEmpty()) {
       done.accept(new Answer.Ok<>(leases));
@@ -47,6 +52,9 @@ public final class Reaper {
         SEARCHING,
         this::readPage,
         page -> {
+          if (page.isEmpty()) {
+            session.expiredLeases().report("the leases cannot be read");
+          }
           unsearched = page.map(Page::rest).orElse(KeyRange.NONE);
           leases += page.map(Page::leases).orElse(0);
           page.map(Page::expired).ifPresent(session.expiredLeases()::addAll);

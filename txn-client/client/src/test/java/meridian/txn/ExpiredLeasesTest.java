@@ -1,8 +1,10 @@
 package meridian.txn;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import meridian.model.Key;
@@ -118,5 +120,20 @@ class ExpiredLeasesTest extends SessionBench {
     reap(30);
     assertEquals(List.of(), remaining(others));
     assertEquals(unreadable, remaining(unreadable));
+  }
+
+  @Test
+  void aLeaseThatFailsToEndIsReportedUntilItEnds() {
+    LeaseId lease = expired(1, A).getFirst();
+    world.ignore(request -> request instanceof ClientMessage.Read);
+    reap(1);
+    assertEquals(Optional.empty(), Reaper.takeFailure(session));
+    reap(10);
+    assertTrue(Reaper.takeFailure(session).orElseThrow().contains(lease.toString()));
+    world.ignore(request -> false);
+    reap(10);
+    assertTrue(Reaper.takeFailure(session).isPresent());
+    reap(1);
+    assertEquals(Optional.empty(), Reaper.takeFailure(session));
   }
 }
