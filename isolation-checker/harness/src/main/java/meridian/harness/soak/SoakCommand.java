@@ -58,6 +58,10 @@ import picocli.CommandLine.Spec;
 public final class SoakCommand implements Callable<Integer> {
   private static final long REPORT_SECONDS_MAX = 30;
   private static final Duration WARM_UP_MAX = Duration.ofMinutes(5);
+
+  /// The trimmed queue must fill, and its first shards must drain, merge and dissolve.
+  private static final Duration MIXED_WARM_UP_MAX = Duration.ofMinutes(10);
+
   private static final int HEAP_MIB_MIN = 64;
 
   @Spec private CommandSpec spec;
@@ -81,7 +85,8 @@ public final class SoakCommand implements Callable<Integer> {
   @Option(
       names = "--warm-up",
       paramLabel = "S",
-      description = "Seconds before growth is measured (default: half the run, at most 300).")
+      description =
+          "Seconds before growth is measured (default: half the run, at most 300, or 600 with --mixed).")
   private Optional<Integer> warmUp = Optional.empty();
 
   @Option(
@@ -162,7 +167,8 @@ public final class SoakCommand implements Callable<Integer> {
 
   private Settings settings() {
     Duration time = Duration.ofSeconds(Math.round(minutes * 60));
-    Duration usual = time.dividedBy(2).compareTo(WARM_UP_MAX) < 0 ? time.dividedBy(2) : WARM_UP_MAX;
+    Duration longest = isMixed ? MIXED_WARM_UP_MAX : WARM_UP_MAX;
+    Duration usual = time.dividedBy(2).compareTo(longest) < 0 ? time.dividedBy(2) : longest;
     Duration warm = warmUp.map(Duration::ofSeconds).orElse(usual);
     if (warm.isNegative() || warm.compareTo(time) >= 0) {
       throw wrong("--warm-up: 0 or more, and less than the run's duration");
