@@ -2,6 +2,7 @@ package meridian.dev;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.Vertx;
@@ -209,6 +210,24 @@ class EmergencyTest {
       assertTrue(
           order.body().contains("start the other servers"), order.statusCode() + order.body());
     }
+  }
+
+  @Test
+  void aRemovedUserLosesItsLockOnAFullDisk() throws Exception {
+    HostedNode roomy = restart("");
+    roomy.addUser("root", "first-secret", true, List.of());
+    roomy.addUser("app", "other-secret", true, List.of());
+    Key lock = Key.utf8("leader");
+    try (Database app = Meridian.connect(uri(roomy).replace("//", "//app:other-secret@"))) {
+      var _ = app.lock(lock, app.leases().grant(Duration.ofHours(1)));
+    }
+
+    HostedNode full = restart("tuning: {disk-headroom: 100000GiB}");
+    await(() -> full.disk().orElseThrow().room() != Room.ENOUGH);
+    Database data = full.server().reaper();
+    assertTrue(data.get(lock).isPresent());
+    full.directory().store().change(users -> users.without("app"));
+    assertTimeoutPreemptively(Duration.ofSeconds(15), () -> await(() -> data.get(lock).isEmpty()));
   }
 
   @Test
