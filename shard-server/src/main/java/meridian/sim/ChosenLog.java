@@ -117,6 +117,12 @@ public final class ChosenLog implements Observer {
     return groups.containsKey(shard);
   }
 
+  /// Whether a server has stored an entry of a group on its present disk.
+  public boolean hadLog(ShardId shard, NodeId server) {
+    return group(shard).passed.values().stream()
+        .anyMatch(reached -> reached.getOrDefault(server, 0L) > 0);
+  }
+
   /// An operator has a group go on in a configuration that no log has chosen (rule N9). What the
   /// log of its first leader lacks is lost.
   public void rebuilt(ShardId shard, Configuration next) {

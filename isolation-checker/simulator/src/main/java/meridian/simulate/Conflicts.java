@@ -58,6 +58,10 @@ final class Conflicts {
     shards.clear();
   }
 
+  void forget(ShardId id) {
+    shards.remove(id);
+  }
+
   /// Takes note of an entry that was just chosen; in the order of slots.
   void chosen(ShardId id, LogEntry entry) {
     Shard shard = shards.computeIfAbsent(id, s -> new Shard());

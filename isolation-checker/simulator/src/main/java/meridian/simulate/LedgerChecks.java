@@ -56,7 +56,13 @@ final class LedgerChecks implements Observer {
     this.learner = new SimLearner(fleet, fleet.oracles().versions()::hasRebuild);
     Chance chance = fleet.world().chance("ledger");
     fleet.world().observe(this);
+    fleet.oracles().onFounded(this::forget);
     fleet.world().after(chance.flip() ? 1 : chance.between(1, START_MICROS_MAX), this::enable);
+  }
+
+  private void forget(ShardId shard) {
+    hashes.remove(shard);
+    certified.remove(shard);
   }
 
   /// Repeated, since a request does not survive a restart as the cluster file does.

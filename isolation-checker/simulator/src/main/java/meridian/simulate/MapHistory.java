@@ -144,7 +144,7 @@ final class MapHistory {
         && !plan.isMerge()
         && cluster.replicas().noneMatch(replica -> replica.shard().id().equals(plan.target()))) {
       meanings.keySet().removeIf(name -> name.endsWith(" of " + plan.target()));
-      cluster.oracles().loseTarget(plan.target());
+      cluster.oracles().loseTarget(plan.target(), cluster.servers());
     }
   }
 

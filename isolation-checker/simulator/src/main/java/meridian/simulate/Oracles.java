@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.directory.ClusterMap;
 import meridian.directory.Rebuilds;
@@ -46,6 +47,8 @@ final class Oracles {
 
   /// Targets of lost splits, whose numbers a later split may take.
   private final Set<ShardId> lostTargets = new TreeSet<>();
+
+  private final List<Consumer<ShardId>> foundingListeners = new ArrayList<>();
 
   Oracles(World world, Layout layout, Tuning tuning) {
     SortedMap<ShardId, List<NodeId>> members = new TreeMap<>();
@@ -122,11 +125,32 @@ final class Oracles {
             one -> one instanceof Command.Remap(ShardMap map) ? Stream.of(map) : Stream.empty());
   }
 
-  /// No survivor of a rebuild knows of this shard. Its number is free if it has chosen nothing.
-  void loseTarget(ShardId target) {
-    if (entries.stream().noneMatch(one -> one.shard().equals(target))) {
+  /// No survivor of a rebuild knows this shard's plan. Its number is free unless it has logged a
+  /// transaction, or a survivor has had its log, even one that is down now.
+  void loseTarget(ShardId target, List<NodeId> survivors) {
+    boolean isUnused =
+        entries.stream()
+            .filter(one -> one.shard().equals(target))
+            .allMatch(one -> one.entry().command() instanceof Command.OfGroup);
+    if (isUnused && survivors.stream().noneMatch(server -> chosenLog.hadLog(target, server))) {
       lostTargets.add(target);
     }
+  }
+
+  /// Adds a listener for each new shard, which may have the number of a lost target.
+  void onFounded(Consumer<ShardId> listener) {
+    foundingListeners.add(listener);
+  }
+
+  /// A new shard inherits nothing from a lost target with the same number.
+  private void found(ShardId shard, List<NodeId> founders) {
+    entries.removeIf(one -> one.shard().equals(shard));
+    outcomes.forget(shard);
+    conflicts.forget(shard);
+    replicas.forget(shard);
+    proofs.rebuilt(shard, Stream.empty());
+    chosenLog.founded(shard, Configuration.founding(founders));
+    foundingListeners.forEach(listener -> listener.accept(shard));
   }
 
   /// A node is about to follow a map, which may have new groups and rebuilt ones.
@@ -136,8 +160,7 @@ final class Oracles {
         .plan()
         .filter(plan -> !plan.founders().isEmpty())
         .filter(plan -> !chosenLog.has(plan.target()) || lostTargets.remove(plan.target()))
-        .ifPresent(
-            plan -> chosenLog.founded(plan.target(), Configuration.founding(plan.founders())));
+        .ifPresent(plan -> found(plan.target(), plan.founders()));
     map.shards()
         .forEach(
             (id, shard) ->

@@ -455,6 +455,12 @@ public final class Outcomes implements Observer, ClientClaims {
     return watermarks.getOrDefault(shard, Timestamp.ZERO);
   }
 
+  /// Forgets a shard that has logged no transaction.
+  void forget(ShardId shard) {
+    watermarks.remove(shard);
+    origins.remove(shard);
+  }
+
   /// A shard votes once on a transaction (rule L1), whatever it has forgotten.
   private Txn voting(ShardId shard, TxnId id) {
     Txn txn = txn(id);
