@@ -9,7 +9,7 @@ import meridian.shell.ShellRunner;
 enum DevMode {
   /// A person types them.
   TERMINAL,
-  /// Arguments, a file, or a pipe that has data. The cluster exists only for them.
+  /// Arguments, a file, or a pipe that has data or has ended. The cluster exists only for them.
   SCRIPT,
   /// Nowhere: it serves until a signal.
   HEADLESS,
@@ -33,13 +33,13 @@ enum DevMode {
     }
   }
 
-  /// Waits for the first byte of standard input, and returns false if it ends without one.
+  /// Waits for the first byte or the end of standard input, and returns false if it is unreadable.
   static boolean awaitScript() {
     try {
       System.in.mark(1);
-      boolean hasData = System.in.read() >= 0;
+      var _ = System.in.read();
       System.in.reset();
-      return hasData;
+      return true;
     } catch (IOException unreadable) {
       return false; // as under nohup
     }

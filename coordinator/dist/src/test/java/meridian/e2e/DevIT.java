@@ -82,6 +82,19 @@ class DevIT {
     }
   }
 
+  @Test
+  void anEmptyScriptEndsIt() throws Exception {
+    List<String> command = new ArrayList<>(Processes.launcher(""));
+    command.addAll(List.of("dev", "--no-delay"));
+    Process dev = new ProcessBuilder(command).start();
+    try {
+      dev.getOutputStream().close();
+      assertEquals(0, dev.waitFor());
+    } finally {
+      dev.destroy();
+    }
+  }
+
   /// Without the versions.
   private static String rows(String said) {
     return said.replaceAll("(?m)^(\\w,\\d+),[0-9.]+$", "$1");
