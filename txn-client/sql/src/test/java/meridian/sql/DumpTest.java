@@ -32,6 +32,28 @@ class DumpTest {
   }
 
   @Test
+  void aDefaultFollowsTheTablesThatItReads() throws SQLException {
+    try (var first = new Local(1_000);
+        var second = new Local(1_000);
+        Connection source = first.connect();
+        Connection copy = second.connect()) {
+      each(
+          source,
+          "create table a(id int, x int not null, z int)",
+          "create table b(y int)",
+          "alter table a alter column x set default (select max(y) from b)",
+          "alter table a alter column z set on update (select min(y) from b)",
+          "alter table a add check (x in (table b))",
+          "insert into b values (1)",
+          "insert into a(id) values (1)",
+          "insert into b values (2)");
+      each(copy, dump(source, Dump::all).strip().split(";\n", -1));
+      each(copy, "insert into a(id) values (2)", "update a set id = id + 10");
+      assertEquals("3 2", rows(copy, "select sum(x), sum(z) from a"));
+    }
+  }
+
+  @Test
   void aConstraintFollowsTheTablesAndViewsThatItReads() throws SQLException {
     try (var first = new Local(1_000);
         var second = new Local(1_000);

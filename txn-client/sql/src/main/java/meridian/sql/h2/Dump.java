@@ -66,7 +66,7 @@ public final class Dump {
     tables.forEach(table -> text.createIndexes(table).forEach(this::statement));
     var written = new TreeSet<Long>();
     catalog.all(ViewDefinition.class).forEach(view -> view(view, written));
-    tables.forEach(table -> text.addLateConstraints(table).forEach(this::statement));
+    tables.forEach(table -> text.completeTable(table).forEach(this::statement));
     for (Definition.Unknown unknown : catalog.all(Definition.Unknown.class)) {
       text.create(unknown).forEach(out::println);
     }
@@ -82,7 +82,7 @@ public final class Dump {
     createTable(table);
     rows(table);
     text.createIndexes(table).forEach(this::statement);
-    text.addLateConstraints(table).forEach(this::statement);
+    text.completeTable(table).forEach(this::statement);
   }
 
   /// Writes a view after the views that it reads, which may be younger.

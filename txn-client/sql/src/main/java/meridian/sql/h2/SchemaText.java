@@ -96,12 +96,12 @@ public final class SchemaText {
 
   /// Makes a table without its plain indexes.
   ///
-  /// @param isWhole whether to include the constraints that need other tables
+  /// @param isWhole whether to include the constraints and defaults that need other tables
   public String createTable(TableDefinition table, boolean isWhole) {
     var parts = new ArrayList<String>();
     table.columns().stream()
         .filter(column -> !Guards.isGuard(column.name()))
-        .forEach(column -> parts.add(column(column)));
+        .forEach(column -> parts.add(column(column, isWhole)));
     for (ConstraintDefinition constraint : validated(table)) {
       if (isWhole || !readsTables(constraint)) {
         parts.add(constraint(table, constraint));
@@ -129,19 +129,39 @@ public final class SchemaText {
   }
 
   /// Adds what `createTable` has left out.
-  public List<String> addLateConstraints(TableDefinition table) {
-    return validated(table).stream()
-        .filter(SchemaText::readsTables)
-        .map(key -> "ALTER TABLE %s ADD %s".formatted(name(table.name()), constraint(table, key)))
+  public List<String> completeTable(TableDefinition table) {
+    return Stream.concat(
+            table.columns().stream()
+                .filter(column -> !Guards.isGuard(column.name()))
+                .flatMap(SchemaText::lateDefaults),
+            validated(table).stream()
+                .filter(SchemaText::readsTables)
+                .map(key -> "ADD " + constraint(table, key)))
+        .map(action -> "ALTER TABLE %s %s".formatted(name(table.name()), action))
         .map(Subscripts::explicit)
         .toList();
   }
 
-  /// The word may also be in a string, but any constraint can be added late.
+  private static Stream<String> lateDefaults(ColumnDefinition column) {
+    Stream<String> onInsert =
+        column.filling() instanceof Filling.Default(String expression)
+            ? Stream.of("DEFAULT " + expression)
+            : Stream.empty();
+    return Stream.concat(
+            onInsert, column.onUpdate().stream().map(expression -> "ON UPDATE " + expression))
+        .filter(SchemaText::readsTables)
+        .map(clause -> "ALTER COLUMN %s SET %s".formatted(name(column.name()), clause));
+  }
+
+  /// The word may also be in a string, but any constraint or default can be added late.
+  private static boolean readsTables(String expression) {
+    return expression.contains("SELECT") || expression.contains("TABLE ");
+  }
+
   private static boolean readsTables(ConstraintDefinition constraint) {
     return constraint instanceof ConstraintDefinition.ForeignKey
         || (constraint instanceof ConstraintDefinition.Check check
-            && check.expression().contains("SELECT"));
+            && readsTables(check.expression()));
   }
 
   /// Makes the indexes that belong to no constraint.
@@ -171,7 +191,7 @@ public final class SchemaText {
     Stream<String> columns =
         table.columns().stream()
             .filter(column -> Guards.isGuard(column.name()))
-            .map(column -> "COLUMN " + column(column));
+            .map(column -> "COLUMN " + column(column, true));
     return Stream.of(indexes, guards, columns)
         .flatMap(texts -> texts)
         .map(text -> "-- unfinished: " + text.replaceAll("\\R", " "))
@@ -191,11 +211,12 @@ public final class SchemaText {
     };
   }
 
-  private String column(ColumnDefinition column) {
+  private String column(ColumnDefinition column, boolean isWhole) {
     String filling =
         switch (column.filling()) {
           case Filling.Nothing nothing -> "";
-          case Filling.Default(String expression) -> " DEFAULT " + expression;
+          case Filling.Default(String expression) ->
+              isWhole || !readsTables(expression) ? " DEFAULT " + expression : "";
           case Filling.Generated(String expression) -> " GENERATED ALWAYS AS (" + expression + ")";
           case Filling.Identity(long sequence, boolean isAlways) ->
               " GENERATED "
@@ -208,7 +229,11 @@ public final class SchemaText {
         + " "
         + column.type()
         + filling
-        + column.onUpdate().map(expression -> " ON UPDATE " + expression).orElse("")
+        + column
+            .onUpdate()
+            .filter(expression -> isWhole || !readsTables(expression))
+            .map(expression -> " ON UPDATE " + expression)
+            .orElse("")
         + (isSaid ? "" : " NOT NULL");
   }
 
