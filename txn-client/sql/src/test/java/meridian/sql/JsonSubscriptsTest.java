@@ -32,6 +32,34 @@ class JsonSubscriptsTest {
   }
 
   @Test
+  void tableDefinitionsTakeConstantSubscripts() throws SQLException {
+    each(
+        c,
+        "create table g(id int, t jsonb check (t['Ab'] is not null), e jsonb generated always as (t['Ab'][1]) stored)",
+        "insert into g(id, t) values (1, '{\"ab\":0,\"Ab\":[10,20]}'), (2, '{\"Ab\":{\"1\":30}}'), (3, '{\"Ab\":[1]}'), (4, '{\"Ab\":1}')");
+    var dump = new StringWriter();
+    c.unwrap(SqlSession.class)
+        .upkeep()
+        .withSnapshot((then, engine) -> new Dump(engine, then, new PrintWriter(dump)).all());
+    String expected = rows(c, "select t['Ab'][1] from g order by id");
+    assertEquals(expected, rows(c, "select e from g order by id"));
+    each(c, "drop table g, doc");
+    each(c, dump.toString().strip().split(";\n", -1));
+    assertEquals(expected, rows(c, "select e from g order by id"));
+    assertEquals("20", rows(c, "select e from g where id = 1"));
+    assertEquals("90008", state(c, "insert into g(t) values ('{\"Ab\":1,\"Ab\":[7,8]}')"));
+    assertEquals("23513", state(c, "insert into g(t) values ('{\"ab\":1}')"));
+    each(
+        c,
+        "alter table g add check (t[0] is null)",
+        "alter table g add check (\"t\"['1'] is null)");
+    for (String refused :
+        List.of("t[-1]", "t['-1']", "t[id]", "cast(\"t\" as json)[1]", "\"t\"[1]")) {
+      assertEquals("0A000", state(c, "alter table g add check (" + refused + " is null)"), refused);
+    }
+  }
+
+  @Test
   void subscriptsAreNamesOrPositionsFromZero() throws SQLException {
     assertEquals(
         "10 20 20 30 null null 30",

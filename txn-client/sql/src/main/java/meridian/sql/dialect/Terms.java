@@ -135,7 +135,7 @@ final class Terms {
           term = Casts.cast(value, type, Node.sql("#::#", value.nodes(), type));
         }
       } else if (!isTranslated && Subscripts.isAt(level, at)) {
-        term = Subscripts.translated(term, level.get(at++));
+        term = Subscripts.translated(term, level.get(at++), columns);
       } else if (take("[")
           || take("FILTER", "(")
           || take("OVER", "(")
