@@ -252,7 +252,8 @@ class ChangeCaptureTest {
   @Test
   void confirmedChangesAreRepeatedAfterTheFileIsTruncated() throws Exception {
     Path file = folder.resolve("truncated.jsonl");
-    try (var _ =
+    Files.createFile(file); // as if truncated while the command was stopped
+    try (var command =
         new InProcessCommand(
             new ChangesCommand(),
             "-c",
@@ -269,6 +270,8 @@ class ChangeCaptureTest {
       awaitText(file, "cut/2"); // so the sync of the first change has ended
       Files.writeString(file, "");
       awaitText(file, "cut/1.*cut/2");
+      assertTrue(command.hasSaid("is empty, and changes up to"));
+      assertTrue(command.hasSaid("was truncated, and changes up to"));
     }
   }
 

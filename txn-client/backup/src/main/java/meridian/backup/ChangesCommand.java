@@ -2,6 +2,7 @@ package meridian.backup;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -152,7 +153,7 @@ public final class ChangesCommand implements Callable<Integer> {
           return;
         } catch (EventFile.Displaced rotated) {
           if (rotated.isTruncated) {
-            rewind(rotated);
+            rewind(rotated, err);
           }
           err.println(
               "warning: "
@@ -166,7 +167,7 @@ public final class ChangesCommand implements Callable<Integer> {
     }
   }
 
-  private void rewind(EventFile.Displaced truncation) {
+  private void rewind(EventFile.Displaced truncation, PrintWriter err) {
     if (hasSnapshot && synced.isShorterThanPeriod()) {
       throw new BackupException(
           ExitCode.IO,
@@ -174,6 +175,17 @@ public final class ChangesCommand implements Callable<Integer> {
               + ", and the end of the snapshot may be lost: start again with --snapshot");
     }
     synced.rewind();
+    synced
+        .last()
+        .ifPresent(token -> warnOfGap("was truncated", position(token).cursor().timestamp(), err));
+  }
+
+  /// Only the operator can tell whether the lines that the file has lost were copied first.
+  private void warnOfGap(String state, Timestamp start, PrintWriter err) {
+    err.printf(
+        "warning: %s %s, and changes up to %s are not written again: if your copies of it lack any, start again with --after and their last token, or with --snapshot%n",
+        file.orElseThrow(), state, Moments.text(start));
+    err.flush();
   }
 
   private void write(
@@ -184,6 +196,11 @@ public final class ChangesCommand implements Callable<Integer> {
       PrintWriter err)
       throws IOException {
     long rotateBytes = rotateMegabytes.map(size -> size * BYTES_PER_MB).orElse(Long.MAX_VALUE);
+    boolean continuesFile =
+        synced.last().isEmpty()
+            && after.isEmpty()
+            && !hasSnapshot
+            && file.filter(Files::exists).isPresent();
     try (var out = new EventOutput(file, rotateBytes)) {
       From from =
           synced
@@ -192,6 +209,9 @@ public final class ChangesCommand implements Callable<Integer> {
               .orElseGet(
                   () -> from(first.or(() -> out.earlierToken().map(ChangesCommand::position))));
       try (Watch watch = FeedReader.open(database, keys, from.withOldValues(), err)) {
+        if (continuesFile && out.lacksToken()) {
+          warnOfGap("is empty", watch.start(), err);
+        }
         copy(database, watch, feed, out, err);
         err.println("continue with --after " + watch.token());
         err.flush();
