@@ -36,7 +36,10 @@ import meridian.http.HttpApi;
 import meridian.model.ChangeFeed;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.LeaseSpace;
 import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.monitor.TaskHealth;
@@ -228,6 +231,50 @@ class EmergencyTest {
     assertTrue(data.get(lock).isPresent());
     full.directory().store().change(users -> users.without("app"));
     assertTimeoutPreemptively(Duration.ofSeconds(15), () -> await(() -> data.get(lock).isEmpty()));
+  }
+
+  @Test
+  void anUnavailableShardDoesNotStopTheRevocationOfOtherLocks() throws Exception {
+    DevPlan plan =
+        CommandLine.populateCommand(
+                new DevOptions(), "--no-delay", "--replicas", "1", "--data", folder.toString())
+            .plan(true);
+    try (var cluster = DevCluster.start(plan, _ -> {})) {
+      awaitFounded(cluster);
+      HostedNode node = cluster.node(cluster.leader(ShardId.DIRECTORY).orElseThrow()).orElseThrow();
+      ShardMap map = node.map().map().shardMap();
+      ShardMap.Shard kept = map.owner(LeaseSpace.ROOT);
+      ShardMap.Shard lost =
+          map.shards().stream()
+              .skip(1)
+              .filter(
+                  shard ->
+                      !shard.replicas().equals(kept.replicas())
+                          && !shard.replicas().contains(node.server().self()))
+              .findFirst()
+              .orElseThrow();
+      node.addUser("root", "first-secret", true, List.of());
+      // Leases are checked in the order of their owners.
+      for (String user : List.of("ann", "bob")) {
+        node.addUser(user, "other-secret", true, List.of());
+        try (Database db =
+            Meridian.connect(uri(node).replace("//", "//" + user + ":other-secret@"))) {
+          var _ =
+              db.lock(
+                  (user.equals("ann") ? lost : kept).range().start(),
+                  db.leases().grant(Duration.ofHours(1)));
+        }
+      }
+      Database data = node.server().reaper();
+      assertTrue(data.get(kept.range().start()).isPresent());
+      cluster.kill(lost.replicas().getFirst());
+      node.directory().store().change(users -> users.without("ann").without("bob"));
+      await(() -> data.get(kept.range().start()).isEmpty());
+
+      cluster.restart(lost.replicas().getFirst());
+      assertEquals(List.of(), cluster.awaitLeaders(30_000));
+      await(() -> data.get(lost.range().start()).isEmpty());
+    }
   }
 
   @Test

@@ -42,6 +42,7 @@ public final class DirectoryServices implements AutoCloseable {
   private final ChoreThreads chores;
   private final TaskHealth tasks = new TaskHealth();
   private final CompletableFuture<Overseer> overseer = new CompletableFuture<>();
+  private final CompletableFuture<MapKeeper> map = new CompletableFuture<>();
   private final ProcedureHandler procedures;
   private final MetadataHandler metadata;
   private final CompletableFuture<PolicyAdmin> policies = new CompletableFuture<>();
@@ -66,7 +67,12 @@ public final class DirectoryServices implements AutoCloseable {
         new ChoreThreads(
             List.of(
                 store.chore(),
-                new RevokedState(store, () -> node.join().reaper(), this::leadsDirectory).chore()),
+                new RevokedState(
+                        store,
+                        () -> node.join().reaper(),
+                        () -> map.join().map().shardMap(),
+                        this::leadsDirectory)
+                    .chore()),
             tasks);
     this.procedures = new ProcedureHandler(store::database, features::isInUse);
     this.metadata =
@@ -89,7 +95,13 @@ public final class DirectoryServices implements AutoCloseable {
   }
 
   /// The node listens.
-  void begin(NodeServer server, Overseer passesOn, FeedAdmin feedAdmin, PolicyAdmin policyAdmin) {
+  void begin(
+      NodeServer server,
+      MapKeeper keeper,
+      Overseer passesOn,
+      FeedAdmin feedAdmin,
+      PolicyAdmin policyAdmin) {
+    map.complete(keeper);
     policies.complete(policyAdmin);
     feeds.complete(feedAdmin);
     node.complete(server);

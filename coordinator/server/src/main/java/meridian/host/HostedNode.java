@@ -113,7 +113,7 @@ public final class HostedNode {
     this.server = server;
     this.overseer = overseer;
     this.directory = directory;
-    directory.begin(server, overseer, map.feedAdmin(), map.policies());
+    directory.begin(server, map, overseer, map.feedAdmin(), map.policies());
     this.map = map;
     map.begin(server, () -> overseer.view().replicas(), this::tellAll, overseer.census());
     if (config.node().isPresent()) {

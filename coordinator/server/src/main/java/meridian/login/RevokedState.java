@@ -18,6 +18,7 @@ import meridian.model.KeyRange;
 import meridian.model.LeaseId;
 import meridian.model.LeaseSpace;
 import meridian.model.Lifetime;
+import meridian.model.ShardMap;
 import meridian.model.UserSpace;
 import meridian.model.Write;
 import meridian.rights.Right;
@@ -35,15 +36,21 @@ public final class RevokedState {
 
   private final UserStore store;
   private final Supplier<Database> data;
+  private final Supplier<ShardMap> map;
   private final BooleanSupplier leadsDirectory;
   private final Set<String> removed = new TreeSet<>();
   private Users known = Users.NONE;
   private long runs;
 
   /// @param data reaches the keys of all users
-  public RevokedState(UserStore store, Supplier<Database> data, BooleanSupplier leadsDirectory) {
+  public RevokedState(
+      UserStore store,
+      Supplier<Database> data,
+      Supplier<ShardMap> map,
+      BooleanSupplier leadsDirectory) {
     this.store = store;
     this.data = data;
+    this.map = map;
     this.leadsDirectory = leadsDirectory;
   }
 
@@ -63,9 +70,14 @@ public final class RevokedState {
       before.byName().values().forEach(user -> compare(user, before));
     }
     if (CHECKING_RUNS.contains(runs)) {
-      data.get().scan(KeyRange.prefix(UserSpace.LEASED_KEYS.root())).pages().forEach(this::check);
-      removed.forEach(this::deleteReceipts);
-      removed.clear();
+      var pass = new ShardPass(map.get());
+      pass.attempt(
+          KeyRange.prefix(UserSpace.LEASED_KEYS.root()),
+          part -> data.get().scan(part).pages().forEach(page -> check(page, pass)));
+      removed.removeIf(
+          user ->
+              pass.attempt(KeyRange.prefix(UserSpace.RECEIPTS.key(user)), this::deleteReceipts));
+      pass.requireComplete();
     }
     runs++;
   }
@@ -88,7 +100,7 @@ public final class RevokedState {
     }
   }
 
-  private void check(List<Entry> attachments) {
+  private void check(List<Entry> attachments, ShardPass pass) {
     // Read second, so that it includes the rights with which these keys were written.
     Users users = store.read();
     for (Entry attachment : attachments) {
@@ -101,9 +113,18 @@ public final class RevokedState {
                       .find(lease.owner())
                       .orElse(User.NOBODY)
                       .may(Right.WRITE, KeyRange.point(key)))
-          .filter(lease -> data.get().lifetime(key).equals(Optional.of(new Lifetime.Leased(lease))))
-          .ifPresent(data.get().leases()::expire);
+          .filter(lease -> holds(lease, key, pass))
+          .ifPresent(lease -> expire(lease, pass));
     }
+  }
+
+  private boolean holds(LeaseId lease, Key key, ShardPass pass) {
+    return pass.read(key, () -> data.get().lifetime(key))
+        .equals(Optional.of(new Lifetime.Leased(lease)));
+  }
+
+  private void expire(LeaseId lease, ShardPass pass) {
+    pass.attempt(KeyRange.point(LeaseSpace.state(lease)), _ -> data.get().leases().expire(lease));
   }
 
   /// Empty also for a lease that was granted before the cluster had users.
@@ -119,9 +140,8 @@ public final class RevokedState {
         .map(owner -> new LeaseId(owner, (Long) parts.get(1)));
   }
 
-  private void deleteReceipts(String user) {
-    for (List<Entry> page :
-        data.get().scan(KeyRange.prefix(UserSpace.RECEIPTS.key(user))).pages()) {
+  private void deleteReceipts(KeyRange receipts) {
+    for (List<Entry> page : data.get().scan(receipts).pages()) {
       var batch = new Batch();
       page.forEach(receipt -> batch.delete(receipt.key()));
       data.get().batch(batch);
