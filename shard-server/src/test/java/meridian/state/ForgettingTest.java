@@ -24,6 +24,7 @@ import meridian.model.TxnPart;
 import meridian.participant.LeaderBench;
 import meridian.participant.Participant;
 import meridian.participant.Settings;
+import meridian.storage.Feature;
 import org.junit.jupiter.api.Test;
 
 /// What is forgotten and collected, and when (rules G3, G5).
@@ -60,9 +61,20 @@ class ForgettingTest {
   /// G3.
   @Test
   void anOutcomeIsKeptForAsLongAsAnotherParticipantMayAskAndGoesWhenNoneWill() {
+    assertKeptUntilSettled(4_000_000, Feature.STATE_BLOCKS);
+  }
+
+  /// With blocks, flushes forget outcomes, and an idle shard is flushed every 100 seconds.
+  @Test
+  void aFlushForgetsAnOutcomeOnlyOnceItIsSettled() {
+    assertKeptUntilSettled(200_000_000);
+  }
+
+  private void assertKeptUntilSettled(long delayMicros, Feature... unused) {
     for (Decision how : List.of(ABORT, new Decision.Commit(Timestamp.MAX))) {
       TxnId[] txn = new TxnId[1];
       LeaderBench bench = forgetful(how, txn);
+      bench.useFeaturesExcept(unused);
       settle(bench, 20_000_000);
       assertTrue(
           bench.shardState().watermark().isAfter(txn[0].begin()), "the watermark did not move");
@@ -72,12 +84,12 @@ class ForgettingTest {
           PEER,
           new ParticipantMessage.Resolved(
               SHARD, ELSEWHERE, new Timestamp(txn[0].begin().packed() - 1), Timestamp.ZERO));
-      settle(bench, 4_000_000);
+      settle(bench, delayMicros);
       assertTrue(bench.shardState().versions().outcome(txn[0]).isPresent(), "forgotten too early");
 
       bench.from(
           PEER, new ParticipantMessage.Resolved(SHARD, ELSEWHERE, txn[0].begin(), Timestamp.ZERO));
-      settle(bench, 8_000_000);
+      settle(bench, 2 * delayMicros);
       assertFalse(bench.shardState().versions().outcome(txn[0]).isPresent(), "kept for ever");
     }
   }
