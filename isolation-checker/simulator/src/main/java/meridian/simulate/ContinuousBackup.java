@@ -29,6 +29,7 @@ import meridian.sim.Chance;
 /// themselves, and must never lose any (rule W13). Restores to random times must equal the logs.
 final class ContinuousBackup {
   static final String RESTORES = "restores checked";
+  static final String DROPPED = "feeds dropped";
   private static final String FEED = "backup";
   private static final long SECONDS = 1_000_000;
   private static final int RESTORES_PER_RUN = 3;
@@ -39,6 +40,8 @@ final class ContinuousBackup {
 
   /// Whether servers have given up the feed's history for lack of disk space.
   private boolean isLost;
+
+  private boolean isDropped;
 
   /// Repeats `admin feed create` until it has succeeded.
   void createFeed(Fleet fleet, Terminal terminal) {
@@ -53,6 +56,26 @@ final class ContinuousBackup {
           });
       fleet.world().after(SECONDS / 10, () -> createFeed(fleet, terminal));
     }
+  }
+
+  /// Repeats `admin feed drop` until it has succeeded.
+  void dropFeed(Fleet fleet, Terminal terminal) {
+    if (!isDropped) {
+      terminal.offer(
+          server -> {
+            var admin = new FeedAdmin(server);
+            for (ChangeFeed stored : admin.list()) {
+              admin.drop(stored);
+            }
+            isDropped = true;
+            fleet.world().tally().count(DROPPED);
+          });
+      fleet.world().after(SECONDS / 10, () -> dropFeed(fleet, terminal));
+    }
+  }
+
+  boolean isDropped() {
+    return isDropped;
   }
 
   boolean hasFeed() {

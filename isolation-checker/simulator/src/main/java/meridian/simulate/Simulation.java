@@ -486,8 +486,17 @@ public final class Simulation {
   private void awaitCollection() {
     Settings settings = plan.tuning().settings();
     if (settings.budgets().horizonSamplesMax() < Budgets.DEFAULT.horizonSamplesMax()) {
+      mixed.ifPresent(load -> dropFeed(load.backup()));
       await(COLLECTION_AT_MOST, oracles.replicas().stuckHorizon());
     }
+  }
+
+  /// The feed of a backup that has stopped holds every horizon back (rule W13).
+  private void dropFeed(ContinuousBackup backup) {
+    backup.dropFeed(cluster, new Terminal(cluster, world.chance("end of the feed")));
+    await(
+        RECOVERY, () -> Optional.of("the feed cannot be dropped").filter(_ -> !backup.isDropped()));
+    await(RECOVERY, this::unquiet);
   }
 
   /// After all changes, each shard survives the loss of any server.

@@ -30,6 +30,15 @@ class MixedLoadTest {
     assertEquals(run.apply(2), run.apply(2));
   }
 
+  @Test
+  @Tag("slow")
+  void collectionResumesOnceTheFeedIsDropped() {
+    Seeds.runUntil(
+        1,
+        seed -> Swarm.run(115 + 20 * seed, Optional.empty()),
+        Seeds.reached(ContinuousBackup.DROPPED));
+  }
+
   /// While the map is unchanged, such a coordinator never reads the directory by itself.
   @Test
   void anIdleStandaloneCoordinatorConfirmsAFeed() {
