@@ -127,6 +127,19 @@ class SegmentLogTest extends LogStoreContract {
     bench.assertSurvivesPowerLoss();
   }
 
+  /// Recovery must rewrite the last batch (rule M18), so it cannot succeed without any space.
+  @Test
+  void aStartThatACopyOnWriteFileSystemRefusesLosesNothing() {
+    bench.append(SHARD, 3_000);
+    bench.files.useCopyOnWrite();
+    bench.files.setCapacity(0);
+    assertThrows(LogStore.NoSpace.class, bench::assertSurvivesPowerLoss);
+    bench.files.setCapacity(Long.MAX_VALUE);
+    bench.assertSurvivesPowerLoss();
+    bench.append(SHARD, 3_000);
+    bench.assertSurvivesPowerLoss();
+  }
+
   @Test
   void theReserveOfAnIdleLogHoldsALargeCheckpoint() {
     bench.log.commit(
