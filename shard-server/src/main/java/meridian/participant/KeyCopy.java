@@ -70,6 +70,15 @@ final class KeyCopy {
   /// Of the last scan; zero during the pass over all keys, and once the copy has caught up.
   private int round;
 
+  /// The bytes that clients have put, less those of the values that were sent. Only its changes
+  /// matter: they tell whether the pass gains on keys that are appended ahead of it.
+  private long lagBytes;
+
+  private long lagBytesMin = Long.MAX_VALUE;
+
+  /// Whether the current piece has read a version from before the pass.
+  private boolean hasReadOld;
+
   private int restarts;
   private long backlogMin = Long.MAX_VALUE;
   private boolean isConverging = true;
@@ -94,6 +103,9 @@ final class KeyCopy {
         extent(write.keys(), ts).forEach(deleted -> changed(deleted, ts));
       } else {
         changed(write.keys(), ts);
+      }
+      if (write instanceof Write.Put put && keys.contains(put.key())) {
+        lagBytes += put.key().size() + put.value().size();
       }
     }
     if (unsentBytes > UNSENT_BYTES_MAX || unseen.size() > UNSEEN_RANGES_MAX) {
@@ -149,6 +161,7 @@ final class KeyCopy {
   Import next() {
     List<Import.Row> rows = new ArrayList<>();
     boolean hasScanned = false;
+    hasReadOld = false;
     long bytes = 0;
     try {
       for (int taken = 0; taken < pieceKeys && bytes < PIECE_BYTES && !isDone(); taken++) {
@@ -168,10 +181,13 @@ final class KeyCopy {
     return new Import(rows, shardState.horizon());
   }
 
-  /// Scans count as progress, unless they keep piling up or repeating.
+  /// Scans count as progress, unless they keep piling up or repeating, or fall behind new keys.
   private void noteProgress(boolean hasScannedKeys) {
     round = isDone() ? 0 : round;
-    boolean keepsUp = restarts <= RESTARTS_MAX && round <= ROUNDS_MAX;
+    boolean isAmongNewKeys = !unscanned.isEmpty() && round == 0 && !hasReadOld;
+    boolean isOutrun = isAmongNewKeys && lagBytes >= lagBytesMin;
+    lagBytesMin = isOutrun ? lagBytesMin : lagBytes;
+    boolean keepsUp = restarts <= RESTARTS_MAX && round <= ROUNDS_MAX && !isOutrun;
     isConverging = isDone() || (keepsUp && (hasScannedKeys || unsent.size() < backlogMin));
     backlogMin = hasScannedKeys ? unsent.size() : Math.min(backlogMin, unsent.size());
   }
@@ -242,8 +258,10 @@ final class KeyCopy {
         taken.add(row);
       }
       bytes += row.sizeBytes();
+      hasReadOld |= !here.ts().isAfter(begun);
     }
     rows.addAll(taken);
+    taken.forEach(row -> row.value().ifPresent(value -> lagBytes -= key.size() + value.size()));
     unsent.remove(key);
     unsentBytes -= key.size() + KEY_OVERHEAD_BYTES;
     version.ifPresent(rest -> note(key, rest.ts()));

@@ -303,6 +303,36 @@ class RangeTombstoneTest {
     assertTrue(copy.isConverging());
   }
 
+  @Test
+  void aCopyThatFallsBehindTheEndOfAQueueDoesNotConverge() {
+    var copy = new KeyCopy(bench.shardState(), KeyRange.ALL);
+    bench.skip(1_000_000);
+    int appended = 100;
+    List<Boolean> progress = new ArrayList<>();
+    // A piece holds two entries.
+    for (int appends : List.of(3, 3, 3, 3, 0, 0)) {
+      for (int i = 0; i < appends; i++) {
+        commitDuring(copy, put("e" + appended++, "v".repeat(600_000)));
+      }
+      assertFalse(copy.next().rows().isEmpty());
+      progress.add(copy.isConverging());
+    }
+    assertEquals(List.of(true, false, false, false, false, true), progress);
+  }
+
+  @Test
+  void aCopyThatGainsOnTheEndOfAQueueConverges() {
+    var copy = new KeyCopy(bench.shardState(), KeyRange.ALL);
+    bench.skip(1_000_000);
+    for (int appended = 100; !copy.isDone(); appended++) {
+      commitDuring(copy, put("e" + appended, "v".repeat(600_000)));
+      if (appended > 105) {
+        assertFalse(copy.next().rows().isEmpty());
+        assertTrue(copy.isConverging());
+      }
+    }
+  }
+
   private void commitDuring(KeyCopy copy, Write... writes) {
     Command.OnePhase commit = logged(writes);
     bench.chooseAll();
