@@ -34,6 +34,7 @@ final class ContinuousBackup {
   private static final long SECONDS = 1_000_000;
   private static final int RESTORES_PER_RUN = 3;
 
+  private final HistoryFaults faults = new HistoryFaults();
   private Optional<ChangeFeed> feed = Optional.empty();
   private Optional<SimulatedBackup> files = Optional.empty();
   private Timestamp through = Timestamp.ZERO;
@@ -82,9 +83,17 @@ final class ContinuousBackup {
     return feed.isPresent();
   }
 
+  HistoryFaults faults() {
+    return faults;
+  }
+
   /// One run of the reader, after an absence.
   void follow(BlockingTask task, Fleet fleet, Chance chance) {
-    task.sleep(chance.percent(30) ? chance.between(3 * SECONDS, 8 * SECONDS) : SECONDS / 10);
+    if (faults.isPending() && files.isPresent()) {
+      faults.inject(task, fleet, chance);
+    } else {
+      task.sleep(chance.percent(30) ? chance.between(3 * SECONDS, 8 * SECONDS) : SECONDS / 10);
+    }
     if (feed.isEmpty() || !task.isWorking()) {
       return;
     }
@@ -129,7 +138,7 @@ final class ContinuousBackup {
       throws IOException {
     Database database = task.database();
     try (Watch watch = database.watch(KeyRange.ALL, backup.end().batched())) {
-      while (task.isWorking() && chance.percent(85)) {
+      while (task.isWorking() && !faults.isPending() && chance.percent(85)) {
         List<Revision> revisions = new ArrayList<>();
         long dueMicros = task.nowMicros() + SECONDS;
         while (task.nowMicros() < dueMicros) {

@@ -11,9 +11,11 @@ import meridian.commit.SequencerMessage;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.Outcome;
+import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.node.Input;
+import meridian.paxos.PaxosMessage;
 import meridian.sim.Chance;
 import meridian.sim.SimNetwork;
 import meridian.sim.World;
@@ -50,6 +52,7 @@ final class Interference implements SimNetwork.Tampering {
   /// Requests that a coordinator has received again without their client's knowledge.
   private final Set<RequestId> repeated = new HashSet<>();
 
+  private final Set<ShardId> stalled = new HashSet<>();
   private boolean isActive;
   private boolean isStriking;
   private long lastArrivalMicros;
@@ -140,6 +143,16 @@ final class Interference implements SimNetwork.Tampering {
     }
   }
 
+  /// Keeps the replicas of one shard from reaching each other, until [#resume].
+  void stall(ShardId shard) {
+    world.tally().count("fault: stalled shard");
+    stalled.add(shard);
+  }
+
+  void resume(ShardId shard) {
+    stalled.remove(shard);
+  }
+
   /// Keeps new maps from a node for some time.
   void withholdMaps(NodeId node, long micros) {
     world.tally().count("fault: stale map");
@@ -163,6 +176,9 @@ final class Interference implements SimNetwork.Tampering {
     // a copy says nothing about the original, so it must not arrive.
     if (message instanceof ClientMessage.Refused m
         && repeated.contains(new RequestId(to, m.id()))) {
+      return List.of();
+    }
+    if (message instanceof PaxosMessage m && stalled.contains(m.shard())) {
       return List.of();
     }
     List<Long> delays = isActive ? drawDelays(from, to, message) : ON_TIME;

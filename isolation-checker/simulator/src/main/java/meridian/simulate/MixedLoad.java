@@ -17,11 +17,14 @@ import meridian.txn.Session;
 final class MixedLoad {
   static final String NAME = "mixed";
   static final int CLIENTS = 4;
+  private static final long CHECK_MICROS = 100_000;
 
   private final TrimmedQueue queue = new TrimmedQueue();
   private final RepeatedRequests requests = new RepeatedRequests();
   private final ProgramBursts programs = new ProgramBursts();
   private final ContinuousBackup backup = new ContinuousBackup();
+  private final AbandonedLock lock = new AbandonedLock();
+  private final SweepChecks sweeps = new SweepChecks();
 
   /// One for each client.
   List<Workload> workloads() {
@@ -30,6 +33,22 @@ final class MixedLoad {
 
   ContinuousBackup backup() {
     return backup;
+  }
+
+  /// Begins the episodes whose checks need a cluster without other faults.
+  void beginEpisodes(Fleet fleet) {
+    backup.faults().begin(fleet);
+    lock.begin(fleet);
+  }
+
+  Optional<String> unfinishedEpisode() {
+    return backup.faults().unfinished().or(lock::unfinished);
+  }
+
+  /// Now and periodically.
+  void checkSweeps(Fleet fleet) {
+    sweeps.check(fleet);
+    fleet.world().after(CHECK_MICROS, () -> checkSweeps(fleet));
   }
 
   /// Names work that is due now, for as long as some of it is left. A backlog that is cleared
@@ -71,7 +90,11 @@ final class MixedLoad {
 
   private static Optional<String> garbage(
       Fleet fleet, ShardReplica replica, Timestamp time, KeyRange trimmed) {
-    if (replica.shardState().horizon().isBefore(time)) {
+    // The horizon of a shard without writes stops at its last transaction.
+    if (replica
+        .shardState()
+        .horizon()
+        .isBefore(Timestamp.min(time, replica.shardState().ctsMax()))) {
       return Optional.of(
           "has its horizon at " + replica.shardState().horizon() + ", before " + time);
     }
@@ -135,6 +158,7 @@ final class MixedLoad {
         tasks.add(new BlockingTask(session, task -> backup.follow(task, fleet, chance)));
       } else {
         tasks.add(programs.task(session, chance));
+        tasks.add(lock.task(session, fleet));
       }
       return tasks;
     }

@@ -24,6 +24,8 @@ final class SimWatcher implements ClientTask {
   /// The name of the runs with watchers.
   static final String WORKLOAD = "watch";
 
+  static final String RECEIVED = "changes watched";
+
   private static final long SECONDS = 1_000_000;
 
   private final Session session;
@@ -125,7 +127,7 @@ final class SimWatcher implements ClientTask {
   private void received(WatchEvent event, long nowMicros) {
     history.received(spec, position, event);
     position = event.token();
-    cluster.world().tally().count("changes watched", event.changes().size());
+    cluster.world().tally().count(RECEIVED, event.changes().size());
     if (chance.percent(2)) {
       stalledUntilMicros = nowMicros + chance.skewed(6 * SECONDS);
     }

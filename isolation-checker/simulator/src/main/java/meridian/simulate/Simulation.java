@@ -369,6 +369,7 @@ public final class Simulation {
     // Regions may be far apart and clients in a hurry, so that it takes some attempts.
     await(SETUP_AT_MOST, () -> Optional.of("the store was not set up").filter(any -> !isSetUp()));
     stage.workingSince(world.nowMicros());
+    mixed.ifPresent(load -> load.checkSweeps(cluster));
     workAmidFaults();
     mixed.ifPresent(this::awaitProgressUnderLoad);
     // With tiny limits, busy clients can outrun a state transfer: they stop after a while.
@@ -378,7 +379,7 @@ public final class Simulation {
     }
     stage.stop();
     await(CHANGES_AT_MOST, changes::unfinished);
-    await(RECOVERY, this::unquiet);
+    awaitClients();
     await(RECOVERY, new Availability(world, plan, cluster.map().shardMap())::unanswered);
     // A full write buffer could delay the last reads until the shards have forgotten them.
     await(RECOVERY, troubles::remaining);
@@ -441,7 +442,9 @@ public final class Simulation {
     // Without a clock bound, no background work may depend on one machine's clock (rule K3).
     long aheadMicros = !plan.clocks().isKnown() && clocks.flip() ? 10 * SECONDS : 0;
     awaitUnderLoad(changes::unfinished);
+    load.beginEpisodes(cluster);
     awaitUnderLoad(load.backlog(cluster));
+    awaitUnderLoad(load::unfinishedEpisode);
     clock.step(aheadMicros);
     awaitUnderLoad(load.backlog(cluster));
     clock.step(-aheadMicros);
@@ -454,6 +457,16 @@ public final class Simulation {
   private void strikeFor(long micros) {
     troubles.strikeUntil(world.nowMicros() + micros);
     runFor(micros);
+  }
+
+  /// A watcher may have to read the whole run again, two changes at a time, so the time limit
+  /// applies to its next change. There are finitely many, and none may arrive twice.
+  private void awaitClients() {
+    while (unquiet().isPresent()) {
+      long received = world.tally().of(SimWatcher.RECEIVED);
+      await(
+          RECOVERY, () -> unquiet().filter(_ -> world.tally().of(SimWatcher.RECEIVED) == received));
+    }
   }
 
   private void awaitEqualReplicas() {

@@ -22,6 +22,13 @@ public final class Judge {
     return run(() -> Swarm.run(seed, Optional.empty()));
   }
 
+  /// The same of its run of the mixed workload.
+  public static Optional<String> mixed(Long seed) {
+    var options =
+        new Simulation.Options(seed, "mixed", Optional.empty(), Optional.empty(), false, true);
+    return run(() -> Simulation.run(options, Optional.empty()));
+  }
+
   /// The same of its run of the control plane.
   public static Optional<String> control(Long seed) {
     return run(() -> ControlSimulation.run(seed, Optional.empty()));

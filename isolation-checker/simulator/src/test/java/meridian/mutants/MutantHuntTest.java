@@ -35,6 +35,7 @@ import org.junit.jupiter.api.parallel.Resources;
 class MutantHuntTest {
   private static final long SEEDS_MAX = 500;
   private static final String SAMPLE = "sample";
+  private static final String BACKGROUND = "background";
   private static final String ALL = "all";
   private static final ThreadLocal<ReusableStore> STORES =
       ThreadLocal.withInitial(ReusableStore::new);
@@ -78,9 +79,26 @@ class MutantHuntTest {
           "a change loses its lifetime",
           "feeds are read at the time of the machine");
 
+  /// Faults of background work in release 0.3.0. Only seeds of the mixed workload hunt them.
+  private static final List<String> BACKGROUND_NAMES =
+      List.of(
+          "each deletion scans all dead keys",
+          "a swept tombstone waits for the horizon",
+          "a lock waits for the contended keys of its lease",
+          "a repair of a long history raises the horizon",
+          "one replica's horizon ends a watch");
+
   /// The sets of mutants that seeds must find without a written schedule.
   private static final Map<String, List<String>> SETS =
-      Map.of(SAMPLE, SAMPLE_NAMES, "released", RELEASED_NAMES, "streams", STREAMS_NAMES);
+      Map.of(
+          SAMPLE,
+          SAMPLE_NAMES,
+          "released",
+          RELEASED_NAMES,
+          "streams",
+          STREAMS_NAMES,
+          BACKGROUND,
+          BACKGROUND_NAMES);
 
   @Test
   void everySetNamesMutantsOfTheBank() {
@@ -160,12 +178,7 @@ class MutantHuntTest {
   @Test
   void randomSeedsCatchMutants() throws Exception {
     String wanted = System.getProperty("meridian.mutants", SAMPLE);
-    String kind =
-        Boolean.getBoolean("meridian.mutants.control")
-            ? "control"
-            : Boolean.getBoolean("meridian.mutants.federation")
-                ? "federation"
-                : Boolean.getBoolean("meridian.mutants.full") ? "seed" : "swarm";
+    String kind = wanted.equals(BACKGROUND) ? "mixed" : requestedKind();
     long seedsMax = Long.getLong("meridian.mutants.seeds", SEEDS_MAX);
     List<MutantHunt.Result> results =
         sideBySide(
@@ -187,6 +200,14 @@ class MutantHuntTest {
             .filter(r -> !r.caught() && (r.mutant().test().isEmpty() || SETS.containsKey(wanted)))
             .toList(),
         "survivors");
+  }
+
+  private static String requestedKind() {
+    return Boolean.getBoolean("meridian.mutants.control")
+        ? "control"
+        : Boolean.getBoolean("meridian.mutants.federation")
+            ? "federation"
+            : Boolean.getBoolean("meridian.mutants.full") ? "seed" : "swarm";
   }
 
   private static List<Mutant> chosen(String wanted) {

@@ -1,5 +1,6 @@
 package meridian.simulate;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.Optional;
@@ -37,6 +38,13 @@ class MixedLoadTest {
         1,
         seed -> Swarm.run(115 + 20 * seed, Optional.empty()),
         Seeds.reached(ContinuousBackup.DROPPED));
+  }
+
+  /// This seed splits off all keys that clients write in the first shard.
+  @Test
+  @Tag("slow")
+  void aShardWithoutWritesHasNoBacklog() {
+    assertDoesNotThrow(() -> Swarm.run(335, Optional.empty()));
   }
 
   /// While the map is unchanged, such a coordinator never reads the directory by itself.

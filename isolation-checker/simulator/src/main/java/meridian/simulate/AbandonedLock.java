@@ -1,0 +1,149 @@
+package meridian.simulate;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.model.Invariant;
+import meridian.model.Key;
+import meridian.model.LeaseId;
+import meridian.model.LeaseSpace;
+import meridian.model.Lifetime;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.txn.Attempt;
+import meridian.txn.LeaseSteps;
+import meridian.txn.Memory;
+import meridian.txn.Session;
+import meridian.txn.TxnEnd;
+import meridian.txn.TxnOptions;
+
+/// A lock's holder dies, and another key of its lease cannot be deleted, because its shard is
+/// unavailable. The lock must be released before that shard returns (rule X7).
+final class AbandonedLock {
+  private static final LeaseId LEASE = new LeaseId("", 1);
+  private static final Key LOCK = Key.utf8("zz/lock");
+  private static final Key OTHER = Key.utf8("a/abandoned");
+  private static final long TTL_MILLIS = 2_000;
+  private static final long RELEASE_MICROS_MAX = 30_000_000;
+
+  private enum Phase {
+    IDLE,
+    WANTED,
+    REQUESTED,
+    HELD
+  }
+
+  private Phase phase = Phase.IDLE;
+
+  /// Only after the faults and migrations. Does nothing if both keys are in one shard.
+  void begin(Fleet fleet) {
+    if (!owner(fleet, OTHER).equals(owner(fleet, LOCK))) {
+      phase = Phase.WANTED;
+    }
+  }
+
+  Optional<String> unfinished() {
+    return Optional.of("the abandoned lock is " + phase).filter(_ -> phase != Phase.IDLE);
+  }
+
+  ClientTask task(Session session, Fleet fleet) {
+    return new Holder(session, fleet);
+  }
+
+  private static ShardId owner(Fleet fleet, Key key) {
+    return fleet.map().shardMap().owner(key).id();
+  }
+
+  /// One transaction, so that the lease cannot expire before it has both keys.
+  private static void acquire(Attempt attempt) {
+    LeaseSteps.grant(attempt, LEASE, TTL_MILLIS);
+    attempt.put(LeaseSpace.lockAttachment(LEASE, LOCK), Value.wrap(LOCK.unsafeBytes()));
+    attempt.put(LOCK, Value.EMPTY, new Lifetime.Leased(LEASE));
+    attempt.put(LeaseSpace.attachment(LEASE, OTHER), Value.wrap(OTHER.unsafeBytes()));
+    attempt.put(OTHER, Value.EMPTY, new Lifetime.Leased(LEASE));
+    attempt.commit();
+  }
+
+  private final class Holder implements ClientTask {
+    private final Session session;
+    private final Fleet fleet;
+    private boolean isBusy;
+    private boolean isCommitted;
+    private long stalledMicros;
+
+    Holder(Session session, Fleet fleet) {
+      this.session = session;
+      this.fleet = fleet;
+    }
+
+    @Override
+    public void step(boolean isWorking, long nowMicros) {
+      phase =
+          switch (phase) {
+            case IDLE -> Phase.IDLE;
+            case WANTED -> request();
+            case REQUESTED -> stallBeforeExpiry(nowMicros);
+            case HELD -> awaitRelease(nowMicros);
+          };
+    }
+
+    /// After an unknown outcome the run goes on without this episode: a lease is granted once.
+    private Phase request() {
+      isBusy = true;
+      var _ =
+          session.transact(
+              new Memory(),
+              TxnOptions.within(5_000_000),
+              AbandonedLock::acquire,
+              result -> {
+                isBusy = false;
+                isCommitted = result.end() instanceof TxnEnd.Committed;
+              });
+      return Phase.REQUESTED;
+    }
+
+    /// The shard must stall before the expiry: a reaper that has begun to commit locks both keys.
+    private Phase stallBeforeExpiry(long nowMicros) {
+      Versions versions = fleet.oracles().versions();
+      List<Key> rows =
+          List.of(
+              LOCK,
+              LeaseSpace.state(LEASE),
+              LeaseSpace.keepAlive(LEASE),
+              LeaseSpace.lockAttachment(LEASE, LOCK));
+      if (isBusy
+          || (isCommitted
+              && rows.stream()
+                  .anyMatch(key -> versions.writtenAfter(key, Timestamp.ZERO).isEmpty()))) {
+        return Phase.REQUESTED;
+      }
+      if (!isCommitted || !exists(LeaseSpace.keepAlive(LEASE))) {
+        return Phase.IDLE;
+      }
+      stalledMicros = nowMicros;
+      fleet.interference().stall(owner(fleet, OTHER));
+      return Phase.HELD;
+    }
+
+    private Phase awaitRelease(long nowMicros) {
+      if (exists(LOCK)) {
+        Invariant.check(
+            nowMicros - stalledMicros <= RELEASE_MICROS_MAX,
+            "the lock of an expired lease waits for the unavailable shard of %s",
+            OTHER);
+        return Phase.HELD;
+      }
+      fleet.interference().resume(owner(fleet, OTHER));
+      return Phase.IDLE;
+    }
+
+    private boolean exists(Key key) {
+      return fleet.oracles().versions().asOf(key, Timestamp.MAX).isPresent();
+    }
+
+    @Override
+    public boolean isIdle() {
+      return !isBusy;
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package meridian.simulate;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.client.RetriableException;
+import meridian.client.UnknownOutcomeException;
+import meridian.model.Invariant;
+import meridian.model.Key;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.shard.ShardReplica;
+import meridian.sim.Chance;
+import meridian.storage.memory.MemoryDisk;
+
+/// Takes history that a lagging feed needs from one replica. The feed must outlast that (rules G5,
+/// W7). Random damage rarely hits a key whose history is longer than a repair.
+final class HistoryFaults {
+  private static final Key KEY = Key.utf8("a/history");
+
+  /// A repair holds four pieces of a transfer, and each version fills one.
+  private static final int VERSIONS = 6;
+
+  /// Runs with larger pieces would need too much data.
+  private static final long PIECE_BYTES_MAX = 2_048;
+
+  private static final long POLL_MICROS = 100_000;
+  private static final long ABSENCE_MICROS = 2_500_000;
+
+  private boolean isPending;
+
+  boolean isPending() {
+    return isPending;
+  }
+
+  /// Only after the migrations, which would pass one replica's horizon on to all of a target's.
+  void begin(Fleet fleet) {
+    isPending = !fleet.has(Ingredient.FULL_DISKS) && !fleet.has(Ingredient.SINGLE_REPLICAS);
+  }
+
+  Optional<String> unfinished() {
+    return Optional.of("the history of " + KEY + " is not yet written and repaired")
+        .filter(_ -> isPending);
+  }
+
+  /// Runs on the thread of the backup's reader, so the feed does not advance meanwhile.
+  void inject(BlockingTask task, Fleet fleet, Chance chance) {
+    ShardMap map = fleet.map().shardMap();
+    if (fleet.plan().tuning().flushBytes() <= PIECE_BYTES_MAX
+        && !fleet.has(Ingredient.DISK_DAMAGE)) {
+      writeHistory(task, fleet);
+      victim(fleet, map.owner(KEY), chance)
+          .ifPresent(one -> damageHistory(task, fleet, one, chance));
+    } else {
+      task.sleep(ABSENCE_MICROS);
+    }
+    // The repair of a version that is behind the horizon may have this effect.
+    for (ShardMap.Shard shard : map.shards()) {
+      victim(fleet, shard, chance)
+          .map(ShardReplica::shardState)
+          .ifPresent(state -> state.lose(state.closedThrough()));
+    }
+    fleet.count("raised horizons");
+    isPending = false;
+  }
+
+  /// A random replica, if the others are a majority.
+  private static Optional<ShardReplica> victim(Fleet fleet, ShardMap.Shard shard, Chance chance) {
+    List<ShardReplica> members =
+        fleet
+            .replicas()
+            .filter(
+                one ->
+                    one.shard().id().equals(shard.id())
+                        && shard.replicas().contains(one.group().self()))
+            .toList();
+    return members.size() < 3 ? Optional.empty() : Optional.of(chance.pick(members));
+  }
+
+  private static void writeHistory(BlockingTask task, Fleet fleet) {
+    Value value = Value.wrap(new byte[(int) fleet.plan().tuning().flushBytes()]);
+    for (int written = 0; written < VERSIONS; ) {
+      try {
+        task.database().put(KEY, value);
+        written++;
+      } catch (RetriableException | UnknownOutcomeException notNow) {
+        task.sleep(POLL_MICROS);
+      }
+    }
+  }
+
+  private static void damageHistory(
+      BlockingTask task, Fleet fleet, ShardReplica victim, Chance chance) {
+    long repairs = victim.damage().repairsStored();
+    MemoryDisk disk = fleet.site(victim.group().self()).volume().stores().disk();
+    while (!disk.corruptVersion(victim.shard().id(), KEY, chance)) {
+      task.sleep(POLL_MICROS);
+    }
+    fleet.count("rot in a long history");
+    while (victim.damage().repairsStored() == repairs) {
+      task.sleep(POLL_MICROS);
+    }
+    Timestamp first = fleet.oracles().versions().writtenAfter(KEY, Timestamp.ZERO).orElseThrow();
+    Invariant.check(
+        !victim.shardState().horizon().isAfter(first),
+        "a repair on %s has dropped versions of %s that the feed needs",
+        victim.group().self(),
+        KEY);
+  }
+}
