@@ -35,12 +35,6 @@ final class KeyCopy {
   private static final int KEY_OVERHEAD_BYTES = 100;
   private static final int UNSEEN_RANGES_MAX = 1_000;
 
-  /// A copy that had to begin anew more often is slower than its clients.
-  private static final int RESTARTS_MAX = 2;
-
-  /// So is a copy whose scans of deleted ranges are overtaken by new deletions more often in a row.
-  private static final int ROUNDS_MAX = 3;
-
   /// An extent of more ranges is scanned as one, so that a single deletion causes no restart.
   private static final int EXTENT_RANGES_MAX = 32;
 
@@ -49,9 +43,7 @@ final class KeyCopy {
   private final int pieceKeys;
 
   /// Keys of which the target may lack the versions from a timestamp on.
-  ///
-  /// @param round one more than the round during which they were deleted
-  private record Unseen(KeyRange keys, Timestamp from, int round) {}
+  private record Unseen(KeyRange keys, Timestamp from) {}
 
   /// The keys that the pass over all keys has not reached.
   private KeyRange unscanned;
@@ -64,23 +56,7 @@ final class KeyCopy {
 
   private long unsentBytes;
 
-  /// No version that existed when the pass began is later.
-  private Timestamp begun;
-
-  /// Of the last scan; zero during the pass over all keys, and once the copy has caught up.
-  private int round;
-
-  /// The bytes that clients have put, less those of the values that were sent. Only its changes
-  /// matter: they tell whether the pass gains on keys that are appended ahead of it.
-  private long lagBytes;
-
-  private long lagBytesMin = Long.MAX_VALUE;
-
-  /// Whether the current piece has read a version from before the pass.
-  private boolean hasReadOld;
-
-  private int restarts;
-  private long backlogMin = Long.MAX_VALUE;
+  private final CopyCredit credit;
   private boolean isConverging = true;
 
   KeyCopy(ShardState shardState, KeyRange keys) {
@@ -93,7 +69,7 @@ final class KeyCopy {
     this.shardState = shardState;
     this.keys = keys;
     this.unscanned = keys;
-    this.begun = shardState.ctsMax();
+    this.credit = new CopyCredit(shardState.ctsMax());
   }
 
   /// A commit was applied.
@@ -104,17 +80,13 @@ final class KeyCopy {
       } else {
         changed(write.keys(), ts);
       }
-      if (write instanceof Write.Put put && keys.contains(put.key())) {
-        lagBytes += put.key().size() + put.value().size();
-      }
     }
     if (unsentBytes > UNSENT_BYTES_MAX || unseen.size() > UNSEEN_RANGES_MAX) {
       unsent.clear();
       unsentBytes = 0;
       unseen.clear();
       unscanned = keys;
-      begun = shardState.ctsMax();
-      restarts++;
+      credit.restarted(shardState.ctsMax());
     }
   }
 
@@ -134,7 +106,7 @@ final class KeyCopy {
     if (changed.isPoint()) {
       note(changed.start(), ts);
     } else {
-      unseen.add(new Unseen(changed, ts, round + 1));
+      unseen.add(new Unseen(changed, ts));
     }
   }
 
@@ -149,8 +121,7 @@ final class KeyCopy {
     return unscanned.isEmpty() && unseen.isEmpty() && unsent.isEmpty();
   }
 
-  /// Whether the last piece brought the end closer: it continued a scan, or left the smallest
-  /// backlog since the last scan (rule H10).
+  /// Whether the last piece caught up, or was within the [CopyCredit].
   boolean isConverging() {
     return isConverging;
   }
@@ -160,14 +131,13 @@ final class KeyCopy {
   /// @throws CorruptRecord if a version that it would begin with is stored damaged
   Import next() {
     List<Import.Row> rows = new ArrayList<>();
-    boolean hasScanned = false;
-    hasReadOld = false;
+    int taken = 0;
     long bytes = 0;
     try {
-      for (int taken = 0; taken < pieceKeys && bytes < PIECE_BYTES && !isDone(); taken++) {
+      for (; taken < pieceKeys && bytes < PIECE_BYTES && !isDone(); taken++) {
         if (unsent.isEmpty()) {
           scan();
-          hasScanned = true;
+
         } else {
           bytes += take(unsent.firstEntry(), rows);
         }
@@ -177,34 +147,23 @@ final class KeyCopy {
         throw damaged;
       }
     }
-    noteProgress(hasScanned || rows.stream().anyMatch(row -> !row.ts().isAfter(begun)));
+    isConverging = credit.spend(taken, bytes) || isDone();
     return new Import(rows, shardState.horizon());
-  }
-
-  /// Scans count as progress, unless they keep piling up or repeating, or fall behind new keys.
-  private void noteProgress(boolean hasScannedKeys) {
-    round = isDone() ? 0 : round;
-    boolean isAmongNewKeys = !unscanned.isEmpty() && round == 0 && !hasReadOld;
-    boolean isOutrun = isAmongNewKeys && lagBytes >= lagBytesMin;
-    lagBytesMin = isOutrun ? lagBytesMin : lagBytes;
-    boolean keepsUp = restarts <= RESTARTS_MAX && round <= ROUNDS_MAX && !isOutrun;
-    isConverging = isDone() || (keepsUp && (hasScannedKeys || unsent.size() < backlogMin));
-    backlogMin = hasScannedKeys ? unsent.size() : Math.min(backlogMin, unsent.size());
   }
 
   /// Deleted ranges come first, or they would pile up during the pass over a large shard.
   private void scan() {
     if (unseen.isEmpty()) {
-      round = 0;
+
       unscanned = scan(unscanned, Timestamp.ZERO);
       return;
     }
     Unseen first = unseen.getFirst();
-    round = first.round();
+
     KeyRange rest = scan(first.keys(), first.from());
     unseen.removeFirst();
     if (!rest.isEmpty()) {
-      unseen.addFirst(new Unseen(rest, first.from(), first.round()));
+      unseen.addFirst(new Unseen(rest, first.from()));
     }
   }
 
@@ -258,10 +217,9 @@ final class KeyCopy {
         taken.add(row);
       }
       bytes += row.sizeBytes();
-      hasReadOld |= !here.ts().isAfter(begun);
+      credit.read(row.ts(), row.sizeBytes());
     }
     rows.addAll(taken);
-    taken.forEach(row -> row.value().ifPresent(value -> lagBytes -= key.size() + value.size()));
     unsent.remove(key);
     unsentBytes -= key.size() + KEY_OVERHEAD_BYTES;
     version.ifPresent(rest -> note(key, rest.ts()));

@@ -308,20 +308,24 @@ class RangeTombstoneTest {
     var copy = new KeyCopy(bench.shardState(), KeyRange.ALL);
     bench.skip(1_000_000);
     int appended = 100;
-    List<Boolean> progress = new ArrayList<>();
+
     // A piece holds two entries.
-    for (int appends : List.of(3, 3, 3, 3, 0, 0)) {
-      for (int i = 0; i < appends; i++) {
+    for (int piece = 0; piece < 4; piece++) {
+      for (int i = 0; i < 3; i++) {
         commitDuring(copy, put("e" + appended++, "v".repeat(600_000)));
       }
       assertFalse(copy.next().rows().isEmpty());
-      progress.add(copy.isConverging());
+      assertFalse(copy.isConverging());
     }
-    assertEquals(List.of(true, false, false, false, false, true), progress);
+    while (!copy.isDone()) {
+      var _ = copy.next();
+    }
+    assertTrue(copy.isConverging());
   }
 
   @Test
   void aCopyThatGainsOnTheEndOfAQueueConverges() {
+    putKeys("d", 6, "v".repeat(600_000));
     var copy = new KeyCopy(bench.shardState(), KeyRange.ALL);
     bench.skip(1_000_000);
     for (int appended = 100; !copy.isDone(); appended++) {

@@ -1,0 +1,44 @@
+package meridian.participant;
+
+import meridian.model.Timestamp;
+
+/// Decides whether a [KeyCopy] makes progress (rule H10). Copying the versions that existed at its
+/// start earns credit, and all work spends it. Those versions are finite, so no load can keep a
+/// copy going for ever.
+final class CopyCredit {
+  /// Clients may cause four fifths of a copy's work.
+  private static final int EARNED_PER_BYTE = 5;
+
+  /// What a lookup costs, as a share of a piece.
+  private static final int LOOKUP_BYTES = 128;
+
+  /// A copy that had to begin anew more often is slower than its clients.
+  private static final int RESTARTS_MAX = 2;
+
+  private Timestamp begun;
+  private int restarts;
+  private long bytes;
+
+  /// @param begun no existing version is later
+  CopyCredit(Timestamp begun) {
+    this.begun = begun;
+  }
+
+  void restarted(Timestamp newest) {
+    begun = ++restarts <= RESTARTS_MAX ? newest : Timestamp.ZERO;
+  }
+
+  void read(Timestamp version, long sizeBytes) {
+    if (!version.isAfter(begun)) {
+      bytes += EARNED_PER_BYTE * (LOOKUP_BYTES + sizeBytes);
+    }
+  }
+
+  /// Pays for a piece. Debt is not carried over, so that a copy can recover from a burst.
+  ///
+  /// @return whether credit is left
+  boolean spend(int lookups, long readBytes) {
+    bytes = Math.max(0, bytes - (long) LOOKUP_BYTES * lookups - readBytes);
+    return bytes > 0;
+  }
+}
