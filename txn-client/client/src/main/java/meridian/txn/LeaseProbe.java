@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.LeaseId;
@@ -16,7 +15,6 @@ import meridian.model.Limits;
 final class LeaseProbe {
   private static final TxnOptions STRICT =
       TxnOptions.within(5_000_000).reading(TxnOptions.Reads.STRICT);
-  private static final TxnOptions LISTING = STRICT.reading(TxnOptions.Reads.NEAREST);
 
   /// Bounds the memory of a probe. The keys of one step predict the size of the next ones.
   private static final int BYTES_PER_STEP = 100 * 1024;
@@ -49,7 +47,7 @@ final class LeaseProbe {
     int limit = Math.min(keysLeft, BYTES_PER_STEP / (keyBytes + ROW_OVERHEAD_BYTES));
     Steps.<Page>transact(
         session,
-        LISTING,
+        STRICT,
         (attempt, then) ->
             attempt.rows(
                 attempt.scan(attachments, limit, false),
@@ -61,9 +59,7 @@ final class LeaseProbe {
 
   private Page page(KeyRange attachments, List<Entry> rows, int limit) {
     return new Page(
-        Stream.concat(LeaseSteps.keysOf(rows).stream(), Stream.of(attachments.start()))
-            .map(this::neighbour)
-            .toList(),
+        LeaseSteps.keysOf(rows).stream().map(this::neighbour).toList(),
         rows.size() < limit
             ? KeyRange.NONE
             : new KeyRange(rows.getLast().key().next(), attachments.end()));
@@ -80,7 +76,8 @@ final class LeaseProbe {
   }
 
   private void read(Page page, int keysLeft) {
-    int keyBytes = page.neighbours().stream().mapToInt(Key::size).max().orElseThrow();
+    int keyBytes =
+        page.neighbours().stream().mapToInt(Key::size).max().orElse(Limits.KEY_BYTES_MAX);
     Steps.<List<Optional<Entry>>>transact(
         session,
         STRICT,

@@ -3,6 +3,7 @@ package meridian.txn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -135,5 +136,18 @@ class ExpiredLeasesTest extends SessionBench {
     assertTrue(Reaper.takeFailure(session).isPresent());
     reap(1);
     assertEquals(Optional.empty(), Reaper.takeFailure(session));
+  }
+
+  /// A stale list could omit an unavailable key, whose deletion would then block the lease's locks.
+  @Test
+  void aProbeDoesNotRelyOnAStaleReplica() {
+    LeaseId lease = expired(1, A).getFirst();
+    world.ignore(
+        request ->
+            request instanceof ClientMessage.Read read && read.mode() == Reading.Mode.NEAREST);
+    List<Boolean> answers = new ArrayList<>();
+    LeaseProbe.run(session, lease, answers::add);
+    world.run(SECOND);
+    assertEquals(List.of(true), answers);
   }
 }
