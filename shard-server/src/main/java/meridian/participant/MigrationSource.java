@@ -31,6 +31,9 @@ final class MigrationSource {
   /// Keys that could not be ceded within this time are opened again, for as long.
   private static final long CLOSED_MICROS_MAX = 3_000_000;
 
+  /// After more closures than this, catching up again no longer counts as progress (rule H10).
+  private static final int CLOSURES_MAX = 3;
+
   /// How often the target is told of a migration until the directory has recorded it.
   private static final long TELL_MICROS = 2_000_000;
 
@@ -48,6 +51,7 @@ final class MigrationSource {
   private boolean hasCaughtUp;
 
   private boolean isClosed;
+  private int closures;
 
   /// When closed keys are opened, or from when on open ones may be closed.
   private long turnMicros;
@@ -162,7 +166,7 @@ final class MigrationSource {
   /// While a plan stands the shard collects no versions, so that deleting keys frees no space. A
   /// stalled plan may hold versions back for as long again as they are kept in any case.
   private boolean isToBeWithdrawn(Migrations logged, boolean isInDoubt, Timestamp clock, Now now) {
-    boolean isConverging = copy.map(KeyCopy::isConverging).orElse(true);
+    boolean isConverging = closures <= CLOSURES_MAX && copy.map(KeyCopy::isConverging).orElse(true);
     if (progressMicros.isEmpty() || (isConverging && call.isIdle() && isCutoffNear(clock))) {
       progressMicros = OptionalLong.of(now.monotonicMicros());
     }
@@ -198,6 +202,7 @@ final class MigrationSource {
     copy = Optional.of(running);
     if (now.monotonicMicros() >= turnMicros && (isClosed || mayClose(clock))) {
       isClosed = !isClosed;
+      closures += isClosed ? 1 : 0;
       turnMicros = now.monotonicMicros() + CLOSED_MICROS_MAX;
       voter.close(isClosed ? plan.keys() : KeyRange.NONE, out);
     }

@@ -235,6 +235,16 @@ class MigrationTest {
 
   /// H10: the target has every piece, so the copy itself has not stalled.
   @Test
+  void aPlanWhoseKeysNeverDrainIsWithdrawn() {
+    bench.prepared(bench.txn(), List.of(), put("h", "1"));
+    begin(
+        ShardMap.of(2, PLANNED.all(), PLANNED.migrations().with(Migrations.Withdrawal.IF_STALLED)));
+    copy();
+    pass(200);
+    assertTrue(bench.shardState().map().orElseThrow().isDissolved(TARGET));
+  }
+
+  @Test
   void aPlanThatWaitsForADistantCutoffIsWithdrawn() {
     bench.decide(new TxnId(bench.clock().plusMillis(3_600_000), 7, 1, 0), LeaderBench.ABORT);
     begin(
