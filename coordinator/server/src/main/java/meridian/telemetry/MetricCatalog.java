@@ -105,7 +105,7 @@ public final class MetricCatalog {
           "meridian_range_tombstones",
           Metric.Type.GAUGE,
           "shard",
-          "Range deletions that are not yet swept and collected");
+          "Range deletions that are not yet completely swept");
   public static final Metric EXPIRED_KEYS =
       add(
           "meridian_expired_keys_total",
