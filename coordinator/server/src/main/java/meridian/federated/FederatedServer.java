@@ -32,6 +32,7 @@ import meridian.federation.node.ConfigurationLookup;
 import meridian.federation.node.FederatedNode;
 import meridian.federation.node.ServerIdentity;
 import meridian.federation.replica.FederatedReplica;
+import meridian.host.ClockFault;
 import meridian.host.HostedNode;
 import meridian.identity.Gatekeeper;
 import meridian.identity.Memory;
@@ -160,7 +161,14 @@ public final class FederatedServer implements AutoCloseable {
     server =
         listening(
             config.listen(),
-            NodeServer.start(vertx, clientPort(), access, Optional.of(disk), wan, fatal));
+            NodeServer.start(
+                vertx,
+                clientPort(),
+                access,
+                Optional.of(disk),
+                wan,
+                ClockFault.newClock(config.clockFault()),
+                fatal));
     closers.push(() -> server.close().await());
     telemetry =
         new Telemetry(

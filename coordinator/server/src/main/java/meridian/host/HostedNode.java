@@ -53,6 +53,7 @@ import meridian.runtime.Disk;
 import meridian.runtime.DiskStatus;
 import meridian.runtime.Features;
 import meridian.runtime.Meters;
+import meridian.runtime.NodeClock;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.PageFaults;
 import meridian.runtime.PeerStatus;
@@ -222,7 +223,7 @@ public final class HostedNode {
                     config, features, map, serverOf, data.isReplacement(), ledgerKey),
                 new SplittableRandom(CHANCE.nextLong()),
                 // The node's monotonic clock starts with its driver.
-                new Now(0, System.currentTimeMillis() * 1_000));
+                new Now(0, ClockFault.newClock(config.clockFault()).now().wallMicros()));
     Prefetcher prefetcher = new Prefetcher(node, opened.state(), PageFaults::count);
     stores.add(prefetcher);
     Connections connections = new Connections(config.others());
@@ -240,6 +241,7 @@ public final class HostedNode {
             overseer,
             Optional.of(disk),
             wan,
+            ClockFault.newClock(config.clockFault()),
             fatal);
     connections.of = Optional.of(server);
     prefetcher.onReady(server.driver()::wakeUp);
@@ -325,6 +327,7 @@ public final class HostedNode {
             overseer,
             Optional.empty(),
             wan,
+            new NodeClock(),
             fatal);
     return new HostedNode(
         vertx,
@@ -381,10 +384,11 @@ public final class HostedNode {
       Overseer overseer,
       Optional<Disk> disk,
       Wan wan,
+      NodeClock clock,
       NodeDriver.Fatal fatal)
       throws IOException {
     try {
-      return await(NodeServer.start(vertx, setup, overseer, disk, wan, fatal));
+      return await(NodeServer.start(vertx, setup, overseer, disk, wan, clock, fatal));
     } catch (IOException failure) {
       throw cannotListen(new HostPort(setup.host(), setup.port()), failure);
     }

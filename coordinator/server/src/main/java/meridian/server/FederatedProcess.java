@@ -11,6 +11,7 @@ import meridian.config.NodeConfig;
 import meridian.exit.ExitCode;
 import meridian.federated.FederatedServer;
 import meridian.federated.HeapEstimate;
+import meridian.host.ClockFault;
 import meridian.http.FederationRoutes;
 import meridian.http.HttpApi;
 import meridian.net.HostPort;

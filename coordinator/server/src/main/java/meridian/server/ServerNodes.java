@@ -22,6 +22,7 @@ import meridian.control.Chore;
 import meridian.directory.ClusterMap;
 import meridian.directory.Refused;
 import meridian.host.ChoreThreads;
+import meridian.host.ClockFault;
 import meridian.host.HostedNode;
 import meridian.host.Identities;
 import meridian.host.NodeGroup;

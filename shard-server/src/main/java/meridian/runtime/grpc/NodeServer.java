@@ -159,7 +159,7 @@ public final class NodeServer {
 
   private final Setup setup;
   private final ContextInternal loop;
-  private final NodeClock clock = new NodeClock();
+  private final NodeClock clock;
   private final Meters meters = new Meters();
   private final Peers peers;
   private final ClientSessions clients;
@@ -209,12 +209,25 @@ public final class NodeServer {
   /// @return fails with a message for people if the port cannot be had
   public static Future<NodeServer> start(
       Vertx vertx, Setup setup, Node node, Optional<Disk> disk, Wan wan, NodeDriver.Fatal fatal) {
+    return start(vertx, setup, node, disk, wan, new NodeClock(), fatal);
+  }
+
+  /// The same with a given clock.
+  public static Future<NodeServer> start(
+      Vertx vertx,
+      Setup setup,
+      Node node,
+      Optional<Disk> disk,
+      Wan wan,
+      NodeClock clock,
+      NodeDriver.Fatal fatal) {
     return start(
         vertx,
         setup,
         node,
         disk,
         wan,
+        clock,
         fatal,
         ClientSessions.CoordinatorLimits.of(setup.colocation.heapBytes()));
   }
@@ -225,11 +238,12 @@ public final class NodeServer {
       Node node,
       Optional<Disk> disk,
       Wan wan,
+      NodeClock clock,
       NodeDriver.Fatal fatal,
       ClientSessions.CoordinatorLimits patience) {
     ContextInternal loop = setup.colocation.newContext((VertxInternal) vertx);
     return onLoop(
-        loop, () -> new NodeServer(loop, setup, node, disk, wan, fatal, patience).listen());
+        loop, () -> new NodeServer(loop, setup, node, disk, wan, clock, fatal, patience).listen());
   }
 
   private NodeServer(
@@ -238,10 +252,12 @@ public final class NodeServer {
       Node node,
       Optional<Disk> disk,
       Wan wan,
+      NodeClock clock,
       NodeDriver.Fatal fatal,
       ClientSessions.CoordinatorLimits patience) {
     this.loop = loop;
     this.setup = setup;
+    this.clock = clock;
     var hello =
         new PeerFrame.Hello(
             PeerFrame.PROTOCOL,

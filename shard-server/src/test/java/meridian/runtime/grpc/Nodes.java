@@ -28,6 +28,7 @@ import meridian.runtime.Cluster;
 import meridian.runtime.Features;
 import meridian.runtime.Meter;
 import meridian.runtime.NodeClaims;
+import meridian.runtime.NodeClock;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.Wan;
 import meridian.tls.Certificates;
@@ -108,7 +109,8 @@ final class Nodes implements AutoCloseable {
             features(id, false),
             NodeDriver.Settings.DEFAULT);
     return started(
-        NodeServer.start(vertx, setup, probe, Optional.empty(), wan, fatal::add, patience));
+        NodeServer.start(
+            vertx, setup, probe, Optional.empty(), wan, new NodeClock(), fatal::add, patience));
   }
 
   NodeServer start(NodeId id, Probe probe, Optional<Certificates> certificates) throws Exception {

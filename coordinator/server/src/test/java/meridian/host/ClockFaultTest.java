@@ -1,0 +1,48 @@
+package meridian.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.vertx.core.Vertx;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.config.NodeConfig;
+import meridian.config.Overlay;
+import meridian.runtime.NodeDriver;
+import meridian.runtime.Wan;
+import meridian.runtime.grpc.NodeServer;
+import meridian.server.Nodes;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClockFaultTest {
+  @Test
+  void aServerStartsWithItsOffset(@TempDir Path folder) throws Exception {
+    int port;
+    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = socket.getLocalPort();
+    }
+    Files.writeString(folder.resolve("offset"), "-7200000");
+    Files.writeString(
+        folder.resolve("cluster.yaml"),
+        "{cluster: past, nodes: [{id: 1, region: a, host: 127.0.0.1, port: %d}], shards: {count: 1, replicas: 1}}"
+            .formatted(port));
+    Path file =
+        Files.writeString(
+            folder.resolve("node.yaml"),
+            "{cluster: cluster.yaml, node: 1, data: data, clock-fault: offset}");
+    NodeConfig config = NodeConfig.server(new Overlay(Optional.of(file), Map.of(), Map.of()));
+    Vertx vertx = NodeServer.vertx(1);
+    HostedNode node = Nodes.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
+    try {
+      assertEquals(-7_200_000_000L, node.server().clock().wallOffsetMicros());
+    } finally {
+      node.crash();
+      vertx.close().await();
+    }
+  }
+}
