@@ -53,9 +53,10 @@ public record ClockBound(long millis, long aheadMillis) {
     return millis > 0;
   }
 
-  /// Returns whether every clock of the cluster has passed `ts`. Uses the machine's own clock, to
-  /// which the bound applies; the adjusted time may have been pushed ahead. A machine clock that is
-  /// seconds behind clearly violates the bound, so the delay that it can add is capped.
+  /// Returns whether every clock of the cluster has passed `ts`. The bound applies to raw machine
+  /// clocks, so this machine's clock is checked as well as cluster time, which other nodes may have
+  /// pushed ahead. The machine's clock counts as at most `BEHIND_MICROS_MAX` behind cluster time. A
+  /// clock that is further behind violates the bound anyway, and would only delay replies.
   public boolean isPast(Timestamp ts, Now now) {
     long own = Math.max(now.machineMicros(), now.wallMicros() - BEHIND_MICROS_MAX);
     long micros = Math.min(now.wallMicros(), own);

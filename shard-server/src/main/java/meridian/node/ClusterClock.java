@@ -102,9 +102,9 @@ public final class ClusterClock {
     setServerCount(servers);
   }
 
-  /// Sets the number of servers. Once a majority has reported, the caller must not raise it so far
-  /// that they become a minority: the time would go back. Readings from servers beyond this number
-  /// still count.
+  /// Sets the number of servers. Once a majority has reported its clocks, the caller must not raise
+  /// the number so far that the reporting servers become a minority, because this node's time could
+  /// then go backwards. If more servers report than this number, all their readings still count.
   public void setServerCount(int servers) {
     this.servers = servers;
     isCurrent = false;
@@ -143,9 +143,10 @@ public final class ClusterClock {
     }
   }
 
-  /// Starts a new sibling's clock from that of its server's first node, as after a restart.
-  /// Otherwise the sibling would need the additional clock readings of a first start, and could not
-  /// serve clients while one of three servers is down (rule N25).
+  /// Initializes the clock of a new sibling, which is an additional node of a server, from the time
+  /// that the server's first node has reached. The sibling then counts its own clock towards the
+  /// majority, like a restarted node. Otherwise it would need a majority from other servers alone,
+  /// and could not serve clients while one of three servers is down (rule N25).
   private void inherit(Timestamp reached) {
     isNew = false;
     reachedMicros = reached.millis() * 1_000;

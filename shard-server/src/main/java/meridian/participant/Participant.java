@@ -295,7 +295,8 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
   /// that have since migrated (rule N21).
   ///
   /// The leader also withholds its report while key ownership is uncertain. Followers need no such
-  /// check, since a majority of two survivors includes the leader.
+  /// check: a rebuild leaves at most two members, so the coordinator cannot count a majority
+  /// without the leader's report.
   private boolean mayReportVote(LogEntry entry, Ballot ballot) {
     return !group.configuration().isAfterRebuild()
         || (entry.origin().equals(ballot) && !isInDoubt());

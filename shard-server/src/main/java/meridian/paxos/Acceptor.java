@@ -152,8 +152,9 @@ public final class Acceptor {
     stagedBallot = Ballot.ZERO;
   }
 
-  /// Stages entries of another ballot's log until that log is complete. Entries from a former
-  /// leader are kept as far as both logs agree: equal origins in a slot imply equal logs up to it.
+  /// Stages entries of another ballot's log until that log is complete. Entries that were staged
+  /// from a former leader are kept as far as both leaders' logs agree. Comparing one slot suffices:
+  /// if two logs' entries in a slot were created in the same ballot, the logs are equal up to it.
   void stage(Ballot ballot, long slotPrev, Ballot originPrev, List<LogEntry> entries) {
     Invariant.check(joins(slotPrev, originPrev), "%s: staging after slot %s", shard, slotPrev);
     boolean known = stagedBallot.equals(ballot) && slotPrev >= stagedAfter;
@@ -232,8 +233,8 @@ public final class Acceptor {
   }
 
   private void replaceFrom(List<LogEntry> suffix, Effects out) {
-    // After a snapshot, even a complete log may end before the last chosen slot. Keep the chosen
-    // entries.
+    // If a snapshot has advanced this replica, the log being adopted may end before the last slot
+    // known to be chosen. Never truncate chosen entries.
     long end = Math.max(chosenThrough, stagedAfter + suffix.size());
     overwrite(suffix, out);
     if (log.slotLast() > end) {
@@ -291,8 +292,8 @@ public final class Acceptor {
 
   /// Raises the log's ballot to that of the last leader whose first entry (barrier) is applied.
   /// After a snapshot, the log may be a prefix of that leader's log but still carry an earlier
-  /// ballot. This matters only in a rebuild, whose survivors, unlike a majority, may have no more
-  /// recent log (rule N13).
+  /// ballot, and so rank too low in an election. Normally that is harmless, since every majority
+  /// includes a log with a recent enough ballot. The survivors of a rebuild may not (rule N13).
   public void catchUpWith(Ballot barrier, Effects out) {
     if (barrier.isAbove(logBallot)) {
       logBallot = barrier;

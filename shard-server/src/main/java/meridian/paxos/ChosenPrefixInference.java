@@ -7,12 +7,13 @@ import meridian.model.NodeId;
 
 /// Infers from elections how much of a replica's log is chosen. After a state transfer or repair,
 /// the state may hold chunks from slots that the replica has not applied, and is unusable until it
-/// applies them (rule M5). A former member cannot become the leader to learn that they are chosen,
-/// yet candidates may need its state.
+/// applies them (rule M5). Without a leader, nobody announces that those slots are chosen. A member
+/// finds out by campaigning. A former member cannot, yet candidates may need its state.
 ///
-/// A candidate fetches only a log that has every entry chosen before its ballot began. If it
-/// fetches this log in two ballots, the second began after this replica promised the first. So this
-/// log has the chosen entries for all chunks received before that promise.
+/// A candidate fetches only a log that has every entry chosen before its ballot began. If the same
+/// candidate fetches this log in two ballots, the second began after this replica promised the
+/// first. Chunks received before that promise reflect slots that were already chosen by then, so
+/// this log's entries up to those slots are the chosen ones.
 final class ChosenPrefixInference {
   /// A promised ballot, and the newest slot that any installed state chunk reflected at the time of
   /// the promise.

@@ -62,9 +62,10 @@ final class Election {
     running = Optional.empty();
   }
 
-  /// Records a round from another replica's message. Rounds of unknown configurations are ignored:
-  /// that replica may fail before it announces the members, and then only a leader can find them
-  /// (rule N1).
+  /// Records a round from another replica's message. A round includes its configuration's number,
+  /// and rounds of unknown configurations are ignored. Otherwise this replica's next ballot would
+  /// belong to a configuration whose members it does not know, and elections would stop if the
+  /// sender failed before announcing them (rule N1).
   void observeRound(long round) {
     if (round < Ballot.before(membership.newest().number() + 1).round()) {
       roundSeen = Math.max(roundSeen, round);

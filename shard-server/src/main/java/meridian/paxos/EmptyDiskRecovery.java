@@ -19,8 +19,10 @@ import meridian.node.Now;
 /// one's vote. So the replica adopts the highest reported promise, and gives no promise to a
 /// candidate until it has a leader's whole log.
 ///
-/// The lost disk took part in the first configuration only (rule N8). If the group has changed its
-/// members since, the replica asks those of the newest configuration, and joins a ballot of it.
+/// The lost disk can have voted only in the first configuration, because after any membership
+/// change a server with an empty disk must join as a new node (rule N8). If the members change
+/// during this recovery, the replica asks those of the newest configuration, and joins only a
+/// ballot of that configuration.
 final class EmptyDiskRecovery {
   private static final long ASK_MICROS = 200_000;
 

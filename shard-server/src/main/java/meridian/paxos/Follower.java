@@ -135,9 +135,9 @@ final class Follower {
     return machine.mayHaveVoted() && !acceptor.logBallot().isAbove(damagedIn);
   }
 
-  /// Handles the leader's report of its log length. A damaged replica whose log is as long again
-  /// holds all entries that it had accepted in this ballot. An `Accept` cannot prove that: it may
-  /// have been sent before some of those entries.
+  /// Handles the leader's report of its log length. Once a damaged replica's log has reached that
+  /// length, it again holds all entries that it had accepted in this ballot. The length in an
+  /// `Accept` cannot prove that, since a delayed `Accept` may predate some of those entries.
   void on(PaxosMessage.Standing m, Effects out) {
     boolean isWhole =
         m.life() == life

@@ -272,8 +272,9 @@ public final class Leader {
     }
   }
 
-  /// Marks the slot from [#shown] as chosen, once a majority has confirmed this leader. Otherwise a
-  /// state transfer could wait forever for votes (rule M15).
+  /// Marks the slot from [#shown] as chosen, once a majority has confirmed this leader. Waiting for
+  /// votes on that slot could deadlock: a follower may need a state transfer before it can vote,
+  /// and this leader may have to apply the slot before it can send its state (rule M15).
   void chooseShown() {
     acceptor.choose(shown.chosenThrough(probeConfirmed));
   }
@@ -713,7 +714,8 @@ public final class Leader {
   }
 
   /// Returns the slot up to which followers can treat the entries that they hold as chosen. If two
-  /// votes are a majority, they need to know only of the leader's (rule P6).
+  /// votes are a majority, this includes every slot that is durable at the leader, since the
+  /// follower's own vote is the second (rule P6).
   private long announceableSlot() {
     return configuration.majority() == 2
         ? Math.max(selfMatch, acceptor.chosenThrough())

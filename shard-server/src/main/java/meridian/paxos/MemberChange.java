@@ -54,10 +54,11 @@ final class MemberChange {
     this.machine = machine;
   }
 
-  /// Handles a request for a membership change. One that names the current members cancels the
-  /// change, and releases the non-voting copies. One without members asks for a new configuration
-  /// with the same members, unless a change is under way. That expires all earlier requests (rule
-  /// N7).
+  /// Handles a request for a membership change. A request that names the current members cancels
+  /// the change, and releases the non-voting copies. A request with no members asks for a new
+  /// configuration with the same members, unless a change is under way. The new configuration
+  /// number invalidates all earlier requests, so that a delayed one cannot add a server that has
+  /// since been retired (rule N7).
   void on(PaxosMessage.ChangeMembers m) {
     if (settled().isEmpty() || configuredIn.equals(replica.ballot())) {
       return;

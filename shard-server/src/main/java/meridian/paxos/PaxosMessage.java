@@ -252,8 +252,9 @@ public sealed interface PaxosMessage extends Message {
   /// An operator asks the leader to hand over to another replica.
   record TransferLeader(ShardId shard, NodeId to) implements PaxosMessage {}
 
-  /// Announces a chosen configuration. A replica joins no ballot of an unknown configuration, so
-  /// any replica that has promised one can announce its members and continue with it.
+  /// Announces a chosen configuration. A replica promises a ballot only if it knows that ballot's
+  /// configuration. So if the ballot's leader fails, any replica that has promised the ballot can
+  /// announce the members to the others.
   ///
   /// @param range the shard's keys which, with `generation`, let a node create its replica
   record Members(

@@ -174,8 +174,9 @@ public final class Replica {
   public boolean isLeftOutBy(Configuration later) {
     return later.isRebuiltSince(membership.newest())
         && !later.isMember(membership.self())
-        // A thousand ordinary membership changes raise the configuration number as much as a
-        // rebuild does. The previous members of such a change must keep their data (rule N6).
+        // A rebuild is recognized by a jump in the configuration number, but a thousand ordinary
+        // membership changes raise the number as much. If this replica is listed as a previous
+        // member, the change was an ordinary one, and the replica must keep its data (rule N6).
         && !later.before().contains(membership.self());
   }
 
@@ -567,8 +568,9 @@ public final class Replica {
   /// Adopts the best log, and becomes the leader.
   private void becomeLeader(Candidate running, Now now, Effects out) {
     if (!machineReady()) {
-      // After a restart, no replica may know that the slots in the partial state are chosen, and
-      // only a leader would announce it. The best log has those entries (rule M5).
+      // This replica cannot lead until it has applied every slot that its partial state reflects.
+      // After a restart, there may be no leader to announce that those slots are chosen. The best
+      // log is known to have their chosen entries, so apply them from it now (rule M5).
       acceptor.takeChosen(running.chosenThrough(), out);
       applyChosen(now, out);
     }

@@ -24,8 +24,9 @@ import meridian.storage.Version;
 ///
 /// A flush updates or invalidates the entries of its keys before it returns. A read that overlaps a
 /// flush could put an old version back, so a result is cached only if no flush began or ended
-/// during the read. Keys from a snapshot chunk or a repair are invalidated before the flush,
-/// because no in-memory version masks the cached one while the store has a newer one.
+/// during the read. A cache entry is briefly stale during a flush, which is normally harmless
+/// because readers find the newer version in the replica's memory first. Rows from a snapshot chunk
+/// or a repair have no such copy in memory, so their keys are invalidated before the flush.
 ///
 /// Tombstones are never cached: any flush may garbage-collect them, whichever rows it writes. A
 /// snapshot transfer must see that they are gone, or it resurrects the deleted values.

@@ -11,8 +11,9 @@ import meridian.model.UserSpace;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
 
-/// Withholds keys with a deadline or lease from releases that predate expiry (rule X16). They would
-/// copy or rewrite such a key as a permanent one, and a read does not reveal its purpose.
+/// Withholds keys with a deadline or lease from releases that predate expiry (rule X16). Such a
+/// release would make the key permanent if it copied or rewrote it. The server cannot tell whether
+/// a reader intends to do so, and therefore refuses the read itself.
 public final class ExpiryCompatibilityGuard {
   private ExpiryCompatibilityGuard() {}
 

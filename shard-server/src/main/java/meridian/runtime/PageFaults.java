@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Counts the page faults of this process that have waited for a disk. Unlike the duration of a
-/// read, that does not change when the processor is busy.
+/// Counts the page faults of this process that have waited for a disk. The count detects page cache
+/// misses more reliably than read latency, which also rises when the processor is busy.
 public final class PageFaults {
   private static final Path STAT = Path.of("/proc/self/stat");
   private static final boolean IS_REPORTED = Files.isReadable(STAT);

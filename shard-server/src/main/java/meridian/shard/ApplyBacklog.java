@@ -9,8 +9,8 @@ final class ApplyBacklog {
   private long bytes;
   private long slotCounted;
 
-  /// The size of the entries that have had to wait since the replica last applied all of them.
-  /// Chosen entries never change, so each is measured once.
+  /// Returns the total size of the chosen entries that have joined the backlog since it was last
+  /// empty. Chosen entries never change, so each is measured once.
   long bytes(Acceptor acceptor, long slotApplied) {
     if (slotApplied >= slotCounted) {
       bytes = 0;

@@ -7,8 +7,8 @@ import meridian.node.Effects;
 import meridian.node.Now;
 
 /// Runs the watch and expiry scans of a node's replicas in round-robin order, under one budget
-/// (rule W18). A budget per replica would stall a node on which hundreds scan, and a single scan
-/// would crawl if its replica is rarely ticked.
+/// (rule W18). If each replica scanned in its own tick with its own budget, hundreds of concurrent
+/// scans would stall the node, while the scan of a rarely ticked replica would be very slow.
 final class BackgroundScans {
   private static final int CHANGE_STEPS_PER_TICK = 16;
   private static final int DEADLINE_STEPS_PER_TICK = 4;

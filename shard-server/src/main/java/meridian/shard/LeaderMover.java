@@ -36,7 +36,8 @@ final class LeaderMover {
   /// When the placement was last evaluated.
   private long evaluatedMicros;
 
-  /// The target of the last handover for gathering, and the earliest retry if it fails.
+  /// The target of the last handover that [LeaderGathering] requested, and the earliest time to
+  /// retry if that handover fails.
   private NodeId lastSuccessor = NodeId.NONE;
 
   private long retryMicros;

@@ -39,8 +39,8 @@ public record Segment(List<Block> blocks, List<Hash> path) {
 
   /// Decodes the segment that begins at height `from`, and verifies it against a certified header,
   /// so that no replica can supply false blocks (rule T3). The segment's end is computed from the
-  /// size limits. If a shorter segment were accepted, the shares of correct replicas would be
-  /// reported as wrong.
+  /// size limits, not taken from the data. Otherwise a faulty replica could supply a valid but
+  /// shorter segment, and correct replicas would be reported because their shares do not match it.
   ///
   /// @throws InvalidChain if the data is not exactly that segment
   static Segment authenticate(byte[] padded, long from, Header head) {

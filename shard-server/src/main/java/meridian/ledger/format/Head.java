@@ -19,8 +19,9 @@ public record Head(List<SignerHandover> handovers, Certificate certificate) {
   }
 
   /// Returns whether this head records a change to the same signer set as `handover`. If `handover`
-  /// is endorsed, this head's change must be too. The endorsers may differ, or one signer could
-  /// invalidate correct exports by adding its own endorsement (rule T19).
+  /// is endorsed, this head's change must be too. The lists of endorsers are not compared. If they
+  /// had to match, one signer could add its endorsement to the head that an auditor saves, and
+  /// correct exports would then fail verification against that head (rule T19).
   public boolean hasEquivalent(SignerHandover handover) {
     int index = handover.next().epoch() - 1;
     if (index < 0 || index >= handovers.size()) {

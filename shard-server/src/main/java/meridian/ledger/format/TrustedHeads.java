@@ -34,8 +34,9 @@ public final class TrustedHeads {
     return kept.of(shard).map(Head::handovers).orElse(List.of());
   }
 
-  /// Checks a head's signatures, and learns its newer keys. Call it in ascending order of shards,
-  /// since a new shard starts with the keys of an older one.
+  /// Checks a head's signatures, and adds the public keys of its new signers to the known keys.
+  /// Call it in ascending order of shard id: a new shard's first signers are trusted because their
+  /// public keys are known from older shards.
   ///
   /// @throws InvalidChain naming the shard and block
   public void verify(Head head) {
@@ -63,8 +64,9 @@ public final class TrustedHeads {
     head.handovers().stream().skip(common).map(SignerHandover::next).forEach(this::learn);
   }
 
-  /// Returns whether a set is trusted as the first signers of a new shard. Forging a new shard must
-  /// take as many known keys as forging an existing one.
+  /// Returns whether a set is trusted as the first signers of a new shard. Every quorum of the set
+  /// must include at least `smallestQuorum` known public keys, so that forging a new shard takes as
+  /// many stolen keys as forging an existing one. Without saved heads, any first set is trusted.
   private boolean mayStartChain(SignerSet set) {
     long unknown =
         set.members().stream().filter(member -> !knownKeys.contains(member.key())).count();

@@ -26,9 +26,10 @@ import meridian.storage.StateStore;
 
 /// Applies certified blocks to a learner's durable copy.
 ///
-/// No block changes what an earlier view shows, or migrated keys would vanish temporarily (rule
-/// T21). So the last view stays in use while keys migrate between shards, and a partly stored
-/// segment is invisible and can be applied again.
+/// Applying a block never changes the data that an earlier [ReadView] shows (rule T21). Readers can
+/// therefore keep using the last view during a migration, when the source's chain has removed keys
+/// that the target's has not delivered yet. For the same reason, a partly stored segment is
+/// invisible to readers, and can be applied again.
 public final class LearnerState {
   private static final String PROGRESS = "progress/";
   private static final String PINNED = "pinned/";
@@ -158,7 +159,8 @@ public final class LearnerState {
       }
       case ChainRecord.Owns r -> {
         if (r.range().isEmpty() && !progress.owned().isEmpty()) {
-          // The chain of a merged shard does not record the removal of its keys.
+          // The shard was merged into another. Its chain will not record the removal of its keys,
+          // so delete them here.
           store.deleteRange(
               shard, KeyRange.ALL, Timestamp.max(afterAllViews, store.newestVersion().next()));
         }

@@ -24,8 +24,9 @@ import meridian.storage.Version;
 import meridian.txn.Reading;
 
 /// Keeps a learner's versions and metadata as one shard of a state store, so that they share
-/// flushes and garbage collection. A stored key begins with its shard's number, and a version's
-/// slot is its commit timestamp. Metadata uses the number of the directory, which has no chain.
+/// flushes and garbage collection. Each stored key is prefixed with the number of the shard that it
+/// came from, and a version's slot field holds its commit timestamp. Metadata is prefixed with the
+/// directory shard's number, which is free because the directory has no ledger chain.
 final class LearnerStore {
   /// Orders a key's versions with the same timestamp, since a state store never replaces one.
   enum Rank {

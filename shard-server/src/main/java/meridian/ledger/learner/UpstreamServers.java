@@ -16,8 +16,9 @@ import meridian.ledger.format.SignerSet;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 
-/// The servers that a learner asks. The list changes only to one that a majority of them reports,
-/// so a faulty server can neither redirect the learner nor take another's name.
+/// The servers that a learner downloads from. The learner adopts a new list of servers only if a
+/// majority of the current ones report that same list. A faulty server can therefore neither
+/// redirect the learner nor take another server's name.
 final class UpstreamServers {
   /// Limits the outstanding requests to an unresponsive server.
   private static final int OPEN_SHARES_MAX = 16;

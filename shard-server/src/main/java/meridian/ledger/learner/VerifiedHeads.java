@@ -36,7 +36,8 @@ final class VerifiedHeads {
     this.state = state;
     this.accepted = accepted;
     newest.putAll(applied());
-    // Stored heads were verified before. Verifying them again restores the keys that they added.
+    // The stored heads were verified before the restart, so accept their signer sets. They are
+    // verified again only so that `trusted` relearns the signers' public keys.
     Set<Hash> known = new LinkedHashSet<>(accepted);
     Heads pinned = state.pinned();
     newest.forEach(
@@ -86,8 +87,9 @@ final class VerifiedHeads {
     return new Head(handovers, head.certificate());
   }
 
-  /// Forgets the signing keys of replaced signers. It waits until known shards own the whole key
-  /// space, because a shard that is still unknown may have begun with those signers.
+  /// Makes the applied heads the new trusted heads, which forgets the public keys of replaced
+  /// signers. Does nothing until the known shards cover the whole key space, because those public
+  /// keys may be needed to verify the first signers of a shard that is still unknown.
   void repin() {
     Collection<ShardProgress> shards = state.shards().values();
     boolean hasChanged =

@@ -24,6 +24,6 @@ public interface LeaderTask {
 
   /// Called after an entry is applied, while the leader's log tail still has its effects.
   ///
-  /// @param settled the part that ended with the entry, if one did
+  /// @param settled the transaction part that the entry committed or aborted, if any
   default void applied(LogEntry entry, Optional<TxnPart> settled, Effects out) {}
 }

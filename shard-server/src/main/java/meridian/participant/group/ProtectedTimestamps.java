@@ -10,7 +10,8 @@ import meridian.model.Timestamp;
 
 /// The history that change feeds need, according to one snapshot of the directory (rule W13).
 ///
-/// @param asOf the timestamp of that snapshot. Feeds that it lacks begin later
+/// @param asOf the timestamp of that snapshot. A feed that is not in the snapshot starts after this
+///   timestamp
 /// @param isMerging whether a merge was under way after the snapshot was read (rule W14)
 public record ProtectedTimestamps(Timestamp asOf, List<ChangeFeed> feeds, boolean isMerging) {
   /// Protects no history. Used in a cluster that has never had a change feed.

@@ -9,8 +9,9 @@ import meridian.storage.Feature;
 import meridian.validation.RebuildCountCodec;
 
 /// Marks and checks the slot numbers that read replies carry, and that clients return with their
-/// commits. A rebuilt group reuses slots, so the upper bits count the rebuilds before the state
-/// that was read (rule N14).
+/// commits. A rebuilt shard reuses slot numbers, so validating a read from before the rebuild could
+/// miss a write. To detect such reads, the upper bits of the number hold how often the shard had
+/// been rebuilt at the time of the read (rule N14).
 public final class RebuiltShardReadGuard {
   public static final AbortReason LOST =
       AbortReason.of(
@@ -25,7 +26,8 @@ public final class RebuiltShardReadGuard {
         : slot;
   }
 
-  /// Returns whether a rebuild separates one of the part's reads from this replica's log.
+  /// Returns whether any of the part's reads has a different rebuild count than this replica's log,
+  /// and so cannot be validated here.
   public static boolean areLost(TxnPart part, Group group) {
     long present = rebuilds(group.logBallot());
     return Loops.any(

@@ -53,8 +53,9 @@ public record Settings(
         .build();
   }
 
-  /// Returns a copy with another retention of outcomes. A short one also limits the duration of
-  /// transactions, which their outcomes must outlast, and makes collection more frequent.
+  /// Returns a copy that retains transaction outcomes for `millis`. The retention must exceed the
+  /// longest transaction, so the transaction time limit is capped at half of it. The garbage
+  /// collection interval is capped at a tenth of it.
   public Settings retainingOutcomes(long millis) {
     return toBuilder()
         .outcomeMillis(millis)

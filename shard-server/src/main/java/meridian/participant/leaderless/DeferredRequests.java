@@ -41,8 +41,9 @@ final class DeferredRequests {
     }
 
     /// Returns the commit timestamp if the message is a commit decision. The leader logs no
-    /// `ClaimTxn` for such a message, because replicas report the transaction's vote after the next
-    /// periodic `ClaimPast` entry.
+    /// `ClaimTxn` for such a message. It periodically logs a `ClaimPast` entry, which makes
+    /// replicas report all their older leaderless votes, and learns of this transaction's vote that
+    /// way.
     Optional<Timestamp> committedAt() {
       return message instanceof ParticipantMessage.Decided(_, _, Decision.Commit commit)
           ? Optional.of(commit.ts())

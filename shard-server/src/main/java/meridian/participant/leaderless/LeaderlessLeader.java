@@ -32,8 +32,9 @@ final class LeaderlessLeader {
 
   private long retryMicros;
 
-  /// The last slot of the log at the previous retry. `settledBefore` has the `ClaimTxn` entries
-  /// whose vote reports had been processed by then.
+  /// The last slot of the log at the previous periodic retry. The next retry requests missing vote
+  /// reports only for claims up to this slot. It also releases the unused claims in
+  /// `settledBefore`, which lists those that were already settled at the previous retry.
   private long retrySlot;
 
   private List<LeaderlessState.LoggedClaim> settledBefore = List.of();

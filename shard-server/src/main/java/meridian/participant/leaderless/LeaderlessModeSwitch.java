@@ -12,16 +12,18 @@ import meridian.participant.vote.Voter;
 import meridian.state.ShardState;
 import meridian.storage.Feature;
 
-/// Decides when a leader begins and ends leaderless periods (rules O9, O11, O13, O15).
+/// Decides when a leader begins and ends leaderless periods. A period ends, for example, if silent
+/// replicas leave a vote in doubt (rule O9), a replica has lost its votes (O11), a membership
+/// change or migration is due (O13), or keys are contended (O15).
 final class LeaderlessModeSwitch {
 
   /// How long a contended shard stays leader-based, in garbage collection intervals: a minute by
   /// default.
   private static final int BUSY_ROUNDS = 6;
 
-  /// How long after a leaderless period begins requests to the leader do not count as contention.
-  /// Coordinators ask the leader until they have read the policy, and for half a second after a
-  /// refusal.
+  /// The grace time at the start of a leaderless period, during which requests to the leader do not
+  /// count as contention. Such requests are expected then even without conflicts: coordinators use
+  /// the leader until they have read the policy, and for half a second after a refused proposal.
   private static final long GRACE_MICROS = 2_000_000;
 
   private final Settings settings;

@@ -41,8 +41,9 @@ final class LeaderlessVoter {
   /// The replicas that are known to have each of this replica's votes on their disks.
   private final Map<TxnId, Set<NodeId>> holders = new TreeMap<>();
 
-  /// The transactions that this replica has proposed, and may still report as accepted by a
-  /// majority. The set is deliberately lost in a restart (rule O3).
+  /// The transactions that this replica has proposed, and may still declare as accepted by a
+  /// majority. The set is deliberately lost in a restart. The replica may have told the leader
+  /// before the restart that a vote had no majority, and must not contradict that report (rule O3).
   private final Set<TxnId> provable = new TreeSet<>();
 
   LeaderlessVoter(
@@ -137,8 +138,9 @@ final class LeaderlessVoter {
 
   private boolean holdsInState(TxnPart part) {
     LogTail applied = LogTail.withoutLocks(shardState);
-    // Vote only if the leader's later validation will pass too. That validation must fit in one
-    // step (rule S12), and may see deletions from before this replica's horizon.
+    // Vote only if the leader's later validation will pass too. The ranges must be small enough to
+    // validate in one step (rule S12). The timestamp must exceed this replica's horizon, because
+    // the leader may still see older deletions that this replica has garbage-collected.
     var ranges = new RangeValidation(part, settings.budgets());
     ranges.step(applied);
     return ranges.isDone()
@@ -218,8 +220,9 @@ final class LeaderlessVoter {
     }
   }
 
-  /// Returns whether a vote can be dropped. Its period counts as ended only once the state has
-  /// reached the period's first slot, because the state may be older than that after a restart.
+  /// Returns whether a vote can be dropped, because its leaderless period has ended or it is too
+  /// old to be logged. After a restart, the applied state may lack the period merely because replay
+  /// has not reached it. So the period counts as ended only if its first slot is applied.
   private boolean isObsolete(LeaderlessVote vote) {
     Period period = vote.proposal().period();
     boolean hasEnded =

@@ -10,7 +10,8 @@ import meridian.participant.group.Settings;
 ///
 /// - periodically, in step with the node's other groups, so that one disk batch and one frame per
 ///   peer carry the entries of all;
-/// - as soon as the lag allows, if one is wanted early, for example to drop floors;
+/// - as soon as the configured lag allows, if the caller wants a timestamp closed early, for
+///   example so that the per-range read timestamps below it can be dropped;
 /// - immediately, if a read waits for it.
 ///
 /// A closed timestamp trails the clock, so that writes in flight need not be pushed above it.

@@ -17,9 +17,9 @@ import meridian.validation.ScanBudget;
 /// The keys of a shard that expire next, in a leader's memory. It is only a hint: the [KeyExpirer]
 /// checks each key against the log.
 ///
-/// A background scan of the shard fills it. When it is full it drops the latest deadlines, and
-/// scans again before those are due. So nothing is stored that a transfer, a repair or damage could
-/// leave incomplete.
+/// A background scan of the shard fills the queue. A full queue drops the latest deadlines, and
+/// scans again before they are due. Scanning avoids a persistent index of deadlines, which a state
+/// transfer, a repair or disk damage could leave incomplete.
 final class ExpiryQueue {
   static final long BYTES_MAX = 4L * 1024 * 1024;
 

@@ -38,10 +38,11 @@ public final class HorizonTracker {
   private final ShardState shardState;
   private final NavigableMap<Long, Sample> samples = new TreeMap<>();
 
-  /// The snapshot timestamps that readers have claimed, each with the time at which its claim
-  /// expires. They are not replicated: claims are repeated to every replica within seconds, and a
-  /// replica that has just started collects nothing for much longer. Each claim expires separately,
-  /// because a restarted coordinator covers only the clients that have contacted it since.
+  /// The snapshot timestamps that readers have asked to retain, each with the time at which the
+  /// request expires. The requests need no replication: coordinators repeat them to every replica
+  /// within seconds, and a restarted replica waits much longer before it collects anything. A
+  /// coordinator's new request does not replace its earlier ones, because after a restart it knows
+  /// only the clients that have contacted it since.
   private final NavigableMap<Timestamp, Long> keptUntilMicros = new TreeMap<>();
 
   private long appliedMicros;

@@ -23,8 +23,9 @@ public final class WatchTimestampCloser {
   /// last `CloseWanted` message.
   private static final long PERIOD_MICROS = 25_000_000;
 
-  /// After a follower's request, the leader keeps closing its current time for this long. A busy
-  /// watch of several shards then does not wait for a round trip at each revision.
+  /// After a follower has asked for a closed timestamp, the leader keeps closing its current time
+  /// unasked for this long. A busy watch of several shards would otherwise need a round trip to the
+  /// leader for each revision.
   private static final long STEADY_MICROS = 2_000_000;
 
   private static final long STEADY_INTERVAL_MILLIS = 25;
@@ -72,8 +73,8 @@ public final class WatchTimestampCloser {
     }
   }
 
-  /// Removes and returns the timestamp to close now. None is ahead of the clock's millisecond,
-  /// since that would push later votes into the future.
+  /// Removes and returns the timestamp to close now. Timestamps beyond the clock's current
+  /// millisecond stay queued, since closing one would force later votes to use future timestamps.
   Optional<Timestamp> takeDue(Timestamp clock, Timestamp logged, Now now) {
     if (watched.isEmpty()) {
       return Optional.empty();

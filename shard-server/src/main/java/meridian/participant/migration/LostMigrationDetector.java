@@ -63,9 +63,10 @@ final class LostMigrationDetector {
         : Optional.empty();
   }
 
-  /// Returns a map that repeats a logged migration that the directory lacks, with a later cutoff:
-  /// the begin time up to which transactions belong to the source. Lost members may have copied
-  /// commits from after the old cutoff, which the target would otherwise abort (rule N22).
+  /// If the log has a migration that the directory lacks, returns a map that logs it again with a
+  /// later cutoff. Transactions that began up to the cutoff belong to the source. The members lost
+  /// in the rebuild may have committed transactions after the old cutoff, and copied their writes.
+  /// With that cutoff, the target would treat a retry of such a transaction as new (rule N22).
   Optional<ShardMap> renew(Timestamp clock) {
     if (!isMigrationToBeRenewed()) {
       return Optional.empty();
@@ -81,8 +82,9 @@ final class LostMigrationDetector {
         && !renewed.equals(Optional.of(shardState.ownership().migrations()));
   }
 
-  /// Returns whether the directory and the log disagree on how the last migration plan ended. The
-  /// survivor may have been a deposed leader, whose entry was not chosen before the rebuild.
+  /// Returns whether the directory and the log disagree on how the last migration plan ended. This
+  /// can happen if the shard was rebuilt from a deposed leader, which had logged a completion or
+  /// withdrawal that was never chosen.
   private boolean isContradicted(Migrations recorded) {
     Migrations logged = shardState.ownership().migrations();
     int later = recorded.count() - logged.count();
@@ -140,8 +142,9 @@ final class LostMigrationDetector {
   }
 
   /// Returns whether an operator has cancelled the planned split since the rebuild; earlier
-  /// cancellations do not count. If the split is already logged, the result is false until [#renew]
-  /// has repeated it, because the target may still return.
+  /// cancellations do not count. If the log already has the handoff, the result is false until
+  /// [#renew] has given it a current cutoff, because the target may still come back and take over
+  /// the keys.
   boolean isTargetGivenUp() {
     return isMapCurrent()
         && !isMigrationToBeRenewed()
@@ -159,9 +162,9 @@ final class LostMigrationDetector {
     return group.recordedConfiguration() == group.configuration().number();
   }
 
-  /// Returns whether the log has a migration that the directory still lists as planned, and for
-  /// which it may record another outcome (rule N22). A cancellation cannot undo the migration, but
-  /// unblocks the remaining keys.
+  /// Returns whether the log has a completed migration that the directory still lists as planned,
+  /// so that the directory may yet record another outcome (rule N22). If an operator cancels the
+  /// split in this state, the handoff is not undone, but this shard resumes serving its other keys.
   private boolean isMigrationUnrecorded() {
     Migrations logged = shardState.ownership().migrations();
     Migrations recorded = group.recordedMap().migrations();

@@ -196,8 +196,9 @@ final class MigrationSource {
     return switch (newest.plan().orElseThrow().withdrawal()) {
       case NEVER -> false;
       case IF_STALLED -> !isInDoubt && (wasInDoubt || isStalled(now));
-      // Do not withdraw a merge while key ownership is uncertain. Its target is not dissolved, and
-      // would keep any keys that it has already taken over (rule N11).
+      // Do not withdraw a merge while key ownership is uncertain. Withdrawing a split dissolves its
+      // target, but a merge's target lives on. If it has already taken over the keys, they would
+      // have two owners (rule N11).
       case REQUESTED -> !(isInDoubt && newest.plan().orElseThrow().isMerge());
     };
   }

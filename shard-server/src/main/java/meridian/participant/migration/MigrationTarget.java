@@ -116,8 +116,8 @@ final class MigrationTarget {
     }
   }
 
-  /// Returns the lowest configuration number since the sender's last rebuild, if the request names
-  /// a ballot.
+  /// Returns the lowest configuration number that the source shard can have had since its last
+  /// rebuild, judging by the request's ballot. Empty if the request has no ballot.
   private static Optional<Integer> rebuildOf(ParticipantMessage.ToTarget request) {
     return request.ballot().map(ballot -> Configuration.rebuildFence(ballot.configuration()));
   }

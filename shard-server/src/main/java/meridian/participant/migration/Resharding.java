@@ -34,9 +34,10 @@ public final class Resharding implements LeaderTask {
   private MigrationSource source;
   private List<MigrationCleanup> cleanups;
 
-  /// Whether the leader must still log its current time as a closed timestamp. Writes to migrated
-  /// keys must exceed all reads at the source (rule H5), and a rebuild may have lost that bound.
-  /// Every leader does this, since the log does not show whether an earlier one has.
+  /// Whether this leader of a rebuilt shard must still log its current time as a closed timestamp.
+  /// Writes to migrated keys need timestamps above all reads at the source (rule H5). The rebuild
+  /// may have lost the entry with that lower bound, so the current time replaces it. Every leader
+  /// repeats this step, since the log does not show whether an earlier leader has taken it.
   private boolean lacksFloor;
 
   public Resharding(Group group, ShardState shardState, Voter voter, RandomGenerator random) {

@@ -6,14 +6,16 @@ import meridian.model.Migrations;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 
-/// Recognizes a migration or withdrawal that may have been chosen only through a rebuild (rule
-/// N22). A deposed leader may have logged it while the other members continued with the plan.
+/// Recognizes a logged completion or withdrawal of a migration that the shard's original members
+/// may never have chosen (rule N22). A deposed leader may have logged it while the others continued
+/// with the plan, and a rebuild from that leader's log then makes the entry chosen.
 public final class UnconfirmedMigrationDetector {
   private UnconfirmedMigrationDetector() {}
 
-  /// Whether a replica's state may be from a time when its shard was just rebuilt. After a restart
-  /// or a state transfer, the state may be older than the configuration, and lack the entry that
-  /// overrules the end of a plan.
+  /// Returns whether a replica's state may contain such an unconfirmed entry. It may if a rebuild
+  /// created the current configuration. It also may in a later configuration, if a restart or a
+  /// state transfer has left the state behind that configuration: the entry that corrects the
+  /// migration's outcome may not be applied yet.
   ///
   /// @param applied the last barrier in the state
   public static boolean isPossible(Configuration present, Ballot applied) {

@@ -182,8 +182,8 @@ public final class ReadHandler {
     boolean asksMajority = request.mode() == Reading.Mode.STRICT && !request.witnessed();
     long probe = asksMajority ? group.probe() : 0;
     Timestamp begin = begin(request, sentAt, clock, now);
-    // Cap the start time at this node's clock. A timestamp that a wrong clock has put far ahead
-    // would keep earlier ones from being closed immediately.
+    // Cap the start time at this node's clock. The leader closes `beginMax` immediately only if it
+    // is not in the future, so one start time from a fast clock would delay other reads too.
     beginMax = Timestamp.max(beginMax, Timestamp.min(begin, clock));
     waiting.add(new Waiting(request, from, probe, group.log().slotLast(), begin, clock, now));
     waiting.getLast().isLeaderless = leadership.voter().orElseThrow().claims().areRequired();

@@ -31,10 +31,11 @@ import meridian.validation.LogTail;
 /// still hold their votes.
 ///
 /// The new leader cannot determine which of these transactions were chosen, and need not: preparing
-/// one that was not is harmless if it could have been. So each is validated against the log alone.
-/// A chosen one always passes. The old leader voted only when all earlier conflicting entries were
-/// decided and chosen, and so are in this log. Any later conflicting entry follows the
-/// transaction's decision, which this log then has with all earlier entries (P1).
+/// an unchosen one is harmless as long as it is valid against the log. So the leader adopts each
+/// one that passes validation, which a chosen transaction always does. No earlier entry can block
+/// it: the old leader voted only when all earlier conflicting entries were decided and chosen, so
+/// this log has their decisions. No later entry can block it: a conflicting one follows the
+/// transaction's decision, so a log with that entry already has the transaction (rule P1).
 public final class FastPathRecovery {
   private final ShardState shardState;
   private final LogTail tail;
@@ -144,8 +145,8 @@ public final class FastPathRecovery {
   }
 
   private boolean mayHaveBeenChosen(TxnPart part) {
-    // Adopt nothing during a leaderless period. It has no fast-path votes, and the log has all
-    // those from before it (rule O16).
+    // Adopt nothing if the log ends in a leaderless period. The fast path is off during a period,
+    // and the log already has every transaction that it chose before the period (rule O16).
     return tail.leaderless().isEmpty()
         && new UnloggedVoteValidator(shardState, tail, floors).allows(part);
   }

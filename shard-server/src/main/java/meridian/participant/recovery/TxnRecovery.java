@@ -99,12 +99,14 @@ public final class TxnRecovery {
       return;
     }
     Voter leading = leadership.active().get();
-    // Another shard's query must not abort a long validation, or every attempt would fail at the
-    // same point. The vote follows by the transaction's deadline, with or without its coordinator
-    // (rule S12).
+    // Do not log a NO when another shard asks about a transaction that is still being validated.
+    // Otherwise a transaction whose validation outlasts the recovery timeout would be aborted on
+    // every attempt. Waiting is safe, since this leader votes by the transaction's deadline even if
+    // the coordinator has died (rule S12).
     boolean isVoteComing =
         !m.asker().equals(QueryOrFence.COORDINATOR) && leading.hasLongValidation(m.txn());
-    // A query about a program waits for its batch, which may still run it (rule Q6).
+    // Nor log a NO for a program in an undecided batch, which may still run it. The query is
+    // answered when the batch ends (rule Q6).
     if (!isVoteComing
         && leading.tail().lastEntryOf(m.txn()).isEmpty()
         && !leading.tail().isInBatch(m.txn())) {
@@ -151,9 +153,10 @@ public final class TxnRecovery {
     }
   }
 
-  /// Returns whether the requester's map lacks a migration of this shard, so that the migration's
-  /// target may commit the transaction (rule H7). This concerns only coordinators: a requesting
-  /// shard has already voted with this shard as a participant.
+  /// Returns whether the requester's map lacks a migration of this shard. This shard must then not
+  /// log a NO, because the migration's target may commit the transaction (rule H7). Only
+  /// coordinators need this check. A requesting shard has already voted with this shard as a
+  /// participant, so the transaction cannot commit without this shard.
   ///
   /// A rebuild may end a plan differently than the lost members did, so a coordinator may also know
   /// a different migration with the same number (rule N11).

@@ -50,8 +50,9 @@ public final class DecisionHandler {
     Voter leading = leadership.active().get();
     Optional<LogEntry> logged = leading.tail().lastEntryOf(m.txn());
     if (logged.isPresent() && leading.tail().decision(m.txn()).isPresent()) {
-      // Compare only with a logged decision. An unchosen vote may differ from the group's, if this
-      // leader has been deposed without knowing it (rule G2).
+      // Check for agreement only if the entry is a `Decide`. A vote that ends the transaction, such
+      // as a NO, may legitimately disagree: this leader may have been deposed without knowing it,
+      // and its successor may have voted differently (rule G2).
       if (logged.get().command() instanceof Command.Decide decide) {
         checkAgreement(m.txn(), decide.decision(), m.decision(), out);
       }

@@ -101,8 +101,9 @@ public final class Elector {
     }
   }
 
-  /// Whether a part's ranges take one step to validate. A candidate validates tentative votes
-  /// without a pause, so a longer scan would outlast every election (rule S12).
+  /// Returns whether a part's read ranges can be validated within one scan budget. An elector votes
+  /// only on such parts. A candidate must validate all tentative votes in a single step before it
+  /// can lead, so a long scan would make every election time out (rule S12).
   private boolean isQuickToValidate(TxnPart part) {
     ScanBudget budget = new ScanBudget(settings.budgets());
     try {

@@ -14,14 +14,15 @@ import meridian.model.Write;
 /// bookkeeping, and changes of the directory, through which operators withdraw access and add
 /// servers.
 ///
-/// A shard sees only its part of a transaction, so it recognizes bookkeeping by its keys. If the
-/// transaction also stores data, the shard with that data decides.
+/// A shard sees only its own part of a transaction, so it recognizes bookkeeping writes by their
+/// keys. If the transaction also stores user data in another shard, that shard accepts or refuses
+/// the data according to its own disk space.
 public final class FullDiskPolicy {
   /// The maximum size of the bookkeeping writes in one part.
   static final int BOOKKEEPING_BYTES_MAX = 256 * 1024;
 
-  // The key prefixes of SQL definitions and notes, in hexadecimal: the numbers 0 and -2, as
-  // `meridian.sql.catalog.SqlKeyLayout` encodes them.
+  // The key prefixes of SQL definitions and of notes (state that tools store outside the tables),
+  // in hexadecimal: the numbers 0 and -2, as `meridian.sql.catalog.SqlKeyLayout` encodes them.
   private static final String SQL_DEFINITIONS = "14";
   private static final String SQL_NOTES = "13fd";
   private static final List<Key> PREFIXES =

@@ -42,8 +42,8 @@ public final class LeaderlessClaimMatcher {
     keys.add(locksOf(keys.size(), claim.reads(), claim.writes()));
   }
 
-  /// Returns a placeholder part that only holds locks. Its id is below every watermark, so no vote
-  /// has it.
+  /// Returns a placeholder part that only holds locks. Its transaction id has begin time zero,
+  /// which is too old to be voted on, so it cannot collide with the id of a real vote.
   public static TxnPart locksOf(int number, List<KeyRange> reads, List<KeyRange> writes) {
     Stream<Write> ranges =
         writes.stream().filter(range -> !range.isPoint()).map(Write.DeleteRange::new);

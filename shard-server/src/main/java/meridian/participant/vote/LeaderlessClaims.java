@@ -176,7 +176,7 @@ public final class LeaderlessClaims {
     return oldestInDoubt;
   }
 
-  /// Settles the claims that the reports allow.
+  /// Settles, in slot order, the claims for which enough replicas have reported their votes.
   ///
   /// @throws meridian.storage.CorruptRecord if a version is damaged; a later call continues
   public void settle(Effects out) {

@@ -35,7 +35,7 @@ final class PendingTombstoneSweeps {
     }
   }
 
-  /// Whether one of the entries stores a tombstone's deletion of a key.
+  /// Returns whether a pending `Sweep` entry already deletes `key` on behalf of this tombstone.
   boolean deletes(RangeTombstone tombstone, Key key) {
     return deletions.contains(new Deletion(tombstone.slot(), key));
   }

@@ -12,9 +12,9 @@ import meridian.state.ShardState;
 
 /// Sends coordinators the chosen status of transactions.
 ///
-/// A rebuild chooses entries that only its survivors had. If the shard had handed off their keys by
-/// then, the target lacks their writes, so a rebuilt shard cannot trust every stored outcome (rule
-/// N21).
+/// A rebuilt shard cannot trust every stored outcome (rule N21). The rebuild makes the survivors'
+/// entries chosen, including commits that never reached a majority. If the keys of such a commit
+/// had already migrated, their new owner lacks its writes, so no client may be told of the commit.
 public final class StatusReplies {
   private final ReplicatedLog group;
   private final ShardState shardState;

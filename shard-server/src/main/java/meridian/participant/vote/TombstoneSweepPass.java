@@ -33,7 +33,8 @@ final class TombstoneSweepPass {
   private final PendingTombstoneSweeps unapplied;
   private final long firstSlot;
 
-  /// The tombstones with keys ahead of the scan. A step takes them newest first.
+  /// The tombstones that cover keys that the scan has not reached yet. Each step processes them
+  /// newest first.
   private final List<RangeTombstone> members = new ArrayList<>();
 
   /// The key ranges in which this pass's tombstones may hide values. They may overlap.
@@ -88,7 +89,8 @@ final class TombstoneSweepPass {
 
   /// Scans as much as a budget allows, and returns the entries to log.
   ///
-  /// @param mayComplete whether the cluster uses complete sweeps
+  /// @param mayComplete whether the cluster supports marking a sweep as complete, which lets
+  ///   replicas drop a fully swept tombstone without waiting for the horizon to pass it
   /// @throws meridian.storage.CorruptRecord if a version is damaged; nothing has changed then
   List<Command.Sweep> step(ScanBudget budget, boolean mayComplete) {
     parts.sort(Comparator.comparing(KeyRange::start));

@@ -40,8 +40,9 @@ public record UnloggedVoteValidator(
         || tail.lastEntryOf(txn).isPresent();
   }
 
-  /// Returns the timestamp that this part must exceed. It omits the conservative bounds that come
-  /// only from neighbouring keys or from an election, since the vote may predate those.
+  /// Returns the timestamp that this part must exceed. A leader's own votes also obey conservative
+  /// bounds, which come from neighbouring keys or from its election. Those bounds are omitted here,
+  /// since they could reject a valid vote that was cast before they arose.
   private Timestamp floor(TxnPart part) {
     Validation.Result reads = Validation.of(part, tail);
     if (reads.complaint().isPresent()) {

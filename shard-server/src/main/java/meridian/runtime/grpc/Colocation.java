@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.function.Predicate;
 import meridian.model.NodeId;
 
-/// Describes how a node shares its process with other nodes. They listen on one port, whose
-/// connections Vert.x distributes round-robin, so each connection is served by its node's own event
-/// loop.
+/// Describes how a node shares its process with other nodes. They all listen on one port, and
+/// Vert.x distributes its connections among them round-robin. Each connection is served on the
+/// event loop of the node that received it.
 ///
 /// @param position selects the event loop
 /// @param nodes the number of nodes among which memory is divided

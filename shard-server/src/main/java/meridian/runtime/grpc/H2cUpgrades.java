@@ -24,7 +24,8 @@ public final class H2cUpgrades {
   public static void ignore(HttpServer server) {
     var bound = (Future<?>) field(field(field(server, "tcpServer"), "actualServer"), "bindFuture");
     var listener = (Channel) bound.result();
-    // A handler added from another thread would take effect only later.
+    // Add the handler on the listener's event loop, and wait. Netty defers an addition from another
+    // thread, so the handler could miss connections accepted after this method returns.
     listener
         .eventLoop()
         .submit(() -> listener.pipeline().addFirst(new Acceptor()))

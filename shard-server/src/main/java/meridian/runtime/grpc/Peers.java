@@ -390,7 +390,8 @@ final class Peers {
   }
 
   /// Reports a previously connected server as down after it refuses a connection, unless a stream
-  /// from it remains. Less evidence could depose a healthy leader (rule B11).
+  /// to or from it is still open. The report can trigger an immediate election, so acting on a
+  /// refusal or a broken stream alone could depose a healthy leader (rule B11).
   void refused(Cluster.Member server) {
     NodeId id = server.id();
     Runnable report =
