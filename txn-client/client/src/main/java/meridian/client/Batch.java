@@ -31,8 +31,8 @@ public final class Batch {
   private static final String HOLDS = "holds";
 
   /// The size limit for running a batch as a program; a larger batch runs as a transaction, which
-  /// has higher limits. It is well below the size limit of programs, because a program's keys are
-  /// sent twice.
+  /// has higher limits. This limit is well below that of programs, because each key is sent twice:
+  /// in the program's steps, and in the list of keys that the program accesses.
   private static final int PROGRAM_BYTES_MAX = Limits.PROGRAM_BYTES_MAX / 4;
 
   private static final int PROGRAM_WRITES_MAX = Limits.PROGRAM_KEYS_MAX / 2;

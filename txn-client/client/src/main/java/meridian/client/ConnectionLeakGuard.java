@@ -28,8 +28,9 @@ final class ConnectionLeakGuard {
     CLEANER.register(handle, () -> release(origin));
   }
 
-  /// Records that a lease was granted. Earlier calls of `close` on a view of the connection then no
-  /// longer count as permission to end its leases.
+  /// Records that a lease was granted, and forgets any earlier `close` of a view of the connection.
+  /// [#release] takes such a call as a sign that the application no longer needs its leases, which
+  /// does not hold for a lease granted afterwards.
   void leaseGranted() {
     hasClosedView = false;
   }
@@ -38,9 +39,11 @@ final class ConnectionLeakGuard {
     hasClosedView = true;
   }
 
-  /// Closes a leaked connection. If it holds leases, it is closed only if the application has tried
-  /// to close it through a view: an application may take a lock for the life of its process and
-  /// keep no reference, and releasing that lock would admit a second holder.
+  /// Closes a leaked connection, unless it holds leases. An application may take a lock for the
+  /// life of its process and keep no reference to the connection. Closing the connection would let
+  /// another client take the lock while the application still relies on it. However, if the
+  /// application has called `close` on a view of the connection, it presumably meant to close the
+  /// connection itself, which is then closed despite its leases.
   private void release(Throwable origin) {
     var mayClose = new AtomicBoolean();
     var isOpen = new AtomicBoolean();

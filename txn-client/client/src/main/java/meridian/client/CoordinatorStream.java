@@ -58,14 +58,15 @@ final class CoordinatorStream {
   /// A stream with more unsent bytes than this reports backpressure.
   private static final int BACKPRESSURE_BYTES = 128 * 1024;
 
-  /// A coordinator that accepts no data must still answer a ping within this time.
+  /// The timeout of the pings that are sent while a stream is stalled. If the coordinator does not
+  /// answer in time, the stream is treated as failed.
   private static final int SILENCE_MILLIS_MAX = 10_000;
 
   private static final int PING_MILLIS = 1_000;
 
-  /// How recently bytes must have arrived for a stream to count as receiving. The interval is
-  /// shorter than the session's timeout, so such bytes arrived after the timed-out request was
-  /// sent.
+  /// When the session asks for a new stream after a request has timed out, the current stream is
+  /// kept if it has received bytes within this interval. The interval is shorter than the request
+  /// timeout, so such bytes prove that the stream was alive after the request was sent.
   private static final long ARRIVING_NANOS = 1_000_000_000L;
 
   private record Outgoing(Request request, List<TraceNote> notes) {}
@@ -251,8 +252,9 @@ final class CoordinatorStream {
       return System.nanoTime() - arrivals.lastNanos < ARRIVING_NANOS;
     }
 
-    /// Keeps this stream although the session asked for a new one after a timeout. A large reply
-    /// takes long on a slow link, and would restart on every new stream.
+    /// Keeps this stream although the session asked for a new one after a timeout. On a slow link,
+    /// a large reply can take longer than the timeout. Replacing the stream would restart the
+    /// transfer each time, and the reply would never arrive.
     void keep() {
       events.onUp(index);
       if (isHeldUp) {

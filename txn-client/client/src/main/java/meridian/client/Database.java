@@ -493,8 +493,8 @@ public final class Database implements AutoCloseable {
     try {
       return execute(program).value().number("sum");
     } catch (GaveUpException failed) {
-      // Add the key here: the program's own abort message omits it, and must stay the same across
-      // releases.
+      // Name the key in the error message. The program's own abort message omits the key, and
+      // cannot be changed because programs must give the same result in every release.
       throw new GaveUpException("cannot add to key " + key + ": " + failed.getMessage());
     }
   }
@@ -529,8 +529,9 @@ public final class Database implements AutoCloseable {
     try {
       return Optional.of(execute(program.get()).map(Batch::held));
     } catch (PermanentException nothingHappened) {
-      // Fall back to a transaction. Either a limit specific to programs was exceeded, such as the
-      // bytes read, or the transaction reports the same error.
+      // The program had no effect, so fall back to a transaction. If the program exceeded a limit
+      // that applies only to programs, such as the bytes read, the transaction can succeed. Any
+      // other error will recur in the transaction, which reports it.
       return Optional.empty();
     }
   }
@@ -595,8 +596,8 @@ public final class Database implements AutoCloseable {
     return tryLock(key, lease, Duration.ZERO);
   }
 
-  /// Waits for a lock for a limited time, which an outage can extend until the lease is lost; see
-  /// [#lock].
+  /// Waits up to `wait` for a lock; see [#lock]. While the cluster is unavailable, the call can
+  /// take longer, because it keeps retrying until the lease is lost.
   public Optional<Lock> tryLock(Key key, Lease lease, Duration wait) {
     return election(key).campaign(Value.EMPTY, lease, wait);
   }

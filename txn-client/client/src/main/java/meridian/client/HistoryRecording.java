@@ -46,8 +46,9 @@ final class HistoryRecording {
     return unknownPrograms;
   }
 
-  /// Reserves a history session. Call this before the transaction begins: it may read as of its
-  /// start, so a session reserved later could contain transactions that it does not see.
+  /// Reserves a history session. Call this before the transaction begins. The transaction may read
+  /// a snapshot taken at its start, and a session reserved later could already contain commits
+  /// newer than that snapshot. A checker would then report a violation of session order.
   ReservedSession lease() {
     lock.lock();
     try {

@@ -4,9 +4,10 @@ import java.util.AbstractList;
 import java.util.List;
 import meridian.model.ShardId;
 
-/// An unmodifiable shard list whose type marks a [Result] as intermediate: later programs may have
-/// written at the same commit timestamp. A new record component for this flag would break
-/// applications' record patterns.
+/// An unmodifiable shard list whose type marks a [Result] as intermediate, meaning that later
+/// programs may have written at the same commit timestamp. The flag is encoded in the list's type
+/// because adding a component to the `Result` record would break applications that deconstruct it
+/// with record patterns.
 final class IntermediateResultShardList extends AbstractList<ShardId> {
   private final List<ShardId> shards;
 

@@ -66,8 +66,9 @@ public final class Lease implements AutoCloseable {
     driver.runEvenIfClosed(session -> session.keepAlives().end(id));
   }
 
-  /// Returns the action that marks this lease as lost. The session holds the action, so it must not
-  /// keep the connection reachable; see [ConnectionLeakGuard].
+  /// Returns the action that marks this lease as lost. The action must not capture `this`: the
+  /// session holds the action, and would then keep the connection reachable, so that
+  /// [ConnectionLeakGuard] could not detect a leak.
   Runnable onLoss() {
     CompletableFuture<Boolean> future = lost;
     return () -> future.complete(true);

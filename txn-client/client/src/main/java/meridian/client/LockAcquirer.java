@@ -143,8 +143,9 @@ final class LockAcquirer {
         db.transact(action);
         break;
       } catch (PermanentException failed) {
-        // Abandon the lease, except after an interrupt: interrupting one thread must not release
-        // the lease's other locks and keys.
+        // The cleanup failed permanently, so let the lease expire, which deletes the lock or queue
+        // entry. After an interrupt, retry instead: interrupting one thread must not release the
+        // lease's other locks and keys.
         if (!Thread.currentThread().isInterrupted()) {
           lease.abandon();
         }

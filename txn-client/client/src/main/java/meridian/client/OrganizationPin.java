@@ -2,8 +2,9 @@ package meridian.client;
 
 import java.util.Optional;
 
-/// Keeps a client with the first organization of a federation that answers it. Transaction ids
-/// belong to one organization, so another would commit a resent transaction a second time.
+/// In a federation, restricts a client to the servers of the first organization that answers it. An
+/// organization cannot recognize transactions that were submitted through another, so a transaction
+/// resent to a different organization could commit twice.
 final class OrganizationPin {
   /// The member name used for a server outside any federation.
   static final String NO_MEMBER = "an ordinary cluster";

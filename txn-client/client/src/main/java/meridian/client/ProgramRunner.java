@@ -174,7 +174,8 @@ final class ProgramRunner {
     if (end instanceof TxnEnd.Committed
         && result.end().orElse(null) instanceof ProgramEnd.Returned(List<Returning> values)) {
       recordOperations(call, values, journal);
-      // The programs of a batch share one timestamp, which therefore does not order them.
+      // All programs of a batch share one commit timestamp, so a checker cannot order them by it.
+      // Record the timestamp only if this program ran alone.
       TxnEnd known = result.batch() == 1 ? end : new TxnEnd.Committed(Optional.empty());
       journal.end(result.transaction().txn(), known, Recorder.nowMicros());
       lease.release();
@@ -195,9 +196,9 @@ final class ProgramRunner {
     return ended(result) instanceof ProgramEnd.GaveUp ? asTransaction(call) : send(call);
   }
 
-  /// Records a program whose outcome is unknown. Other transactions may read its writes, so the
-  /// history needs them. If they depend on its inputs, those are queried from the cluster in the
-  /// background.
+  /// Records a program whose outcome is unknown. The history must include the program's writes,
+  /// because other transactions may read them. If the writes depend on values that the program
+  /// read, this method fetches those values from the cluster in the background.
   ///
   /// @param ranHere the program's result, if it ran in the client
   private void recordUnknown(

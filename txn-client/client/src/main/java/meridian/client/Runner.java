@@ -235,9 +235,10 @@ final class Runner implements TxnBody {
         : "";
   }
 
-  /// Waits for the next event. An interrupt after the request abandons the wait, and a commit that
-  /// was already sent then has an unknown outcome. A thread that was interrupted before its request
-  /// waits normally, since it may be cleaning up.
+  /// Waits for the next event. If the thread is interrupted after submitting its request, the
+  /// operation is abandoned, and a commit that was already sent has an unknown outcome. If the
+  /// interrupt flag was already set at submission, the thread waits normally, since it may be
+  /// running this transaction to clean up after the interrupt.
   private Step take() {
     boolean wasInterrupted = wasInterruptedAtSubmit && Thread.interrupted();
     try {

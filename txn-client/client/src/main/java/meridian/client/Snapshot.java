@@ -55,9 +55,10 @@ public final class Snapshot implements AutoCloseable {
   }
 
   /// Verifies that every shard of a range still has this snapshot, using one small read per shard.
-  /// Call this method after the last read: rebuilding a shard can abort a transaction whose writes
-  /// were already read from it, and later reads of other shards then miss the rest of that
-  /// transaction.
+  /// Call this method after the last read, to detect that a shard was rebuilt in the meantime. A
+  /// rebuild can abort a transaction whose writes the caller has already read from that shard.
+  /// Later reads of other shards omit the transaction's writes, so the caller would have seen only
+  /// part of the transaction.
   ///
   /// @throws PermanentException if the snapshot is no longer available
   public void confirm(KeyRange range) {

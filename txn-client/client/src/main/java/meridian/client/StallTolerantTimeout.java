@@ -13,8 +13,8 @@ final class StallTolerantTimeout {
 
   private StallTolerantTimeout() {}
 
-  /// Returns a future with the result of `awaited`, or a [TimeoutException]. A delayed timer tick
-  /// counts as one tick.
+  /// Returns a future with the result of `awaited`, or a [TimeoutException]. The timeout is counted
+  /// down in short timer ticks. Each tick subtracts only its nominal length, however late it fires.
   static <T> Future<T> within(long millis, Vertx vertx, Future<T> awaited) {
     Promise<T> promise = Promise.promise();
     awaited.onComplete(

@@ -199,9 +199,10 @@ final class StreamHost implements SessionHost, Transport.Events {
     }
   }
 
-  /// Runs work that may belong to any call. Its failure, such as a lack of memory, must neither end
-  /// the timer thread nor reach an unrelated caller (rule C15). A request that was not sent is
-  /// handled like a lost one.
+  /// Runs timer or transport work, which may be on behalf of any caller, and only logs a failure. A
+  /// failure, such as a lack of memory, must neither end the timer thread nor reach an unrelated
+  /// caller (rule C15). If it prevents a request from being sent, the session handles the request
+  /// as if the network had lost it.
   private static void isolated(String what, Runnable work) {
     try {
       work.run();

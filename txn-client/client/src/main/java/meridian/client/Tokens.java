@@ -15,8 +15,9 @@ import meridian.model.TxnId;
 /// Converts tokens to and from text, so that they can be stored and used later.
 ///
 /// An outcome token has the form `TXN@SHARD+SHARD@KEY@SUM`. The key is hexadecimal, the shard list
-/// is empty if unknown, and `SUM` is a checksum of the preceding text. The checksum guards against
-/// querying a shard that did not participate, which would then reject the transaction.
+/// is empty if unknown, and `SUM` is a checksum of the preceding text. Without the checksum, a
+/// damaged token could send the query to a shard that did not participate. Having no record of the
+/// transaction, that shard would report it as aborted even if it had committed.
 ///
 /// A session token has the form `sTIME`, where `TIME` is the packed timestamp in hexadecimal.
 public final class Tokens {

@@ -21,7 +21,8 @@ public final class Names {
 
   /// Returns the unambiguous text form of a byte string.
   public static String of(byte[] bytes) {
-    // Malformed input decodes to the replacement character, which the checker rejects.
+    // Invalid UTF-8 decodes to the replacement character U+FFFD. The checker rejects that
+    // character, so use hexadecimal for any text that contains it.
     String text = new String(bytes, StandardCharsets.UTF_8);
     return text.startsWith(HEX) || text.indexOf('\uFFFD') >= 0
         ? HEX + HexFormat.of().formatHex(bytes)

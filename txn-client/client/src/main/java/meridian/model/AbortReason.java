@@ -33,7 +33,8 @@ public record AbortReason(Kind kind, Optional<Key> key, Optional<TxnId> holder, 
     CLOCK_SKEW(true),
     /// Another transaction wrote a key in this transaction's write set after its snapshot.
     WRITE_CONFLICT(true),
-    /// One of the transaction's programs has already finished.
+    /// The transaction is a batch of programs, one of which already has an outcome and must not run
+    /// again.
     PROGRAM_OVER(true);
 
     private final boolean retriable;

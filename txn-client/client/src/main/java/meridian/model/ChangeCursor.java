@@ -5,8 +5,8 @@ import java.util.Optional;
 /// Internal: a position among all changes, which are ordered by timestamp and then by key. It names
 /// no shard, slot or server, so a split or failover cannot drop or repeat a change (rule W4).
 ///
-/// @param key the last key of this timestamp before the position; empty if the position follows all
-///   of its keys
+/// @param key the cursor lies just after this key's change at `timestamp`; if empty, it lies after
+///   all changes at `timestamp`
 public record ChangeCursor(Timestamp timestamp, Optional<Key> key)
     implements Comparable<ChangeCursor> {
   public static final ChangeCursor MAX = after(Timestamp.MAX);

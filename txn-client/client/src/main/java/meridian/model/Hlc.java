@@ -4,8 +4,9 @@ import java.util.Optional;
 
 /// Internal: a hybrid logical clock (Kulkarni et al., 2014). It is monotonic except for resets,
 /// stays close to the wall clock, and is ahead of every merged reading. Only senders' clock
-/// readings from message envelopes are merged. Commit timestamps are in the future by design, and
-/// merging them would let one client delay all others (rule K6).
+/// readings from message envelopes are merged. Commit timestamps are not, because they are
+/// deliberately chosen in the future: one client's transactions could otherwise push the clock
+/// ahead, and so delay the transactions of all other clients (rule K6).
 public final class Hlc {
   /// How far this clock must be ahead of the wall clock to be reset. Late messages and quick
   /// restarts put it a few seconds ahead, which needs no reset.

@@ -4,8 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import meridian.base.Sha256;
 
-/// Internal: the layout of the keys that store leases. State and keep-alive are separate rows, so
-/// that puts and renewals do not conflict (rule X6).
+/// Internal: the layout of the keys that store leases. Writing a key with a lease reads the lease's
+/// state row, while renewing the lease writes its keep-alive row. The rows are separate so that
+/// these two operations do not conflict (rule X6).
 
 public final class LeaseSpace {
   /// The prefix of all keys that store leases. No UTF-8 text and no tuple begins with its first
@@ -14,8 +15,8 @@ public final class LeaseSpace {
 
   private LeaseSpace() {}
 
-  /// Whether a key is a row of a lease. Earlier releases did not reserve the prefix, so it may have
-  /// users' keys too.
+  /// Whether a key is a row of a lease. Checking the prefix is not enough: earlier releases did not
+  /// reserve it, so applications may have stored their own keys under it.
   public static boolean contains(Key key) {
     return key.startsWith(ROOT)
         && (UserSpace.LEASES.matches(key, Long.class)

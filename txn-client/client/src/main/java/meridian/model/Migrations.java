@@ -10,9 +10,10 @@ import java.util.Optional;
 /// @param count the number of migrations since the cluster was created
 /// @param recent the most recent migrations, oldest first
 /// @param plan the next migration, while its keys are being copied
-/// @param withdrawnTarget the shard number consumed by the last withdrawn (cancelled) migration, or
-///   0. It is not reused. Shards numbered up to it receive no more keys, since stale copies left by
-///   that migration could restore deleted values (rule H11)
+/// @param withdrawnTarget the shard number that the last withdrawn (cancelled) migration retired,
+///   or 0: the target's number for a split, and the next unused number for a merge. No new shard
+///   gets this number. No keys migrate to shards numbered up to it, since such a shard may hold
+///   stale copies from a withdrawn migration, which could bring back deleted values (rule H11)
 public record Migrations(int count, List<Made> recent, Optional<Plan> plan, int withdrawnTarget) {
   /// The state of a cluster that has had no migration.
   public static final Migrations NONE = new Migrations(0, List.of(), Optional.empty());
@@ -34,8 +35,9 @@ public record Migrations(int count, List<Made> recent, Optional<Plan> plan, int 
   /// A planned migration of a shard's last keys, or all its keys, to a target shard.
   ///
   /// @param founders the initial members of a new target; empty if the target already has keys
-  /// @param fence the lowest source configuration whose requests the target accepts, so that a
-  ///   leader from before a rebuild cannot complete the migration (rule N23)
+  /// @param fence the target rejects requests from a source leader whose configuration number is
+  ///   below this value. If the source shard is rebuilt, its former leader therefore cannot
+  ///   complete a migration that the rebuilt shard withdraws (rule N23)
   public record Plan(
       ShardId from,
       ShardId target,
@@ -73,8 +75,9 @@ public record Migrations(int count, List<Made> recent, Optional<Plan> plan, int 
   /// A finished migration. Its key range is empty if the plan was withdrawn. The empty range of a
   /// withdrawn merge is located at the target's first key.
   ///
-  /// @param cutoff the source remains responsible for transactions that began up to this time, so
-  ///   that a resent one cannot execute twice (rule H6)
+  /// @param cutoff for transactions that began up to this time, the migrated keys still belong to
+  ///   the source shard. Otherwise a transaction that the source has executed could be resent to
+  ///   the target and execute again (rule H6)
   public record Made(ShardId from, KeyRange keys, Timestamp cutoff) {
     public boolean isWithdrawal() {
       return keys.isEmpty();

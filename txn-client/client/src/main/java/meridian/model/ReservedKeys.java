@@ -4,9 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Internal: the prefixes that range deletions never affect (rule X15). Leased keys would never
-/// expire without their leases' rows, and requests with an idempotency key would run twice without
-/// their stored results.
+/// Internal: the prefixes that range deletions never affect (rule X15). They hold the rows of
+/// leases, and the stored results of requests with an idempotency key. If a lease's rows were
+/// deleted, its keys would never expire. If a stored result were deleted, a retry of its request
+/// would run again.
 public final class ReservedKeys {
   /// The reserved ranges, in key order.
   private static final List<KeyRange> RANGES =

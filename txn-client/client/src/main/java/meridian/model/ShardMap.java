@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Migrations migrations) {
   /// A key range and its replication group.
   ///
-  /// @param generation sent with each read; it never changes, since migrated keys go to another
-  ///   shard
-  /// @param replicas the group's members. The first leads the first ballot, so that one server does
-  ///   not lead all shards (rule B5)
+  /// @param generation a number that each read carries and that must match the shard's. It never
+  ///   changes, even in a migration, since the migrated keys go to a shard with another ID
+  /// @param replicas the group's members. The first in the list is the shard's initial leader,
+  ///   which lets a new cluster spread its leaders over the servers (rule B5)
   public record Shard(ShardId id, KeyRange range, int generation, List<NodeId> replicas) {
     public Shard {
       replicas = List.copyOf(replicas);
@@ -146,8 +146,9 @@ public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Migr
             .anyMatch(made -> made.keys().overlaps(keys));
   }
 
-  /// Returns the ID of the next new shard. Keys migrate only to higher-numbered shards, so the
-  /// highest number in use is still in the map, unless its migration was withdrawn.
+  /// Returns the ID of the next new shard, which exceeds every ID used so far. Keys migrate only to
+  /// higher-numbered shards, so a merge never removes the highest-numbered shard from the map. A
+  /// number retired by a withdrawn migration is not in the map, and is checked separately.
   public ShardId nextId() {
     int highest = all().stream().mapToInt(shard -> shard.id().number()).max().orElse(0);
     return new ShardId(Math.max(highest, migrations.withdrawnTarget()) + 1);
@@ -163,8 +164,10 @@ public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Migr
   }
 
   /// Returns a copy with the next migration planned: a shard's last keys move to a new shard, or
-  /// all its keys move to the following shard. The target must have a higher number, so that two
-  /// maps that divide a transaction differently never yield the same participants (rule H1).
+  /// all its keys move to the following shard. The target must have a higher number than the
+  /// source. This ensures that if two versions of the map assign a transaction's keys to shards
+  /// differently, their participant lists differ too, which is how shards detect the mismatch
+  /// (rule H1).
   public ShardMap planning(Migrations.Plan plan) {
     KeyRange had = find(plan.from()).orElseThrow().range();
     boolean isNew = !plan.founders().isEmpty();
@@ -201,8 +204,8 @@ public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Migr
   }
 
   /// Whether a shard may hold copies from a withdrawn merge, which a later merge would mistake for
-  /// current data (rule H11). The map does not record the target, so this holds for every shard
-  /// that existed then.
+  /// current data (rule H11). The map does not record which shard was the merge's target, so this
+  /// returns true for every shard that existed at the last withdrawal.
   public boolean mayHoldStaleCopies(ShardId id) {
     return id.number() <= migrations.withdrawnTarget();
   }

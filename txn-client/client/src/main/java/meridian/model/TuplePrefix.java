@@ -3,8 +3,9 @@ package meridian.model;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/// Internal: a prefix argument that looks like a tuple. Commands read it as text, as release 0.1.0
-/// did, so it matches none of the tuple's keys.
+/// Internal: a key prefix argument that looks like a tuple, such as `("order",42)`. For
+/// compatibility with release 0.1.0, commands treat the argument as literal text, so it does not
+/// match the keys that start with the encoded tuple.
 public record TuplePrefix(String text, Key tuple) {
   /// Parses a prefix argument, and returns empty unless it is a valid tuple.
   public static Optional<TuplePrefix> of(String text) {

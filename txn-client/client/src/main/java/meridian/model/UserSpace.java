@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Internal: reserved key prefixes under which each user has keys of their own, without a grant. No
-/// text and no tuple begins with their first byte.
+/// Internal: reserved key prefixes under which each user has private keys, which that user may
+/// access without being granted permission. The prefixes start with a byte with which no UTF-8 text
+/// and no encoded tuple begins.
 public enum UserSpace {
-  /// The state row of each lease. Renewals only read it, so they do not conflict with puts (rule
-  /// X6).
+  /// The state row of each lease. Renewing a lease and writing a key with it both only read this
+  /// row, so the two operations do not conflict (rule X6).
   LEASES("lease/state/"),
 
   /// One expiring row for each lease that is kept alive.

@@ -219,8 +219,9 @@ public final class Certificates {
     LOG.log(Level.INFO, "new certificates are in use: {0}", current);
   }
 
-  /// Loads new revocations separately from the other files. A revocation must apply even if those
-  /// are unusable, as they are when the list revokes this process's own certificate.
+  /// Loads new revocations independently of the certificate reload, because they must take effect
+  /// even if that reload fails. In particular, the reload fails when the new list revokes this
+  /// process's own certificate.
   private void addRevocations() {
     Path ca = files.ca().orElseThrow();
     Credentials next = current;

@@ -51,7 +51,8 @@ final class HandshakeReportingEngine extends JdkSSLEngineOptions {
               .toList();
       connections.add(channel, new OpenConnections.Peer(chain, engine.getUseClientMode()));
     } catch (SSLPeerUnverifiedException anonymous) {
-      // The health address accepts clients without a certificate, and there is nothing to verify.
+      // The peer presented no certificate, which the health endpoint allows. Such a connection has
+      // nothing that could expire or be revoked, so it is not tracked.
     }
   }
 

@@ -234,8 +234,9 @@ public final class Attempt {
     }
   }
 
-  /// Rejects an operation that relies on a read which the commit would not validate. Otherwise a
-  /// paused holder could write after losing its lock or lease (rule X10).
+  /// Rejects an operation if the isolation level does not validate reads at commit. Operations on
+  /// locks and leases read a key to check that the lock or lease is still held. Without validation,
+  /// a client could pause after that read, lose the lock or lease, and still commit (rule X10).
   void requireValidatedReads(String operation) {
     if (!run.isolation().validatesReads()) {
       throw new InvalidRequest(
@@ -398,8 +399,10 @@ public final class Attempt {
     waiting.forEach(Runnable::run);
   }
 
-  /// Returns the mode of the next read. Only the first reply can be strictly serializable by
-  /// itself, or set the read timestamp in mode NOW.
+  /// Returns the mode of the next read. STRICT and NOW apply only to an attempt's first read. In
+  /// mode STRICT, several reads need validation at commit anyway, so later ones are plain leader
+  /// reads. In mode NOW, later reads use the timestamp that the first reply has set, or go to the
+  /// leader if it set none.
   private Reading.Mode nextMode() {
     return switch (mode) {
       case NEAREST, LEADER -> mode;
@@ -503,9 +506,10 @@ public final class Attempt {
     public void onRefused(ClientMessage.Refused refused, boolean inDoubt) {
       switch (refused.code()) {
         case INVALID_ARGUMENT -> {
-          // Compare with the coordinator's clock from the refusal. The session's estimate may be
-          // ahead after a slow request, which would make clock skew appear to be an invalid request
-          // (rule C16).
+          // Check whether the read was refused because its timestamp is in the coordinator's
+          // future. Use the clock reading in the refusal, not the session's estimate of that clock.
+          // After a slow request the estimate may still be ahead, and retriable clock skew would
+          // then be reported as an invalid request (rule C16).
           boolean isFuture =
               refused.clock().isAfter(Timestamp.ZERO)
                   && at.isAfter(refused.clock().plusMillis(Limits.AHEAD_MILLIS_MAX));

@@ -156,8 +156,9 @@ public sealed interface ClientMessage extends Message {
       implements Request {
     /// The event that completes a poll before its timeout.
     public enum Stage {
-      /// The poll completes on any progress beyond both the cursor and the coordinator's clock, so
-      /// that the watch misses no later write from a node with a slow clock (rule W9).
+      /// The poll completes once the range's changes are known up to a point beyond both the cursor
+      /// and the coordinator's clock. Otherwise a node with a slow clock could later commit a write
+      /// with a timestamp before the watch's start, and the watch would miss it (rule W9).
       START,
       /// The poll completes on any progress beyond the cursor.
       RESUME,
@@ -468,8 +469,9 @@ public sealed interface ClientMessage extends Message {
   /// @param strong whether the reply is strictly serializable without validation, and so misses no
   ///   commit (rule S5); false if a STRICT read had to be served as a LEADER read
   /// @param at the read timestamp on every shard, or zero for the latest versions
-  /// @param revealed the latest timestamp of the data shown, including deletions, so that a session
-  ///   that has seen a deletion never sees the old value again
+  /// @param revealed the latest commit timestamp among the versions read, including deletions. The
+  ///   session orders its later reads after it, and so never sees a value again after seeing its
+  ///   deletion
   /// @param isQuiet whether the server has recently served almost no commits or strict reads
   record ReadDone(
       long id,
@@ -531,8 +533,9 @@ public sealed interface ClientMessage extends Message {
   /// @param attempts the number of batches tried until one was accepted
   /// @param batch the number of programs in the last batch; 0 if no longer known
   /// @param sequencer the node that sent that batch; NONE if no longer known
-  /// @param isFinal whether it is known that no later program of the batch wrote. Otherwise its
-  ///   timestamp is not a safe version for conditional writes or watches (rule Q17)
+  /// @param isFinal whether it is known that no later program of the batch wrote. If one did, its
+  ///   writes have the same commit timestamp. A conditional write based on that timestamp would
+  ///   overwrite them, and a watch started after it would miss them (rule Q17)
   record Executed(ProgramEnd end, int attempts, int batch, NodeId sequencer, boolean isFinal) {
     /// Creates a result whose position in its batch is unknown.
     public Executed(ProgramEnd end, int attempts, int batch, NodeId sequencer) {
@@ -574,8 +577,9 @@ public sealed interface ClientMessage extends Message {
     public static Refused of(long id, Complaint why, long retryAfterMicros, Timestamp clock) {
       Code code =
           switch (why.reason()) {
-            // OUTCOME_UNKNOWN also maps to INVALID_ARGUMENT, after which no client resends, so an
-            // unconfirmed change is not applied twice (rule C12).
+            // OUTCOME_UNKNOWN also maps to INVALID_ARGUMENT, because clients never resend a request
+            // that was refused with that code. The change may have taken effect, and resending it
+            // could apply it twice (rule C12).
             case INVALID_ARGUMENT,
                 UNAUTHENTICATED,
                 PERMISSION_DENIED,
@@ -590,7 +594,8 @@ public sealed interface ClientMessage extends Message {
       return new Refused(id, code, why.message(), retryAfterMicros, clock, why.reason());
     }
 
-    /// Answers a change that may have taken effect. Released clients match this text.
+    /// Returns the reply for a directory change that may or may not have taken effect. Do not
+    /// reword the message: clients of earlier releases recognize this case by its text.
     public static Refused unconfirmed(long id, String cause) {
       String message = "the directory has not confirmed the change: do it again (" + cause + ")";
       return of(id, new Complaint(ErrorReason.OUTCOME_UNKNOWN, message), 0, Timestamp.ZERO);
@@ -601,8 +606,8 @@ public sealed interface ClientMessage extends Message {
     }
   }
 
-  /// Why a request was refused. Released clients reject unknown codes: add an [ErrorReason]
-  /// instead.
+  /// Why a request was refused. Do not add codes, because clients of earlier releases reject codes
+  /// that they do not know. Add an [ErrorReason] instead.
   enum Code {
     /// The request is invalid, for example because it exceeds a limit or has an inverted range.
     INVALID_ARGUMENT,

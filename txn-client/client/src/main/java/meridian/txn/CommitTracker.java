@@ -213,7 +213,9 @@ final class CommitTracker {
             && ended.outcome() instanceof Outcome.Committed
             && ended.executed().isEmpty();
     if (isUntold) {
-      // Ask again: other coordinators lack the result until a shard runs the program.
+      // The program committed, but the reply lacks its result, so ask again. A coordinator other
+      // than the one that ran the commit can learn the result only after a shard has executed the
+      // program.
       resolveLater();
       return;
     }

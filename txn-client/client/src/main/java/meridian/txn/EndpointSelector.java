@@ -206,8 +206,8 @@ final class EndpointSelector {
   }
 
   /// Whether every endpoint has failed since `sinceMicros`, at least one by rejecting the
-  /// credentials. One rejection alone is inconclusive: that server may lag, or the user may have
-  /// been added again.
+  /// credentials. One rejection alone is inconclusive: that server's list of users may be out of
+  /// date, or a removed user may have been recreated since the rejection.
   boolean isLockedOutSince(long sinceMicros) {
     return loginRejection().isPresent()
         && endpoints.stream().allMatch(endpoint -> endpoint.downAtMicros >= sinceMicros);
@@ -221,9 +221,10 @@ final class EndpointSelector {
     }
   }
 
-  /// Handles a timeout on an endpoint. A connection can die without an error. If no healthy
-  /// endpoint is left, all silent streams are marked for reopening now, since waiting for more
-  /// timeouts would exceed the deadlines.
+  /// Handles a timeout on an endpoint, whose connection may have died without reporting an error.
+  /// Normally a stream is reopened only after repeated timeouts. If no healthy endpoint is left,
+  /// all silent streams are marked for reopening now, since pending requests would miss their
+  /// deadlines while waiting for more timeouts.
   void onSilence(int index, long nowMicros) {
     Endpoint endpoint = endpoints.get(index);
     if (endpoint.phase != Phase.READY || nowMicros < endpoint.avoidUntilMicros) {
@@ -355,10 +356,10 @@ final class EndpointSelector {
     return endpoints.get(index).isLearner;
   }
 
-  /// Whether the client's only address is a learner, which shows that the user accepts stale reads.
-  /// Accepting them in any other case would let a failover make strict reads stale (rule T20): a
-  /// second address may be a server that is down, and a load balancer may lead to both servers and
-  /// learners.
+  /// Whether the client has a single address, and has only ever reached a learner there. Only this
+  /// shows that the user accepts stale reads. With several addresses, or a load balancer in front
+  /// of both servers and learners, the client may have reached the learner by failover, which must
+  /// not silently make strict reads stale (rule T20).
   boolean isLoneLearner() {
     return endpoints.size() == 1 && isLearner(0) && !hasMetServer;
   }

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import meridian.model.LeaseId;
 
 /// Releases the locks of expired leases that [ExpiredLeaseRevoker] has not ended in time (rule X7).
-/// The other keys of such a lease may be numerous, contended or unavailable, and a failover must
-/// not wait for them.
+/// Deleting a lease's other keys can take long if they are numerous, contended or unavailable, and
+/// must not delay a client that is waiting to take over one of its locks.
 final class ExpiredLeaseLockReleaser {
   /// How long to wait before releasing an expired lease's locks separately. Until then, they are
   /// deleted only in one transaction with the lease's other keys.

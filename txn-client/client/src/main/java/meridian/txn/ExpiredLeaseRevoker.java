@@ -13,13 +13,14 @@ import meridian.model.LeaseId;
 /// Revokes, in the background, the expired leases that [ExpiredLeaseScanner] has found, so that
 /// their keys are not left behind (rule X7).
 ///
-/// Each lease gets its own transaction, since a shard failure during a commit leaves all of the
-/// transaction's keys locked. A [LeaseShardAvailabilityProbe] first checks that the shards respond.
-/// A failed revocation is retried when a scan finds the lease again, from a separate queue so that
-/// it does not delay newly expired leases.
+/// Each lease gets its own transaction. A shard failure during a commit leaves all of the
+/// transaction's keys locked, so a shared transaction would block unrelated leases. A
+/// [LeaseShardAvailabilityProbe] first checks that the shards respond. A failed revocation is
+/// retried when a scan finds the lease again. Retries have a separate queue, so that they do not
+/// delay newly expired leases.
 final class ExpiredLeaseRevoker {
-  /// The options of a transaction that ends a lease. Attempts are limited, since a transaction of
-  /// an unavailable shard may keep a key locked.
+  /// The options of a transaction that ends a lease. Attempts are limited, because one of the
+  /// lease's keys may stay locked by another transaction that is waiting for an unavailable shard.
   private static final TxnOptions ENDING =
       TxnOptions.within(30_000_000).eachWithin(5_000_000).atMost(8);
 

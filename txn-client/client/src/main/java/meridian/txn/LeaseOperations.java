@@ -15,9 +15,10 @@ import meridian.model.Limits;
 import meridian.model.Value;
 import meridian.model.Write;
 
-/// The transactional operations that grant, renew and end leases. Puts and renewals only read the
-/// state row, so they do not conflict (rule X6). That row is deleted with the last key, so no key
-/// is left behind (rule X7). See [LeaseSpace] for the rows.
+/// The transactional operations that grant, renew and end leases. Writing a key with a lease and
+/// renewing the lease both only read its state row, so they do not conflict (rule X6). The state
+/// row is deleted only together with the lease's last key, so that servers can find and finish an
+/// interrupted revocation (rule X7). See [LeaseSpace] for the rows.
 public final class LeaseOperations {
   /// The most keys of an ended lease that one transaction deletes.
   public static final int KEYS_PER_END = 1_000;
@@ -110,8 +111,9 @@ public final class LeaseOperations {
               if (ttlMillis(state).isEmpty()) {
                 throw ended(lease);
               }
-              // Write the row that attaches the key to its lease first, so that reaching the size
-              // limit cannot leave a key that lease expiry would miss.
+              // Write the attachment row before the key, because the second put may fail on the
+              // transaction's size limit. In the opposite order, the key could be committed without
+              // its attachment row, and would not be deleted when the lease ends.
               attempt.put(attachment, Value.wrap(key.unsafeBytes()));
               attempt.put(key, value, new Lifetime.Leased(lease));
               done.accept(new CallbackResult.Ok<>(true));

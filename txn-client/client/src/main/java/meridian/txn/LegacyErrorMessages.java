@@ -9,8 +9,8 @@ import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.txn.ClientMessage.Code;
 
-/// Interprets the messages of released servers, whose refusals carry no reason. No other client
-/// code may depend on the text of an error.
+/// Interprets the error messages of servers of earlier releases, whose refusals carry no
+/// [ErrorReason]. No other client code may depend on the text of an error.
 public final class LegacyErrorMessages {
   /// A denied access to a binary key.
   ///

@@ -2,11 +2,14 @@ package meridian.txn;
 
 import meridian.model.TxnId;
 
-/// Internal: marks a transaction id with the organization of a federation that the client uses, so
-/// that no other organization answers for it (rule U3). Organization 0 stands for none.
+/// Internal: in a federation, embeds in each transaction ID the organization through which the
+/// client submits the transaction. Servers of other organizations refuse such an ID. They cannot
+/// recognize the original request, so they might otherwise commit it twice or wrongly report it as
+/// aborted (rule U3). Organization 0 stands for none.
 public final class OrganizationIds {
-  /// The flag bit of a transaction sequence number that contains an organization number. Servers
-  /// use clock readings as sequence numbers, and those are too small to set this bit.
+  /// The bit that is set in a transaction's sequence number if an organization is embedded in it.
+  /// Servers use clock readings as the sequence numbers of their own transactions, and clock
+  /// readings are too small to set this bit.
   private static final long MARK = 1L << 62;
 
   private static final int COUNTER_BITS = 46;

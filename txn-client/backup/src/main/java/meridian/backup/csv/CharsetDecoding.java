@@ -10,9 +10,11 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/// Decodes UTF-8, UTF-16, UTF-32 or a named encoding. An invalid byte spoils only its own field.
+/// Decodes UTF-8, UTF-16, UTF-32 or a named encoding. Invalid bytes are replaced with a marker, so
+/// that the caller can reject the CSV field that contains them and continue reading.
 final class CharsetDecoding {
-  /// Replaces invalid bytes. It is half of a surrogate pair, which no valid input decodes to.
+  /// The marker that replaces invalid bytes. It is an unpaired surrogate, which decoding valid
+  /// input never produces.
   private static final char NOT_TEXT = Character.MIN_LOW_SURROGATE;
 
   private CharsetDecoding() {}

@@ -112,7 +112,8 @@ public final class CsvReader implements Closeable {
   }
 
   private static String peek(BufferedReader text) throws IOException {
-    // After readLine, the LF of a CRLF is still to be skipped, and counts against the limit.
+    // Allow one extra character. If a preceding readLine stopped at the CR of a CRLF, the next read
+    // skips the LF, and that LF counts against the mark's read-ahead limit.
     text.mark(HEADER_CHARS_MAX + 1);
     var start = new StringBuilder();
     while (start.length() < HEADER_CHARS_MAX) {
@@ -172,7 +173,8 @@ public final class CsvReader implements Closeable {
     return header;
   }
 
-  /// Whether the file may come from a program that quotes every field, even a missing one.
+  /// Whether the header starts with a quote. If so, the program that wrote the file may quote every
+  /// field, so that a missing value appears as a quoted empty string.
   public boolean isHeaderQuoted() {
     return isHeaderQuoted;
   }

@@ -40,8 +40,9 @@ public record EventFile(
     }
   }
 
-  /// The size of the blocks in which the file is searched backwards. Blocks overlap by half, which
-  /// is more than the length of the longest token.
+  /// The size of the blocks in which the file is searched backwards. Consecutive blocks overlap by
+  /// half a block, which is longer than any resume token, so each token lies entirely within some
+  /// block.
   private static final int BLOCK_BYTES = 64 * 1024;
 
   private static final String LINE_START = "{\"op\":";
@@ -56,7 +57,8 @@ public record EventFile(
   }
 
   /// Opens the file, and removes any partial transaction or snapshot left by an interrupted
-  /// command. The next token would otherwise make those lines appear complete.
+  /// command. A resume token marks the end of a complete revision, so the leftover lines would
+  /// otherwise appear complete as soon as the next token was appended.
   static EventFile open(Path path) throws IOException {
     FileChannel file =
         LockedFile.open(path, "another command is writing to " + path + ": name another file");

@@ -91,8 +91,8 @@ public final class FeedReader {
     while (through.isBefore(end)) {
       if (fill(sink, ticker.nanos() + interval.toNanos(), end)) {
         heardNanos = ticker.nanos();
-        // Sync before confirming, or a crash would lose changes that the cluster has released (rule
-        // W13).
+        // Sync the output before confirming the position to the feed. The cluster may discard
+        // confirmed changes, so a crash would lose any that were not yet durable (rule W13).
         sink.sync(through, watch.token());
         feed.ifPresent(this::confirm);
       } else if (ticker.nanos() - heardNanos > SILENCE_MAX.toNanos()) {

@@ -5,11 +5,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The resume tokens up to which the output of `meridian changes` was synced recently.
+/// The resume tokens of the recent syncs of the output file of `meridian changes`.
 ///
-/// A program that copies the file and then truncates it destroys the lines written in between, even
-/// confirmed ones. The command cannot tell when the copy was made, so after a truncation it writes
-/// the changes of a fixed recent period again.
+/// If another program rotates the file by copying and then truncating it, the lines written between
+/// those two steps are lost, even if they were already confirmed to the change feed. The command
+/// cannot tell when the copy was made, so after a truncation it writes the changes of a fixed
+/// recent period again.
 public final class RecentResumeTokens {
   /// How far back changes are repeated after a truncation. It is well within the MVCC retention, so
   /// the cluster still has these changes even if the feed has advanced past them.

@@ -33,9 +33,10 @@ import meridian.sql.h2.RowDecoder;
 
 /// Writes one line in Debezium's envelope for each changed row of the selected SQL tables.
 ///
-/// Tables are followed by name. TRUNCATE, DROP, RENAME and some forms of ALTER TABLE map a name to
-/// different keys. That appears as a truncation, followed by the rows under the new keys. So does
-/// the online conversion of a column, whose new values appear without a write to the rows.
+/// Tables are followed by name. TRUNCATE, DROP, RENAME and some forms of ALTER TABLE change the key
+/// range that a name refers to. This class reports such a change as a truncation of the table,
+/// followed by an insertion of each row in the new range. It reports the online conversion of a
+/// column in the same way, because the converted values become visible without a write to the rows.
 public final class TableEventWriter implements EventFormat {
   /// The range to watch: all SQL keys, which includes the table definitions and any keys that a
   /// table may move to.

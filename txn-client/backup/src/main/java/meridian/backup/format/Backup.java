@@ -135,8 +135,9 @@ public final class Backup {
                 .collect(Collectors.joining(", ")));
   }
 
-  /// Returns the backup of this chain from which to restore to `time`: the last one before it,
-  /// unless only an earlier one's change log reaches that time.
+  /// Returns the backup of this chain from which to restore to `time`. This is normally the newest
+  /// backup at or before `time`. If that backup is older than `time` and has no change log, an
+  /// earlier backup whose change log reaches `time` is preferred.
   public Backup baseFor(Timestamp time) throws IOException {
     Backup last = asOf(time);
     List<Layer> layers = last.newestFirst;

@@ -92,9 +92,10 @@ public final class ChangeLog {
     }
   }
 
-  /// Checks that the earlier files still exist: without them a new segment is useless, and must not
-  /// advance the feed. Full checks become rarer as the log grows, so that they cost about one S3
-  /// list request per segment on average.
+  /// Checks that the backup's earlier files still exist. Without them a new segment could not be
+  /// restored, so the caller must not advance the change feed past its changes. Most calls on a
+  /// long log check only the manifest and the last segment. Checks of all files become rarer as the
+  /// log grows, so that they cost about one S3 list request per segment on average.
   private void requireRestorable() throws IOException {
     if (!ManifestFile.read(backup).seal().equals(Optional.of(HexFormat.of().formatHex(seal)))) {
       throw backup.incomplete("the backup that this command was continuing");

@@ -96,8 +96,9 @@ public final class ManifestFile implements Closeable {
   }
 
   /// Returns the manifest of an earlier run, if any. An unfinished manifest is ignored unless it
-  /// has a row that identifies the source cluster. Otherwise the backup could resume on a
-  /// replacement cluster, where every key would appear deleted in that snapshot (rule N19).
+  /// has a row that identifies the source cluster. Without such a row, the backup could resume on a
+  /// cluster that has replaced the source. That cluster has no rows at the backup's timestamp, so
+  /// the backup would record every key as deleted (rule N19).
   public Optional<Manifest> begun() throws IOException {
     byte[] text = file.read();
     int whole = ManifestJsonCodec.wholeLines(text);

@@ -16,14 +16,14 @@ import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.txn.Entry;
 
-/// Detects that a cluster was replaced, by rereading a known row. A client reconnects to any
-/// cluster at its addresses, and one that has replaced a lost cluster answers historical reads with
-/// no rows.
+/// Detects that a cluster was replaced, by rereading a known row. The replacement would otherwise
+/// go unnoticed: the client reconnects to whichever cluster answers at its addresses, and a new
+/// cluster answers reads at earlier timestamps with no rows instead of an error.
 ///
 /// @param row the first row of a range as of `at`, if there was any
 record ClusterIdentityCheck(Database database, Timestamp at, Optional<Entry> row) {
-  /// @param moment a timestamp that the cluster retains. If it is in the future, the cluster must
-  ///   retain the present state too
+  /// @param moment the timestamp at which to read the row. If it is in the future, the current time
+  ///   is used instead. The caller must make the cluster retain the versions at the time used
   static ClusterIdentityCheck take(Database database, KeyRange keys, Timestamp moment) {
     Timestamp at = Timestamp.min(moment, database.now());
     return new ClusterIdentityCheck(database, at, first(database, keys, at));

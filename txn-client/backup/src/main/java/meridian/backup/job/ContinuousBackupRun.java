@@ -81,8 +81,9 @@ public final class ContinuousBackupRun implements FeedReader.Sink {
       // Check the cluster's identity only before the first segment. Afterwards, the
       // last segment's watch token identifies the cluster.
       ClusterIdentityCheck.refuseAnotherCluster(database, folder, base);
-      // Create the feed first: starting a watch scans all keys, and servers soon collect the
-      // versions of a snapshot without readers (rule G5).
+      // Create the feed before the watch, so that the cluster retains the changes since the
+      // backup's snapshot. Starting a watch scans all keys, which can take long enough for the
+      // servers to garbage-collect versions that no reader or feed protects (rule G5).
       var _ = feed(feedName, keep, through);
     }
     try (Watch watch = FeedReader.open(database, keys, from.batched(), ticker, err)) {
@@ -135,8 +136,9 @@ public final class ContinuousBackupRun implements FeedReader.Sink {
     heapBytes = 0;
   }
 
-  /// Returns the metadata if it has changed. Reads the current state, because feeds retain no
-  /// history of the directory.
+  /// Returns the metadata if a poll is due and finds it changed. The poll reads the current state,
+  /// not the state at `through`: metadata is stored in the directory shard, whose old versions a
+  /// change feed does not retain.
   private Optional<ChangeLogSegment.Sample> changedMetadata(Timestamp through) {
     Timestamp at = Timestamp.max(through, database.now());
     if (base.head().metadata().isEmpty() || at.isBefore(sampleDue)) {

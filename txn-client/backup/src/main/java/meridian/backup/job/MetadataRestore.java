@@ -34,8 +34,9 @@ public final class MetadataRestore {
         kept.add(row.name());
       }
     }
-    // Rows that the cluster already has are sent again: an interrupted run may have written users
-    // that have not taken effect yet.
+    // Also send the rows that the cluster already has. A cluster enables authentication only with
+    // the last request that restores users, so an interrupted run may have stored users without
+    // enabling it.
     this.rows = wanted.stream().filter(row -> !kept.contains(row.name())).toList();
     cluster.check(rows);
   }

@@ -45,14 +45,15 @@ public final class PinnedSnapshot implements AutoCloseable {
 
   /// Pins a snapshot, and waits until its timestamp has passed.
   ///
-  /// @param choice supplies the timestamp, and is called again once the cluster has answered. A new
-  ///   cluster may have taken over the addresses by then, and would have no rows at the earlier
-  ///   timestamp
+  /// @param choice supplies the snapshot's timestamp. It is called before the first read from the
+  ///   cluster, and again afterwards for the final value. If a new cluster has taken over the
+  ///   addresses in between, that cluster has no rows at the first timestamp
   /// @param keys the range that will be read
   public static PinnedSnapshot pin(Database database, Supplier<Timestamp> choice, KeyRange keys) {
     Timestamp earliest = choice.get();
     long ageMillis = database.now().millis() - earliest.millis();
-    // The client can pin only a past snapshot, but that also retains all later ones.
+    // The chosen timestamp may be in the future, but the client can pin only a past snapshot. Pin
+    // an earlier one, which makes the cluster retain all later snapshots too.
     Snapshot kept =
         database.snapshot(Duration.ofMillis(Math.max(0, ageMillis + CLOCK_SKEW_MILLIS)));
     try {

@@ -94,8 +94,9 @@ public final class RestoreRun {
         Row row = change.get().after().orElseThrow();
         writer.put(row);
         if (witnesses.size() == found && row.deadline().isEmpty()) {
-          // Commit the row that identifies the cluster before sending later rows. Otherwise a retry
-          // could write it to a replacement cluster, hiding that later rows went to the old one.
+          // This row is a witness, so commit it before sending later rows. Otherwise the later rows
+          // could go to the original cluster while a retry writes the witness to a replacement
+          // cluster. The final check would then pass although those rows are missing.
           writer.finish();
           witnesses.add(row.key());
         }
@@ -118,8 +119,10 @@ public final class RestoreRun {
     }
   }
 
-  /// Checks that the witness rows still exist. The client reconnects to any cluster at its
-  /// addresses, so a restore could otherwise succeed without its earlier rows (rule N20).
+  /// Checks that the witnesses, which are keys found or written at the start of the restore, still
+  /// exist. The client reconnects to whichever cluster answers at its addresses. If the cluster was
+  /// replaced midway, the restore would otherwise report success although the rows written before
+  /// the replacement are missing (rule N20).
   private void confirmCluster(List<Key> witnesses) {
     for (Key key : witnesses) {
       if (new RequestRetrier(io.ticker()).retry(() -> database.get(key)).isEmpty()) {

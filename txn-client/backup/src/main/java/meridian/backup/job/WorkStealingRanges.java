@@ -21,8 +21,9 @@ import meridian.txn.Entry;
 /// Distributes key ranges among threads by work stealing. An idle thread takes about half of
 /// another's remaining range, since the key distribution is not known in advance.
 public final class WorkStealingRanges {
-  /// Limits the search for a split point. Each probe halves the key space, not the number of
-  /// existing keys.
+  /// The maximum number of probes in the search for a split point. Each probe bisects the interval
+  /// of possible keys, not the set of existing keys, so unevenly distributed keys could otherwise
+  /// require many probes.
   private static final int PROBES_MAX = 16;
 
   private final Database database;

@@ -60,7 +60,9 @@ public record LocalStorage(Path directory) implements Storage {
 
   @Override
   public void create(String name, byte[] content) throws IOException {
-    // Not every file system has hard links, so a lock makes the rename exclusive.
+    // Hold a lock, so that no other command creates the target between the existence check and the
+    // rename in Files.move. A hard link would do both atomically, but not every file system
+    // supports hard links.
     try (var _ = journal("lock");
         Upload file = write("incomplete", true)) {
       file.out().write(content);

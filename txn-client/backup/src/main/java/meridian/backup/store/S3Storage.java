@@ -37,8 +37,8 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 /// A prefix in an S3 bucket. S3 has no locks, so concurrent commands write data under different
 /// names, and conditional writes let only one of them extend a journal.
 ///
-/// Objects pass through temporary files: the SDK can then repeat any transfer, and a slow cluster
-/// leaves no connection idle.
+/// Uploads and downloads are staged in temporary files. This lets the SDK retry any transfer, and
+/// no S3 connection sits idle while a slow cluster produces or consumes the data.
 ///
 /// @param prefix an absolute path, whose root stands for the bucket
 /// @param timeout for a request with all its attempts

@@ -62,7 +62,7 @@ public sealed interface Storage permits LocalStorage, S3Storage {
 
   Storage resolve(String relativePath);
 
-  /// The path that [#resolve] turns into another location.
+  /// Returns the path of `other` relative to this location; [#resolve] is the inverse.
   ///
   /// @throws BackupException if there is none
   String pathTo(Storage other);
