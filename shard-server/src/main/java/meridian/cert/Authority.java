@@ -218,8 +218,9 @@ public final class Authority {
     return revoked;
   }
 
-  /// Throws if a certificate was issued by a trusted authority whose key is elsewhere. It would
-  /// otherwise stay valid unnoticed.
+  /// Throws if one of the certificates to revoke was issued by a trusted authority whose private
+  /// key is not in this folder. Only its issuer can revoke a certificate, so without this check it
+  /// would stay valid and the operator would not notice.
   private void requireIssuerKeys(
       String name, List<X509Certificate> named, List<KeyAndCertificate> signers) {
     List<X509Certificate> keyless = new ArrayList<>(Pem.certificates(trustFile(folder)));

@@ -12,8 +12,9 @@ import org.bouncycastle.crypto.signers.Ed25519Signer;
 import org.bouncycastle.jcajce.provider.digest.SHA256;
 
 /// The key that a server generates before it joins, and keeps in its data directory. The server's
-/// row in the directory shard has its fingerprint. The server uses it to sign its certificate's
-/// key, so that a certificate can be renewed while the server, or the whole cluster, is down.
+/// row in the directory shard stores this key's fingerprint. The server proves that a certificate
+/// is its own by signing the certificate's public key with this key. Renewing a certificate
+/// therefore changes no row, and is possible while the server, or the whole cluster, is down.
 public final class NodeKey {
   private static final int KEY_BYTES = Ed25519PrivateKeyParameters.KEY_SIZE;
   private static final int PROOF_BYTES = KEY_BYTES + Ed25519PrivateKeyParameters.SIGNATURE_SIZE;

@@ -246,9 +246,9 @@ final class ParticipantCodec {
     };
   }
 
-  /// Encodes a prepared status. If the cluster was created with all the participants, their list
-  /// goes in a field that earlier releases skip. Those releases expect no list in that case, and
-  /// would abort the transaction on a mismatch.
+  /// Encodes a prepared status. If every participant is one of the cluster's initial shards, the
+  /// participant list goes in a field that earlier releases skip. Those releases expect no list in
+  /// that case: they would take one for a mismatch of participants, and abort the transaction.
   private static void prepared(WireWriter out, TxnStatus.Prepared prepared) {
     Participants division = prepared.division();
     if (prepared.inputs().isEmpty() && division.areInitial()) {

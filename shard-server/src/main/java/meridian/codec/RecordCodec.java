@@ -69,8 +69,9 @@ public final class RecordCodec {
     return encode(tables, RecordCodec::tables);
   }
 
-  /// Decodes stored shard metadata without the element limit of messages, which an earlier release
-  /// may have exceeded (rule M8).
+  /// Decodes stored shard metadata. The limit on the number of elements in a message is not applied
+  /// here: this release bounds the metadata's size (rule M8), but an earlier one may have stored
+  /// more.
   public static ShardMetadata decodeTables(byte[] bytes) throws BadMessage {
     return WireReader.readStored(bytes, RecordCodec::tables);
   }

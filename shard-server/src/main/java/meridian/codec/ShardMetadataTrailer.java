@@ -10,8 +10,10 @@ import meridian.wire.BadMessage;
 import meridian.wire.WireReader;
 import meridian.wire.WireWriter;
 
-/// The last field of encoded shard metadata, written in the oldest form that can hold it. An
-/// earlier release rejects a newer form, whereas it would silently skip an optional field.
+/// The last field of encoded shard metadata. It has several encodings with different field numbers,
+/// and is written in the oldest one that can represent its content, so that earlier releases can
+/// read it whenever possible. Newer content gets a new encoding rather than an optional field,
+/// because an earlier release must reject that content instead of silently skipping it.
 record ShardMetadataTrailer(
     Ballot origin,
     boolean hasLifetimes,

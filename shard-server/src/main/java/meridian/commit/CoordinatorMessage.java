@@ -112,7 +112,7 @@ public sealed interface CoordinatorMessage extends Message {
   /// @param ballot zero, or the ballot of a leader that has not confirmed its leadership. In that
   ///   case the answer is strict only if, after the read began, a majority reports this ballot as
   ///   its highest promise
-  /// @param deletion the largest timestamp of a deletion whose key the pages omit
+  /// @param deletion the newest deletion timestamp among the deleted keys that the pages omit
   record ReadReply(
       ShardId shard,
       long id,

@@ -219,8 +219,9 @@ public sealed interface ParticipantMessage extends Message {
     /// Returns the request's id, which the reply repeats.
     long id();
 
-    /// Returns the sender's ballot, by which the target rejects leaders from before a rebuild (rule
-    /// N23). Earlier releases omit it.
+    /// Returns the sender's ballot. The target uses it to reject a leader that was elected before
+    /// the source shard was rebuilt, and could otherwise complete a migration that the rebuilt
+    /// shard has withdrawn (rule N23). Earlier releases omit the ballot.
     Optional<Ballot> ballot();
   }
 

@@ -8,8 +8,8 @@ import meridian.model.ShardId;
 /// together (rule H8).
 ///
 /// @param shards the participants; empty if a server of an earlier release did not list them
-/// @param areInitial whether the cluster was created with all of these shards. For such shards,
-///   earlier releases send and expect only this flag
+/// @param areInitial whether every participant is one of the cluster's initial shards. In that
+///   case, earlier releases send and expect only this flag, without the list
 public record Participants(List<ShardId> shards, boolean areInitial) {
   /// An unspecified subset of the cluster's initial shards.
   public static final Participants UNNAMED = new Participants(List.of(), true);
@@ -19,9 +19,10 @@ public record Participants(List<ShardId> shards, boolean areInitial) {
     areInitial |= shards.isEmpty();
   }
 
-  /// Returns whether two votes name the same participants, and so may be counted together. The
-  /// lists are compared whenever both votes have them: after a merge, two different lists can both
-  /// consist of initial shards.
+  /// Returns whether two votes name the same participants, and so may be counted together. If
+  /// either vote lacks a list, only `areInitial` can be compared. Otherwise the lists are compared,
+  /// since the flag is not enough: after a merge, two different lists can both consist of initial
+  /// shards.
   public boolean matches(Participants other) {
     return (shards.isEmpty() || other.shards.isEmpty())
         ? areInitial == other.areInitial

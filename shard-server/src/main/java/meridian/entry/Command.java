@@ -130,8 +130,9 @@ public sealed interface Command {
   /// @param slot the tombstone's slot
   /// @param range the tombstone's range
   /// @param unswept the range that is left for later entries
-  /// @param isComplete whether every key that this entry passes has its deletion stored. Earlier
-  ///   releases skip keys that were written again
+  /// @param isComplete whether a deletion is now stored for every deleted key in the part of the
+  ///   range that this entry sweeps. Earlier releases skip keys that were written again after the
+  ///   range deletion
   record Sweep(long slot, KeyRange range, List<Key> keys, KeyRange unswept, boolean isComplete)
       implements OfGroup {
     private static final int KEY_OVERHEAD_BYTES = 32;
@@ -192,9 +193,9 @@ public sealed interface Command {
   /// Releases the [ClaimTxn] entries of a transaction for which the leader has logged no vote.
   record ReleaseClaims(TxnId txn) implements OfLeaderless {}
 
-  /// An entry by which the leader reserves a set of transaction parts for itself. Replicas cast no
-  /// further leaderless votes on those parts, and report the votes that they already hold (rule
-  /// O7).
+  /// An entry by which the leader takes over the voting on a set of transaction parts. A replica
+  /// that has the entry in its log casts no further leaderless votes on those parts, and reports to
+  /// the leader the votes that it already holds (rule O7).
   sealed interface Claim extends OfLeaderless {}
 
   /// Stops leaderless votes on a transaction, and on every part that conflicts with these reads and

@@ -46,8 +46,9 @@ public record Configuration(int number, List<NodeId> members, List<NodeId> befor
     return number / REBUILD_STEP;
   }
 
-  /// Returns the lowest possible configuration number since the last rebuild. Leaders with a lower
-  /// number predate the rebuild, and are rejected (rule N23).
+  /// Returns the lowest configuration number with the same rebuild count as `number`. A leader with
+  /// a lower number predates the last rebuild, and is rejected so that it cannot complete a
+  /// migration that the rebuilt shard has withdrawn (rule N23).
   public static int rebuildFence(int number) {
     return rebuilds(number) * REBUILD_STEP;
   }

@@ -29,9 +29,9 @@ public record Electorate(List<NodeId> members) {
     return (members.size() + faults(replicas)) / 2 + 1;
   }
 
-  /// Returns how many of the electorate's members that answered a new leader must hold a vote for
-  /// it to have possibly reached a fast quorum (rule B2). It assumes that all silent members hold
-  /// the vote.
+  /// Returns the threshold for a new leader's recovery of fast-path votes. If at least this many of
+  /// the electors that answered hold a vote, it may have reached a fast quorum (rule B2). The
+  /// calculation assumes that every elector that has not answered holds the vote too.
   ///
   /// @param replied how many of the electorate's members have answered
   public int adoptionThreshold(int replied, int replicas) {

@@ -25,8 +25,9 @@ public record LeaderlessVote(TxnPart part, Proposal proposal) {
     return new LeaderlessVote(part, new Proposal(proposal.period(), proposal.proposer(), true));
   }
 
-  /// Returns whether a part can commit without the leader. It cannot if it needs values, a horizon
-  /// or a timestamp that depend on the newest log entries.
+  /// Returns whether a part can commit without the leader. Programs, snapshot isolation, range
+  /// deletions and reads made at vote time all require the leader: they need values, a horizon or a
+  /// timestamp that depend on the newest log entries.
   public static boolean isPossibleFor(TxnPart part) {
     return !part.hasPrograms()
         && !part.isolation().isSnapshot()

@@ -39,8 +39,9 @@ record DiskConfirmation(
             .filter(peer -> greeting(peer).uses(Feature.CONFIGURATIONS))
             .findFirst();
     if (changed.isPresent()) {
-      // Servers other than the founders may hold the lost disk's votes, so this server would ask
-      // the wrong members for them (rule N8).
+      // An empty replica recovers its promises by asking the members listed in the cluster file.
+      // After a membership change, the replicas that know those promises may be on other servers,
+      // so this server must join as a new node instead (rule N8).
       return Optional.of(
           new NodeRejectedException(
               NodeRejectedException.Reason.EMPTY_DISK,
@@ -103,9 +104,10 @@ record DiskConfirmation(
         : "it is waiting for " + missing();
   }
 
-  /// Returns how many other founders must record a server's first disk. Any two such sets overlap,
-  /// so a second disk is recognized as a replacement. This adds no wait: a new server needs as many
-  /// peers to detect a wrong clock (rule K3).
+  /// Returns how many other founders must record a server's first disk. Any two sets of this size
+  /// overlap, so if the server later presents a second disk, some founder recognizes it as a
+  /// replacement. The requirement does not delay startup: a new server already waits for as many
+  /// peers in order to detect a wrong clock (rule K3).
   private int quorum() {
     return Math.min(founders.size() - 1, founders.size() / 2 + 1);
   }
@@ -188,9 +190,10 @@ record DiskConfirmation(
   }
 
   /// Returns whether a majority of the founders, or of a shard's members, has lost its disks, this
-  /// server included. The disk must not be confirmed in either case. Empty founders would start a
-  /// new cluster under the lost cluster's identity (rule I3). An empty majority cannot serve its
-  /// shard, and would lock out the previous disks, which may only be unmounted.
+  /// server included. The disk must not be confirmed in either case (rule I3). In the first case,
+  /// the empty founders would start a new cluster under the lost cluster's identity. In the second,
+  /// the empty replicas could not serve the shard, and confirming them would make the cluster
+  /// reject their previous disks, which may merely be unmounted.
   private boolean isMajorityLost(Roster roster, NodeIdentity own) {
     return isMajorityLost(founders, roster, own)
         || groups.stream()

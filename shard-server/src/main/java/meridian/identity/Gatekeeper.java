@@ -248,9 +248,10 @@ public final class Gatekeeper {
     return own().with(adopts ? other.merged(notOverruledBy(other)) : roster().merged(other));
   }
 
-  /// Returns this node's roster without the disks that it recorded before the cluster had an
-  /// identity, for servers that `other` also lists. A stale record would lock out a healthy server,
-  /// whereas `other` was built from current handshakes (rule I5).
+  /// Returns this node's roster without the records that `other` overrules. If this roster has no
+  /// cluster identity yet, `other` overrules it for every server that `other` lists, except this
+  /// server and retired ones. Records from before the identity may be stale and would then lock out
+  /// a healthy server, whereas `other` was built from current handshakes (rule I5).
   private Roster notOverruledBy(Roster other) {
     Roster kept = roster();
     for (NodeId server : other.disks().keySet()) {
@@ -261,9 +262,10 @@ public final class Gatekeeper {
     return kept;
   }
 
-  /// Returns `own` with the peer's disk and the retirements from the peer's roster. Used before the
-  /// cluster has an identity, when disks are recorded but not enforced: a server may be downgraded
-  /// to an earlier release, and get a new disk there.
+  /// Returns `own` updated with the peer's disk and with the retirements in the peer's roster. Used
+  /// before the cluster has an identity. Until then a peer with a different disk is recorded rather
+  /// than rejected, because it may have been downgraded and have replaced its disk while it ran an
+  /// earlier release.
   private static Roster noted(Roster own, NodeId peer, Roster other) {
     Roster noted = own;
     for (var entry : other.disks().entrySet()) {
@@ -477,7 +479,8 @@ public final class Gatekeeper {
     Optional<String> complaint = state.obstacle();
     if (complaint.isEmpty()) {
       if (!roster().hasIdentity()) {
-        // A newly confirmed server has not yet recorded the disks of the peers that confirmed it.
+        // Add the disks of all connected peers first. If this server's own disk was only just
+        // confirmed, it has not recorded theirs yet.
         Roster current = roster();
         for (var peer : peers.entrySet()) {
           current = noted(current, peer.getKey(), peer.getValue().roster());

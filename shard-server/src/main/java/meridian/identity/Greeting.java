@@ -50,9 +50,10 @@ public record Greeting(
     return new Greeting(ALL, labels(inUse), isNew, identity);
   }
 
-  /// Adapts this greeting for a node of a release without identities. A coordinator of that release
-  /// would refuse a server for any unknown feature, so features that cannot affect it are omitted.
-  /// A server of that release is refused if one of them is in use.
+  /// Adapts this greeting for a node of a release without cluster identities. A coordinator of that
+  /// release refuses any server that names an unknown feature, so the features that cannot affect a
+  /// coordinator are omitted. The omission does not let in a server of that release: this node
+  /// refuses it if one of those features is in use.
   public Greeting forEarlierRelease() {
     SortedSet<String> rest = new TreeSet<>(inUse);
     rest.remove(Feature.IDENTITIES.label());

@@ -70,8 +70,9 @@ public record Roster(long cluster, SortedMap<NodeId, Disk> disks) {
     return new Roster(cluster, changed);
   }
 
-  /// Merges another roster into this one. If two claims rank equally, this roster's wins, so two
-  /// disks cannot both be confirmed for one generation.
+  /// Merges another roster into this one. If the two list different disks for a server and neither
+  /// disk supersedes the other, this roster's entry is kept. That prevents two disks from both
+  /// being confirmed for one generation.
   Roster merged(Roster other) {
     SortedMap<NodeId, Disk> all = new TreeMap<>(disks);
     other.disks.forEach(

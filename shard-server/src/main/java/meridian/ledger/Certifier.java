@@ -16,7 +16,8 @@ final class Certifier {
   /// blocks a busy shard produces.
   private static final long ROUND_MICROS = 250_000;
 
-  /// A round is abandoned after this time: a signer may have skipped the block in a state transfer.
+  /// A signature round is abandoned after this time. It might otherwise never finish: a signer that
+  /// skipped the block by receiving a state transfer has no header of its own to sign.
   private static final long GIVE_UP_MICROS = 5_000_000;
 
   private static final long ANNOUNCE_MICROS = 1_000_000;

@@ -19,9 +19,10 @@ import meridian.storage.ChainIndex;
 import meridian.storage.ChainIndex.Heights;
 import meridian.storage.StoredChains;
 
-/// One server's blocks of one chain, on disk and in memory. It exposes only blocks that hashes link
-/// to the replica's own state, never ones that a rebuild has lost (rule T11). It therefore fills a
-/// gap from the newest block backwards.
+/// One server's blocks of one chain, on disk and in memory. A block is exposed only if it can be
+/// reached by following parent hashes from the tip in the replica's own state. This hides blocks of
+/// a history that a rebuild has discarded (rule T11). It also means that a gap must be filled from
+/// the newest block backwards.
 final class ChainArchive implements ChainReader {
   private static final int DELETIONS_PER_FLUSH = 2_000;
 

@@ -347,7 +347,8 @@ public final class SimulateCommand implements Callable<Integer> {
     return new ParameterException(spec.commandLine(), message);
   }
 
-  /// Returns the group and electorate sizes, for each of which all seeds are run.
+  /// Returns the requested pairs of replica count and fast-path electorate size. Every seed is run
+  /// once per pair. An empty element means that the sizes are drawn from the seed.
   private List<Optional<Simulation.Electors>> electors() {
     try {
       return electorates.isEmpty()

@@ -18,10 +18,11 @@ import meridian.simulate.workload.SimWatcher;
 /// short runs with random subsets of the faults.
 public final class Swarm {
 
-  /// Seeds divisible by this run a [ControlSimulation], which takes several times as long.
+  /// Seeds that are multiples of this number run a [ControlSimulation], which takes several times
+  /// as long as other runs.
   private static final long CONTROL_EVERY = 20;
 
-  /// Seeds divisible by this run a [ControlSimulation] with a ledger.
+  /// Seeds that are multiples of this number run a [ControlSimulation] with a ledger.
   private static final long LEDGER_CONTROL_EVERY = 100;
 
   /// The special workloads, keyed by the seed modulo `CONTROL_EVERY`.

@@ -14,8 +14,9 @@ import meridian.harness.workload.ClientOutcome;
 
 /// Calls the gateways' key-value API. Thread-safe.
 final class HttpApi implements AutoCloseable {
-  /// The outcome of a failed commit condition. Unlike unavailability, it proves that earlier calls
-  /// with the same request id did not commit either.
+  /// The outcome of a commit whose condition failed (HTTP 409). It proves that earlier calls with
+  /// the same request id did not commit either. An "unavailable" response (503) says nothing about
+  /// earlier calls.
   static final ClientOutcome<JsonNode> CONFLICT = new ClientOutcome.Aborted<>("a condition failed");
 
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -165,7 +165,8 @@ final class HttpStore implements Store {
           call("get", Map.of("keys", List.of(key))).at("/rows/0/value").textValue());
     }
 
-    /// Makes a read that the commit validates.
+    /// Sends a read request, and saves the response's `seen` entries so that the commit can
+    /// validate the read.
     private JsonNode call(String method, Map<String, ?> request) {
       if (!(api.call(method, request)
           instanceof ClientOutcome.Committed<JsonNode>(JsonNode response))) {

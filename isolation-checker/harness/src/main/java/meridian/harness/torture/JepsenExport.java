@@ -151,8 +151,10 @@ final class JepsenExport {
   private static final class Writer {
     private final BufferedWriter out;
 
-    /// Each session's current Jepsen process number. A process with a pending operation is
-    /// replaced; an operation that ends in `:info` stays pending forever.
+    /// Each session's current Jepsen process number. A Jepsen process may have only one pending
+    /// operation, so a session gets a new number if it starts a transaction while its last one is
+    /// pending. A transaction with an unknown outcome (`:info`) stays pending until the history
+    /// ends.
     private final Map<Long, Integer> processes = new HashMap<>();
 
     private final Set<Integer> busy = new HashSet<>();

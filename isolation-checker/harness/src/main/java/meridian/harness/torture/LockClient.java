@@ -26,8 +26,9 @@ final class LockClient implements SelfCheckingClient {
   private static final Duration WAIT = Duration.ofSeconds(1);
   private static final Duration ORPHAN_PAUSE = Duration.ofMillis(200);
 
-  /// The maximum number of writes under an abandoned lock before it must have expired. With a pause
-  /// per write, they take 30 times the TTL.
+  /// The number of successful writes under an abandoned lock at which the client reports that the
+  /// lock failed to expire. The client pauses before each write, so this many writes take at least
+  /// 30 times the lease's TTL.
   private static final int ORPHAN_WRITES_MAX = 300;
 
   private static final int DISCONNECTS_EVERY = 25;

@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import meridian.harness.torture.Servers.Server;
 
 /// Replaces the servers of a cluster, one at a time. Each method returns only when the old server
-/// is retired, which the cluster allows once no shard has a replica on it. So a shard never lacks
-/// more than one disk.
+/// is retired, which the cluster allows once no shard has a replica on it. This ensures that a
+/// shard has replaced one lost replica before the test deletes another.
 final class ServerChanges implements AutoCloseable {
   private final Servers servers;
   private final ClusterOperator operator;

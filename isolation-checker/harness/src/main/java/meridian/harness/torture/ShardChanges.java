@@ -53,7 +53,7 @@ final class ShardChanges implements AutoCloseable {
 
   private long mergeFromNanos = System.nanoTime();
 
-  /// @param splits the first key of each initial shard but the first
+  /// @param splits the boundary keys between the initial shards, in key order
   ShardChanges(Servers servers, String endpoints, List<Key> splits) {
     this.operator = new ClusterOperator(servers);
     this.endpoints = endpoints;
@@ -88,9 +88,10 @@ final class ShardChanges implements AutoCloseable {
     return Optional.empty();
   }
 
-  /// Merges two random adjacent shards. The emptied shard remains for ten minutes, and each change
-  /// of servers has to move it. The next merge therefore waits one second per emptied shard, which
-  /// limits their number to about thirty.
+  /// Merges two random adjacent shards. A merge leaves an empty shard behind for ten minutes, whose
+  /// replicas must still be moved when a server is replaced. To keep empty shards from piling up,
+  /// the next merge is delayed by one second for each of them, which limits their number to about
+  /// thirty.
   ///
   /// @return a description, or empty if there are too few shards or the wait is not over
   Optional<String> merge(Random random, Consumer<String> step)

@@ -13,8 +13,8 @@ import meridian.model.Key;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 
-/// Checks the events that one watcher receives for a set of counters, of which each transaction
-/// increments two.
+/// Checks the events that one watcher receives for a set of counters. Each transaction increments
+/// two of the counters.
 final class WatchCheck {
   private final Findings findings;
   private final Map<Key, Long> counters = new HashMap<>();

@@ -48,7 +48,8 @@ final class WatchClient implements SelfCheckingClient {
   @Override
   public ClientOutcome<?> step() {
     Watch watch = watch();
-    // Poll even while commits fail: the cluster retains no history for an unread watch.
+    // Poll before committing, so that the watch advances even while commits fail. The cluster does
+    // not retain old changes for a watch that is not being read.
     for (var next = watch.poll(); next.isPresent(); next = watch.poll()) {
       receive(next.get());
     }

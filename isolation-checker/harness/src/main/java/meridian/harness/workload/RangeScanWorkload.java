@@ -13,8 +13,8 @@ import meridian.checker.Level;
 ///
 /// Its invariants: no room has two bookings, and no job is taken twice.
 final class RangeScanWorkload extends Workload {
-  /// The number of steps before the workload moves to a new key range, which limits the deleted
-  /// keys in each.
+  /// The number of steps before the workload moves to a new key range. Moving on limits the number
+  /// of deleted keys that accumulate in any one range.
   private static final int STEPS_PER_AREA = 24;
 
   private static final int BOUNDARIES = 25;

@@ -15,9 +15,10 @@ import meridian.checker.Level;
 /// Writes and reads a few registers in each transaction, some twice. A third of the transactions
 /// are sent as programs.
 ///
-/// Its invariant: a committed transaction reads either its own write, or the last write to that key
-/// by a transaction that did not abort. No committed writer of a register began after the writer of
-/// its final value completed.
+/// Its invariant: a committed transaction reads either its own write, or a value written by a
+/// transaction that neither aborted nor overwrote that value itself. Also, a register's final value
+/// must not be stale: no other committed write to the register may have begun after the transaction
+/// that wrote the final value completed.
 final class Registers extends Workload {
   private static final int REGISTERS = 6;
   private static final int OPS_MAX = 5;

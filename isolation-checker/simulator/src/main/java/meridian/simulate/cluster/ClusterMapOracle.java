@@ -50,8 +50,9 @@ public final class ClusterMapOracle {
     orders.add(order);
   }
 
-  /// Checks that a server's next map rolls back no server, retirement, migration or clock rule,
-  /// even after a rebuild (rule N9).
+  /// Checks that a server's next map undoes nothing in its last one, even after a rebuild (rule
+  /// N9): all servers are still listed, retired servers stay retired, and neither the migration
+  /// stage nor the version of the clock rule decreases.
   static void checkKept(NodeId by, ClusterMap last, ClusterMap next) {
     boolean isKept =
         next.nodes().keySet().containsAll(last.nodes().keySet())

@@ -15,9 +15,10 @@ import meridian.validation.WorkLimits;
 /// Switches the leaderless policy of single shards on and off. Each node learns of a switch at a
 /// different time.
 ///
-/// Switches bypass the directory shard, because a stored policy would exclude most other faults: it
-/// fixes shard boundaries and replica counts, and after any map change no server may restart with
-/// an empty disk. [meridian.simulate.control.CommitPolicyEpisode] tests stored policies.
+/// Switches are not stored in the directory shard, because that would prevent the run from
+/// injecting most other faults. A stored policy fixes shard boundaries and replica counts. Storing
+/// it also changes the map, after which no server may restart with an empty disk.
+/// [meridian.simulate.control.CommitPolicyEpisode] tests stored policies.
 public final class LeaderlessSwitcher {
   private static final long SECONDS = 1_000_000;
   private static final long POLL_MICROS = 100_000;

@@ -22,8 +22,8 @@ public final class PeerNetwork {
   private final IdentityChecks checks;
   private final SeededRandom chance;
 
-  /// The percent chance, per periodic check, that a stream to an unreachable peer breaks.
-  /// Production waits ten seconds unless it gets a reset.
+  /// The percent chance, per periodic check, that a stream to an unreachable peer breaks. In
+  /// production, such a stream breaks after ten seconds, or sooner if the connection is reset.
   private final int breakPercent;
 
   private final List<SimTransport> peers = new ArrayList<>();

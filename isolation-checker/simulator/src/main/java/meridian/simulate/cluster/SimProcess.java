@@ -321,8 +321,8 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
     }
   }
 
-  /// Starts the task that cleans up expired leases, once any key has a TTL or lease. This saves a
-  /// thread in other runs.
+  /// Starts the task that cleans up expired leases, once any key has a TTL or lease. The task is
+  /// started lazily so that runs without such keys need no thread for it.
   private void startReaper() {
     if (!reapsLeases && view.stream().anyMatch(replica -> replica.changes().hasLifetimes())) {
       reapsLeases = true;
@@ -343,7 +343,8 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
         .toList();
   }
 
-  /// Starts synchronizing change feeds once they are in use, which saves a thread in other runs.
+  /// Starts the task that synchronizes change feeds, once feeds are in use. The task is started
+  /// lazily so that runs without feeds need no thread for it.
   private void startFeedSync() {
     if (!syncsFeeds && isInUse(Feature.FEEDS)) {
       syncsFeeds = true;
@@ -370,9 +371,9 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
   /// Whether a client request has reached a standalone coordinator before the servers' handshakes,
   /// which list the features in use.
   ///
-  /// Production rules this out: a coordinator ignores clients until servers have sent it the time,
-  /// and their handshakes arrive first. A swarm run also delivers messages without a stream, such
-  /// as those sent before a restart.
+  /// This cannot happen in production: a coordinator ignores clients until servers have sent it the
+  /// time, and on each stream the handshake precedes that message. It can happen in a swarm run,
+  /// which also delivers messages outside any stream, such as those sent before a restart.
   private boolean isRequestBeforeGreeting(Input.Deliver deliver) {
     return deliver.message() instanceof ClientMessage.Request
         && !machine.id().isServer()

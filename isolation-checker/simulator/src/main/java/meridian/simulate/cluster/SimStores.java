@@ -111,8 +111,9 @@ public final class SimStores implements SimDisk.Stores {
     return opened.orElseThrow().storedBytes();
   }
 
-  /// Returns the pages read from the change journal, which keeps watches from falling behind
-  /// scattered writes (rule W19). Only a cached store counts them.
+  /// Returns the number of pages read from the change journal. The journal lists the keys of each
+  /// flush, so that a watch can keep up with scattered writes without scanning for them (rule W19).
+  /// Reads are counted only if the store is cached.
   public long journalReads() {
     return journalReads;
   }

@@ -227,8 +227,8 @@ public abstract class SimulatedCluster implements Observer, FaultTargets {
     world.after(MEASURE_MICROS, this::measure);
   }
 
-  /// Returns the server that hosts a node; by default, the node itself. In production, siblings
-  /// name their server when they connect.
+  /// Returns the server that hosts a node; by default, the node itself. In production, each
+  /// additional node of a multi-node server tells its peers which server hosts it when it connects.
   public NodeId serverOf(NodeId node) {
     return node;
   }

@@ -63,9 +63,9 @@ public final class AdminEpisodes {
   private final ControlFaults faults;
   private final SeededRandom chance;
 
-  /// The storage keys of the records corrupted so far. No record is corrupted twice, because two
-  /// flipped bits in a pointer or index entry make the store stop rather than return wrong data
-  /// (rule M3).
+  /// The storage keys of the records corrupted so far. No record is corrupted twice. With two
+  /// flipped bits in a pointer or index entry, the store would deliberately stop to avoid returning
+  /// wrong data (rule M3), whereas the run expects the damage to be repaired.
   private final Set<ByteBuffer> rotten = new HashSet<>();
 
   private final IdentityEpisodes disks;
@@ -246,8 +246,9 @@ public final class AdminEpisodes {
     operator.pause(chance.skewed(SECONDS));
     var _ = operator.ask(any -> any.admin().set(target, State.RETIRED));
     faults.stop();
-    // The retirement may have an unknown outcome. Commit a no-op change of the map, which is
-    // ordered after the retirement if that has committed.
+    // The retirement may have an unknown outcome. To resolve it, commit a no-op change of the map:
+    // if the retirement has committed, the no-op is ordered after it, so the map read below shows
+    // the retirement.
     operator.change("nothing", map -> map);
     operator.pause(3 * SECONDS);
     if (isRetired(operator.map(), target)) {

@@ -49,8 +49,8 @@ public record ControlPlan(
   private static final long SECONDS = 1_000_000;
 
   /// The flush size in runs with little memory. A state transfer stores one chunk of this size per
-  /// flush, about 25 per second, or 1 MB/s. It must not be much slower, or the rebalancer would
-  /// cancel it to unblock other changes (rule N10).
+  /// flush, and about 25 flushes per second give 1 MB/s. With a much smaller size, transfers would
+  /// be so slow that the rebalancer would cancel them to unblock other changes (rule N10).
   private static final long SMALL_FLUSH_BYTES = 40_000;
 
   public static ControlPlan draw(SeededRandom chance) {

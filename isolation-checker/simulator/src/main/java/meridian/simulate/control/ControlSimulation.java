@@ -31,8 +31,8 @@ import meridian.simulate.workload.WorkloadPhases;
 public final class ControlSimulation {
   private static final int EPISODES_MAX = 4;
 
-  /// How many of a run's administrative scenarios the replacement of all servers counts as, so that
-  /// runs with it take no longer than others.
+  /// The number of random episodes that a run omits if it replaces all servers. The replacement is
+  /// slow, and would otherwise make such runs longer than others.
   private static final int TURNOVER_COST = 3;
 
   private static final long DEADLINE_MICROS = 120 * SECONDS;
@@ -107,15 +107,16 @@ public final class ControlSimulation {
     ControlFaults faults = new ControlFaults(cluster, operator);
     AdminEpisodes episodes = new AdminEpisodes(cluster, operator, faults);
     if (chance.flip()) {
-      // Partition the initial servers during startup, which splits their votes.
+      // Partition the initial servers during startup, so that they may vote for different cluster
+      // identities.
       faults.start();
       cluster.servers().forEach(id -> faults.isolate(id, chance.skewed(3 * SECONDS)));
     }
     operator.awaitSetup();
     faults.start();
     if (hasWatchers) {
-      // Enable all features explicitly: initial servers that restarted before their first contact
-      // do not do so automatically.
+      // Enable all features explicitly. A new cluster normally enables them by itself, but not if
+      // an initial server restarted before it first contacted the others.
       operator.finishUpgrade();
       cluster.clients().addWatchers();
     } else if (chance.split("lost cluster").percent(15)) {

@@ -201,8 +201,8 @@ final class IdentityEpisodes {
     var identity = new NodeIdentity(roster.disk(id).orElseThrow().id(), 0, true, roster);
     Set<Feature> features = EnumSet.of(Feature.PROGRAMS, Feature.CONFIGURATIONS);
 
-    // A coordinator stops only once a majority of the initial servers has presented the new cluster
-    // identity.
+    // The old coordinator stops only once a majority of the initial servers has presented the new
+    // cluster identity to it, so test it only if a majority of those servers remains.
     if (2 * founders().size() > plan.founders().size()) {
       NodeMachine machine = foreignSite(new NodeId(ControlCluster.COORDINATOR.number() + 1));
       Gatekeeper coordinator = Gatekeeper.ofCoordinator(machine.id(), plan.founders());

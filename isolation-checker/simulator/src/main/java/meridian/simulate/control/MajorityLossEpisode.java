@@ -80,8 +80,9 @@ final class MajorityLossEpisode {
         .noneMatch(shard -> lost.containsAll(shard.members()) || holdAll(lost, shard.shard().id()));
   }
 
-  /// Whether the lost servers have all replicas of a shard that owns keys, which only a backup
-  /// could restore. A member that was cut off during a split has no replica of the target.
+  /// Whether a shard owns keys and has all its replicas on the `lost` servers, so that only a
+  /// backup could restore it. This inspects the running replicas rather than the member list,
+  /// because a member that was cut off during a split has no replica of the new shard.
   private boolean holdAll(List<NodeId> lost, ShardId id) {
     List<ShardReplica> replicas =
         cluster.replicas().filter(replica -> replica.shard().id().equals(id)).toList();
@@ -175,7 +176,8 @@ final class MajorityLossEpisode {
 
   private void recover(List<NodeId> lost) {
     rebuild(ShardId.DIRECTORY, lost);
-    // Rebuilding one shard may reveal another, to which it had migrated keys.
+    // Loop, because a rebuilt shard may report that it had migrated keys to a shard that the map
+    // did not list. That shard may need a rebuild too.
     operator.await(
         "all servers and shards to report",
         () -> {
@@ -221,8 +223,9 @@ final class MajorityLossEpisode {
     operator.repeat(
         "the rebuild of " + id,
         server -> {
-          // Forced rebuilds of the directory on both sides of a partition cannot detect each other,
-          // so the recovery procedure forbids the second one.
+          // Two forced rebuilds of the directory on opposite sides of a partition cannot detect
+          // each other. The recovery procedure therefore forbids repeating the command on a server
+          // that cannot reach the servers which have already accepted it.
           if (id.equals(ShardId.DIRECTORY) && !acceptedBy.stream().allMatch(server::isUp)) {
             throw ChangeRefusedException.temporary("s0 was rebuilt on an unreachable server");
           }

@@ -323,8 +323,9 @@ public final class SimOperator {
     world.tally().count("fault: restart", nodes.size());
   }
 
-  /// Waits until the workload is set up and every group has started. That needs all members, since
-  /// an empty replica might have forgotten its promises (rule M4).
+  /// Waits until the workload is set up and every group has started. A group can start only while
+  /// all its members are reachable: a replica with an empty disk might have forgotten its promises,
+  /// so it first asks every other member for theirs (rule M4).
   public void awaitSetup() {
     WorkloadPhases phases = cluster.clients().phases();
     await("the setup", () -> phases.phase() == WorkloadPhases.Phase.WORK);

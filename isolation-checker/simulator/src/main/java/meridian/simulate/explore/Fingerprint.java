@@ -100,7 +100,7 @@ record Fingerprint(long high, long low) {
           "meridian.paxos.ElectionTimer",
           "meridian.paxos.Election.roundSeen",
           "meridian.participant.Participant.housekeptMicros",
-          // Read when a coordinator times out, which each does once.
+          // Read only when a coordinator times out, which happens at most once per coordinator.
           "meridian.coordinate.read.ReadHandler",
           "meridian.coordinate.program.ProgramHandler.tickedMicros",
           "meridian.coordinate.commit.CommitHandler.tickedMicros",

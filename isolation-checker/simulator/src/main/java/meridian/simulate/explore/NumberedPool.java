@@ -21,8 +21,8 @@ final class NumberedPool<T> {
     return made;
   }
 
-  /// Returns an object without locking. This thread must have seen it before, or started after it
-  /// was added.
+  /// Returns an object without locking. For the object to be visible, the calling thread must
+  /// either have obtained it earlier or have been started after the object was added.
   @SuppressWarnings("unchecked")
   T get(int number) {
     return (T) Invariant.present(all[number], "nothing has number %s", number);

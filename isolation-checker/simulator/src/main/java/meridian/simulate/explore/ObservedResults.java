@@ -14,8 +14,9 @@ import meridian.model.Outcome;
 /// Immutable and interned.
 final class ObservedResults {
   /// @param outcomes the outcome reported to each transaction's client
-  /// @param proofs by transaction and shard, the highest ballot among the votes that the
-  ///   coordinator had when it answered; for the shard that voted last, the ballot of that vote
+  /// @param proofs for each transaction and shard, the highest ballot among the votes that the
+  ///   coordinator had received when it answered its client. For the shard whose vote triggered the
+  ///   answer, it is the ballot of that vote
   /// @param chosen for each shard, the longest log that a replica has applied
   private record Content(
       List<Optional<Outcome>> outcomes, List<List<Ballot>> proofs, List<List<LogEntry>> chosen) {}

@@ -107,8 +107,8 @@ record Scenario(
   private static final Key X = Key.utf8("x");
   private static final Key A = Key.utf8("a");
 
-  /// The log slot at which the scenario's transactions made their reads: that of a new log's first
-  /// entry.
+  /// The log slot as of which the scenario's transactions made their reads. It holds the first
+  /// entry of a new log, the leader's `Barrier`.
   private static final long BARRIER_SLOT = 1;
 
   Scenario {
@@ -276,8 +276,9 @@ record Scenario(
     return new ClientMessage.Commit(1, txn, reads, writes, Timestamp.ZERO, TIMEOUT_MICROS);
   }
 
-  /// Disables flushes, closed timestamps and garbage collection. Shards resolve orphaned
-  /// transactions only in a change, where a coordinator may fail.
+  /// Returns a tuning without flushes, closed timestamps or garbage collection. The recovery of
+  /// orphaned transactions is enabled only in scenarios with a [LayoutChange], because only there
+  /// can a coordinator fail.
   Tuning tuning() {
     Settings settings =
         Settings.builder()

@@ -187,10 +187,11 @@ final class SuccessorBuilder {
     return step.after() == local && step.sends().isEmpty() && step.broken().isEmpty();
   }
 
-  /// Prunes in-flight `Accept` messages whose ballot is below the receiver's promise. Keeps only
-  /// the first whose sender still leads, without its entries, because its rejection deposes the
-  /// sender. The rejection is certain: the receiver can lose its promise only in a restart, which
-  /// also drops the messages in flight.
+  /// Prunes in-flight `Accept` messages whose ballot is below the receiver's promise. The receiver
+  /// is certain to reject them: it can lose its promise only in a restart, which also drops the
+  /// messages in flight. A rejection matters only if the sender still leads in that ballot, because
+  /// it then deposes the sender. The first such message is therefore kept, without its entries, and
+  /// all others are dropped.
   private void dropRefused(int from, int to) {
     boolean deposes = false;
     for (int i = 0; i < inboxes[to].from(from).size(); i++) {

@@ -60,7 +60,8 @@ public enum DisruptionKind {
     this.percent = percent;
   }
 
-  /// Draws a subset in which no shard can lose a majority of its data.
+  /// Draws a random subset, avoiding combinations of faults that could destroy the data of a
+  /// majority of a shard's replicas.
   public static EnumSet<DisruptionKind> draw(SeededRandom chance) {
     EnumSet<DisruptionKind> mix = EnumSet.noneOf(DisruptionKind.class);
     for (DisruptionKind kind : values()) {

@@ -7,10 +7,11 @@ import meridian.model.NodeId;
 import meridian.simulate.kernel.SeededRandom;
 import meridian.simulate.kernel.World;
 
-/// Injects faults that leave a leaderless vote in doubt, which random faults rarely do. Lets a bare
-/// majority of replicas accept the vote, and then delays the messages of as many of them as may
-/// fail. With five replicas, the leader cannot tell whether the vote had a majority. It must keep
-/// the vote, since the transaction may have committed (rule O8).
+/// Injects faults that leave a leaderless vote in doubt, which random faults rarely do. It lets a
+/// bare majority of replicas accept the vote, and then delays all messages from f of them,
+/// including the proposer, where f is the number of failures that the group tolerates. With five
+/// replicas, the leader cannot tell from the other three whether the vote had a majority. It must
+/// keep the vote, since the transaction may have committed (rule O8).
 final class InDoubtVoteFaults {
   private static final long SECONDS = 1_000_000;
 
@@ -20,7 +21,8 @@ final class InDoubtVoteFaults {
   private final SeededRandom chance;
   private final boolean isEnabled;
 
-  /// The servers to silence when the first of them next collects a majority for a leaderless vote.
+  /// The servers whose messages will be delayed, with the proposer first. The delay begins when
+  /// that proposer next collects a majority for a leaderless vote.
   private List<NodeId> minority = List.of();
 
   private long untilMicros;

@@ -173,8 +173,9 @@ public final class MessageFaults implements SimNetwork.Tampering {
 
   @Override
   public List<Long> delays(NodeId from, NodeId to, Message message) {
-    // Drop the refusal of an injected duplicate. The client sent the request only once, so it would
-    // report an abort although the original may commit (rule C6).
+    // Drop the refusal of an injected duplicate. The client does not know of the duplicate, so it
+    // would take the refusal as the answer to its only request. It would then report an abort,
+    // although the original request may still commit (rule C6).
     if (message instanceof ClientMessage.Refused m
         && repeated.contains(new RequestId(to, m.id()))) {
       return List.of();

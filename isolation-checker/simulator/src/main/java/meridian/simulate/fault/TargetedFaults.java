@@ -128,8 +128,8 @@ public final class TargetedFaults {
         .forEach(server -> world.after(0, () -> inject(Kind.CRASH, server)));
   }
 
-  /// Crashes a server that has sent a repair, for long enough that it may need a state transfer
-  /// from the replica that it repaired.
+  /// Crashes a server that has just sent repair data to a damaged replica. The server stays down
+  /// long enough that it may need a state transfer, possibly from the repaired replica.
   private void forceTransfer(NodeId machine) {
     if (world.nowMicros() >= absentUntilMicros) {
       long micros = chance.between(2 * SECONDS, 4 * SECONDS);

@@ -64,8 +64,8 @@ final class FederatedCluster {
         isHonest(boot.id())
             ? honest
             : new Adversary(honest, attacks, boot.chance().split("attacks"), world.tally());
-    // Apply the connection filter only for even seeds. For odd seeds, removed members and holders
-    // of retired signing keys can still send to every server.
+    // Simulate the peer ports' authentication of senders only for even seeds. For odd seeds,
+    // removed members and holders of retired signing keys can still send to every server.
     if (plan.seed() % 2 == 0) {
       node = ports.connect(honest, node);
     }

@@ -194,8 +194,9 @@ final class FederatedFaults {
     world.after(chance.between(SECONDS / 5, 4 * SECONDS), () -> cloneDisks(site, current));
   }
 
-  /// Lets a Byzantine replica vote from a copied disk. Clears the flag that stops a replica with a
-  /// lost log from voting, and so from contradicting its earlier votes (rule D2).
+  /// Lets a Byzantine replica vote from a copied disk. A replica that detects that it has lost part
+  /// of its log sets a flag and stops voting, so that it cannot contradict its earlier votes (rule
+  /// D2). This method clears that flag.
   private FederatedDisk voting(FederatedDisk disk) {
     disk.setFull(false);
     RecordStore store = disk.openLog();

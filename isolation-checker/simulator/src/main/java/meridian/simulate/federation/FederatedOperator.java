@@ -78,8 +78,8 @@ final class FederatedOperator {
         _ -> {});
   }
 
-  /// Revokes the write right to one key prefix from each Byzantine member, and grants one to each
-  /// other member.
+  /// Changes the members' write rights: each Byzantine member loses one writable key prefix, and
+  /// each honest member gains a new one.
   private void changeRights(long times) {
     List<Member> members =
         approved.members().stream()

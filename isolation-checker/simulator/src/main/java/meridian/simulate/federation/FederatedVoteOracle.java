@@ -39,7 +39,8 @@ final class FederatedVoteOracle implements Observer {
   private final Map<Slot, Hash> blocks = new LinkedHashMap<>();
   private final Map<FastVote, Set<NodeId>> fastVoters = new LinkedHashMap<>();
 
-  /// The fast votes for which the Byzantine servers could complete a quorum.
+  /// The fast-path votes that may have a quorum: enough honest servers have cast them that the
+  /// Byzantine servers could supply the remaining signatures.
   private final List<FastVote> binding = new ArrayList<>();
 
   private final FederatedChainOracle chains;

@@ -5,8 +5,9 @@ import meridian.simulate.kernel.SeededRandom;
 import meridian.simulate.workload.RecordingTransaction;
 import meridian.simulate.workload.Workload;
 
-/// A workload of blind writes and single reads of one key. No commit validates such a read, so a
-/// stale one shows up in the history.
+/// A workload on one key, in which each transaction is a blind write or a single read. A single
+/// read is not validated at commit, so a stale result reaches the history instead of causing an
+/// abort.
 final class HotRegisterWorkload implements Workload {
   private static final Key KEY = Key.utf8("e/hot");
 

@@ -14,7 +14,8 @@ import meridian.simulate.oracle.ClientHistory;
 import meridian.simulate.workload.RecordingTransaction;
 import meridian.simulate.workload.Workload;
 
-/// Calls a federation's agreed procedure, and audits the accounts, which Byzantine members use too.
+/// A workload that makes payments with the procedure [SharedKeys#PAY], and audits the account
+/// balances. Byzantine members use the same accounts.
 record PaymentWorkload(String caller) implements Workload {
   @Override
   public String name() {

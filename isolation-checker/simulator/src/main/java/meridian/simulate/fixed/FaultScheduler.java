@@ -99,8 +99,9 @@ final class FaultScheduler {
             new Nemesis.ScheduledFault(chance.between(world.nowMicros(), beforeMicros), fault)));
   }
 
-  /// Keeps all disks nearly full until the pending split ends. This models that deleting data frees
-  /// no space until the split is cancelled, because a splitting shard collects no old versions.
+  /// Keeps all disks nearly full until the pending split ends. This models a cluster that runs
+  /// short of space during a split. A splitting shard collects no old versions, so deleting data
+  /// would free no space until the split is cancelled.
   void starveSplit(BooleanSupplier isSplitOpen) {
     boolean isWithdrawnInTime = plan.tuning().settings().snapshotMillis() <= 10_000;
     if (!plan.has(DisruptionKind.FULL_DISKS) || !isWithdrawnInTime) {

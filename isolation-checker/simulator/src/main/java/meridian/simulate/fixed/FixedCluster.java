@@ -168,9 +168,10 @@ final class FixedCluster extends SimulatedCluster {
     return known;
   }
 
-  /// Syncs maps more often in a swarm run, which has only seconds for its changes. Servers report
-  /// less often, because a directory transfer with tiny chunks could not keep up with production's
-  /// rate.
+  /// Adjusts the intervals of periodic tasks in a swarm run. Nodes fetch the map more often,
+  /// because the run has only seconds for its changes. Servers write their reports to the directory
+  /// shard less often, because a state transfer of that shard, with the run's tiny chunks, could
+  /// not keep up with production's write rate.
   @Override
   public Duration pauseAfter(PeriodicTask task) {
     if (!plan.isSwarm()) {

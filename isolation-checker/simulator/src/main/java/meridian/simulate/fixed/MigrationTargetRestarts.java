@@ -72,8 +72,9 @@ final class MigrationTargetRestarts implements Observer {
     return m.entries().stream().anyMatch(entry -> entry.command() instanceof Command.Barrier);
   }
 
-  /// Redelivers the lost decision just after the new leader has sent its first log entry, and
-  /// delays its later messages, so that it votes while the decision is still unapplied.
+  /// Redelivers the lost decision just after the new leader has sent its first log entry. Also
+  /// delays the leader's later messages, so that the decision is not chosen at once, and the leader
+  /// votes on other transactions before it has applied the decision.
   private void deliverAgain(LostDecision decision, NodeId leader) {
     lost = Optional.empty();
     world.tally().count("fault: early decision for a restarted target");

@@ -437,8 +437,8 @@ public final class Simulation {
     // Wait for stalled flushes. A full write buffer could delay the final read transactions beyond
     // the shards' retention.
     await(RECOVERY, faults::remaining);
-    // Wait for all keys that expire within a minute. Only the stored results of request ids live
-    // longer.
+    // Wait until every key whose deadline is within the next minute has expired. The only keys with
+    // later deadlines store the results of requests that were sent with a request id.
     Timestamp lastDeadline = oracles.versions().newest().plusMillis(60_000);
     await(RECOVERY, () -> oracles.lifetimes().unexpired(lastDeadline));
     await(RECOVERY, () -> new LeaseChecks(oracles.versions()).unreapedSince(Timestamp.MAX));
@@ -469,8 +469,9 @@ public final class Simulation {
     return verifyRun();
   }
 
-  /// Whether faults may begin. Every group must have started, which needs all its members, since an
-  /// empty replica might have forgotten its promises (rule M4).
+  /// Whether faults may begin. Every group must have started first, which it can do only while all
+  /// its members are reachable: a replica with an empty disk might have forgotten its promises, so
+  /// it first asks every other member for theirs (rule M4).
   private boolean isSetUp() {
     return phases.phase() == Phase.WORK
         && changes.isPrepared()
@@ -500,7 +501,8 @@ public final class Simulation {
   private void awaitProgressUnderLoad(MixedLoad load) {
     SeededRandom clocks = world.chance("fast clock");
     SimClock clock = world.machine(clocks.pick(cluster.servers())).clock();
-    // Without a clock bound, no background work may depend on one machine's clock (rule K3).
+    // If the run has no clock bound, sometimes set one server's clock ahead. Background work must
+    // keep up anyway, since it may not depend on any single machine's clock (rule K3).
     long aheadMicros = !plan.clocks().isKnown() && clocks.flip() ? 10 * SECONDS : 0;
     awaitUnderLoad(changes::unfinished);
     load.beginEpisodes(cluster);
@@ -520,9 +522,10 @@ public final class Simulation {
     runFor(micros);
   }
 
-  /// Waits until clients are idle and no transaction is undecided. The timeout restarts with each
-  /// change that a watcher receives, since it may have to reread the whole run two changes at a
-  /// time. The loop ends because changes are finite and none may arrive twice.
+  /// Waits until clients are idle and no transaction is undecided. The timeout restarts whenever a
+  /// watcher receives a change, because a watcher may have to reread the whole run in pages of only
+  /// two changes. The loop still ends, because a run has finitely many changes and a watcher may
+  /// not receive any of them twice.
   private void awaitClients() {
     while (pendingWork().isPresent()) {
       long received = world.tally().of(SimWatcher.RECEIVED);
@@ -536,7 +539,7 @@ public final class Simulation {
     ReplicaStateOracle replicas = oracles.replicas();
     long settledAt = world.nowMicros() + SETTLE;
     long scrubbedAtMost = world.nowMicros() + SCRUB_AT_MOST;
-    // A returning replica gets as long for its state transfers as a new member does.
+    // Give a replica that was down as much time for its state transfers as a new member gets.
     long transferredAtMost = world.nowMicros() + CHANGES_AT_MOST;
     SeededRandom looks = world.chance("looks");
     boolean level = replicas.compareCurrent();
@@ -580,8 +583,9 @@ public final class Simulation {
 
   /// Destroys a random server after all changes, and checks that every shard stays available.
   private void loseServer() {
-    // A replica's state may equal the others' while its log is still damaged. Until the repair it
-    // cannot support an election, which could lose chosen entries (rule M2).
+    // Wait for log repairs first: a replica's state may equal the others' while its log is still
+    // damaged. Such a replica gives no promises, since an election that relied on its log could
+    // lose chosen entries (rule M2). Losing a server now could leave too few voters.
     await(
         RECOVERY,
         () ->

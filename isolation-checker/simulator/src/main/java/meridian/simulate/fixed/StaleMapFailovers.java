@@ -20,8 +20,9 @@ import meridian.txn.ClientMessage;
 /// Makes a client fail over to a coordinator that has missed a split, while the client's program is
 /// in an undecided batch. The program must not run twice or in only one shard (rule Q6).
 ///
-/// It only breaks streams and delays messages. The client must resend the program itself: it trusts
-/// the refusal of a request that it has sent only once, and would report a false abort (rule C6).
+/// This class only breaks streams and delays messages, and leaves it to the client to resend the
+/// program. If it injected a copy instead, the client would take a refusal of that copy as the
+/// answer to its only request, and report an abort although the program may commit (rule C6).
 final class StaleMapFailovers implements Observer {
   private static final long SECONDS = 1_000_000;
   private static final int FAILOVER_PERCENT = 50;

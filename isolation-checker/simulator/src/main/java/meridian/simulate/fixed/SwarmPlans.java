@@ -113,10 +113,11 @@ public final class SwarmPlans {
 
   /// Raises the work limits so that background work keeps up with a [MixedLoad].
   ///
-  /// In one round trip, the cleanup of a deleted range takes one step, and a watch reads one page,
-  /// limited by the size of the change index. Both limits must be several times the writes per
-  /// round trip, because the backup reads only half of the time, and pages are only half full after
-  /// the index overflows.
+  /// Two limits matter. Per round trip, the cleanup of a deleted range scans at most `scanKeysMax`
+  /// keys, and a watch reads one page, which is no larger than the change index
+  /// (`indexPositionsMin`). Both limits must be several times the number of writes per round trip,
+  /// because the backup reads only half of the time, and pages are only half full after the index
+  /// overflows.
   static WorkLimits forSteadyLoad(WorkLimits drawn, long roundTripMicros) {
     int written = (int) (MixedLoad.CHANGES_PER_SECOND * roundTripMicros / SECONDS);
     return new WorkLimits(

@@ -68,7 +68,9 @@ public final class LedgerChecks implements Observer {
     certified.remove(shard);
   }
 
-  /// Requests the ledger periodically: unlike a cluster file, a request does not survive a restart.
+  /// Asks a server to enable the ledger, and repeats the request periodically because a server
+  /// forgets it in a restart. In production, the setting is in the cluster file and so survives
+  /// restarts.
   private void enable() {
     cluster.request(Feature.LEDGER);
     cluster.world().after(RETRY_MICROS, this::enable);

@@ -66,8 +66,9 @@ public final class ClockOracle implements Observer {
     bounded.remove(machine);
   }
 
-  /// Reports a server whose timestamp lagged within the last second. Being ahead is allowed, since
-  /// a majority's clocks may have been ahead. All clocks must have been correct for several
+  /// Reports a server whose latest message, sent within the last second, had a timestamp too far
+  /// behind true time. Timestamps ahead of true time are allowed, since a majority's clocks may
+  /// have been ahead earlier. Call this only after all clocks have been correct for several
   /// seconds.
   public Optional<String> violation() {
     long since = world.nowMicros() - LATE_MICROS_MAX;

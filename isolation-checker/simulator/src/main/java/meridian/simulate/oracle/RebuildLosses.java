@@ -19,11 +19,11 @@ import meridian.model.TxnPart;
 /// *torn*, and clients may have read values of them that no longer exist. Everything else is
 /// checked as in any run, and later reads of torn keys must match the remaining logs.
 ///
-/// A rebuild also chooses entries that only a deposed leader had (rule N21). Such a transaction is
-/// affected if the lost members had handed off some of its keys, since the target may have aborted
-/// it.
+/// A rebuild can also turn unchosen entries that only a deposed leader had into chosen ones (rule
+/// N21). The transaction of such an entry is affected if the lost members had already migrated some
+/// of its keys to another shard, since that shard may have aborted the transaction.
 public final class RebuildLosses {
-  /// Keys that a lost log entry had handed off.
+  /// A migration of `keys` out of the shard `from`, whose log entry a rebuild has lost.
   ///
   /// @param last the ballot that created the last chosen entry before the rebuild
   private record Migration(ShardId from, KeyRange keys, Ballot last) {}

@@ -34,8 +34,9 @@ public final class ReplicaStateOracle implements Observer {
 
   private final World world;
 
-  /// The first state hash seen for each shard, slot and oldest included timestamp. Replicas may
-  /// have collected different versions, so only versions that both must retain are compared.
+  /// The first state hash seen, by shard, slot and start timestamp. A hash covers only the versions
+  /// that are readable from its start timestamp on. Replicas may have collected different versions,
+  /// so two replicas are compared only from a timestamp at or after both their horizons.
   private final SortedMap<ShardId, SortedMap<Long, SortedMap<Timestamp, Long>>> digests =
       new TreeMap<>();
 

@@ -16,9 +16,10 @@ import meridian.simulate.kernel.Observer;
 import meridian.state.ShardState;
 import meridian.state.StateMessage.SnapshotChunk;
 
-/// Checks that a state transfer carries over its source's horizon, without which the receiver could
-/// serve wrong values (rule M5). Reads would reveal this only after a repair had raised that
-/// horizon, which few runs reach.
+/// Checks that the receiver of a state transfer adopts the sender's garbage collection horizon.
+/// Otherwise it could serve snapshots whose versions the sender had already collected (rule M5).
+/// The check is direct because client reads would expose this bug only after a repair had raised
+/// the sender's horizon, which happens in few runs.
 final class StateTransferOracle implements Observer {
   private record Place(NodeId machine, ShardId shard) {}
 

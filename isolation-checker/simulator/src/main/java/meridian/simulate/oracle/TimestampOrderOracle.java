@@ -45,8 +45,8 @@ final class TimestampOrderOracle {
 
   private final SortedMap<ShardId, Shard> shards = new TreeMap<>();
 
-  /// The numbers of the logged migrations. A rebuilt shard logs a lost one again, so that its keys
-  /// do not get two owners (rule N11).
+  /// The numbers of the migrations already checked. A migration can appear twice: if a rebuild
+  /// loses its entry, the shard logs it again, so that the keys do not get two owners (rule N11).
   private final Set<Integer> migrations = new TreeSet<>();
 
   private final Set<ShardId> rebuilt = new TreeSet<>();
@@ -96,9 +96,10 @@ final class TimestampOrderOracle {
     }
   }
 
-  /// Checks that no transaction holds migrated keys, whose commit would go to the wrong shard (rule
-  /// H4). The target inherits the source's read, write and closed timestamps, so that it cannot
-  /// commit below an earlier read (rule H5).
+  /// Checks that no prepared transaction holds keys when they migrate, since it would then commit
+  /// in a shard that no longer owns them (rule H4). Also copies the source's read, write and closed
+  /// timestamps to the target, so that later checks detect a target that commits below an earlier
+  /// read (rule H5).
   private void remapped(ShardId id, Shard shard, ShardMap map) {
     if (map.migrations().plan().isPresent()) {
       return;

@@ -52,9 +52,9 @@ public final class WatchOracle implements Observer {
         .merge(machine, flush.tables().horizon(), Timestamp::max);
   }
 
-  /// Whether a watch at this cursor may fail as too old, to avoid skipping collected changes (rule
-  /// W7). True if the cursor is behind a horizon that a shard has logged, or that a majority of a
-  /// shard's replicas have stored.
+  /// Whether a watch at this cursor is allowed to fail as too old. A watch must fail rather than
+  /// skip changes that were garbage-collected (rule W7). True if the cursor is behind a horizon
+  /// that a shard has logged, or that a majority of a shard's replicas have stored.
   public boolean isTooOld(ChangeCursor cursor, ShardMap map) {
     return !cursor.covers(loggedHorizon)
         || map.all().stream()
@@ -91,8 +91,8 @@ public final class WatchOracle implements Observer {
         .map(one -> "a watcher got %s, and the logs say %s".formatted(one, expected(one)));
   }
 
-  /// Whether an event follows its predecessor and covers exactly one timestamp. No simulated
-  /// revision is large enough to be split.
+  /// Whether an event follows its predecessor and covers exactly one timestamp. In a simulation,
+  /// the changes at one timestamp are never large enough to be split over several events.
   private static boolean isWhole(Delivery delivery) {
     WatchEvent event = delivery.event();
     if (delivery.before().isInSnapshot()) {

@@ -91,8 +91,8 @@ final class AbandonedLockScenario {
           };
     }
 
-    /// Requests the lock. An unknown outcome skips the scenario, since a lease is granted only
-    /// once.
+    /// Requests the lock. If the outcome is unknown, the scenario is skipped rather than retried,
+    /// because the same lease cannot be granted twice.
     private Phase request() {
       isBusy = true;
       var _ =

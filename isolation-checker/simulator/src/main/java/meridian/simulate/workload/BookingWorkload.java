@@ -45,8 +45,9 @@ public final class BookingWorkload implements Workload {
         Key.utf8(Character.toString((char) from)), Key.utf8(Character.toString((char) to)));
   }
 
-  /// Returns a one-letter key or its immediate successor, to test boundaries: the former can start
-  /// a shard, and the latter a scan page.
+  /// Returns a one-letter key or its immediate successor. Both test boundaries: a shard can start
+  /// at a one-letter key, and a scan that has returned that key starts its next page at the
+  /// successor.
   private static Key key(long letter, SeededRandom chance) {
     Key key = Key.utf8(Character.toString((char) letter));
     return chance.flip() ? key : key.next();

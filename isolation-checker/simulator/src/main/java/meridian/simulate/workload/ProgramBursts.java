@@ -17,9 +17,10 @@ import meridian.txn.Session;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
 
-/// Sends several programs on the same keys at once, so that they share a batch. The state at a
-/// version that a program returns must show that program's write, or a conditional write could
-/// overwrite later programs (rule Q17).
+/// Sends several programs on the same keys at once, so that they share a batch and its commit
+/// timestamp. If a program's result offers that timestamp as a version, the key's value at that
+/// version must be the one that this program wrote. Otherwise a write conditional on the version
+/// could overwrite later programs of the batch unnoticed (rule Q17).
 final class ProgramBursts {
   private static final String KEY = "b/batched";
   private static final ProgramCall CALL =

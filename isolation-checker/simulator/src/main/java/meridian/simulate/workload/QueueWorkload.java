@@ -13,8 +13,9 @@ import meridian.simulate.kernel.SeededRandom;
 import meridian.simulate.oracle.ClientHistory.Op;
 import meridian.txn.Entry;
 
-/// Programs take a number from a counter and store a job under a computed tuple. The history has
-/// each queue as a list, so the checker finds lost, repeated and reordered jobs.
+/// A workload of job queues. Each program takes the next number from a queue's counter, and stores
+/// a job under a tuple key computed from that number. The history records each queue as a list, so
+/// the checker finds lost, repeated and reordered jobs.
 public final class QueueWorkload implements Workload {
   public static final String NAME = "queues";
 

@@ -10,8 +10,9 @@ import meridian.simulate.kernel.EventCounters;
 import meridian.simulate.kernel.SeededRandom;
 import meridian.simulate.oracle.VersionOracle;
 
-/// Increments a counter through the gateway's request ids. All clients send request n until one has
-/// an answer, and also repeat earlier requests. Every answer to request n must be n.
+/// Checks that gateway requests with the same request id take effect only once. Each request
+/// increments a counter and returns its value. All clients send request n until one of them has an
+/// answer, and also repeat earlier requests. Every answer to request n must be n.
 final class RepeatedRequests {
   static final String ANSWERED = "requests with an id";
   private static final String KEY = "z/requests";

@@ -16,13 +16,13 @@ import meridian.simulate.kernel.SeededRandom;
 import meridian.storage.memory.MemoryDisk;
 
 /// Destroys, on one replica, old versions that a lagging change feed needs. The feed must neither
-/// skip changes nor fail (rules G5, W7). Random damage rarely hits a key with more versions than
-/// one repair message holds.
+/// skip changes nor fail (rules G5, W7). The damaged key has more versions than one repair message
+/// holds, a case that random disk damage rarely produces.
 final class VersionLossFaults {
   private static final Key KEY = Key.utf8("a/history");
 
-  /// The number of versions to write, more than fit in a repair message: it holds four transfer
-  /// chunks, and each version fills one.
+  /// The number of versions to write, chosen to overflow one repair message. A repair message is as
+  /// large as four transfer chunks, and each version fills one chunk.
   private static final int VERSIONS = 6;
 
   /// The largest transfer chunk size at which versions are destroyed. Larger chunks would need too
