@@ -10,8 +10,8 @@ import meridian.paxos.Log;
 public final class LoggedShardMapFinder {
   private LoggedShardMapFinder() {}
 
-  /// The newest map that a replica has received, applied or not. After a restart, a replica without
-  /// a leader applies nothing beyond its last flush.
+  /// Returns the newest map that a replica has received. It also searches unapplied log entries,
+  /// because a restarted replica applies nothing beyond its last flush until it has a leader.
   public static Optional<ShardMap> newest(ShardReplica replica) {
     Log log = replica.group().log();
     long first = Math.max(log.slotFirst(), replica.shardState().slot() + 1);

@@ -54,8 +54,9 @@ public record ShardLayout(ShardMap map, List<NodeId> directory) {
                 .sorted()
                 .toArray();
         if (roundTrips.length > 0) {
-          // The leader and the nearest half of its followers form a majority. If one follower
-          // suffices, each knows on receipt that the entry is chosen (rule P6).
+          // The leader and the nearest half of its followers form a majority. If the leader plus
+          // one follower is a majority, a follower knows that an entry is chosen as soon as it
+          // accepts the entry, so no round trip is added (rule P6).
           long chosen = roundTrips.length > 2 ? roundTrips[(roundTrips.length - 1) / 2] : 0;
           longest = Math.max(longest, chosen + roundTrips[roundTrips.length - 1] / 2);
         }

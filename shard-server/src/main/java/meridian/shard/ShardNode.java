@@ -214,8 +214,9 @@ public final class ShardNode implements Node {
   /// applies to a previous member that never had a log, since the new members may need promises
   /// from a majority of the previous ones (rule N6).
   ///
-  /// A node that has erased its log must not take part, and is recognized by its promise in the new
-  /// configuration (rule N7). The sender must be a member, since others may not know the key range.
+  /// A node that had a log and erased it on leaving must not take part (rule N7). Such a node is
+  /// recognized by its stored promise, whose ballot already belongs to the new configuration. The
+  /// announcement must come from a member, since other nodes may not know the shard's key range.
   private boolean owesPromise(PaxosMessage.Members m, NodeId from, RecoveredLog log) {
     Configuration next = m.configuration();
     return m.wish() == PaxosMessage.Wish.KNOW
@@ -270,8 +271,9 @@ public final class ShardNode implements Node {
     out.flush(chains.addTo(StateFlush.erasure(shard)));
   }
 
-  /// Stores the pending ledger blocks of a shard that has no replica here. It does so through a
-  /// flush that erases the shard's state, the only kind of flush for such a shard.
+  /// Stores the pending ledger blocks of a shard that has no replica here. Blocks are written only
+  /// as part of a flush, and the only flush possible without a replica is an erasure of the shard's
+  /// state. So this starts an erasure to carry the blocks, unless one is already in progress.
   void eraseIfUnheld(ShardId shard, Effects out) {
     if (!replicas.containsKey(shard) && !erasures.containsKey(shard)) {
       erase(shard, out);
@@ -360,8 +362,9 @@ public final class ShardNode implements Node {
     }
   }
 
-  /// Whether readings may advance the clock permanently. A node with a new disk first waits for a
-  /// majority's clocks: its own may be far ahead, and the advance could not be undone.
+  /// Whether clock readings may advance this node's hybrid logical clock, which never goes back. A
+  /// node with a new disk first waits to hear a majority's clocks, because its own wall clock may
+  /// be far ahead.
   private boolean mayAdvanceClock() {
     return clockBound.isAfter(Timestamp.ZERO) || clusterClock.hasHeardMajority();
   }
@@ -421,9 +424,10 @@ public final class ShardNode implements Node {
     // Tick all replicas often enough to keep heartbeats and closed timestamps on schedule.
     long roundMicrosMax =
         Math.min(tuning.timing().heartbeatMicros() / 2, layout.closing().closeMicros());
-    // Under a clock bound, closed timestamps lead cluster time, which in turn follows them.
-    // Subtract the lead, so that the two do not push each other ever further ahead of the wall
-    // clocks (rule K3).
+    // With a configured bound on clock error, leaders close timestamps `leadMillis` ahead of
+    // cluster time. Closed timestamps also advance cluster time, so subtract that lead before
+    // recording them. Otherwise the two would push each other ever further ahead of the wall clocks
+    // (rule K3).
     long leadMillis = Math.max(0, -layout.closing().closedLagMillis());
     layout.idleShards().tick(replicas.values(), tuning.timing(), now, out);
     for (ShardReplica replica :
@@ -440,8 +444,9 @@ public final class ShardNode implements Node {
     }
     activeLedger().ifPresent(active -> active.tick(now, out));
     buffer.count(replicas.values(), now).ifPresent(largest -> largest.flusher().flush(now, out));
-    // Erase the target of a withdrawn migration as soon as a shard's log shows the withdrawal. The
-    // directory may lack the disk space to record it (rule H10).
+    // Erase the target of a withdrawn migration as soon as a shard's log shows the withdrawal. Do
+    // not wait for the directory, which may lack the disk space to record the withdrawal (rule
+    // H10).
     if (layout.present().map().migrations().withdrawnTarget() > withdrawnTarget) {
       withdrawnTarget = layout.present().map().migrations().withdrawnTarget();
       followMap(now, out);
@@ -462,7 +467,9 @@ public final class ShardNode implements Node {
           sendSuccessors(m.shard(), m.ballot().configuration(), deliver.from(), out);
       case PaxosMessage.AskStanding m when left.containsKey(m.shard()) ->
           sendSuccessors(m.shard(), 0, deliver.from(), out);
-      // Ignore the change while a rebuilt shard may lack migrations (rule N11). The sender retries.
+      // A rebuild may have lost migrations from the shard's log. Ignore membership changes until
+      // the leader has checked for that, since only the rebuilt configuration runs the check (rule
+      // N11). The sender retries.
       case PaxosMessage.ChangeMembers m
           when replica(m.shard()).filter(one -> one.participant().isInDoubt()).isPresent() -> {}
       case PaxosMessage m ->
@@ -535,7 +542,8 @@ public final class ShardNode implements Node {
         census,
         held.condition(),
         Optional.of(held.group().configuration()),
-        // After a snapshot, the state may show a later ballot than the log (rule N13).
+        // A rebuild ranks replicas by this ballot. A received snapshot may reflect a later ballot
+        // than the local log does, so report the higher of the two (rule N13).
         Ballot.max(held.replica().acceptor().logBallot(), held.shardState().barrier()),
         held.replica().acceptor().log().slotLast(),
         held.replica().leader().isPresent(),

@@ -335,8 +335,9 @@ public final class ShardReplica implements StateMachine {
     for (LeaderTask task : participant.tasks()) {
       synchronizer.runOrRepair(() -> task.tick(clock, now, out), now, out);
     }
-    // A leader abandons its transfer: it accepts no chunks, and the transfer would block its
-    // flushes (rule M5).
+    // If this replica leads, pass the maximum slot, which makes the receiver abandon any incoming
+    // snapshot. A leader accepts no chunks, so the transfer would never finish and would keep
+    // blocking flushes (rule M5).
     receiver.tick(replica.leader().isPresent() ? Long.MAX_VALUE : replica.applied(), now, out);
     flusher.flushIfDue(now, out);
     synchronizer.runOrRepair(() -> changes.tick(now, out), now, out);
@@ -376,8 +377,8 @@ public final class ShardReplica implements StateMachine {
     if (replica.isNewcomer() || replica.isDamaged()) {
       return StateMessage.Condition.DAMAGED;
     }
-    // Report an unfinished state transfer even if the log is long enough to complete it: those
-    // entries may be a deposed leader's.
+    // Report a partial state as such even if the log reaches the slot that would complete it. The
+    // unapplied entries may come from a deposed leader, and differ from the chosen ones.
     return shardState().isComplete()
         ? StateMessage.Condition.WHOLE
         : StateMessage.Condition.IN_PIECES;
@@ -393,8 +394,9 @@ public final class ShardReplica implements StateMachine {
     return shardState().versions().unflushedBytes();
   }
 
-  /// Returns the size of the entries that wait for a repair or, at a leader, for a majority.
-  /// Followers that refuse entries still respond, so their leader does not step down.
+  /// Returns the size of the entries that cannot be applied yet, because they wait for a repair or,
+  /// at a leader, for a majority. A leader's entries can accumulate: followers that refuse entries
+  /// for lack of memory still answer heartbeats, so the leader does not step down.
   long backlogBytes() {
     return Math.max(
         backlog.bytes(replica.acceptor(), replica.applied()),

@@ -116,9 +116,10 @@ final class StateFlusher {
     freshEntryBytes = 0;
   }
 
-  /// Returns the memory that flushes will soon free; zero while a needed snapshot transfer blocks
-  /// them. Log entries count too, since one that reads much or aborts is far larger than its writes
-  /// (rule M7).
+  /// Returns the memory that flushes will soon free, or zero while a needed snapshot transfer
+  /// blocks flushes. The result is the larger of the buffered writes and the applied log entries
+  /// that await a flush, less the entries' allowance. Entries matter because a transaction that
+  /// reads many keys or aborts logs far more than it writes (rule M7).
   long bufferedBytes() {
     long entryBytes = freshEntryBytes + flushingEntryBytes - buffer.allowanceBytes();
     return receiver.isNeededAt(replica().applied()) ? 0 : Math.max(writtenBytes(), entryBytes);
@@ -137,8 +138,9 @@ final class StateFlusher {
         versions().unflushedBytes() >= tuning.flushBytes()
             || behind >= tuning.flushEntries()
             || chains.isFlushDue(owner.id(), tuning.flushBytes())
-            // Flush once the state is complete: a partial stored state is useless to peers, and a
-            // restart would have to wait again.
+            // Flush as soon as the state in memory is complete while the stored one is partial.
+            // Peers cannot copy a partial state, and after a restart this replica would again have
+            // to wait for the log to complete it.
             || (shardState().isComplete() && !flushedMetadata.isComplete())
             || (behind > 0 && now.monotonicMicros() - flushBegunMicros >= flushMicros());
     if (due && mayFlush()) {
@@ -151,9 +153,10 @@ final class StateFlusher {
   }
 
   /// Returns whether the replica has unapplied chosen entries, and has not applied the current
-  /// leader's first entry (its barrier). It must not flush then. The stored state would not show
-  /// the ballot in which its entries were chosen, and a rebuild could prefer an outdated log (rule
-  /// N13).
+  /// leader's first entry (its barrier). The replica must not flush in that case. A rebuild ranks a
+  /// stored state by the ballot of its last applied barrier, which would be older than the ballot
+  /// that chose the flushed entries. The rebuild could then prefer another replica's outdated log
+  /// (rule N13).
   private boolean mayBeStalledBeforeBarrier() {
     return replica().applied() < replica().acceptor().chosenThrough()
         && shardState().barrier().isBelow(replica().ballot());
@@ -170,7 +173,8 @@ final class StateFlusher {
   private long flushMicros() {
     if (shardState().ownership().migratedRange().filter(KeyRange.ALL::equals).isPresent()
         && owner.group().isInUse(Feature.STATE_BLOCKS)) {
-      // A shard without keys can dissolve only after flushes have forgotten its outcomes (rule H9).
+      // A shard that has handed off all its keys can be removed only after its transaction outcomes
+      // are deleted (rule H9). Flushes delete them, so do not use the longer idle interval.
       return Math.min(tuning.flushMicros(), tuning.settings().collectMicros());
     }
     return versions().unflushedBytes() > 0

@@ -43,11 +43,13 @@ final class StateSynchronizer {
       return;
     }
     switch (message) {
-      // A replica with an empty disk must store nothing yet, or after a restart it would skip
-      // recovering its forgotten promises (rule M4).
+      // A replica with an empty disk must first learn from its peers which promises it may have
+      // forgotten (rule M4). If it stored a snapshot now and then restarted, its disk would no
+      // longer be empty, and it would skip that step.
       case StateMessage.SnapshotOffer m when replica().isNewcomer() -> {}
-      // A rebuild that excludes this replica must be learned from `Members`, which makes the node
-      // erase the replica (rule N13).
+      // Ignore an offer whose configuration comes from a rebuild that excludes this replica. The
+      // node must learn that configuration from a `Members` message instead, because handling that
+      // message erases the replica (rule N13).
       case StateMessage.SnapshotOffer m
           when m.configuration().filter(replica()::isLeftOutBy).isPresent() -> {}
       case StateMessage.SnapshotOffer m -> {
@@ -74,10 +76,13 @@ final class StateSynchronizer {
     }
   }
 
-  /// Accepts a snapshot offer only if nothing is buffered, and otherwise flushes first. A transfer
-  /// blocks flushes, so buffered versions would stay in memory uncounted (rule M7), and the sender
-  /// may need one for a repair. If damage prevents the flush, the replica waits for the repair,
-  /// which a transfer needs too.
+  /// Accepts a snapshot offer only if nothing is buffered, and otherwise starts a flush. A transfer
+  /// blocks flushes, so buffered versions would stay in memory without counting towards the memory
+  /// limit (rule M7). The sender might also need one of those versions to repair its own state, and
+  /// repairs are served only from disk.
+  ///
+  /// If a damaged record prevents the flush, the replica waits until the record is repaired. A
+  /// transfer would have to wait for that repair too.
   private void onOffer(StateMessage.SnapshotOffer m, NodeId from, Now now, Effects out) {
     if (flusher.bufferedBytes() == 0) {
       receiver.onOffer(m, from, replica().applied(), now, out);
@@ -101,8 +106,9 @@ final class StateSynchronizer {
     if (flusher.isFlushing() && !flusher.isFlushing(FlushKind.CHUNK)) {
       return;
     }
-    // This replica was elected after requesting the chunk. Its log makes the transfer unnecessary,
-    // and the last chunk would replace the leading participant (rule M5).
+    // Drop the chunk if this replica became leader after requesting it. A leader's log makes the
+    // transfer unnecessary. Finishing the transfer would also replace the participant object, and
+    // the leader would stop voting on transactions (rule M5).
     if (replica().leader().isPresent()) {
       return;
     }
@@ -127,8 +133,10 @@ final class StateSynchronizer {
   /// Handles a peer's reply to a repair request. The reply can prove that a damaged version was
   /// garbage-collected only if the peer's state is as new as the snapshot chunks stored here.
   ///
-  /// A leader with an older state may not know that the chunks' slot is chosen. Requesting a
-  /// snapshot of that slot informs it, so that the transfer does not stall (rule M15).
+  /// The leader's state may be older than those chunks because the leader does not know that their
+  /// slot is chosen. This replica then requests a snapshot of that slot, which the leader takes as
+  /// evidence that the slot is chosen. Otherwise the repair, and with it the transfer, could stall
+  /// (rule M15).
   private void onRepairRow(StateMessage.RepairRow m, NodeId from, Effects out) {
     long slotShown = flusher.flushedMetadata().wholeFromSlot();
     if (m.slot() < slotShown && from.equals(replica().ballot().leader())) {
@@ -147,8 +155,8 @@ final class StateSynchronizer {
     return replica().leader().isPresent() ? replica().acceptor().chosenThrough() : Long.MAX_VALUE;
   }
 
-  /// Runs `step`, and starts a repair if it reads a damaged record. The work is left to a later
-  /// retry.
+  /// Runs `step`, and requests a repair if it reads a damaged record. This method does not rerun
+  /// the failed step; a later tick or a resent message does.
   void runOrRepair(Runnable step, Now now, Effects out) {
     try {
       step.run();
@@ -162,9 +170,9 @@ final class StateSynchronizer {
     }
   }
 
-  /// Queues a repair reply until no flush is in progress. Dropping it could starve the repair: a
-  /// slow disk is always flushing, and the nearest peer's reply may start a flush that repairs
-  /// nothing.
+  /// Queues a repair reply until no flush is in progress. If replies were dropped during flushes,
+  /// the repair might never happen. A slow disk is always flushing. Also, the nearest peer's reply
+  /// may start a flush that repairs nothing, during which the useful replies would arrive.
   private void queueRepair(StateRepairer.Answer answer, Effects out) {
     repairer.enqueue(answer);
     repairNext(out);

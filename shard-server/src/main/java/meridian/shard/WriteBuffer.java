@@ -23,8 +23,8 @@ final class WriteBuffer {
   private static final long RESERVE_TIMES = 2;
 
   /// The total buffered size, in multiples of `unitBytes`, at which leaders lose their reserved
-  /// space. Without this cap, memory could grow with each leader that steps down and stops counting
-  /// against the reserve.
+  /// space. When a leader steps down, its data stays in memory but no longer counts against the
+  /// reserve, which other leaders can then fill again. This cap bounds that growth.
   private static final long TOTAL_TIMES = 32;
 
   private static final long BACKLOG_TIMES = 4;
@@ -50,9 +50,10 @@ final class WriteBuffer {
     unitBytes = tuning.bufferBytes();
   }
 
-  /// Returns how many bytes of each replica's entries are exempt from the limits: 1 MiB in
-  /// production. An idle shard logs less between flushes, so it keeps replicating on a full node. A
-  /// leader may have this much in flight, so that one stalled shard does not stop the others.
+  /// Returns how many bytes of each replica's log entries are exempt from the limits: 1 MiB in
+  /// production. An idle shard logs less than this between flushes, so it keeps replicating even
+  /// when the node's buffer is full. Likewise, each leader may have this many bytes of unapplied
+  /// entries even when another, stalled shard has used up the node's backlog limit.
   long allowanceBytes() {
     return Math.min(unitBytes, ALLOWANCE_BYTES_MAX);
   }
@@ -85,8 +86,9 @@ final class WriteBuffer {
     return bytes / unitBytes < LEAD_TIMES || hasReserveToLead();
   }
 
-  /// Returns whether this node's leaders still have reserved buffer space. They need it because a
-  /// local follower can keep the buffer full indefinitely, if its shard commits without it.
+  /// Returns whether this node's leaders still have reserved buffer space. They need a reserve
+  /// because a follower on this node can keep the shared buffer full indefinitely: the other
+  /// replicas of its shard form a majority, so that shard's writes do not slow down.
   boolean hasReserveToLead() {
     return leaderBytes / unitBytes < RESERVE_TIMES && bytes / unitBytes < TOTAL_TIMES;
   }

@@ -119,8 +119,9 @@ public final class ChainRecorder {
 
   void committed(TxnPart part, Decision.Commit commit, ProgramEffects effects) {
     if (!part.hasPrograms() && part.writes().isEmpty()) {
-      return; // A read-only part may be a large `Batch` whose precondition has failed, and must not
-      // prove as committed (rule T26).
+      // Do not record a read-only part. It may be a large `Batch` whose precondition has failed,
+      // and the record would serve as a proof that the batch committed (rule T26).
+      return;
     }
     if (part.isOfClient() && part.programs().size() == 1 && !effects.isCompleted(0)) {
       add(new ChainRecord.Aborted(part.txn())); // A lone program without effect (rule Q14).

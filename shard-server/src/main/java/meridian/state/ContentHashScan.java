@@ -13,8 +13,9 @@ import meridian.storage.Version;
 /// Hashes the values that a replica holds in a range as of a closed timestamp, a little at a time
 /// (rule S18).
 ///
-/// Replicas drop deletions and old versions at different times, so only values count. They also
-/// decide where a chunk ends, so equal replicas produce equal chunks.
+/// Replicas drop deletions and old versions at different times, so only the values visible at that
+/// timestamp are hashed. Chunk boundaries also depend only on those values, so replicas with equal
+/// contents produce equal chunks.
 public final class ContentHashScan {
   /// The maximum number of keys and bytes that one step reads, including deleted keys and values
   /// hidden by range tombstones.

@@ -62,8 +62,9 @@ public record KeyOwnership(ShardId shard, Optional<KeyRange> keys, Optional<Shar
     return !lacks(range) && map.orElseThrow().hasMovedSince(range, txn.begin());
   }
 
-  /// Returns the range of the keys that the shard may have handed off: all keys above its own. It
-  /// never receives any of these (rule H1).
+  /// Returns the range of the keys that the shard may have handed off: all keys above its own.
+  /// Migrations only add keys below a shard's own range, so the returned range never includes
+  /// incoming keys (rule H1).
   public Optional<KeyRange> migratedRange() {
     boolean isTarget = migrations().plan().filter(plan -> plan.target().equals(shard)).isPresent();
     return keys.filter(own -> !(own.isEmpty() && isTarget))

@@ -27,8 +27,9 @@ final class PartialStateReplay {
   ///
   /// @throws meridian.storage.CorruptRecord if a version that it reads is damaged
   Optional<Version> of(Write write, Timestamp ts, long slot) {
-    // Read only once: a chunk stored between two reads could replace an addition's base value with
-    // its result.
+    // Use one read both to check for this write's version and to find the previous value. With two
+    // reads, a snapshot chunk could store the result of an addition in between, and the addition
+    // would then be applied to its own result.
     Optional<Version> stored = versions.flushedAsOf(write.key(), ts);
     if (isAt(stored, ts)) {
       return stored.filter(version -> isHidden(write.key()));
@@ -41,9 +42,10 @@ final class PartialStateReplay {
     return Optional.of(ShardState.written(write, visible, ts, slot));
   }
 
-  /// Returns the version that an imported row adds, if any. Other replicas store the row unless
-  /// they had a version at least as new before this slot (rule H3). A newer version of the same
-  /// slot is a later row of this entry, which a transfer has delivered without the earlier ones.
+  /// Returns the version that a row imported by a migration adds, if any. The result must match
+  /// that of replicas with a complete state, which store the row unless an earlier slot wrote a
+  /// version at least as new (rule H3). A newer version from this same slot is no reason to skip
+  /// the row: it is a later row of the same log entry, which a transfer has delivered first.
   ///
   /// @throws meridian.storage.CorruptRecord if a version that it reads is damaged
   Optional<Version> of(Command.Import.Row row, long slot) {
@@ -69,8 +71,9 @@ final class PartialStateReplay {
     return version.filter(found -> found.ts().equals(ts)).isPresent();
   }
 
-  /// Returns whether a memtable has a version of the key. That version hides all flushed ones, so
-  /// each later flushed version must be added to memory too.
+  /// Returns whether a memtable has a version of the key. Reads prefer that version to all flushed
+  /// ones, even newer ones. A replayed write of such a key must therefore be added to the memtable
+  /// even if a transfer has already stored it on disk.
   private boolean isHidden(Key key) {
     return versions.isInMemory(key);
   }

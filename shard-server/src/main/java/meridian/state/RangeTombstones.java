@@ -64,9 +64,10 @@ public final class RangeTombstones {
     }
   }
 
-  /// Drops the swept tombstones that the horizon makes obsolete. An incomplete sweep skips keys
-  /// that were written again, so its tombstone must hide their older values until the horizon has
-  /// passed those writes (rule X13).
+  /// Drops the swept tombstones that the horizon makes obsolete. A sweep replaces a tombstone with
+  /// per-key deletions, but may skip keys that were written again after the range deletion. The
+  /// tombstone must keep hiding the older values of those keys until the horizon has passed the new
+  /// writes (rule X13).
   void collect(long horizonSlot) {
     removeIf(tombstone -> tombstone.unswept().isEmpty() && tombstone.sweptSlot() <= horizonSlot);
   }

@@ -33,8 +33,9 @@ import meridian.storage.TxnRecord;
 public sealed interface StateMessage extends Message {
   ShardId shard();
 
-  /// No message waits for the disk: they carry only applied state, which a majority holds, and a
-  /// `Holding` promises nothing.
+  /// These messages may be sent before pending log writes are durable. They carry only applied
+  /// state, whose entries a majority has already stored. A [Holding] only describes a replica, and
+  /// makes no promise that must survive a crash.
   @Override
   default boolean waitsForDisk() {
     return false;

@@ -200,9 +200,9 @@ public final class VersionStore {
     count(key, version, 1);
   }
 
-  /// Adds the versions of all items in order, or rolls back and adds none. Checking for damage in
-  /// advance would not ensure that: a cache can answer one read of a damaged version, and evict it
-  /// before the next.
+  /// Adds the versions of all items in order, or none if a damaged version is read. It rolls back
+  /// instead of checking for damage in advance, because the check could be answered from a cache,
+  /// and a later read could still reach the damaged copy on disk.
   ///
   /// @throws CorruptRecord if `versionOf` reads a damaged version
   <T> void putAll(List<T> items, Function<T, Key> keyOf, Function<T, Optional<Version>> versionOf) {
@@ -391,7 +391,8 @@ public final class VersionStore {
     if (!flushedTsMax.isBefore(ts) || range.isPoint() || tombstones.overlapsSince(range, ts)) {
       scan(range, false, visitor);
     } else if (!range.isEmpty()) {
-      // flushedTsMax also covers the memtable that is being flushed.
+      // Only the active memtable can have versions at or after `ts`, because `flushedTsMax` also
+      // bounds those of the memtable that is being flushed.
       for (Map.Entry<Key, List<Version>> row : fresh.within(range).entrySet()) {
         if (!visitor.visit(row.getKey(), row.getValue().getFirst())) {
           return;

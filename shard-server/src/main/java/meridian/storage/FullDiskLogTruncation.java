@@ -6,11 +6,13 @@ import java.util.List;
 import java.util.Map;
 import meridian.model.ShardId;
 
-/// Selects the log cuts (prefix truncations) that may be committed ahead of a backlog that does not
-/// fit on the disk. Otherwise a full disk would block the cut that frees space (rule M19).
+/// Selects the log cuts (prefix truncations) that may be committed ahead of a backlog of log writes
+/// that does not fit on the disk. Otherwise a full disk would block the cut that frees space (rule
+/// M19).
 ///
-/// They drop only entries that the state store has applied durably and that the backlog does not
-/// change. Committing the whole backlog afterwards gives the same log as without them.
+/// The selected cuts drop only entries that the state store has applied durably and that the
+/// backlog does not change. Committing them early therefore does not affect the log that results
+/// once the whole backlog is committed.
 public final class FullDiskLogTruncation {
   private FullDiskLogTruncation() {}
 

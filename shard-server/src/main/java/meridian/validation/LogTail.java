@@ -43,10 +43,10 @@ public final class LogTail {
   /// The range deletions in the unapplied part of the log.
   private final RangeTombstones tombstones = new RangeTombstones();
 
-  /// The newest unapplied version of each key that a migration has copied here. An inherited log
-  /// may have transactions on those keys after the copies (rule H2). Only a candidate that recovers
-  /// fast-path votes validates against these versions (rule B2); a leader waits until they are
-  /// applied.
+  /// The newest unapplied version of each key that a migration has copied here. A log inherited
+  /// from the previous leader may have later transactions on those keys, whose effects depend on
+  /// the copied values (rule H2). Only a candidate that recovers fast-path votes validates against
+  /// these versions (rule B2); a leader waits until they are applied.
   private final NavigableMap<Key, Version> copies = new TreeMap<>();
 
   /// Programs that were run in the unapplied part of the log, with the slot that ran them.
@@ -62,9 +62,10 @@ public final class LogTail {
   /// Undecided transactions, applied or not: prepared in the log and without a decision in it.
   private final LockTable locks = new LockTable();
 
-  /// The transactions whose outcome is logged but not applied. A conflicting transaction gets no
-  /// fast YES yet, since the next leader may lack that outcome (rule L3). Present only if the
-  /// ballot has a fast path.
+  /// The transactions whose outcome is logged but not applied. A YES vote on a transaction that
+  /// conflicts with one of them must not count on the fast path: the next leader may lack that
+  /// outcome, and could then not repeat the vote (rule L3). Present only if the ballot has a fast
+  /// path.
   private final Optional<LockTable> ending;
 
   /// The bytes that unapplied commits will add to the shard's per-range read timestamps, by slot
@@ -191,9 +192,10 @@ public final class LogTail {
     return copy.ts().isAfter(held.ts()) ? copy : held;
   }
 
-  /// Returns the chunk without the rows for which this log has a version at least as new. After a
-  /// transfer or a repair, a replica may lack the deletion that would make it ignore such a row
-  /// (rule H3).
+  /// Returns a migration's chunk without the rows for which this log has a version at least as new.
+  /// Replicas skip such rows when they apply the chunk, but that alone is not enough. After a
+  /// transfer or a repair, a replica may lack the key's newer deletion, and would restore the
+  /// deleted value (rule H3).
   ///
   /// @throws CorruptRecord if the newest version of one of its keys is damaged
   public Command.Import withoutRepeats(Command.Import piece) {

@@ -24,8 +24,9 @@ public final class Validation {
   /// @param complaint why the part cannot be prepared, if it cannot
   public record Result(Timestamp above, Optional<AbortReason> complaint) {}
 
-  /// Validates in one step, however long that takes. A candidate needs the exact answer before it
-  /// can lead (rule B2), so electors do not vote on long ranges.
+  /// Validates in one call, however long that takes. A candidate that recovers fast-path votes
+  /// needs the exact answer before it can lead (rule B2). To keep that call short, replicas cast
+  /// fast-path votes only on parts whose ranges can be validated in one bounded step (rule S12).
   ///
   /// @throws meridian.storage.CorruptRecord if a version that validation reads is damaged
   public static Result of(TxnPart part, LogTail tail) {

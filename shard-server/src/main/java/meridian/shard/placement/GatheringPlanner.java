@@ -12,12 +12,13 @@ import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.paxos.ServerMessage.ServerLoad;
 
-/// Decides once per round which leaders a server hands to nearby servers (rule B9). One leading
-/// server makes the largest batches, and so uses the least CPU time, until it is the bottleneck.
+/// Decides once per round which shard leaders a server hands to nearby servers (rule B9).
+/// *Gathering* concentrates the leaders on one server, which gives the largest batches and so uses
+/// the least CPU time. *Shedding* hands leaders away when that server becomes the bottleneck.
 ///
-/// Gathering always moves towards more leaders, and shedding towards fewer requests, so neither
-/// cycles. They do not alternate either: after shedding, no nearby server gathers until the load
-/// has fallen.
+/// Gathering always moves leaders towards the server that leads more shards, and shedding towards
+/// one with fewer requests, so neither moves leaders in a cycle. The two do not alternate either:
+/// after shedding, no nearby server gathers until the load has fallen.
 public final class GatheringPlanner {
   /// A shard that this server leads.
   ///
@@ -180,8 +181,9 @@ public final class GatheringPlanner {
     return moves;
   }
 
-  /// Suspends gathering after shedding. Reports from faster servers understate what their load
-  /// would cost here, so the suspension grows if gathering has just overloaded this server again.
+  /// Suspends gathering after shedding. If this server is overloaded again soon after gathering
+  /// resumed, the next suspension is longer. That can happen when the other servers are faster: the
+  /// CPU usage that they report understates what their load would cost here.
   private void keepSpread() {
     if (shedAtPercent == 0) {
       boolean isRelapse = round - calmedRound < CALM_ROUNDS;

@@ -158,8 +158,9 @@ public final class LeaderPlacement {
   }
 
   /// Returns whether leadership should return to the shard's preferred leader (its first replica),
-  /// which is distant and was unavailable. Only the current leader knows this, so it must not hand
-  /// over to a nearby server instead.
+  /// which is distant and was unavailable. Only the current leader remembers that outage. It must
+  /// not hand over to a nearby server meanwhile, because that server would not know to hand the
+  /// shard back.
   public boolean awaitsDistantFirst() {
     return firstWasAway && !isNearFirst;
   }
@@ -168,9 +169,10 @@ public final class LeaderPlacement {
     return Math.round(load.weight(nowMicros));
   }
 
-  /// Adapts the placement to leader gathering, under which any server near the shard's preferred
-  /// leader (its first replica) may lead instead (rule B9). A leader near that replica keeps the
-  /// shard. A distant leader hands it back after an outage or a full disk of any of those servers.
+  /// Adapts the placement to leader gathering, under which any server near the shard's first
+  /// replica may lead in place of that replica (rule B9). If this leader is near the first replica,
+  /// it keeps the shard. If it is distant, and any replica near the first one is down or low on
+  /// disk space, it records that leadership should later return to the first replica.
   public void yieldToGathering(Predicate<NodeId> isNear, Predicate<NodeId> isUp, long nearMicros) {
     NodeId first = replicas.getFirst();
     isNearFirst = isNear.test(first);
@@ -257,7 +259,8 @@ public final class LeaderPlacement {
     if (load.weight(nowMicros) < LOAD_MIN || !expected.distances().cover(replicas)) {
       return Optional.empty();
     }
-    // In a small electorate, one unavailable member prevents a fast-path quorum.
+    // If a member of the current electorate is unavailable, estimate the current latency without
+    // the fast path: in a small electorate, one missing vote prevents a fast-path quorum.
     boolean votes = present.members().stream().allMatch(n -> n.equals(self) || isReady.test(n));
     Choice now = choice(self, votes ? present : Electorate.EMPTY);
     Choice best = now;

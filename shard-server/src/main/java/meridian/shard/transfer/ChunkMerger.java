@@ -21,10 +21,11 @@ import meridian.storage.Version;
 /// Merges a snapshot chunk with the versions that this replica already stores, so that deleted keys
 /// do not reappear (rule M5).
 ///
-/// A chunk has all of the sender's versions between two cursors. If it lacks a local version in
-/// that range from a slot that the sender has applied, the sender has collected that version, and
-/// perhaps the deletion that followed. The merge adds a deletion just above such a version. Its
-/// timestamp differs from the real one, but both precede the sender's horizon.
+/// A chunk has all of the sender's versions between two cursors. Suppose that it lacks a value that
+/// this replica stores in that range, although the sender has applied the value's slot. The sender
+/// has then garbage-collected the value, and perhaps also a later deletion of the key. The merge
+/// hides the value with a synthetic deletion at the next timestamp. The real deletion may have had
+/// another timestamp, but no read can tell, since both precede the sender's horizon.
 final class ChunkMerger {
   /// The result of merging one chunk.
   ///
@@ -82,8 +83,9 @@ final class ChunkMerger {
   /// Returns the last slot that the chunk is known to reflect. If the chunk lacks a version from up
   /// to that slot, the sender has garbage-collected it.
   ///
-  /// A sender of an earlier release, recognized by its zero horizon, may overstate its slot. The
-  /// snapshot's slot is used then, and the log supplies every later deletion.
+  /// A sender that runs an earlier release, recognized by its zero horizon, may report too high a
+  /// `sentAtSlot`. For such a sender this returns the snapshot's slot. No deletion is missed,
+  /// because this replica replays the log after that slot.
   private static long slotShown(SnapshotChunk piece) {
     return piece.horizon().equals(Timestamp.ZERO) ? piece.slot() : piece.sentAtSlot();
   }
@@ -111,7 +113,8 @@ final class ChunkMerger {
   /// versions that an earlier chunk brought from slots that the sender has yet to apply.
   private static Optional<Version> newestCollected(
       List<Version> own, List<Version> sent, long sentAtSlot) {
-    // Compare by timestamp and kind: the sender may itself have replaced a value with a deletion.
+    // Equal timestamps do not imply equal versions, so also compare value against deletion. An
+    // earlier merge at the sender may have put a synthetic deletion where this replica has a value.
     Map<Timestamp, Boolean> isValueAt = new TreeMap<>();
     sent.forEach(version -> isValueAt.put(version.ts(), version.value().isPresent()));
     return own.stream()
@@ -121,10 +124,11 @@ final class ChunkMerger {
         .findFirst();
   }
 
-  /// Returns whether a local deletion may come from a range-tombstone sweep that the sender has not
-  /// applied yet. Such a deletion carries its tombstone's slot, so the slot does not show that the
-  /// sender ever stored it (rule X13). A sender that still has the deleted value cannot have
-  /// collected the deletion.
+  /// Returns whether a local deletion may come from a sweep (the conversion of a range tombstone
+  /// into per-key deletions) that the sender has not applied yet. Such a deletion carries the slot
+  /// of the tombstone, not of the sweep, so a sender that has applied that slot may never have
+  /// stored the deletion (rule X13). The sign of this case is that the sender's newest version is
+  /// an older value: had it collected the deletion, it would have collected that value too.
   private static boolean mayBeOfLaterSweep(Version own, List<Version> sent) {
     return own.value().isEmpty()
         && !sent.isEmpty()
@@ -132,8 +136,9 @@ final class ChunkMerger {
         && sent.getFirst().ts().isBefore(own.ts());
   }
 
-  /// Returns a deletion just above `value`. Its slot is not after the sender's horizon, or
-  /// transactions that read the key as absent would fail validation.
+  /// Returns a synthetic deletion at the timestamp just after `value`. The deletion's slot must not
+  /// be after the sender's horizon. Otherwise validation would take it for a recent write, and
+  /// abort transactions that correctly read the key as absent.
   private static Version deletionOf(Version value, long horizonSlot) {
     return new Version(value.ts().next(), Math.max(value.slot(), horizonSlot), Optional.empty());
   }

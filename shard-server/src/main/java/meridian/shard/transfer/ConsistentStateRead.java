@@ -9,8 +9,8 @@ import meridian.storage.StateReader;
 /// read. A peer infers from the metadata both how new the rows may be and whether missing versions
 /// were collected, so another flush's metadata would mislead it (rule M5).
 record ConsistentStateRead<T>(ShardMetadata tables, T result) {
-  /// Runs a read, and repeats it if a flush completed meanwhile. The calling thread starts all
-  /// flushes, so it is repeated at most once.
+  /// Runs a read, and repeats it if a flush completed meanwhile. Only the calling thread starts
+  /// flushes, so no second flush can begin during this call, and one repetition is enough.
   static <T> ConsistentStateRead<T> of(StateReader state, ShardId shard, Supplier<T> read) {
     ShardMetadata after = state.tables(shard).orElse(ShardMetadata.empty());
     ShardMetadata before;

@@ -31,8 +31,9 @@ public final class LogReconciler {
         applied);
     Log log = buildLog(recovered, tables);
     if (log.slotLast() < applied || !log.matches(applied, tables.origin())) {
-      // The state came from a peer, and the log ends before it or diverges from it. The log thus
-      // holds no chosen entry beyond the state.
+      // The state came from a peer's snapshot, and the log either ends before the state's slot or
+      // has a different entry there. In both cases the log has no chosen entry after that slot, so
+      // it can be discarded.
       out.write(new LogWrite.Truncate(shard, log.slotFirst()));
       log = new Log(applied, tables.origin(), List.of());
       out.write(new LogWrite.Cut(shard, applied));
@@ -40,9 +41,10 @@ public final class LogReconciler {
     return new Acceptor(shard, recovered.promised(), recovered.logBallot(), log, applied);
   }
 
-  /// Builds the in-memory log. Peers need the ballot of the preceding slot to match entries, but
-  /// the store does not record it for the last cut slot. So the log starts after the first slot
-  /// whose ballot is known.
+  /// Builds the in-memory log. To match entries with peers, the log must know the ballot of the
+  /// slot just before its first entry, but the log store does not keep the ballot of the last cut
+  /// slot. If the state is as of that slot, its metadata supplies the ballot. Otherwise the first
+  /// stored entry of a cut log serves as the preceding slot, and is left out.
   private static Log buildLog(RecoveredLog recovered, ShardMetadata tables) {
     List<LogEntry> entries = recovered.entries();
     long cutThrough = recovered.cutThrough();

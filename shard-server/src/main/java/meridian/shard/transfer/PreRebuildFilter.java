@@ -40,9 +40,10 @@ public final class PreRebuildFilter {
     return ofSender.isPresent() && isLost(ofSender.get().number(), newest);
   }
 
-  /// Returns whether a configuration predates the last rebuild. The configuration just before an
-  /// ordinary membership change never does, since it may still have a leader. This matters when the
-  /// change reaches a multiple of 1,000, which normally indicates a rebuild.
+  /// Returns whether a configuration predates the last rebuild. Rebuilds are counted by the
+  /// thousands of the configuration number, but an ordinary membership change can also reach a
+  /// multiple of 1,000. So if `newest` comes from an ordinary change, this compares with its
+  /// predecessor, which may still have a leader and must not count as lost.
   private static boolean isLost(int configuration, Configuration newest) {
     int oldestLive = newest.isRebuilt() ? newest.number() : newest.number() - 1;
     return Configuration.rebuilds(configuration) < Configuration.rebuilds(oldestLive);

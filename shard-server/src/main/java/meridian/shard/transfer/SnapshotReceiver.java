@@ -244,9 +244,10 @@ public final class SnapshotReceiver {
     incoming = incoming.filter(running -> running.storing);
   }
 
-  /// Abandons the transfer if log replication has resumed, as when an offer arrives just after the
-  /// previous transfer. A transfer blocks flushes, so the leader's whole archive would accumulate
-  /// in memory (rule M13).
+  /// Abandons the transfer if this replica has applied log entries since it began. That happens,
+  /// for example, if a late offer started it just after the previous transfer had finished. A
+  /// transfer blocks flushes, so if it continued, everything applied from the leader's log archive
+  /// would accumulate in memory (rule M13).
   public void yieldToLog(long applied) {
     if (!isNeededAt(applied)) {
       abandon();

@@ -302,9 +302,10 @@ public final class StateRepairer {
       Effects out) {
     Optional<TxnRecord> outcome = shardState.versions().outcome(m.txn());
     long slot = shardState.isComplete() ? shardState.slot() : 0;
-    // Send the begin time up to which all transactions are decided here. The watermark would be
-    // unsafe: it can pass undecided transactions, and a receiver of an earlier release checks only
-    // this timestamp.
+    // Fill the reply's `watermark` field with the begin time up to which all transactions are
+    // decided here. The real watermark can pass undecided transactions. A receiver that runs an
+    // earlier release checks only this field, so it would mistake such a transaction for a
+    // forgotten one and drop its outcome.
     Timestamp settled = shardState.resolvedThrough();
     out.send(
         from,
@@ -341,9 +342,10 @@ public final class StateRepairer {
       // The key will reflect the peer's slot, so the state is partial until that slot is applied.
       tables = tables.withWholeFrom(peerSlot);
     }
-    // If the peer has flushed at least as far, any version that it lacks was collected. A peer that
-    // lags may have versions that were collected here, and adding those could resurrect a deleted
-    // value.
+    // If the peer has flushed at least as far as this replica (and not beyond `slotMax`), take its
+    // whole row: any version that it lacks was garbage-collected. Otherwise only replace damaged
+    // versions. A lagging peer may have versions that were collected here, and adding those could
+    // resurrect a deleted value.
     return Optional.of(
         takesRow
             ? repair(tables, rows, List.of(m.row().key()), List.of())
@@ -370,8 +372,9 @@ public final class StateRepairer {
   public Optional<StateFlush> repair(StateMessage.OutcomeRepair m, ShardMetadata flushed) {
     List<TxnRecord> known = m.outcome().stream().toList();
     // Drop the damaged outcome only if an up-to-date peer has forgotten it; a lagging peer may not
-    // have applied it yet. It must also be behind this replica's watermark, or the transaction
-    // would count as unknown here and be refused (rule G3).
+    // have applied it yet. The transaction must also have begun at or before this replica's stored
+    // watermark. Otherwise this replica would treat it as never seen rather than as forgotten, and
+    // could report a committed transaction as aborted (rules G3, M3).
     boolean isForgotten =
         known.isEmpty()
             && m.slot() >= slotShown(flushed)

@@ -49,9 +49,10 @@ public final class ChosenLogOracle implements Observer {
     /// For each ballot, the highest slot that each replica's log has reached.
     final SortedMap<Ballot, SortedMap<NodeId, Long>> accepted = new TreeMap<>();
 
-    /// Like `accepted`, but updated after each write of a batch. A message sent after the sync may
-    /// refer to a ballot that the log left within that batch. The new ballot is written last, so
-    /// this may overestimate the previous ballot's slot, but never underestimates it.
+    /// Like `accepted`, but updated after each write instead of after each batch. A log can move
+    /// from ballot A to ballot B within one batch, and a message sent after the sync may still
+    /// refer to A. The change of ballot is written after B's entries, so the slot recorded for A
+    /// may be too high, but is never too low.
     final SortedMap<Ballot, SortedMap<NodeId, Long>> passed = new TreeMap<>();
 
     /// Each member's last durable fast-path vote, by transaction.
@@ -221,9 +222,10 @@ public final class ChosenLogOracle implements Observer {
     moved.forEach(shard -> verify(group(shard), machine));
   }
 
-  /// Handles a replica that leaves its group. Its pending messages are sent right after the sync:
-  /// acknowledgements of this batch, and votes of any batch. So its votes count until the machine's
-  /// next step.
+  /// Handles a replica that leaves its group. Messages that waited for this sync are still sent
+  /// afterwards, and may acknowledge this batch's entries or report any earlier vote. So that those
+  /// messages pass the checks, the oracle records the log's progress before erasing it, and keeps
+  /// the replica's votes until the machine's next step.
   private void left(LogWrite.Left write, NodeId machine) {
     Group group = group(write.shard());
     accepted(group, machine);

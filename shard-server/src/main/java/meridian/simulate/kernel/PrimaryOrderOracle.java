@@ -10,11 +10,12 @@ import meridian.model.Invariant;
 import meridian.model.ShardId;
 import meridian.paxos.PaxosMessage;
 
-/// Checks Zab's primary order on one group's chosen entries. A violation would apply a vote to a
-/// state that its leader did not check (rule P11).
+/// Checks Zab's primary order on one group's chosen entries: each must follow the same entries as
+/// it did in the log of the leader that created it. Otherwise a vote would be applied to a state
+/// other than the one that its leader validated it against (rule P11).
 ///
-/// It learns a leader's entries from both its disk and its messages, because followers can choose
-/// an entry that never reaches the leader's disk.
+/// The oracle learns a leader's entries from both the leader's disk and its messages, because
+/// followers can choose an entry that never reaches the leader's disk.
 final class PrimaryOrderOracle {
   /// An entry that a leader has appended.
   ///

@@ -168,8 +168,8 @@ public final class CellStateStore implements StateStore {
   }
 
   /// Erases a batch of a shard's keys or, once those are gone, of its other cells. The metadata
-  /// marks the erasure as unfinished, so it is deleted last. Until then it is rewritten, in case it
-  /// was damaged.
+  /// cell is deleted last, because its presence tells the node that the erasure is unfinished. Each
+  /// earlier step overwrites that cell with empty metadata, in case it was damaged.
   private void erase(ShardId shard, Cells.Writer writer) {
     ShardMetadata everything = ShardMetadata.empty();
     boolean isAny =

@@ -104,9 +104,10 @@ record VersionWriter(
     }
   }
 
-  /// Replaces damaged versions with a peer's copies, but only if their headers and checksums match.
-  /// A peer that is far ahead may store a placeholder from a state transfer at the same timestamp
-  /// (rule M5), while this replica still needs the original version.
+  /// Replaces each damaged version with a peer's copy, but only if the two have the same header and
+  /// checksums. An equal timestamp is not enough: a peer that is far ahead may store a synthetic
+  /// version from a state transfer at that timestamp (rule M5), while this replica still needs the
+  /// original.
   void substitute(SnapshotRow row) {
     unpackDamaged(row);
     KeyTrieLayer layer = KeyTrieLayer.of(shard, row.key());

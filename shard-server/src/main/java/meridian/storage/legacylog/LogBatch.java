@@ -34,8 +34,9 @@ final class LogBatch {
   /// any workload, and few enough not to affect latency.
   private static final int CLEARED_MIN = 64;
 
-  /// Replaces `CLEARED_MIN` while entries dropped from the archive also await deletion. Those of a
-  /// removed replica are deleted immediately instead.
+  /// The higher base number that applies instead of `CLEARED_MIN` while entries dropped from the
+  /// archive await deletion. It does not apply to a removed replica's entries, which are all
+  /// deleted immediately.
   private static final int CLEARED_OF_ARCHIVE_MIN = 512;
 
   /// The placeholder slot of votes. They are stored among the entries, so that a commit touches

@@ -26,10 +26,10 @@ import meridian.storage.cells.ShardLogMetadata;
 /// Recovers the legacy log from its cells at startup.
 ///
 /// Commits are atomic, so any stored entry may have been acknowledged, and silently dropping an
-/// unreadable one could lose a chosen entry (rule M2). Its shard's log is recovered up to that
-/// entry and reported as damaged. If the shard is unknown too, every shard whose last entry it
-/// might have been is reported. Peers have no copy of the ballots: if those are lost, the node must
-/// start with an empty disk (rule M4).
+/// unreadable one could lose a chosen entry (rule M2). Recovery therefore ends the shard's log
+/// before that entry, and reports the log as damaged. If it cannot tell which shard the entry
+/// belongs to, it reports every shard whose log might have ended with that entry. Peers have no
+/// copy of the ballots: if those are lost, the node must start with an empty disk (rule M4).
 final class LogRecovery {
   /// The number of cut entries that are queued for deletion at a time.
   private static final int RUN_CELLS = 16_384;

@@ -143,8 +143,9 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /// Returns whether any store may hold data. The first start writes `FORMAT` last, so an
-  /// unreadable store counts as half-created without that file, and as damaged data with it.
+  /// Returns whether any store may hold data. The first start writes `FORMAT` after it has created
+  /// the stores. If that file is missing, an unreadable store is only half-created and holds no
+  /// data. If it exists, an unreadable store is damaged and may hold data.
   private static boolean hasUsedStore(Path path) {
     boolean hasFormat = Files.exists(path.resolve(FORMAT_FILE));
     return hasSegmentLog(path)
@@ -325,9 +326,10 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /// Moves the remaining damaged stores, creates new ones, and records completion. It is repeated
-  /// after an interruption. Keeps the new stores if an older release has used them since the
-  /// interruption. That release can start only once all stores exist.
+  /// Moves the remaining damaged stores aside, creates new ones, and records completion. After an
+  /// interruption, the next start calls this again. An older release may have run in between and
+  /// written to the new stores, in which case they are kept. None of them can be missing then,
+  /// because an older release starts only if all stores exist.
   private static void replaceStores(Path path) throws IOException {
     Path unfinished = path.resolve(ASIDE_FOLDER + UNFINISHED);
     for (String store : STORES) {
@@ -353,9 +355,10 @@ public final class DataDirectory implements AutoCloseable {
         + " directory when its /healthz shows every shard applied as far as theirs does.\n";
   }
 
-  /// Returns how many bytes can still be written: the disk's free space plus the free pages of the
-  /// LMDB files, which never shrink. The state grows, whereas the log reuses its space and so needs
-  /// only half as much.
+  /// Returns how many bytes can still be written. Each store can use the disk's free space plus the
+  /// free pages of its own LMDB file, which never shrinks. The result is the smaller of the state's
+  /// space and twice the log's space. The log's counts double because the log reuses its space,
+  /// whereas the state keeps growing.
   ///
   /// @throws IOException if the free space cannot be determined
   public long usableBytes() throws IOException {

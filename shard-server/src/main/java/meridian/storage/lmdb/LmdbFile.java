@@ -249,10 +249,14 @@ final class LmdbFile {
   /// higher transaction number, which has no checksum, so a flipped bit could undo a commit (rule
   /// M9).
   ///
-  /// LMDB writes the headers alternately, never lowers the last page, and lists freed pages under
-  /// their transaction's number. A commit frees no page only if it builds the whole tree in newly
-  /// added pages, and the previous commit has then freed the root. The older header's trees prove
-  /// nothing: after a failed header write, LMDB leaves the new roots there with the old number.
+  /// LMDB writes the two headers alternately and never lowers the last page, so the numbers must be
+  /// consecutive and the last page must not decrease. LMDB also lists freed pages under the number
+  /// of the transaction that freed them, so the newest list must have `newer`'s number. The
+  /// exception is a commit that builds the whole tree in newly added pages, and so frees none. The
+  /// newest list then has `older`'s number, since that commit freed the previous root.
+  ///
+  /// The older header's trees are not checked: after a failed header write, a healthy store can
+  /// have the new roots in that header together with the old transaction number.
   private static boolean follows(RetryingFileReader file, Meta newer, Meta older)
       throws IOException {
     if (newer.txn() != older.txn() + 1 || newer.lastPage() < older.lastPage()) {

@@ -110,9 +110,10 @@ public final class LmdbStores {
     }
   }
 
-  /// Refuses a directory that has log segments although `FORMAT` does not list the segment log. The
-  /// feature is recorded before `HEAD` is created. Without that record an earlier release may have
-  /// written to the LMDB log, which opening the segments would delete.
+  /// Refuses a directory that has log segments although `FORMAT` does not list the segment log. No
+  /// crash can cause this, because the feature is added to `FORMAT` before the segments' `HEAD`
+  /// file is created. An earlier release accepts such a directory, and may have written to the LMDB
+  /// log. Opening the segments would delete that log, and lose those writes.
   private static void refuseUnrecordedSegments(DataDirectory directory) {
     if (!directory.uses(Feature.SEGMENT_LOG)
         && Files.exists(directory.log().resolve(SegmentLog.HEAD_FILE))) {
@@ -143,8 +144,10 @@ public final class LmdbStores {
     }
   }
 
-  /// Returns the archive's size limit. A transfer that outpaces client writes needs less archive
-  /// than the state's size, and a stuck follower must not fill the disk (rule M13).
+  /// Returns the size limit of the log archive, which keeps the entries that a follower needs after
+  /// its state transfer (rule M13). If the transfer is faster than the clients' writes, those
+  /// entries are smaller than the state, so twice the state's size is enough. The limit is also
+  /// capped at a quarter of the free space, so that a stuck follower cannot fill the disk.
   static long archiveBytesMax(long stateBytes, long freeBytes) {
     return Math.min(Math.max(ARCHIVE_BYTES_OF_SMALL_STATE, 2 * stateBytes), freeBytes / 4);
   }

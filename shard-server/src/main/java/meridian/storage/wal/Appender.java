@@ -62,8 +62,8 @@ final class Appender implements AutoCloseable {
     isSealed = false;
   }
 
-  /// Appends an empty batch, so that recovery cannot mistake damage to the previous one for a torn
-  /// write (rule M16).
+  /// Appends an empty batch. Recovery treats only the last batch as possibly torn, so it will then
+  /// report damage to the previous batch instead of silently dropping that batch (rule M16).
   void seal() {
     if (!isSealed && writer.isPresent()) {
       write(new Batch());
@@ -200,8 +200,8 @@ final class Appender implements AutoCloseable {
     }
   }
 
-  /// Adapts the segment size to the size of the log. It changes gradually, since each flush empties
-  /// the log.
+  /// Adapts the size of new segments to the size of the log. Each call changes it only by a bounded
+  /// factor, because the log's size fluctuates: it is truncated after each flush of the state.
   private void prepareForLoad() {
     long budget = options.budgetBytes().getAsLong() / SpareSegmentPool.SPARES_MAX;
     long largest = Math.clamp(budget, options.segmentBytesMin(), options.segmentBytesMax());

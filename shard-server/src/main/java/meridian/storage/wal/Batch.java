@@ -134,9 +134,12 @@ final class Batch implements LegacyLog.Sink {
   }
 
   /// Returns whether this batch may use the spare files reserved for a full disk (rule M19). A
-  /// batch with entries or votes may not: they would keep the file in use, and a log truncation in
-  /// the same batch may free no segment. The exception is a batch that removes a replica, which
-  /// also frees state and, unlike a truncation, cannot be committed ahead of other writes.
+  /// batch with entries or votes may not, because those records would keep the reserved file in
+  /// use. That holds even if the batch also truncates a log, since a truncation may free no
+  /// segment.
+  ///
+  /// A batch that removes a replica may always use the reserve. The removal also frees space in the
+  /// state store and, unlike a truncation, cannot be split off and committed ahead of other writes.
   boolean mayUseReserve() {
     return removesReplica || records.isEmpty();
   }

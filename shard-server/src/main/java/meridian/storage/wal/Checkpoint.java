@@ -8,8 +8,9 @@ import java.util.Set;
 /// The first batch of a segment. It repeats the whole index except the archive, so recovery replays
 /// no earlier segment. It also carries the records that compaction copies forward.
 final class Checkpoint {
-  // The checkpoint space reserved per entry, vote and shard. Each is three times the typical size
-  // of its two stored copies, since a spare file may have only a third of its target size.
+  // The checkpoint space reserved per entry, vote and shard. A checkpoint stores the index data of
+  // each item twice. These values are three times the typical size of both copies, so that a
+  // checkpoint fits even in a spare file that has only a third of its target size.
   private static final long RESERVE_BYTES_PER_ENTRY = 32;
   private static final long RESERVE_BYTES_PER_VOTE = 256;
   private static final long RESERVE_BYTES_PER_SHARD = 512;

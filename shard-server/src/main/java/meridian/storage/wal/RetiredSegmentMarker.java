@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import meridian.storage.LogStore;
 
-/// Marks a segment that has a successor, so that recovery detects an outdated HEAD file (rule M17).
-/// The mark fills the segment's last block with its salt. That block holds no data, only at most an
-/// empty batch.
+/// Marks a segment that has a successor. If the HEAD file names a marked segment as the current
+/// one, recovery knows that HEAD is outdated (rule M17). The mark fills the segment's last block
+/// with its salt. This overwrites no data, since that block holds at most an empty batch.
 final class RetiredSegmentMarker {
   private RetiredSegmentMarker() {}
 

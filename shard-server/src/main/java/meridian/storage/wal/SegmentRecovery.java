@@ -138,8 +138,8 @@ final class SegmentRecovery {
     return advanced;
   }
 
-  /// Deletes the unused segment files. It keeps all that the checkpoint lists, because the batch
-  /// that emptied one may not be durable.
+  /// Deletes the unused segment files. A segment that the checkpoint lists is kept even if it has
+  /// no live records now, because the batch that removed its last record may not be durable yet.
   private void deleteSpares() {
     List<Long> used = index.segments.values().stream().map(Segment::file).toList();
     for (long file : Segment.filesIn(files)) {

@@ -129,7 +129,9 @@ final class ChangeIndex {
     if (scans.size() >= SCANS_MAX) {
       watched = hull(watched, scans.getLast().keys());
     }
-    // Repeated deletions of a range share one scan. The first scan keeps its progress.
+    // Merge the last queued scans into the new one if it covers their keys, so that repeated
+    // deletions of a range share one scan. Leave the head of the queue alone, since it may be
+    // partly done.
     while (scans.size() > 1 && watched.covers(scans.getLast().keys())) {
       oldest = Timestamp.min(oldest, scans.removeLast().from());
     }
@@ -215,9 +217,12 @@ final class ChangeIndex {
   }
 
   /// Returns whether dropped changes are cheaper to find through the journal's key lists than by
-  /// rescanning their key ranges (zones). Zones are preferred within one large revision or key
-  /// list, where only they can skip delivered changes. They are also used for the first two
-  /// rescans: the first splits them, and the second measures their cost.
+  /// rescanning their key ranges (zones).
+  ///
+  /// The first two refills always use zones: the first splits large zones, and the second measures
+  /// the cost of scanning them. Zones are also used if the reader is still at the timestamp of the
+  /// last refill, or if the first key list is large. A key list is always read from its start,
+  /// whereas a scan by zones can skip changes that were already delivered.
   private boolean areCheaperThanZones(List<ChangeJournal.Generation> generations) {
     return zoneRefills >= 2
         && after.timestamp().isAfter(refilledAt)

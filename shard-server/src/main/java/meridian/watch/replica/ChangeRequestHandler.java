@@ -215,8 +215,10 @@ public final class ChangeRequestHandler {
     return state.isComplete() && group.keys().covers(range);
   }
 
-  /// Drops subscriptions that could miss changes (rule W3): a transfer or a repair stores versions
-  /// without indexing them, and a closed timestamp does not cover migrated keys.
+  /// Drops subscriptions that could miss changes (rule W3). After a transfer or a repair that has
+  /// stored versions without indexing them, it drops all. After a migration, it drops those whose
+  /// keys have moved, since this shard's closed timestamp says nothing about the new owner's
+  /// writes.
   private void dropInvalid(Effects out) {
     boolean hasUnseenVersions = wholeFromSlot != state.wholeFromSlot();
     if (hasUnseenVersions || !keys.equals(state.ownership().keys())) {
@@ -270,8 +272,9 @@ public final class ChangeRequestHandler {
     deadlines.set(subscription, now.monotonicMicros() + lingerMicros(subscription));
   }
 
-  /// Returns how long to keep a subscription that has no pending request. One whose index was
-  /// costly to build is kept longer, since its coordinator may return from another replica.
+  /// Returns how long to keep a subscription that has no pending request. Its coordinator may have
+  /// switched to another replica and may switch back, so a subscription whose index was costly to
+  /// build is kept longer.
   private static long lingerMicros(Subscription subscription) {
     return Math.min(
         LINGER_MICROS + subscription.scanSteps * LINGER_MICROS_PER_STEP, LINGER_MICROS_MAX);

@@ -36,7 +36,8 @@ final class ClosedTimestampRequester {
       announced.clear();
     }
     boolean isNew = announced.add(subscription.range());
-    // Once a range is announced, the leader closes its commit timestamps without a request.
+    // Once the leader knows that a range is watched, it closes the timestamp of each commit in that
+    // range unasked. From then on, only the request's `until` timestamp needs a hint.
     Timestamp awaited = isNew ? subscription.awaited() : subscription.request.until();
     boolean isUrgent =
         awaited.isAfter(closed) && awaited.isBefore(Timestamp.MAX) && !awaited.equals(requested);

@@ -9,8 +9,9 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /// Throttles bulk readers, to leave cluster capacity for other clients. It limits their combined
-/// bytes per second. While even a minimal probe is slow, they read one at a time, and pause after
-/// each read for seven times as long as the cluster worked on it.
+/// bytes per second, and detects a busy cluster by timing minimal requests (probes). While the
+/// cluster is busy, the readers take turns, and pause after each read for seven times as long as
+/// the cluster worked on it.
 public final class ReadThrottle {
   private static final long PROBE_INTERVAL_NANOS = 250_000_000;
 

@@ -28,7 +28,8 @@ public interface CommandBody {
     } catch (IOException why) {
       return fail(err, ExitCode.IO, reason(why) + goOn);
     } catch (PermanentException refused) {
-      // The arguments were checked, so the cluster's state is the cause, such as a stopped server.
+      // Do not report a usage error: the arguments were already checked, so the refusal comes from
+      // the cluster's state, such as a stopped server.
       int code = ExitCode.of(refused);
       return fail(
           err,
