@@ -11,7 +11,8 @@ import meridian.program.ProgramEnd;
 /// @param batch the number of programs, including this one, that ran as one transaction; 0 if this
 ///   is unknown or the client ran the program
 /// @param sequencer the node that ordered it, if known
-/// @param isIntermediate whether later programs may have written at the same timestamp
+/// @param isIntermediate whether later programs of the same batch, which share this program's
+///   commit timestamp, may also have written
 public record ProgramResult(
     TxnResult transaction,
     Optional<ProgramEnd> end,

@@ -100,8 +100,9 @@ final class ProgramRetryLoop implements OperationHandle {
   }
 
   /// Handles the result of a program that ran in the client. If the program had no effect, its
-  /// commit only validates reads, and an unknown outcome is reported as an abort: a later query of
-  /// its token could misleadingly answer "committed" (rule Q14).
+  /// commit only validates reads, so an unknown outcome can safely be reported as an abort.
+  /// Otherwise the caller could query the outcome token, get the answer "committed", and rely on
+  /// writes that never happened (rule Q14).
   private void onLocalResult(TxnResult result, Optional<ProgramEnd> end) {
     TxnResult told = result;
     if (result.end() instanceof TxnEnd.Unknown
@@ -116,8 +117,9 @@ final class ProgramRetryLoop implements OperationHandle {
     done.accept(new ProgramResult(told, end, 0));
   }
 
-  /// Discovers the program's keys by a dry run against the nearest replicas. They must be declared,
-  /// or it could change unlocked keys (rule Q10).
+  /// Discovers the program's keys by a dry run against the nearest replicas. A program must declare
+  /// its keys in advance so that the servers can lock them; otherwise it could change unlocked keys
+  /// (rule Q10).
   private void discoverKeys() {
     long leftMicros = deadlineMicros - nowMicros();
     if (leftMicros <= 0) {
@@ -213,8 +215,9 @@ final class ProgramRetryLoop implements OperationHandle {
                     session.config().retryMicros(),
                     attempts - 1,
                     session.config().retryMicrosMax()));
-    // PROGRAM_OVER means that another program in the batch had already finished. That must not fail
-    // this one, so the attempt limit does not apply (rule Q7).
+    // PROGRAM_OVER means that the whole batch was refused because another program in it had already
+    // finished. One program must not fail because of another, so retry even if the attempt limit
+    // has been reached (rule Q7).
     boolean isOfAnother = reason.kind() == AbortReason.Kind.PROGRAM_OVER;
     boolean isOver =
         !reason.kind().isRetriable()

@@ -34,8 +34,9 @@ final class RetryPrefetch {
     return beside;
   }
 
-  /// Stores a prefetched page. It expires after one more round-trip time: if the body computes for
-  /// longer between reads, reading again costs less than an abort over outdated data.
+  /// Stores a prefetched page. Unless `isKept` is set, the page is usable only for as long as it
+  /// took to fetch. If the transaction body asks for it later than that, reading it again is
+  /// cheaper than risking an abort because the page has become stale.
   void add(Reading.Page page, long askedMicros, long nowMicros) {
     answers.add(page);
     untilMicros = isKept ? Long.MAX_VALUE : nowMicros + (nowMicros - askedMicros);

@@ -177,8 +177,9 @@ final class RetryingRequest {
     sentTo = OptionalInt.of(target);
   }
 
-  /// Sends a liveness probe behind the request, since a large request is slow and expensive to
-  /// resend. The coordinator answers the probe on arrival.
+  /// Sends a Hello after the request, to check that the coordinator is alive. The coordinator
+  /// answers a Hello immediately, so the client can tell a slow request from a dead coordinator
+  /// without resending the request, which may be large or not repeatable.
   private void sendLivenessProbe() {
     requests.send(sentTo.orElseThrow(), new ClientMessage.Hello(requests.nextNumber()));
   }

@@ -63,7 +63,8 @@ public final class Session {
   /// The default session state, for callers that pass none.
   private final CausalContext memory = new CausalContext();
 
-  /// The first organization of a federation that has answered, or 0.
+  /// The organization of the first federation server that answered this session, or 0 if no such
+  /// server has answered.
   private int organization;
 
   /// The number of transaction IDs that this session has issued.
@@ -326,8 +327,10 @@ public final class Session {
                 withoutEffect.isEmpty() ? outcome : new Outcome.Aborted(withoutEffect.getFirst())));
   }
 
-  /// Reports a transaction's commit timestamp, unless later programs may share it: a conditional
-  /// write on that version could overwrite them (rule Q17).
+  /// Reports a transaction's commit timestamp, for use as the version of its writes. Reports empty
+  /// if it is not known to have committed, or if later programs of the same batch may have written
+  /// at that timestamp. A write conditional on that shared version would not notice those programs'
+  /// changes, and could overwrite them (rule Q17).
   public void version(
       CausalContext memory,
       Outcome.Token token,

@@ -72,8 +72,9 @@ final class SnapshotRetention {
   }
 
   private void renewRetention() {
-    // Drop snapshots beyond the retention limit. Requesting one would make servers retain a whole
-    // day of history for nothing.
+    // Forget snapshots that have been held for longer than servers will retain one (about a day).
+    // Asking for such a snapshot would not preserve it, but would make servers keep a whole day of
+    // history.
     long expiredMicros = requests.timers().nowMicros() - 1_000 * Limits.SNAPSHOT_KEPT_MILLIS_MAX;
     snapshots.values().removeIf(held -> held.sinceMicros() < expiredMicros);
     isWaiting = !snapshots.isEmpty();
@@ -83,9 +84,9 @@ final class SnapshotRetention {
     }
   }
 
-  /// Finds a responsive coordinator with a Hello, and then sends it the retention request. That
-  /// request has no reply, so on a dead or missing stream it would be lost repeatedly without
-  /// notice.
+  /// Finds a responsive coordinator with a Hello, and then sends it a KeepSnapshot. The Hello is
+  /// needed because KeepSnapshot has no reply: the client would not notice if every renewal were
+  /// lost on a dead or missing stream.
   private final class RetentionRequest implements RetryingRequest.RequestCallbacks {
     @Override
     public ClientMessage.Request request(long number, long timeoutMicros) {

@@ -197,8 +197,9 @@ public final class TxnBuffer {
       Optional<Value> base = get(key).map(Entry::value);
       Value total = Value.number(sum(key, number(key, base), delta));
       Lifetime kept = lifetime(key);
-      // Send an addition, so that the shard preserves the stored lifetime. At a weak isolation
-      // level, a put could revive an ended lease.
+      // If the stored value has a lifetime, send an addition so that the shard preserves the
+      // lifetime. A put would write back the lifetime that was read; at a weak isolation level,
+      // that could revive a lease that has ended since the read.
       write(
           own == null && !kept.isNone()
               ? new Write.Add(key, delta)

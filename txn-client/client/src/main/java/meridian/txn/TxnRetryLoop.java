@@ -28,13 +28,15 @@ final class TxnRetryLoop implements OperationHandle {
   /// space becomes leader within this time; if there is none, an operator must free space.
   private static final long OVERLOAD_RETRY_MICROS = 2_000_000;
 
-  /// How much older than requested a snapshot may turn out to be, in milliseconds. Clocks differ,
-  /// and the estimate lags by a message's delay, so a tighter limit would repeat healthy reads.
+  /// How much older than requested a snapshot may be before the attempt is repeated, in
+  /// milliseconds. Some error is normal: coordinators' clocks differ, and the client's estimate of
+  /// them lags by one message delay. A tighter limit would cause needless retries.
   private static final long MISDATED_MILLIS_MAX = 500;
 
   /// How long an attempt at a fixed timestamp waits for its first successful read before it asks
-  /// servers to retain the snapshot anyway. Such an attempt cannot switch to a later snapshot. A
-  /// refused read ends the attempt before this delay.
+  /// servers to retain the snapshot anyway. Such an attempt could not switch to a later snapshot if
+  /// its own were garbage-collected during the wait. If the snapshot is already gone, the read is
+  /// refused and the attempt ends before this delay expires.
   private static final long UNREAD_MICROS = 1_000_000;
 
   private final Session session;
@@ -57,8 +59,9 @@ final class TxnRetryLoop implements OperationHandle {
   private long attemptedMicros;
   private long overloadDeadlineMicros = Long.MAX_VALUE;
 
-  /// The ranges that the next attempt prefetches, unless they are too large. Reading contended keys
-  /// one by one would conflict again and could starve (rule L6).
+  /// The ranges that the previous attempt read, which the next attempt prefetches unless they are
+  /// too large. Reading contended keys one by one gives other writers more time to change them, so
+  /// the transaction could abort on every attempt (rule L6).
   private RetryPrefetch expected = new RetryPrefetch(List.of(), false);
 
   /// The snapshot timestamp of the current attempt; zero if it reads no snapshot.
@@ -133,7 +136,7 @@ final class TxnRetryLoop implements OperationHandle {
   }
 
   /// Whether the pages lack recent writes of this session, so that validation would fail. Always
-  /// false for other read modes, such as NEAREST, which accepts stale data.
+  /// false unless the read mode is VALIDATED; NEAREST, for example, accepts stale data.
   boolean isBehind(List<Reading.Page> pages) {
     return reads == TxnOptions.Reads.VALIDATED
         && Loops.any(pages, page -> session.recent().isMissingFrom(page, session.now()));
@@ -201,8 +204,8 @@ final class TxnRetryLoop implements OperationHandle {
           case STRICT -> Reading.Mode.STRICT;
           case NOW -> Reading.Mode.NOW;
           case NEAREST -> Reading.Mode.NEAREST;
-          // A retry reads at the current time from the leader, which closes that timestamp on
-          // demand.
+          // A retry that may choose a new snapshot reads at the current time. It asks the leader,
+          // which can close that timestamp on demand, that is, rule out new commits at or below it.
           case SNAPSHOT ->
               isFirst() || !canReadLater() ? Reading.Mode.NEAREST : Reading.Mode.LEADER;
         };
@@ -211,8 +214,10 @@ final class TxnRetryLoop implements OperationHandle {
     attemptedMicros = nowMicros();
     snapshotTs = at;
     hasClaim = false;
-    // A snapshot may be far behind the horizon, and retaining it would stop all garbage collection.
-    // So retention is requested only after a read has shown that the snapshot exists (rule G5).
+    // The requested snapshot may be far older than the garbage collection horizon, and asking
+    // servers to retain it would then stop all garbage collection. So retention is normally
+    // requested only after a read has shown that the snapshot exists (rule G5). This timer is the
+    // exception for a slow first read; see UNREAD_MICROS.
     if (!canReadLater()) {
       claimTimer = requests.timers().after(UNREAD_MICROS, this::claim);
     }
@@ -221,8 +226,8 @@ final class TxnRetryLoop implements OperationHandle {
     body.run(attempt);
   }
 
-  /// Whether the caller specified the snapshot's timestamp or age. If not, a learner chooses the
-  /// snapshot.
+  /// Whether the caller specified the snapshot's timestamp or age. If not, a session that is
+  /// connected to a learner lets the learner choose the snapshot.
   private boolean namesItsSnapshot() {
     return options.reads() == TxnOptions.Reads.SNAPSHOT
         && !(options.moment() instanceof Moment.Recent recent
@@ -248,7 +253,8 @@ final class TxnRetryLoop implements OperationHandle {
     if (reads != TxnOptions.Reads.SNAPSHOT || !(options.moment() instanceof Moment.Recent recent)) {
       return false;
     }
-    // On the last attempt, fail only if the caller specified a maximum staleness.
+    // If no retry is left, accept the older snapshot, unless the caller specified a maximum
+    // staleness.
     boolean isMaximum =
         !recent.isAfterSession() && options.isolation() != Isolation.PARALLEL_SNAPSHOT;
     if (attempts >= options.attemptsMax() && !isMaximum) {
@@ -320,9 +326,9 @@ final class TxnRetryLoop implements OperationHandle {
               requests,
               txn,
               new CommitTracker.Content.Changes(terms(attempt), writes),
-              // Order the commit after the snapshot only if a read has succeeded. Otherwise the
-              // snapshot timestamp may be in the future, and coordinators would refuse the commit
-              // (rule C17).
+              // Require a commit timestamp above the snapshot only if a read has succeeded. A
+              // snapshot timestamp that no read has confirmed may be in the future, and
+              // coordinators would refuse the commit until that time (rule C17).
               attempt.hasRead() ? Timestamp.max(memory.seen(), attempt.snapshot()) : memory.seen(),
               dueMicros,
               dueMicros + session.config().graceMicros(),
@@ -415,8 +421,9 @@ final class TxnRetryLoop implements OperationHandle {
     finish(end);
   }
 
-  /// Whether the next attempt's prefetched reads stay valid until it ends: they are from one point
-  /// in time, or leaders reserve their keys.
+  /// Whether the next attempt may use its prefetched pages until it ends. It may if all its reads
+  /// are from one point in time, or if the transaction has failed so often that leaders reserve its
+  /// keys against younger writers.
   private boolean prefetchStaysValid() {
     return txn.hasTriedOften()
         || switch (reads) {

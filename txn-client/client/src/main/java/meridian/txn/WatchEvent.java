@@ -4,7 +4,8 @@ import java.util.List;
 import meridian.model.Change;
 import meridian.model.Timestamp;
 
-/// The changes of one timestamp, or the rows of a snapshot, or a part of either.
+/// One event of a watch: either the changes committed at one timestamp, or the rows of the initial
+/// snapshot. A large set of changes or rows is split over several events.
 ///
 /// @param token the position after the event
 public record WatchEvent(List<Change> changes, WatchToken token, boolean isSnapshot) {

@@ -11,7 +11,8 @@ import meridian.model.Timestamp;
 
 /// Groups the pages of a watch into events, since a page may end within a transaction.
 final class WatchEventAssembler {
-  /// The size above which a revision is delivered in parts.
+  /// The size above which a revision (all changes with one commit timestamp) is split over several
+  /// events.
   private static final long REVISION_BYTES_MAX = 16L * 1024 * 1024;
 
   private final WatchToken start;

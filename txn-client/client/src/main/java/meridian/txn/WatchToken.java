@@ -15,8 +15,8 @@ import meridian.model.Timestamp;
 /// in URL-safe Base64.
 ///
 /// @param cluster the identity of the cluster that issued it; 0 for any cluster
-/// @param isInSnapshot whether the keys after the cursor's key are still to be read as of its
-///   timestamp
+/// @param isInSnapshot whether the watch is still reading its initial snapshot; if so, the keys
+///   after the cursor's key remain to be read at the cursor's timestamp
 public record WatchToken(long cluster, KeyRange range, ChangeCursor cursor, boolean isInSnapshot) {
   private static final String PREFIX = "w";
   private static final int FIXED_BYTES = 2 * Long.BYTES + 1 + 4 * Integer.BYTES;

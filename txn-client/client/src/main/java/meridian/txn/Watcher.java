@@ -186,8 +186,9 @@ public final class Watcher implements OperationHandle {
       return;
     }
     if (unread.isPresent()) {
-      // The poll has verified the cluster's identity, so the snapshot cannot mix in rows from a
-      // restored cluster (rule W17).
+      // Complete the snapshot only now, after a poll that followed its last read. The poll has
+      // verified the cluster's identity, which shows that none of the rows came from a cluster that
+      // was restored in the meantime (rule W17).
       unread = Optional.empty();
       events.orElseThrow().completeSnapshot();
       events.orElseThrow().add(page);

@@ -241,7 +241,9 @@ final class Interpreter implements AutoCloseable {
             .at(Isolation.STRICT_SERIALIZABLE)
             .execute(
                 tx -> {
-                  hasMissed = hadMissed; // An aborted attempt may have read a stale value.
+                  // Forget a `cas` mismatch from an aborted attempt, which may have read a stale
+                  // value.
+                  hasMissed = hadMissed;
                   return applyAlone(tx, statement);
                 });
     return Reply.of(name, result.value(), result);

@@ -76,7 +76,8 @@ sealed interface Statement {
   /// @param level the isolation level, or empty for the shell's default
   record Begin(Optional<Isolation> level) implements Statement {}
 
-  /// @param limit the watch ends with the revision that reaches this many changes
+  /// @param limit the number of changes after which the watch ends; the last revision is printed in
+  ///   full, even if that exceeds the limit
   record Watch(KeyRange range, From from, long limit) implements Statement {}
 
   record Commit() implements Statement {}

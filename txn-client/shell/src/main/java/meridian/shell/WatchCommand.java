@@ -39,7 +39,8 @@ final class WatchCommand {
           throw ended;
         }
       }
-      // After an output error, the token would skip changes that were never delivered.
+      // Print no resume token after an output error: resuming from it would skip changes that were
+      // received but never printed.
       if (!out.checkError()) {
         err.println("to continue, watch the same prefix after " + watch.token());
       }

@@ -98,7 +98,8 @@ public final class HibernateDialect extends HibernateBaseDialect {
     };
   }
 
-  /// Corrects the CHECK constraints of a JSON embeddable, which read its fields but bypass the
+  /// Applies [HibernateTranslator#withJsonStrings] to the SQL that reads a field of a JSON
+  /// embeddable. Hibernate also uses that SQL in CHECK constraints, which do not pass through the
   /// translator.
   @Override
   public AggregateSupport getAggregateSupport() {

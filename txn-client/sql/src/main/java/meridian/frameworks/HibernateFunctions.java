@@ -33,8 +33,8 @@ import org.hibernate.type.spi.TypeConfiguration;
 
 /// Replaces the HQL functions whose translation for H2 has other results than PostgreSQL.
 final class HibernateFunctions {
-  /// The interval of each unit. Seconds are omitted because Hibernate already preserves their
-  /// fraction.
+  /// The SQL interval that [TimestampAdd] multiplies to add a fractional amount of each unit.
+  /// Seconds are omitted because Hibernate already handles fractional seconds.
   private static final Map<TemporalUnit, String> INTERVALS =
       Map.of(
           TemporalUnit.YEAR, "12 month",

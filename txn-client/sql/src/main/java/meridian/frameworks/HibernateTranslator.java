@@ -26,9 +26,9 @@ final class HibernateTranslator<T extends JdbcOperation> extends H2SqlAstTransla
   /// cannot contain this text, because apostrophes in literals are doubled.
   private static final String UNQUOTE = ",'^\"(.*)\"$','$1')";
 
-  /// The marker that the dialect reports as the maximum size of a series or array. Hibernate
-  /// emulates these with a range of that size, and would drop further elements; the marker lets
-  /// such SQL be detected and rejected.
+  /// A sentinel that the dialect reports as the maximum size of a series or array. Hibernate
+  /// emulates these with `system_range(1,maximum)`, which would silently drop the elements beyond
+  /// any real maximum. [#getSql] looks for the sentinel, and rejects such SQL.
   static final int NO_LIMIT = Integer.MIN_VALUE;
 
   private static final int DEFAULT_PRECISION = 38;

@@ -70,7 +70,9 @@ public final class LiquibaseUpsert extends AbstractSqlGenerator<InsertOrUpdateSt
         database.escapeTableName(row.getCatalogName(), row.getSchemaName(), row.getTableName());
     String columns = String.join(", ", inserted.keySet());
     String values = String.join(", ", inserted.values());
-    if (isPlain) { // MERGE ... KEY is twice as fast; transactions have a time limit
+    // Prefer MERGE ... KEY where possible. It is twice as fast as the general form below, so more
+    // rows can be loaded within a transaction's time limit.
+    if (isPlain) {
       return sql(
           "MERGE INTO %s (%s) KEY(%s) VALUES (%s)"
               .formatted(table, columns, String.join(", ", matches.keySet()), values));

@@ -126,8 +126,9 @@ final class Cancellation {
     void stop(Reason why) {
       synchronized (Cancellation.this) {
         if (!isOver) {
-          // Do not interrupt because of memory: a commit in progress needs none, and an interrupt
-          // would make its outcome unknown.
+          // When memory is short, cancel H2's computation but do not interrupt the thread. The
+          // thread may be waiting for a commit, which needs no more memory, and an interrupt would
+          // make the commit's outcome unknown.
           if (reason.isEmpty() && why != Reason.MEMORY) {
             thread.interrupt();
           }
@@ -161,10 +162,13 @@ final class Cancellation {
       return explained;
     }
 
-    /// Returns the cancellation reason behind an error, if any. A long timeout is also the store's
-    /// deadline, which may pass before the watchdog acts. The store's error would ask the caller to
-    /// retry, so it is reported as a timeout. In a transaction the error is kept, because it means
-    /// that the whole transaction is aborted.
+    /// Returns the cancellation reason behind an error, if any.
+    ///
+    /// A statement timeout longer than the connection's also serves as the deadline of store
+    /// requests, so the store may fail the call before the watchdog cancels it. The store's error
+    /// would tell the caller to retry, so it is reported as a timeout instead. In an explicit
+    /// transaction the store's error is kept, because it tells the caller that the whole
+    /// transaction has aborted.
     private Optional<Reason> cause(SQLException error) {
       if (RETRIABLE.equals(error.getSQLState())
           && isLate()

@@ -11,8 +11,8 @@ final class HeapBudget {
   /// The fraction of the free heap that a call may use.
   private static final double SHARE = 0.7;
 
-  /// The number of samples skipped before the first check: a shorter call cannot have filled the
-  /// heap.
+  /// The number of initial calls of [#isExceeded] that skip the check. A JDBC call cannot fill the
+  /// heap in so short a time.
   private static final int SAMPLES_UNCHECKED = 2;
 
   private int samples;

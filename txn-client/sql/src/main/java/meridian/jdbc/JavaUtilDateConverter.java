@@ -40,8 +40,9 @@ final class JavaUtilDateConverter {
     };
   }
 
-  /// Converts a timestamp, or the start of a date in `zone`, to a TIMESTAMPTZ. Returns empty unless
-  /// the session would interpret `local` as a different instant.
+  /// Returns the instant that `given` denotes, as a TIMESTAMPTZ; for a date, that is the start of
+  /// the day in `zone`. Returns empty for a time of day, or if `local` (the local date and time of
+  /// `given`) already denotes that instant in the session's time zone.
   static Optional<Value> otherInstant(
       JdbcConnection h2, java.util.Date given, TimeZone zone, Value local) {
     if (given instanceof Time

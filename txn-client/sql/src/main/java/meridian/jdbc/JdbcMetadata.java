@@ -76,7 +76,7 @@ final class JdbcMetadata {
   /// Describes parameters, numbered as in the user's statement. A parameter that is absent from
   /// H2's text has no known type.
   ///
-  /// @param text the statement in which H2 can infer the most types
+  /// @param text the form of the user's statement from which H2 can infer the most parameter types
   static ParameterMetaData ofParameters(
       SqlSession session, H2StatementText text, Parameters all, int count) {
     return Proxies.of(

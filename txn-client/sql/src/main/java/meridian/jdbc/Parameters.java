@@ -42,7 +42,8 @@ final class Parameters {
 
   private final @Nullable Value[] values;
 
-  /// By parameter number, the instants of the dates and timestamps whose local time would denote a
+  /// The instants that date and timestamp parameters denote, by parameter number. `values` holds
+  /// such a parameter as a local time. It has an entry here only if that local time would denote a
   /// different instant in the session's time zone.
   private final Map<Integer, Value> instants = new HashMap<>();
 

@@ -14,10 +14,11 @@ import meridian.sql.h2.Engine;
 import meridian.sql.h2.StatementStats;
 
 /// Runs statements in autocommit mode. Each is its own transaction, which the client retries after
-/// a conflict, so an error is reported only if the reads behind it are valid.
+/// a conflict. The client validates the reads of a failed statement too, so an error caused by
+/// stale reads leads to a retry instead of being reported.
 final class AutocommitExecutor {
-  /// How long after its deadline a statement may end and still count as having waited for the
-  /// store. Such waits end at the deadline, so a statement that ends later was computing.
+  /// The margin that distinguishes a slow store from a slow statement. A wait for the store ends at
+  /// the deadline, so a statement that overruns the deadline by this much must have been computing.
   private static final Duration LATENESS_MAX = Duration.ofMillis(500);
 
   /// A statement was still computing at its transaction's deadline.
@@ -103,7 +104,8 @@ final class AutocommitExecutor {
           || Thread.currentThread().isInterrupted()) {
         throw failed;
       }
-      // EXPLAIN ANALYZE may write.
+      // A query that finished late can still return its result if its reads are valid. Exclude
+      // EXPLAIN, because EXPLAIN ANALYZE may have made writes, which did not commit.
       if (plan.kind() == ClassifiedStatement.Kind.QUERY
           && !plan.explains()
           && body.result.isPresent()

@@ -81,8 +81,8 @@ final class DroppedDataSweeper {
     return true;
   }
 
-  /// Deletes all keys with one range deletion. Used only when they fill a batch, since a shard can
-  /// hold few range tombstones.
+  /// Deletes all keys with one range deletion. Used only if there is at least a full batch of keys,
+  /// because a shard can hold only a small number of range tombstones.
   ///
   /// @return false if the cluster refuses, as it does until its upgrade is finished
   private boolean deleteAtOnce(Definition.Dropped dropped) {

@@ -21,9 +21,10 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.TableReplacement;
 import meridian.txn.Entry;
 
-/// Transfers a table's grants when the table gets a new number. Grants are not transactional, so
-/// the schema change records the new number, and the grants move after its commit. If the client
-/// dies in between, the next schema change, GRANT or REVOKE moves them.
+/// Transfers a table's grants when the table gets a new number, and with it a new key prefix.
+/// Grants apply to key prefixes and are not transactional, so the schema change only records the
+/// new number, and the grants move after its commit. If the client dies in between, the next schema
+/// change, GRANT or REVOKE moves them.
 final class GrantTransfers {
   private GrantTransfers() {}
 
@@ -83,8 +84,9 @@ final class GrantTransfers {
     try {
       kv.changeAccess(replacement.name(), List.of());
     } catch (PermanentException refused) {
-      // A cluster without users or an old server refuses permanently. An interrupt or a lost login
-      // leaves the transfer pending.
+      // A cluster without users, or a server of an old release, always refuses the transfer, so
+      // ignore the refusal. After an interrupt or an authentication failure, rethrow, so that the
+      // transfer stays recorded and is retried later.
       if (refused.errorReason() == ErrorReason.UNAUTHENTICATED || refused.reason().isPresent()) {
         throw refused;
       }

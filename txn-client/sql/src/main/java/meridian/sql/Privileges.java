@@ -40,7 +40,9 @@ final class Privileges {
       GrantTransfers.finish(kv); // first, so that a pending transfer cannot undo a REVOKE
     } catch (MeridianException failed) {
       SQLException error = SqlErrorTranslator.translated(failed, catalog);
-      if (!error.getSQLState().equals("42501")) { // ignore a denial: GRANT is authorized separately
+      // Continue if the user lacks permission to finish the pending transfers. The servers
+      // authorize the GRANT or REVOKE itself separately.
+      if (!error.getSQLState().equals("42501")) {
         throw error;
       }
     }
@@ -116,8 +118,9 @@ final class Privileges {
     };
   }
 
-  /// Returns the key prefixes that a privilege on an object covers, its own prefix first. A table's
-  /// also include its identity counters and its import progress, which inserts update.
+  /// Returns the key prefixes that a privilege on an object covers, the object's own prefix first.
+  /// For a table, the list also includes its identity counters and its import progress records,
+  /// because inserting or importing rows writes those keys.
   private static List<Key> prefixes(Definition.Named named) {
     return switch (named) {
       case TableDefinition table -> {

@@ -89,7 +89,9 @@ final class SchemaChanges {
       }
     } catch (RetriableException failed) {
       if (!engine.existingRows().exceeded(engine.steps().rows(), DdlBatching.BYTES)) {
-        throw failed; // a large table can run out of time, or always conflict with its writers
+        // Report the failure only for a small table. Deleting the rows of a large table may time
+        // out or conflict with writers on every attempt, so such a table is replaced below.
+        throw failed;
       }
     }
     var result = new AtomicReference<T>();
@@ -116,8 +118,9 @@ final class SchemaChanges {
     return transact(
         cost,
         tx -> {
-          // Do not scan again once the table has proved too large. The commit validates even the
-          // reads of an attempt that gave up, which on a busy table would fail repeatedly.
+          // Do not scan again in a retry once the table has proved too large. An attempt that
+          // abandons its scan still has its reads validated at commit. On a busy table that
+          // validation would fail for every attempt that scans.
           if (isTooLarge.get()) {
             return Optional.empty();
           }

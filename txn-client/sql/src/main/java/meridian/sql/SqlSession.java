@@ -133,7 +133,8 @@ public final class SqlSession implements AutoCloseable {
     return plan(sql, number -> ValueNull.INSTANCE);
   }
 
-  /// Plans a statement with its parameter values, without whose types H2 rejects `round(?)`.
+  /// Plans a statement with its parameter values. H2 needs their types to accept an expression such
+  /// as `round(?)`.
   public ClassifiedStatement plan(String sql, IntFunction<org.h2.value.Value> parameters)
       throws SQLException {
     try {
@@ -183,8 +184,8 @@ public final class SqlSession implements AutoCloseable {
     engine.setTimeZone(zone);
   }
 
-  /// Sets the timeout of [#execute] for statements that have none. The caller must cancel them
-  /// itself.
+  /// Sets the timeout of [#execute] for statements that have none. The session does not stop H2
+  /// when this timeout expires; the caller must cancel the statement.
   public void setDefaultTimeout(Duration timeout) {
     defaultTimeout = timeout;
     transaction.setStoreTimeout(storeTimeout(timeout));
@@ -234,8 +235,8 @@ public final class SqlSession implements AutoCloseable {
     return current;
   }
 
-  /// Throws if H2's plan for the last execution could not be corrected, in which case its result
-  /// must not be used.
+  /// Throws if `PlanCorrector` failed to adjust H2's plan for the last execution. The result of
+  /// that execution may be wrong, and must not be used.
   public void didExecute() throws SQLException {
     engine.didExecute();
   }
@@ -274,8 +275,9 @@ public final class SqlSession implements AutoCloseable {
     try {
       return run(plan, timeout, repeatable);
     } catch (SQLException failed) {
-      // A replaced table's grants have moved to its new keys, but a stale catalog still uses the
-      // old keys.
+      // After a permission error, retry once if the catalog was stale. TRUNCATE or ALTER TABLE may
+      // have moved the table and its grants to a new key prefix, while this statement still used
+      // the old prefix.
       if (!"42501".equals(failed.getSQLState()) || !refresh()) {
         throw failed;
       }
@@ -283,7 +285,8 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  /// Starts each run of a statement or a batch from the same state of the session.
+  /// Wraps a statement or batch so that each rerun starts with the same `lastval` and `currval` as
+  /// the first run.
   private <T> Work<T> repeatable(Work<T> work) {
     var numbers = new LastSequenceValues(engine);
     return () -> {
@@ -291,7 +294,8 @@ public final class SqlSession implements AutoCloseable {
       if (transaction.isOpen()) {
         return work.run();
       }
-      engine.time().begin(); // a batch is one transaction too
+      // An autocommitted batch is one transaction, so all its statements get the same `now()`.
+      engine.time().begin();
       try {
         return work.run();
       } finally {
@@ -313,9 +317,10 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  /// Runs a statement in its own transaction. A statement that outlasts the transaction would do so
-  /// again, so it fails with a limit error instead of a retriable one. The driver then reruns a
-  /// query on a snapshot.
+  /// Runs a statement in its own transaction. If the statement computes beyond the transaction's
+  /// time limit, a retry would too. So unless its own timeout has also expired, it fails with a
+  /// limit error (SQLSTATE 54000) instead of a retriable one. For a query, the JDBC driver responds
+  /// to that error by rerunning the query on a snapshot.
   private <T> T runAlone(ClassifiedStatement plan, Duration timeout, Work<T> work)
       throws SQLException {
     try {

@@ -91,8 +91,9 @@ final class StatementRunner {
         }
       }
     } catch (UnknownOutcomeException ofNumbers) {
-      // Only a sequence reservation is in doubt. Its outcome token could wrongly report this
-      // statement as committed.
+      // The unknown outcome is that of a separate transaction, which reserves sequence values. Do
+      // not pass its outcome token on: the caller could query it, and wrongly conclude that this
+      // statement has committed.
       undo(writer, mark, atFirst, defines);
       throw SqlErrorTranslator.unanswered("timed out reserving sequence values: try again");
     } catch (MeridianException failed) {

@@ -111,9 +111,9 @@ final class UserTransaction implements AutoCloseable {
         : known.translated(error);
   }
 
-  /// Returns the error to report for a failed statement. If the error may stem from outdated reads,
-  /// it is replaced by a conflict, because applications retry a conflict but trust a constraint
-  /// violation.
+  /// Returns the error to report for a failed statement. If the error may depend on the rows read,
+  /// this validates the reads, and reports a conflict instead if they are outdated. An application
+  /// retries after a conflict, whereas it would take a spurious constraint violation as final.
   SQLException validated(SQLException error, boolean isQuery) {
     // No validation is needed within `retrying`, where the client validates, nor for a query of a
     // snapshot, which is already serializable.
@@ -176,8 +176,9 @@ final class UserTransaction implements AutoCloseable {
     if (requiresSnapshot && !lastCommitFailed) {
       return store.begin(most, ReadOptions.SESSION);
     }
-    // If a snapshot is needed, take a current one. The session's snapshot may be a second old, so
-    // every attempt on a busy row would conflict.
+    // If a snapshot is needed, take it at the current time. A ReadOptions.SESSION snapshot may be a
+    // second old, so a transaction that updates a frequently changed row would conflict on every
+    // retry.
     return requiresSnapshot || isReadOnly || hasReadOnlyHint
         ? store.begin(most, ReadOptions.stale(Duration.ZERO))
         : store.begin(most);

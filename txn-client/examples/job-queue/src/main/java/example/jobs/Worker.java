@@ -30,7 +30,8 @@ class Worker {
 
   void run() throws InterruptedException {
     while (true) {
-      // Ending the lease after a failure frees its job, even if the claim's outcome is unknown.
+      // After a failure, closing the lease releases any job that this worker has claimed, even if
+      // the worker never learned whether its claim committed.
       try (Lease lease = db.leases().grant(leaseTtl)) {
         drain(lease);
         return;
@@ -53,7 +54,9 @@ class Worker {
     }
   }
 
-  /// A long outage can outlast the lease, or the history that a watch needs.
+  /// Whether the worker can continue with a new lease. This includes two permanent errors that a
+  /// long outage can cause: the lease has expired (NOT_FOUND), or the history that a watch needs
+  /// has been discarded (SNAPSHOT_TOO_OLD).
   private static boolean isTransient(MeridianException failure) {
     return !(failure instanceof PermanentException)
         || failure.errorReason() == ErrorReason.NOT_FOUND

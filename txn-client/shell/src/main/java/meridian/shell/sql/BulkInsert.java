@@ -33,7 +33,8 @@ final class BulkInsert implements AutoCloseable {
       arrays.add(
           "c" + i + (kind == FieldConverter.Kind.BINARY ? " VARBINARY" : " VARCHAR") + " = ?");
     }
-    // As with PostgreSQL's COPY, a file's values replace those of an identity column.
+    // As with PostgreSQL's COPY, an identity column takes the values in the file instead of
+    // generating its own.
     this.insert =
         connection.prepareStatement(
             "INSERT INTO %s(%s) OVERRIDING SYSTEM VALUE SELECT %s FROM TABLE(%s)"

@@ -130,7 +130,9 @@ public final class CsvTableImporter {
       }
     }
     csv.totalNotice().ifPresent(err::println);
-    // If `finish` fails, the progress record may already be deleted, so a retry could start over.
+    // Set this flag first, so that an error from `finish` tells the user not to import the file
+    // again. `finish` may delete the progress record and still fail, in which case another import
+    // would start at the first row.
     isFullyImported = true;
     progress.finish();
     return "%d rows imported%s, %d per second"

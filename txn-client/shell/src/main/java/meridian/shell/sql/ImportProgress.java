@@ -58,8 +58,8 @@ final class ImportProgress {
     if (storedProgress.isEmpty() || !isTableEmpty.run()) {
       return false;
     }
-    // After SET READS, the check above may be stale. Repeat it in a transaction, whose commit
-    // validates it.
+    // The check above may have read stale data, if the user has allowed that with SET READS. Repeat
+    // the check in a transaction, whose commit validates the read.
     commit(() -> isTableEmpty.run() ? Optional.empty() : storedProgress);
     return storedProgress.isEmpty();
   }
@@ -76,7 +76,8 @@ final class ImportProgress {
   private static Path realPath(Path file) throws IOException {
     try {
       return file.toRealPath();
-    } catch (NoSuchFileException unnamed) { // the file exists, because it is open
+    } catch (NoSuchFileException unnamed) {
+      // The file is already open, so it exists but has no path, as with an anonymous pipe.
       throw new ShellError(
           ExitCode.IO, file + " is a pipe without a name: save it as a file first");
     }

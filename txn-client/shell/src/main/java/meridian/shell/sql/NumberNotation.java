@@ -104,8 +104,9 @@ final class NumberNotation implements ValueNotation {
       Optional<Mark> told) {
     this.column = column;
     boolean isInteger = FieldConverter.Kind.of(column) == FieldConverter.Kind.INTEGER;
-    // Non-integer columns may use different decimal marks, such as coordinates next to local
-    // prices.
+    // Only an integer column takes its decimal mark from the whole file. Other columns use their
+    // own sample, because one file can mix marks: for example, a point in coordinates and a comma
+    // in prices.
     Evidence evidence = isInteger && file.marks().size() == 1 ? file : Evidence.of(sample);
     boolean isShown = evidence.marks().size() == 1;
     isMarkSpecified = told.isPresent();
@@ -120,8 +121,9 @@ final class NumberNotation implements ValueNotation {
             || (mark == Mark.COMMA
                 ? !isInteger
                 : !isSuspect && (isShown || !file.marks().contains(Mark.COMMA)));
-    // Require evidence of thousands separators: one mistyped 3,45 must not multiply every 1.234 by
-    // a thousand.
+    // Read an ambiguous mark as a thousands separator only if the user specified the decimal mark,
+    // or other values clearly have such separators. Otherwise one mistyped 3,45 would make the
+    // comma the decimal mark, and turn every 1.234 into 1234.
     trustsGroups = isMarkSpecified || (isShown && evidence.groups());
     currencies =
         CURRENCY

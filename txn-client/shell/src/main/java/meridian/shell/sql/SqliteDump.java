@@ -68,7 +68,8 @@ final class SqliteDump implements DumpDialect {
   private static final Pattern NUMBER = MaskedStatement.pattern("[+-]?[\\d.]+(?:e[+-]?\\d+)?");
   private static final Pattern FLOAT = MaskedStatement.pattern("[+-]?\\d+\\.\\d+(?:e[+-]?\\d+)?");
 
-  /// Definitions whose results may differ from SQLite's without any error.
+  /// Matches the views and tables whose expressions Meridian may accept but evaluate differently
+  /// from SQLite.
   private static final Pattern COMPUTES =
       MaskedStatement.pattern(
           "CREATE VIEW .*|CREATE TABLE .*\\b(?:AS ?\\(|(?:LIKE|CAST|substr|substring)\\b).*");
@@ -129,7 +130,8 @@ final class SqliteDump implements DumpDialect {
           .filter(hex -> column == FieldConverter.Kind.BINARY);
     }
     if (column == FieldConverter.Kind.NUMBER && FLOAT.matcher(literal).matches()) {
-      // A dump writes the float 0.1 as 0.10000000000000000555, which a NUMERIC would keep.
+      // Use the float's shortest form. A dump writes 0.1 as 0.10000000000000000555, and a NUMERIC
+      // column would store the spurious digits.
       return Optional.of(Double.toString(Double.parseDouble(literal)));
     }
     Optional<String> value =

@@ -58,8 +58,9 @@ public sealed interface ColumnTypeChange {
             "22003");
   }
 
-  /// Returns whether a decimal type gains scale without losing integer digits. Integer types are
-  /// excluded, because their division truncates.
+  /// Returns whether a decimal type gains scale without losing integer digits. Returns false if the
+  /// old type is an integer type: integer division truncates and decimal division does not, so
+  /// expressions on the column could give different results.
   private static boolean hasMoreDigits(Type old, Type next) {
     return old.precision().isPresent()
         && next.scale() > old.scale()

@@ -124,8 +124,8 @@ public sealed interface SchemaChangeStage {
           indexNumber = built.number();
           next = table.replacing(built, index.filledAs(indexNumber));
         }
-        // The temporary foreign key restricts instead of cascading: if the statement fails, it must
-        // not have deleted rows.
+        // The temporary foreign key always uses RESTRICT. With CASCADE, concurrent writers could
+        // delete child rows because of a constraint whose creation later fails.
         var restricting =
             new ConstraintDefinition.ForeignKey(
                 guard,

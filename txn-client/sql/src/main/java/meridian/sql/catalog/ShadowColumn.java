@@ -6,14 +6,16 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 
-/// Changes the type of a column whose values must be re-encoded. The guard is a generated column of
-/// the new type. Once it is filled in every row, the original column takes over its stored
-/// position.
+/// Changes the type of a column whose values must be re-encoded. The change adds a temporary
+/// generated column of the new type, called the guard. Once every row has a value for the guard,
+/// the original column is redefined to use the guard's position in the stored row.
 final class ShadowColumn {
   private ShadowColumn() {}
 
-  /// Returns whether a column can be converted online. Row keys and foreign keys must not depend on
-  /// its encoding, nor stored expressions on values that change.
+  /// Returns whether a column can be converted online. It must not be a generated or identity
+  /// column, nor part of the row key or of a foreign key, which depend on its encoding. If the
+  /// conversion can change the results of expressions, no CHECK constraint or generated column may
+  /// use the column either.
   static boolean isPossible(Catalog stored, SchemaChangeRequirement.Converted change) {
     var table = (TableDefinition) stored.get(change.table());
     ColumnDefinition column = table.columnAt(change.place());

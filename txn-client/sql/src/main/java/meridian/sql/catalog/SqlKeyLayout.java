@@ -78,8 +78,9 @@ public final class SqlKeyLayout {
     return note(table + " column " + place);
   }
 
-  /// Returns the key that stores the numbers of a table and its replacement until the grants have
-  /// moved. It lies outside the table's notes, which its grantees may write.
+  /// Returns the key that records a replaced table's old and new numbers until its grants have been
+  /// transferred. The key is outside the prefix [#notesOf], because users with privileges on the
+  /// table may write under that prefix.
   public static Key successor(long table) {
     return note("successor " + table);
   }

@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.SqlSpace;
 
-/// A table that TRUNCATE or ALTER TABLE has given a new number, and so a new key prefix. Servers
-/// accept its [#name] as the user name in an access-change request, and then move all grants on the
-/// table.
+/// A table that TRUNCATE or ALTER TABLE has given a new number, and so a new key prefix. To move
+/// the table's grants to the new prefix, the client sends an access-change request with [#name] in
+/// place of a user name. Servers recognize this special name, and move all grants on the table.
 ///
 /// @param sequences the numbers of the sequences of the new table's identity columns
 public record TableReplacement(long from, long to, List<Long> sequences) {

@@ -18,8 +18,9 @@ import meridian.model.KeyRange;
 /// Reading and validating each key costs the store more than writing it, so the keys are grouped
 /// into ranges. One empty range confirms all keys in it.
 final class AssumedAbsentKeys {
-  /// The minimum number of keys per range. Fewer do not justify the second request that a non-empty
-  /// range needs.
+  /// The minimum number of keys that are checked with one range read. If the range is not empty, a
+  /// second request must read its keys individually; for fewer keys, the saving is not worth that
+  /// risk.
   private static final int KEYS_PER_RANGE_MIN = 8;
 
   private final Map<KvIndex, Set<Key>> byIndex = new LinkedHashMap<>();

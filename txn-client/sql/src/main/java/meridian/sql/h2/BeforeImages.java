@@ -17,7 +17,8 @@ final class BeforeImages {
   private final NavigableMap<Key, Optional<Value>> images = new TreeMap<>();
   private boolean isRecording;
 
-  /// Whether reads see the images. Foreign keys and cascades need the current state.
+  /// Whether reads return the recorded previous values. False during foreign key checks and
+  /// cascades, which must see the statement's writes.
   private boolean isVisible = true;
 
   /// Starts an execution of a statement.

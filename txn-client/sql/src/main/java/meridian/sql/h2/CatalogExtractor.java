@@ -94,8 +94,9 @@ final class CatalogExtractor {
     }
   }
 
-  /// Restores the names of unfilled indexes. ALTER TABLE gives the indexes of its copy temporary
-  /// names, and restores only the names of readable indexes.
+  /// Restores the names of unfilled indexes. H2 runs ALTER TABLE by copying the table, and gives
+  /// the copy's indexes temporary names. Afterwards it restores only the names of the indexes that
+  /// queries can read.
   private void nameUnfilledIndexes() {
     for (TableDefinition old : before.all(TableDefinition.class)) {
       engine.table(old.name()).stream()

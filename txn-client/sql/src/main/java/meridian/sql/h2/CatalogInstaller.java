@@ -112,7 +112,8 @@ final class CatalogInstaller {
 
   private void add(KvTable table, ConstraintDefinition.Unique unique) {
     KvIndex index = index(table, unique.index());
-    // A UNIQUE on the columns of the primary key shares its index, which has no rule for NULL.
+    // A UNIQUE constraint on the primary key's columns shares the primary index. That index has no
+    // NULLS DISTINCT setting to copy, so use the default.
     NullsDistinct nulls =
         index.getIndexType().isPrimaryKey() && !unique.isPrimary()
             ? NullsDistinct.DISTINCT

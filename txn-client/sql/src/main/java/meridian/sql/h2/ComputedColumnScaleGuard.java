@@ -22,12 +22,14 @@ import org.h2.value.DataType;
 import org.h2.value.TypeInfo;
 import org.h2.value.Value;
 
-/// Marks the NUMERIC columns that CREATE TABLE AS derives from expressions. They have a fixed scale
-/// in H2 and none in PostgreSQL, so they reject a value instead of rounding it. A NUMERIC without a
-/// precision would not work, because it drops the trailing zeros of `round(x, 2)`.
+/// Prevents silent rounding in the NUMERIC columns that CREATE TABLE AS derives from expressions.
+/// PostgreSQL gives such a column no fixed scale, whereas H2 gives it one and rounds later values
+/// to fit. This class marks these columns, and rejects any value that a marked column would round.
+/// Declaring them as NUMERIC without a precision would not work, because that type drops the
+/// trailing zeros of `round(x, 2)`.
 ///
-/// The mark is the column's comment, which dumps keep and earlier drivers accept. It names the
-/// type, so it has no effect after a type change.
+/// The mark is stored as the column's SQL comment, which dumps keep and earlier drivers accept. The
+/// comment includes the column's type, so it stops counting as a mark if the type changes.
 ///
 /// A computed time or timestamp gets microsecond precision, as in PostgreSQL.
 final class ComputedColumnScaleGuard {
@@ -39,7 +41,7 @@ final class ComputedColumnScaleGuard {
 
   private static final int MICROSECONDS = 6;
 
-  /// The digits of a float that PostgreSQL converts to NUMERIC.
+  /// The number of significant digits that PostgreSQL keeps when it converts a double to NUMERIC.
   private static final MathContext FLOAT_DIGITS = new MathContext(15);
 
   private ComputedColumnScaleGuard() {}

@@ -15,12 +15,12 @@ import org.h2.value.TypeInfo;
 import org.h2.value.Value;
 import org.h2.value.ValueBoolean;
 
-/// An always-true condition, added to a subquery, that lists the columns that it reads from an
-/// enclosing grouped or window query.
+/// An always-true condition that is added to a subquery, to show H2 which columns the subquery
+/// reads from an enclosing grouped or window query.
 ///
-/// Such a query evaluates its subqueries after its scan, and saves the columns that they need. H2
-/// overlooks references in aggregates, windows and outer joins, and would read the last row
-/// instead.
+/// H2 evaluates such subqueries after the enclosing query's scan, so it saves the column values
+/// that they need during the scan. But it overlooks references in aggregates, windows and outer
+/// joins. Without this condition, those references would get the values of the last row scanned.
 final class CorrelatedColumnsCondition extends Operation0 {
   private static final Field RESOLVER = H2Internals.field(ExpressionColumn.class, "columnResolver");
 

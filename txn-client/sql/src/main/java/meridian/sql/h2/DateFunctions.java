@@ -101,7 +101,8 @@ public final class DateFunctions {
         : apply(session, DateTimeFunction.EXTRACT, field, local(session, value)).getInt();
   }
 
-  /// The nanoseconds that DATE_TRUNC adds to a value: zero or less.
+  /// Returns `DATE_TRUNC(field, value)` minus `value`, in nanoseconds. The result is zero or
+  /// negative.
   public static @Nullable Long truncation(Connection connection, String field, Value value) {
     if (isNull(value)) {
       return null;

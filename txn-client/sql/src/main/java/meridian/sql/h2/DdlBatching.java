@@ -35,8 +35,8 @@ public final class DdlBatching {
     listener = to;
   }
 
-  /// Reports progress, and ends a cancelled statement. The client notices a cancellation only when
-  /// it has to wait for the store.
+  /// Reports progress, and throws if the statement has been cancelled. The explicit check is needed
+  /// because the key-value client notices an interrupt only when it has to wait for the store.
   public void advance(String activity, long rowsDone) throws SQLException {
     report(activity, rowsDone);
     if (Thread.currentThread().isInterrupted()) {

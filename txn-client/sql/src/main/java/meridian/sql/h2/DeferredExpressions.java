@@ -22,8 +22,9 @@ import org.h2.message.DbException;
 import org.h2.table.Column;
 import org.h2.table.TableFilter;
 
-/// Installs the expressions of tables that could not be compiled with their table, because they
-/// read a later table or a view. Those that still fail become [InvalidExpression]s.
+/// Installs the column and CHECK expressions that could not be compiled when their table was
+/// loaded, because they read a table or view that was not loaded yet. Expressions that still do not
+/// compile become [InvalidExpression]s.
 final class DeferredExpressions {
   /// @param owner names the expression in errors
   private record Pending(String owner, String text, Consumer<Expression> install) {}

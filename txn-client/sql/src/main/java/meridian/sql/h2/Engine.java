@@ -369,8 +369,8 @@ public final class Engine implements AutoCloseable {
     }
   }
 
-  /// Fails if the plan of this execution could not be corrected. Accessing a table also reports
-  /// that failure, but a statement may use no table.
+  /// Throws if [PlanCorrector] failed on the plan of this execution. Any table access throws that
+  /// error too; this check covers statements that access no table.
   public void didExecute() throws SQLException {
     try {
       corrections.check();

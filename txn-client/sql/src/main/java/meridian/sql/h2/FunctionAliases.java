@@ -59,8 +59,8 @@ final class FunctionAliases {
           .flatMap(List::stream)
           .toList();
 
-  /// The name prefix of the function variants that table definitions call instead of those for
-  /// queries.
+  /// The name prefix of the function variants that defaults, checks and generated columns call.
+  /// Unlike the functions for queries, these variants must give the same results in every release.
   private static final String STORED = "MERIDIAN_STORED_";
 
   private static final List<Alias> IN_TABLES =

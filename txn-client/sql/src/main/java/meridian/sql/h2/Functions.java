@@ -146,8 +146,9 @@ public final class Functions {
     return number == null ? null : Math.sqrt(number);
   }
 
-  /// Whether H2 can correctly compare a row value with the rows of a subquery. A row in which only
-  /// some fields are NULL is rejected; a row of all NULLs needs no comparison.
+  /// Whether H2 can correctly compare a row value with the rows of a subquery. Returns true if no
+  /// field is NULL, and false if all are, since such a row needs no comparison. Throws if only some
+  /// fields are NULL, which is unsupported.
   public static boolean isComparable(Value row) {
     if (row instanceof ValueRow fields
         && row.containsNull()

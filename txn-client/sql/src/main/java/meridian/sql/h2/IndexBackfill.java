@@ -67,8 +67,10 @@ public final class IndexBackfill {
     return table.namedIndexes().stream().filter(index -> index.number() == indexNumber).findFirst();
   }
 
-  /// Writes the index entries of a page of rows. It may overwrite the entry of a duplicate in
-  /// another page, because reading each key here would make every commit validate it.
+  /// Writes the index entries of a page of rows. It does not check for existing entries, because
+  /// the commit would have to validate each of those reads. In a unique index it may therefore
+  /// overwrite the entry of a duplicate row from another page; [#hasAllEntries] detects that
+  /// afterwards.
   private static long write(Transaction tx, KvIndex index, List<Entry> page) throws SQLException {
     long bytes = 0;
     for (Map.Entry<Key, Row> entry : entries(index, page).entrySet()) {
@@ -79,9 +81,11 @@ public final class IndexBackfill {
     return bytes;
   }
 
-  /// Returns whether every row has its own entry in one snapshot; writers preserve that afterwards.
-  /// The backfill alone does not prove it: a 0.1.0 client that deletes one of two duplicates
-  /// removes their shared entry even if it points to the other row.
+  /// Checks in one snapshot that every row has its own entry in a unique index. Once that holds,
+  /// writers keep it true. Throws if two rows share an entry, and returns false if an entry is
+  /// missing. An entry can be missing even after a full pass: a client of release 0.1.0 that
+  /// deletes one of two duplicate rows removes their shared entry, even if it points to the other
+  /// row.
   private boolean hasAllEntries(KvIndex index) throws SQLException {
     KeyRange all = SqlKeyLayout.under(((KvTable) index.getTable()).scan().prefix());
     long done = 0;

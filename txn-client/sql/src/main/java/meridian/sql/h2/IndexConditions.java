@@ -96,9 +96,10 @@ final class IndexConditions {
     }
   }
 
-  /// Computes a subquery with a window function without the join's conditions, and caches the
-  /// result. H2 would recompute it for each joined row. A view keeps its own index, which H2
-  /// requires when it streams a join.
+  /// Caches the result of a joined subquery that has a window function, which H2 would otherwise
+  /// recompute for each outer row. The subquery runs without the join's conditions, so that one
+  /// result serves all outer rows. Views are left alone, because H2 requires a view's own index
+  /// when it streams a join.
   static void keepWindows(TableFilter filter, Engine engine) {
     if (filter.getTable().getTableType() != TableType.VIEW
         && filter.getIndex() instanceof RegularQueryExpressionIndex index
@@ -119,8 +120,9 @@ final class IndexConditions {
     }
   }
 
-  /// Removes the index bounds derived from a non-deterministic LIKE pattern. H2 derives them once,
-  /// and keeps a view's plan although the pattern changes, for example with the date.
+  /// Removes the index bounds derived from a non-deterministic LIKE pattern, such as one built from
+  /// the current date. H2 derives the bounds once and reuses a view's plan, so they would be wrong
+  /// after the pattern has changed.
   static void removeOutdated(CompareLike like) {
     if (like.getSubexpression(0) instanceof ExpressionColumn column
         && column.getTableFilter() != null
@@ -131,8 +133,9 @@ final class IndexConditions {
     }
   }
 
-  /// Removes index conditions after planning. A subquery's plan needs all its conditions, so it is
-  /// replaced with a full scan.
+  /// Removes the matching index conditions after planning. If the table is a subquery, its plan
+  /// needs every condition that was pushed into it. Removing one therefore removes them all, and
+  /// switches to a full scan of the subquery.
   private static void removePlanned(TableFilter filter, Predicate<IndexCondition> isWrong) {
     if (conditions(filter).removeIf(isWrong) && filter.getIndex() instanceof QueryExpressionIndex) {
       conditions(filter).clear();
@@ -140,8 +143,9 @@ final class IndexConditions {
     }
   }
 
-  /// Replaces the subquery of an IN condition with a list of its values. With a multi-column index,
-  /// H2 fails on duplicates from a subquery with a limit, but removes them from a list.
+  /// Replaces the subquery of an IN condition with a list of its values. H2's lookup in a
+  /// multi-column index fails if a subquery with a LIMIT returns duplicates. A list avoids the
+  /// failure, because H2 removes duplicates from lists.
   private static IndexCondition withoutDuplicates(IndexCondition condition, SessionLocal session) {
     Query query = condition.getExpressionQuery();
     if (query == null || query.isStandardDistinct()) {
@@ -192,8 +196,8 @@ final class IndexConditions {
     if (condition.isAlwaysFalse()) {
       return false;
     }
-    // Iterating a list from `withoutDuplicates` would run its query, whose type was already
-    // checked.
+    // Skip the lazy lists that `withoutDuplicates` creates: iterating one would run its subquery,
+    // and the subquery's type has already been checked.
     if (condition.getCompareType() == Comparison.IN_LIST
         && !(condition.getExpressionList() instanceof AbstractSequentialList)
         && condition.getExpressionList().stream()

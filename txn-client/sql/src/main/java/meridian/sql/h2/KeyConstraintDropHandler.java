@@ -89,8 +89,8 @@ final class KeyConstraintDropHandler {
     return engine.table(old.name()).filter(table -> table.doesColumnExist(name)).isPresent();
   }
 
-  /// The tables whose rows are stored by a primary key that they no longer have, or in which a
-  /// UNIQUE has inherited the index of that key.
+  /// Returns the tables that must be rewritten because their PRIMARY KEY constraint was dropped:
+  /// either their rows are still keyed by it, or a UNIQUE constraint has inherited its index.
   List<KvTable> tablesToCopy() {
     return engine.catalog().all(TableDefinition.class).stream()
         .filter(KeyConstraintDropHandler::hadPrimaryKey)

@@ -209,8 +209,9 @@ final class KvSchema extends Schema {
         Optional.of(source));
   }
 
-  /// Converts the value that a column has in rows that predate it. If it does not fit the new type,
-  /// the online schema change rejects any row that still has it.
+  /// Converts `added`, the column's value in rows written before the column existed, to the new
+  /// type. Returns NULL if it does not fit. That is safe, because the online schema change fails if
+  /// any row still has that value.
   private Value retyped(Value added, Column column) {
     try {
       return added.convertTo(column.getType(), engine.session());

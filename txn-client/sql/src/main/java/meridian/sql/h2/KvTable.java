@@ -364,8 +364,8 @@ final class KvTable extends TableBase {
     return engine.executionId();
   }
 
-  /// Omits other tables: a view depends on this table's rows, not on the parents of its foreign
-  /// keys.
+  /// Adds this table's dependencies, except for other tables. A view on this table depends on its
+  /// rows, but not on the tables that its foreign keys reference.
   @Override
   @SuppressWarnings("NonApiType") // H2's signature requires a HashSet.
   public void addDependencies(HashSet<DbObject> dependencies) {

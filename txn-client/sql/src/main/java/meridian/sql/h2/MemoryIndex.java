@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// serves lookups until there have been enough to justify reading the table, or permanently if the
 /// table does not fit into memory.
 final class MemoryIndex extends TransientIndex {
-  /// The planner's cost of scanning a row: a fifth of its cost of 230 for a lookup by key.
+  /// The planner's cost of scanning one row. A lookup by key costs 230, five times as much.
   private static final double COST_OF_ROW = 46;
 
-  /// The initial number of rows that may be loaded beyond the table's estimate. Each lookup raises
-  /// the limit.
+  /// How many rows beyond the table's estimated row count may be loaded at first. Each lookup
+  /// raises this limit by `ROWS_PER_LOOKUP`.
   private static final int INITIAL_ROWS = 20_000;
 
   private static final int ROWS_PER_LOOKUP = 100;
@@ -64,9 +64,10 @@ final class MemoryIndex extends TransientIndex {
     if (from == null || to == null) {
       return new Rows(table.rows);
     }
-    // Look up NULL if either bound is NULL. H2 merges `column = value` and a range condition into
-    // one pair of bounds, where a NULL value either replaces the range's open end or is lost. A
-    // value outside the range gives inverted bounds.
+    // The bounds may differ, because H2 merges `column = value` and any range condition on the
+    // column into one pair of bounds. A NULL value may survive only at the range's open end, so
+    // look up NULL if either bound is NULL. A value outside the range gives `from > to`, which
+    // matches no row.
     if (from.containsNull() || to.containsNull()) {
       return new Rows(table.with(from.containsNull() ? from : to));
     }

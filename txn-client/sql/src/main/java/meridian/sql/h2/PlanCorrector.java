@@ -179,8 +179,8 @@ final class PlanCorrector implements DatabaseEventListener {
     }
     searches.forEach(this::searchJsonValues);
     if (!dateSums.isEmpty()) {
-      // Skip views: one created by an earlier release must stay readable, so it keeps H2's date
-      // arithmetic.
+      // Reject date arithmetic that H2 would truncate, except inside views. A view created by an
+      // earlier release may contain such arithmetic, and must stay readable.
       for (Object part :
           PlanTree.parts(
               statement,
@@ -253,8 +253,8 @@ final class PlanCorrector implements DatabaseEventListener {
   }
 
   private void correct(Query query) {
-    // Remove the sort of an IN subquery. H2 would assume that the subquery is ordered by its
-    // values, and skip an outer sort.
+    // Remove the ORDER BY of an IN subquery. H2 assumes that such a subquery returns its values in
+    // sorted order, and may skip the outer query's sort; an ORDER BY could break that assumption.
     if (query.isInPredicateResult()
         && query.isStandardDistinct()
         && query.getOffset() == null
@@ -299,7 +299,8 @@ final class PlanCorrector implements DatabaseEventListener {
     }
     int having = H2Internals.<Integer>read(HAVING, select).orElseThrow();
     if (keys.length == 0 && having >= 0 && select.isWindowQuery()) {
-      // Fail if HAVING rejects the query's only group, which H2 would replace by an empty one.
+      // Without GROUP BY, the query has a single group. If HAVING rejects it, H2 would continue
+      // with an empty group instead of returning no rows, so raise an error.
       map(
           select,
           having,
@@ -315,7 +316,7 @@ final class PlanCorrector implements DatabaseEventListener {
     }
   }
 
-  // --- H2 compares the texts of JSON values, so equal values get the same text ---
+  // --- JSON comparison: give equal values identical text, because H2 compares only the text ---
 
   private void unifyJson(Query query, int column) {
     if (isJson(query.getExpressions().get(column))) {

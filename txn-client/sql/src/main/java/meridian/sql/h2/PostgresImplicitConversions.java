@@ -58,8 +58,9 @@ final class PostgresImplicitConversions {
         .getValue(session);
   }
 
-  /// Rejects implicit type changes to text where H2's format differs from PostgreSQL's. During an
-  /// online change, JDBC connections convert values too, and they use H2's format.
+  /// Rejects changing a column's type to text without USING, if H2 formats the old type differently
+  /// from PostgreSQL. During an online change every writer converts the rows that it writes, and
+  /// JDBC connections use H2's format, so the column could end up with both formats.
   static void checkTypeChanges(Table table, List<Column> columns) {
     for (Column column : columns) {
       String name = column.getName();

@@ -16,8 +16,8 @@ import org.h2.table.Table;
 import org.h2.value.Value;
 import org.h2.value.ValueNull;
 
-/// Keeps TRUNCATE and SET DEFAULT, for which H2 checks no row, from leaving children without
-/// parents.
+/// Enforces foreign keys for TRUNCATE and for the referential action SET DEFAULT. H2 checks no rows
+/// in these cases, and could leave child rows without a parent.
 final class ReferencingRowChecks {
   private ReferencingRowChecks() {}
 

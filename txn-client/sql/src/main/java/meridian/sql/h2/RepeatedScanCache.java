@@ -19,8 +19,9 @@ import org.h2.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /// Caches a scan that H2 repeats for each row of an outer query, with an equality on one column.
-/// Once a complete scan has shown that the rows fit into memory, they are cached by that column for
-/// the rest of the execution. So it never reads a row that the uncached scans would not.
+/// Caching starts only after one scan has run to its end and shown that the rows fit into memory,
+/// so it never reads a row that the query would not have read anyway. The rows are then kept,
+/// indexed by that column, for the rest of the execution.
 final class RepeatedScanCache extends TransientIndex {
   private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
@@ -59,7 +60,8 @@ final class RepeatedScanCache extends TransientIndex {
         || (!from.containsNull() && !to.containsNull() && session.compare(from, to) < 0)) {
       return scan.find(session, null, null, false);
     }
-    // H2 merges the equality and any range into one pair of bounds, and checks each row again.
+    // Choose which bound to look up. The two can differ, because H2 merges the equality with any
+    // range condition on the column. Returning extra rows is harmless, since H2 rechecks each row.
     boolean isWider =
         !from.containsNull() && CharComparisonBounds.areIgnored(column, to.getValueType());
     Value sought = to.containsNull() || isWider ? to : from;

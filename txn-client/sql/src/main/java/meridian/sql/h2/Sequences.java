@@ -18,14 +18,15 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
 import org.h2.schema.Sequence;
 
-/// Allocates a connection's sequence values, which it reserves from the store in blocks. Without a
-/// block, H2 considers a sequence exhausted, and that error triggers the next reservation.
+/// Allocates a connection's sequence values, which it reserves from the store in blocks. H2's
+/// sequence object is limited to the current block. When no reserved value is left, H2 reports the
+/// sequence as exhausted, and that error triggers the next reservation.
 public final class Sequences {
   private static final int BLOCK_FIRST = 8;
   private static final int BLOCK_MAX = 256;
 
-  /// The minimum number of blocks in a sequence's range, so that idle connections do not exhaust a
-  /// small sequence.
+  /// Limits the usual block size to `1/BLOCKS_MIN` of a sequence's range, so that the unused blocks
+  /// of idle connections do not exhaust a small sequence.
   private static final int BLOCKS_MIN = 4_096;
 
   private final Map<Sequence, Definition.Sequence> known = new HashMap<>();
@@ -99,8 +100,8 @@ public final class Sequences {
 
   private static void give(Sequence sequence, Block block) {
     long step = sequence.getIncrement();
-    // H2 requires bounds at least one step apart, so include the value before the first, which is
-    // never returned.
+    // H2 requires a sequence's bounds to be at least one step apart, but a block may hold a single
+    // value. So extend the bounds to one step before the block; that extra value is never returned.
     long before = block.first() - step;
     if (before < block.first() != step > 0) {
       before = block.first(); // the subtraction overflowed BIGINT
@@ -162,8 +163,8 @@ public final class Sequences {
 
   /// Stops tracking the sequences that a transaction created, once it has ended.
   ///
-  /// @param isCommitted whether it committed; if not, its reservations are discarded, since other
-  ///   sessions may reuse the numbers
+  /// @param isCommitted whether it committed; if not, the values reserved from these sequences are
+  ///   discarded, since other sessions may reuse the sequences' catalog numbers
   public void settle(boolean isCommitted) {
     if (!isCommitted) {
       left.keySet().removeIf(definition -> uncommitted.containsKey(definition.number()));

@@ -208,9 +208,9 @@ public final class SpeculativeRun implements StatementRun {
     writer().delete(key);
   }
 
-  /// Checks a constraint. A violation based on a speculative read is suppressed, so that later
-  /// checks can still register their reads. The run must then be repeated, even if the speculation
-  /// was right.
+  /// Checks a constraint. If the check fails after a speculative read, the error is suppressed, so
+  /// that the run continues and collects the keys that later checks need. The statement must then
+  /// run again even if all guesses were right, because the violation may be real.
   @Override
   public void check(Runnable constraint) {
     long guessed = timesGuessed;

@@ -138,7 +138,8 @@ final class StatementClassifier {
   private static WriteStrategy writes(
       Engine engine, Dialect.Spoken spoken, int type, IntFunction<Value> parameters)
       throws SQLException {
-    // H2 would not prepare a data change with RETURNING until it runs.
+    // Prepare a data change with RETURNING here, because H2 would not prepare it until it runs. The
+    // prepared form also shows whether the change is a `MERGE ... USING`.
     Optional<Prepared> change =
         spoken.returning().isPresent() || type == CommandInterface.MERGE
             ? Optional.of(

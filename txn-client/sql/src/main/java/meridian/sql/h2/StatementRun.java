@@ -12,8 +12,9 @@ sealed interface StatementRun permits SpeculativeRun, SnapshotRun {
   /// Notes that the statement relies on the definition of a table.
   void use(Key stampKey, long stamp);
 
-  /// Returns whether this is the reader's first read in this run, which should wait for the store
-  /// instead of speculating. Constraint checks need not wait: the run can assume that they pass.
+  /// Returns whether `reader` (an index) is making its first read of this run. That read should
+  /// wait for the store instead of speculating. Reads for constraint checks need not wait, because
+  /// the run can assume for now that the checks pass.
   boolean isFirst(Object reader);
 
   /// Returns whether an index key exists. Optimized for keys that are expected to be absent.

@@ -95,7 +95,9 @@ final class TableIndexes {
     }
     var all = new ArrayList<Index>(read);
     if (table.isHidden()) {
-      all.addAll(unfilled); // ALTER TABLE gives the copy of the table the indexes in this list
+      // ALTER TABLE is copying this table, and H2 gives the copy only the indexes in this list.
+      // Include the unfilled indexes, so that they are not lost.
+      all.addAll(unfilled);
     }
     all.addAll(offered);
     return all;
@@ -204,8 +206,8 @@ final class TableIndexes {
 
   // --- for the planner ---
 
-  /// Offers an index in memory where a join would otherwise walk over the whole table for each row
-  /// of another.
+  /// Runs `plan` with a [MemoryIndex] available to the planner for each column that has an equality
+  /// condition. Without one, a join might scan this whole table for each outer row.
   <T> T withOffers(int @Nullable [] masks, Supplier<T> plan) {
     if (masks != null) {
       for (Column column : table.getColumns()) {

@@ -99,7 +99,9 @@ final class TextCoercion {
         : value;
   }
 
-  /// Makes a cast refuse what an assignment refuses.
+  /// Adds the checks of a column assignment to a cast. A cast to a date or time rejects an
+  /// ambiguous year. If `replacesColumn` is set, a cast to text rejects bytes that are not valid
+  /// UTF-8.
   ///
   /// @param replacesColumn whether the statement discards the original values
   static void checkOperand(CastSpecification cast, boolean replacesColumn) {

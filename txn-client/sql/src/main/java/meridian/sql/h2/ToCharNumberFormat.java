@@ -47,7 +47,8 @@ final class ToCharNumberFormat {
 
   private String printed(Value value) {
     int scale = part("fraction").length();
-    // Round floats half up, like a NUMERIC, because H2's average of integers is a float too.
+    // Round floats half up too, like a NUMERIC. The value may be an average of integers, which is a
+    // float in H2 but a NUMERIC in PostgreSQL.
     BigDecimal number = value.getBigDecimal().setScale(scale, RoundingMode.HALF_UP);
     String digits = digits(number.abs());
     String shown = digits.stripLeading();

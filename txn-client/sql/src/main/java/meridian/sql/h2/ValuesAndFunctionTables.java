@@ -31,8 +31,9 @@ final class ValuesAndFunctionTables {
     };
   }
 
-  /// Rejects an untyped `unnest` anywhere in a statement. It inspects subqueries as first parsed:
-  /// H2 plans them from regenerated SQL, but their columns keep the original types.
+  /// Rejects an `unnest` whose array type H2 cannot infer, anywhere in a statement. H2 parses a
+  /// subquery a second time, from regenerated SQL, to plan it. This method inspects the first
+  /// parse, which determines the types of the subquery's columns.
   static void refuseUntyped(Prepared statement) {
     for (Object part : PlanTree.parts(statement, ValuesAndFunctionTables::parsedParts)) {
       if (part instanceof TableFilter filter) {
