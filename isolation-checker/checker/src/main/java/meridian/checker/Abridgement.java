@@ -8,8 +8,10 @@ import java.util.stream.IntStream;
 public final class Abridgement {
   private Abridgement() {}
 
-  /// Whether the abridged history is certain to have the recorded history's verdict. At levels
-  /// other than strict serializable and read uncommitted, an omitted deletion might explain a read.
+  /// Whether the abridged and the recorded history are certain to get the same verdict. That is so
+  /// at strict serializable and read uncommitted. At other levels, a read of an absent key might be
+  /// valid only because of an omitted deletion, so the abridged history could show a false
+  /// violation.
   public static boolean preservesVerdict(History history, IntFunction<Level> asks) {
     return !history.isAbridged()
         || allAsk(history, asks, Level.STRICT_SERIALIZABLE)
@@ -20,9 +22,10 @@ public final class Abridgement {
   /// restored. Assumes that each range deletion lists all keys present in its range, so that the
   /// omitted deletions change no state.
   ///
-  /// A restored deletion could add a write conflict, so a deleting transaction must read the state
-  /// just before its commit. It could also add a predecessor, so no transaction may request read
-  /// atomic, causal or parallel snapshot.
+  /// A restored deletion could conflict with a concurrent write, so each deleting transaction must
+  /// have read the state immediately before its commit. It could also make other transactions
+  /// depend on the deleting one. Read atomic, causal and parallel snapshot are defined by such
+  /// dependencies, so the result is false if any transaction requests one of these levels.
   public static boolean preservesExecution(
       History history, int[] order, int[] snapshot, IntFunction<Level> asks) {
     if (preservesVerdict(history, asks)) {

@@ -155,8 +155,8 @@ public final class Anomalies {
     }
   }
 
-  /// Returns the transactions on the cycles. Readers that only witness an edge are omitted, and may
-  /// appear in several anomalies.
+  /// Returns the transactions on the evidence's cycles. A transaction whose read merely proves an
+  /// edge between two others is not included, so it may appear in several anomalies.
   private static Set<Integer> inCycles(Evidence evidence) {
     var txns = new TreeSet<Integer>();
     switch (evidence) {

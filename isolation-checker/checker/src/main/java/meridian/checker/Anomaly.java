@@ -92,7 +92,9 @@ public final class Anomaly {
             ? edges.stream().filter(edge -> !edge.equals(missed)).toList()
             : missed.path();
     if (back.size() == 1 && back.getFirst().rule() == Rule.READS_FROM) {
-      // Predicate-many-preceders: one read saw a transaction, and a separate scan missed it.
+      // The reader saw one of a transaction's writes but missed another. If both belong to the same
+      // scan, the scan is fractured. Otherwise this is a phantom, also known as
+      // predicate-many-preceders (PMP).
       boolean sameScan =
           history.rangeOf(back.getFirst().operation()).equals(history.rangeOf(missed.operation()));
       return sameScan ? "fractured scan (G-single)" : "phantom (PMP)";

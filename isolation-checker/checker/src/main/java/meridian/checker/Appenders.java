@@ -10,9 +10,10 @@ import java.util.function.IntPredicate;
 /// Determines which transactions appended the elements of a list. Clients retry after an unknown
 /// outcome, so several transactions may have appended the same element.
 ///
-/// The *place* of a transaction in a list is the number of transactions that appended before it. A
-/// place with several candidates is resolved like an ambiguous register read, and has an ID above
-/// all operation numbers.
+/// The *place* of a transaction in a list is the number of transactions that appended before it. If
+/// several transactions could occupy a place, the search chooses among them as it does among the
+/// possible writers of a register read. Such choices are keyed by operation number, so each place
+/// gets an ID above all operation numbers.
 public final class Appenders {
   private final History history;
   private final Writers writers;
@@ -132,10 +133,10 @@ public final class Appenders {
     return appends;
   }
 
-  /// Guesses which of the `fitting` appends produced the list element at index `at`, by taking the
-  /// earliest invoked. Considers only committed appends if they can account for all remaining
-  /// copies of the element. Avoids a transaction that had already read that index before it
-  /// appended.
+  /// Guesses which of the `fitting` appends produced the list element at index `at`. Considers only
+  /// committed appends if there are enough of them to explain all remaining copies of the element.
+  /// Avoids a transaction that saw index `at` already filled before it appended. Of the remaining
+  /// candidates, returns the one whose transaction was invoked first.
   private int likely(List<Integer> fitting, int read, int at, int length) {
     long element = history.elements(read)[at];
     int room = 0;

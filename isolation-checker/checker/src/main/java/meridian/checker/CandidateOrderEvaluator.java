@@ -12,8 +12,10 @@ import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import meridian.checker.TransactionOrderSatTheory.Before;
 
-/// Runs the transactions in one order of their starts and commits, and collects the register reads,
-/// scans and write conflicts that fail. Lists, sessions and real time are left to the graph.
+/// Replays the transactions in a given order of their starts and commits. Collects the register
+/// reads and scans that do not match the replayed state, and any write conflicts. List order,
+/// session order and real-time order are not checked here, because the dependency graph already
+/// enforces them.
 final class CandidateOrderEvaluator {
   /// A failed test.
   ///
@@ -40,7 +42,8 @@ final class CandidateOrderEvaluator {
 
   private final int[] own;
 
-  /// By key: `current` as a write index of [ResolvedHistory], for conflicts between snapshot
+  /// For each key, the last committed write as a write index of [ResolvedHistory], whereas
+  /// `current` holds its operation number. Used to detect write conflicts between snapshot
   /// transactions.
   private final int[] lastWrite;
 
@@ -82,8 +85,9 @@ final class CandidateOrderEvaluator {
     made = new int[facts.nodes];
   }
 
-  /// Runs until only optional transactions remain, or the total size of the faults reaches
-  /// `sizeMax`.
+  /// Replays the starts and commits in `points`, and returns the failed tests. Stops once all
+  /// remaining transactions are optional (they may have aborted), or the total size of the faults
+  /// reaches `sizeMax`.
   List<Fault> run(int[] points, int sizeMax) {
     int required = facts.nodes - facts.optional.cardinality();
     for (int at = 0; required > 0 && faultSize < sizeMax; at++) {
@@ -181,8 +185,9 @@ final class CandidateOrderEvaluator {
     return nodes.reversed();
   }
 
-  /// Returns the reorderings that could repair a read: the reader starts before the unseen write,
-  /// or a writer of the value read commits between the two.
+  /// Returns the reorderings that could repair a read that failed to see the write `unseen`. Either
+  /// the reader starts before `unseen` commits, or one of `sources`, the writers of the value that
+  /// was read, commits after `unseen` and before the reader starts.
   private List<Before> remedies(int reader, int unseen, List<Integer> sources) {
     var remedies = new ArrayList<Before>();
     if (unseen != Writers.NOBODY && canPrecede(reader, nodeOf(unseen))) {
@@ -198,8 +203,9 @@ final class CandidateOrderEvaluator {
     return remedies;
   }
 
-  /// Whether real-time order allows `node` to precede `other`. Omitting impossible orders keeps the
-  /// clauses of frequently deleted keys short.
+  /// Whether real-time order allows `node` to precede `other`. Each deletion of a key is a possible
+  /// explanation for its absence, so without this filter the SAT clauses for a frequently deleted
+  /// key would be very long.
   private boolean canPrecede(int node, int other) {
     return !shape.realTime(node) || facts.invoked(node) <= facts.completed(other);
   }

@@ -110,9 +110,10 @@ public final class Checker {
         });
   }
 
-  /// Decides the levels, one at a time if reads have several possible writers. The strongest goes
-  /// first, since most histories satisfy it and it implies all others. The rest go weakest first,
-  /// since a combination of writers excluded at one level is excluded at stronger ones.
+  /// Decides the levels. If some reads have several possible writers, each level needs its own
+  /// search for an assignment of writers to reads. The strongest level is tried first, since most
+  /// histories satisfy it and it implies all others. The rest go weakest first, because an
+  /// assignment that violates one level need not be tried again at stronger levels.
   private Map<Level, Verdict> verdicts() {
     var judgement = new LevelDecider(history, options, Map.of(), progress);
     if (judgement.ambiguous().isEmpty() || judgement.isUnreadable()) {
@@ -146,8 +147,9 @@ public final class Checker {
     return verdicts;
   }
 
-  /// Searches for a linearization by value, regardless of writers. Returns the levels that it
-  /// passes, or a violation if none exists.
+  /// Searches for a linearization by tracking register values, which avoids choosing a writer for
+  /// each read. Returns verdicts for the levels that the linearization satisfies, or a violation of
+  /// strict serializability if there is provably none. Empty if the search is inconclusive.
   private Map<Level, Verdict> byStates(LinearizationSearch search) {
     progress.at("searching for a linearization");
     if (!options.internalReads()) {

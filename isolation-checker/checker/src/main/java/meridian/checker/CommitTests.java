@@ -114,8 +114,9 @@ final class CommitTests {
     snapshot[node] = latest;
   }
 
-  /// Makes a write the current one of its key. Returns the state produced by the latest conflicting
-  /// write: an earlier snapshot would be a write-write conflict.
+  /// Makes a write the current one of its key. Returns the number of the state produced by the
+  /// latest conflicting write, or 0 if there is none. The writer's snapshot must be at least that
+  /// recent to avoid a write-write conflict.
   private int apply(int write, int at) {
     int key = facts.writeKey[write];
     int replaced = current[key];

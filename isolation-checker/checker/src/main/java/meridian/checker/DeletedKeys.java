@@ -11,9 +11,10 @@ import java.util.stream.IntStream;
 
 /// Lists the registers that each range deletion writes.
 ///
-/// Listing all of them is quadratic for a queue that is trimmed from its start. The abridged list
-/// omits a key if an earlier range deletion had removed it, and no write can have come between the
-/// two in real time. Every order that respects real time then has the same states as before.
+/// Listing every key in each range takes quadratic space if a queue is repeatedly trimmed from its
+/// start. Large lists are therefore *abridged*: a range deletion omits a key if an earlier range
+/// deletion removed it and, in real-time order, no write of the key can lie between the two
+/// deletions. In any order that respects real time, the omitted deletions would change no state.
 final class DeletedKeys {
   /// Range deletions that cover more keys than this in total are abridged.
   static final int UNABRIDGED_MAX = 1_000_000;
@@ -71,8 +72,9 @@ final class DeletedKeys {
     return isAbridged;
   }
 
-  /// The registers that a range operation deletes. A key that never had a value matters only if a
-  /// read names the version that deleted it.
+  /// Returns the registers that a range operation deletes. A key that never had a value is left
+  /// out, unless a read found it absent at a specific version: that read must be matched to the
+  /// deletion that produced the version.
   IntStream of(int range) {
     return isDeletion(range)
         ? distinct(range)

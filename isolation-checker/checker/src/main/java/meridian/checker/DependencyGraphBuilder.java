@@ -53,8 +53,9 @@ final class DependencyGraphBuilder {
     }
   }
 
-  /// Adds edges from session predecessors, back to the nearest that also requires session order,
-  /// since that one follows all earlier ones.
+  /// For each transaction whose level requires session order, adds edges from the earlier
+  /// transactions of its session. The backward walk stops at the first one that also requires
+  /// session order, because that transaction is already ordered after all earlier ones.
   private void addSessions() {
     for (int node = 0; node < facts.nodes; node++) {
       int before = shape.sessions(node) ? facts.before[node] : -1;
@@ -183,8 +184,10 @@ final class DependencyGraphBuilder {
     }
   }
 
-  /// Connects many readers to the same set of writers without self-edges. Uses two chains of helper
-  /// nodes: one reaches all later writers, the other all earlier ones.
+  /// Adds anti-dependencies from many readers to the same set of writers, without an edge for every
+  /// pair. The helper node `later[i]` reaches the writers from index `i` on, and `earlier[i]` those
+  /// up to index `i`. A reader that is itself writer `i` links to `later[i+1]` and `earlier[i-1]`,
+  /// and so reaches every writer but itself.
   private final class AntiDependencyFanOut {
     private static final int FEW = 8;
 

@@ -8,9 +8,10 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedSet;
 
-/// Guesses when keys expired. An expiry is an optional transaction that only deletes one key. Those
-/// of one key are interchangeable, which makes a clause search slow, so each is placed just before
-/// the first transaction that found the key absent.
+/// Guesses when keys expired. An expiry appears in a history as a transaction of unknown outcome
+/// that only deletes one key. The expiries of a key are interchangeable, so a SAT search would
+/// waste time on equivalent orders. This heuristic instead places each expiry just before the first
+/// transaction that found the key absent.
 final class ExpiryHeuristic {
   private final ResolvedHistory facts;
   private final History history;

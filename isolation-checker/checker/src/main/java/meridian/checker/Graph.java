@@ -100,8 +100,9 @@ final class Graph {
     return size == nodes ? order : Arrays.copyOf(order, size);
   }
 
-  /// Returns the edges of a short cycle in order, or an empty array if there is none. The cycle is
-  /// the shortest if examining `effort` edges suffices to find that one.
+  /// Returns the edges of a short cycle in order, or an empty array if the graph is acyclic. The
+  /// search stops looking for shorter cycles after about `effort` edges, so the result may not be
+  /// the shortest.
   int[] shortCycle(long effort) {
     var component = StronglyConnectedComponents.of(this);
     var size = new int[nodes];

@@ -119,7 +119,9 @@ public final class History {
 
   /// Whether `write`, its transaction's last write of a key, conflicts with `laterTxn`, which also
   /// writes that key. An ordinary write always conflicts. A range deletion does not change an
-  /// absent key, so it conflicts only if `laterTxn` read a value of the key.
+  /// absent key, so it conflicts only if `laterTxn` read the key as present. A transaction may thus
+  /// insert into a range that was deleted after its snapshot, but may not update a row that it
+  /// found there.
   public boolean conflicts(int write, int laterTxn) {
     return rangeOf(write).isEmpty() || readsValue(laterTxn, key(write));
   }
@@ -128,7 +130,8 @@ public final class History {
   public boolean readsValue(int txn, int key) {
     int op = firstOperation(txn);
     for (var range : rangesOf(txn)) {
-      // Skipping a deletion as a whole keeps this cheap however many keys it covers.
+      // Test a range deletion by its bounds instead of visiting its per-key operations, so that the
+      // cost does not depend on how many keys it covers.
       if (!range.isScan()) {
         int use = firstUse(op, range.first(), key);
         if (use >= 0 || range.range().contains(keyName(key))) {
@@ -360,10 +363,11 @@ public final class History {
             .anyMatch(write -> value(write) == value(read));
   }
 
-  /// Returns how many of a read's values other transactions wrote. The rest are the reader's own
-  /// earlier writes: a list should end with them, and a register should hold the last.
+  /// Returns how many of the values that a read returned were written by other transactions. If the
+  /// reader wrote the key earlier, a list should end with the reader's own appends, and a register
+  /// should hold the reader's last write. These values are not counted.
   ///
-  /// @param must whether to return -1 if the read does not reflect those writes
+  /// @param must whether to return -1 if the read does not reflect the reader's earlier writes
   public int seenOfOthers(int read, boolean must) {
     var writes = writesOf(transactionOf(read), key(read)).takeWhile(write -> write < read);
     var own = writes.mapToObj(this::value).toList();

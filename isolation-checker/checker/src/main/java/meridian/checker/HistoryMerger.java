@@ -11,8 +11,9 @@ final class HistoryMerger {
   /// Maps the part's key numbers to those of the merged history.
   private final int[] keys;
 
-  /// By key of the part: whether one of the two spines (see [HistoryColumns#value]) is a prefix of
-  /// the other, so that prefix reads keep their encoding.
+  /// For each key of the part, whether its spine (the element array that the key's list reads
+  /// share; see [HistoryColumns#value]) agrees with the merged history's spine up to the shorter
+  /// one's length. If so, reads stored as a prefix of the spine need no re-encoding.
   private final boolean[] sameSpine;
 
   private HistoryMerger(HistoryColumns all, HistoryColumns part) {

@@ -150,8 +150,9 @@ final class HistoryResolver {
     facts.txn = Arrays.copyOf(facts.txn, facts.nodes);
   }
 
-  /// Whether the search may choose to include or omit a transaction: a writer of unknown outcome
-  /// that reads no list. A list read fixes the order of appends, so it cannot be conditional.
+  /// Whether the search may choose to include or omit a transaction. It must have an unknown
+  /// outcome, write something, and read no list. A list read fixes the order of appends before the
+  /// search starts, and the search could not undo that order if it omitted the reader.
   private boolean canBeOptional(int txn) {
     return history.outcome(txn) == Outcome.UNKNOWN
         && history.writesOf(txn).findAny().isPresent()
@@ -253,8 +254,8 @@ final class HistoryResolver {
     }
   }
 
-  /// `boundary[key][n]` is the write that ends the first `n` elements of the list's longest read,
-  /// or -1.
+  /// `boundary[key][n]` is the write whose last appended element is the `n`th element of the list's
+  /// longest read, or -1 if no transaction's appends end there.
   private int[][] boundary = {};
 
   private void chain(int key, int length) {
@@ -376,8 +377,9 @@ final class HistoryResolver {
     facts.readOp = ops.toArray();
   }
 
-  /// Collects all ambiguous reads, continuing past unexplained ones: the choice of writers may
-  /// exclude the transaction of unknown outcome that made the bad read.
+  /// Collects all ambiguous reads, without stopping at a read that no write explains. Such a read
+  /// is not yet a violation if its transaction has an unknown outcome: under some choice of writers
+  /// for the ambiguous reads, that transaction may count as aborted.
   private void collectAmbiguous() {
     ambiguous.clear();
     possibleWriters = 0;
@@ -462,7 +464,8 @@ final class HistoryResolver {
     if (chosen != null && explains(chosen, op)) {
       return chosen;
     }
-    // Listing all writers of all reads is quadratic, so it stops once there are too many to try.
+    // Listing every possible writer of every read takes quadratic time. Once the total exceeds
+    // WRITERS_MAX, stop at two candidates per read, which suffices to detect ambiguity.
     boolean listsAll = !skipsBadReads && possibleWriters <= ResolvedHistory.WRITERS_MAX;
     var candidates = new ArrayList<Integer>(1);
     var reason = Unreadable.Reason.NEVER_WRITTEN;

@@ -7,9 +7,10 @@ import java.util.Map;
 /// Finds the transactions that an execution must include: the committed ones, and those of unknown
 /// outcome whose writes an included transaction has read.
 ///
-/// Omitting an unread one is sound and complete: removing it from an execution merges the states
-/// before and after it, which preserves every read state, complete state and absence of conflicts.
-/// So if there is an execution with it, there is one without.
+/// A transaction of unknown outcome whose writes were never read can be omitted without changing
+/// the verdict. Removing it from a valid execution invalidates no other transaction's reads or
+/// snapshot, and adds no write conflict. So if there is a valid execution with that transaction,
+/// there is also one without it.
 final class IncludedTransactions {
   private final History history;
   private final Writers writers;

@@ -15,7 +15,7 @@ import java.util.Set;
 /// *read states* are the states, up to the parent state, that hold the value it returned. A state
 /// is *complete* for a transaction if all of its reads could have read there.
 ///
-/// The text of a level says where its definition is ours and not the paper's.
+/// Each level's [#source] says where its definition comes from, since not all follow the paper.
 public enum Level {
   READ_UNCOMMITTED(
       "read-uncommitted",

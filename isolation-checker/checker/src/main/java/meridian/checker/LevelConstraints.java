@@ -71,8 +71,8 @@ final class LevelConstraints {
     return levels[levels.length == 1 ? 0 : node];
   }
 
-  /// Whether the node must read before the commit of any transaction that overwrites a version that
-  /// it read.
+  /// Whether the transaction's level requires anti-dependency edges: its reads must precede the
+  /// commit of any transaction that overwrites a version that it read.
   boolean anti(int node) {
     return asks(node, ANTI);
   }

@@ -80,8 +80,9 @@ final class LinearizationSearch {
         complete = false; // Another register may still prove a violation.
         continue;
       }
-      // Take the earliest linearization point: not before the preceding transaction's, nor before
-      // the invocation.
+      // Give each transaction the earliest possible linearization point: its invocation time or the
+      // point of its predecessor in the group, whichever is later. Sorting by these points merges
+      // the groups' orders.
       long moment = Long.MIN_VALUE;
       for (int txn : order.get()) {
         moment = Math.max(moment, history.invoked(txn));
@@ -262,8 +263,9 @@ final class LinearizationSearch {
       return Optional.of(Arrays.stream(order.toArray()).map(at -> txns[at]).toArray());
     }
 
-    /// Returns the transactions that may run next, excluding any invoked after an unplaced one
-    /// completed. A matching read-only transaction is taken at once, since it cannot block another.
+    /// Returns the transactions that may run next: their reads match the current state, and no
+    /// unplaced transaction completed before they were invoked. If one of them is read-only,
+    /// returns only that one, since it changes no state and so cannot invalidate another candidate.
     private int[] possible() {
       var found = new ArrayList<Integer>();
       long earliest = Long.MAX_VALUE;

@@ -13,9 +13,11 @@ import java.util.stream.IntStream;
 
 /// Decides the levels of a history with ranges, without listing every [Gap] of every scan.
 ///
-/// [RangeSearch] finds most executions. The remaining levels are decided on single keys, with only
-/// some gaps as explicit reads. Omitting reads cannot create a violation, so a violation is final.
-/// An execution is final if it explains the other gaps; otherwise those become explicit too.
+/// [RangeSearch] proves most levels that hold. The remaining levels go to the single-key checker,
+/// with only some gaps (keys that a scan did not return) added as explicit reads. Omitting reads
+/// cannot create a violation, so any violation found is real. An execution, however, proves the
+/// level only if it also explains the other gaps. If it does not, the unexplained gaps are added as
+/// reads and the check is repeated.
 final class RangeChecker {
   private static final int GAPS_PER_BUDGET = 5;
   private static final int ROUNDS_MAX = 100;

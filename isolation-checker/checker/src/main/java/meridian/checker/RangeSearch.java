@@ -6,15 +6,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// Searches for an execution of a history with ranges, at levels whose transactions read one state.
+/// Searches for an execution of a history with range operations, at the snapshot and serializable
+/// levels, where all reads of a transaction see the same state.
 ///
 /// An absent key may be unwritten or deleted, so a [Gap] has no single writer for [ExecutionSearch]
 /// to order. This search orders starts and commits directly. [CandidateOrderEvaluator] runs the
 /// current order, each failed test becomes a SAT clause, and a solution of the clauses is the next
 /// order. A transaction of unknown outcome is omitted by placing it after a special end node.
 ///
-/// The search can only prove that a level holds. If it fails, it reports the gaps that a refutation
-/// should use.
+/// The search can prove that a level holds, but not that it is violated. If it finds no execution,
+/// it reports the gaps responsible, which [RangeChecker] adds as explicit reads to look for a proof
+/// of the violation.
 final class RangeSearch {
   private static final int LITERALS_PER_ROUND = 200_000;
   private static final int LITERALS_PER_BUDGET = 10;

@@ -17,7 +17,8 @@ import java.util.Optional;
 /// - A read of the current value goes first.
 /// - Of available transactions with equal operations, the first to complete goes first.
 /// - A transaction of unknown outcome is placed only directly before one that begins with a read.
-/// - A position is skipped if it was reached before with a subset of the unknown transactions.
+/// - A [Position] is skipped if the search reached it before using only a subset of the
+///   unknown-outcome transactions used now, since the earlier visit had at least the same options.
 final class RegisterLinearizationSearch {
   /// Converts the checker's search budget to the work units that one pass may spend. A work unit is
   /// one comparison, or about four bytes of stored states.
@@ -42,7 +43,8 @@ final class RegisterLinearizationSearch {
   private enum Strategy {
     /// Visits each search position once, using the fewest transactions of unknown outcome.
     NARROW(1),
-    /// Lets transactions of unknown outcome take effect repeatedly, so this pass can only prove a
+    /// Lets each transaction of unknown outcome take effect any number of times. This also admits
+    /// invalid orders, so finding an order proves nothing, but the absence of any order proves a
     /// violation.
     RELAXED(1),
     /// Tries a transaction of unknown outcome before backtracking, which suits highly concurrent
@@ -247,8 +249,9 @@ final class RegisterLinearizationSearch {
         }
       }
       if (reads && !unknown.isEmpty()) {
-        // Queue the extension by transactions of unknown outcome. Adding it at the back visits all
-        // states with fewer such transactions first.
+        // Queue a task that extends this state with a transaction of unknown outcome. The
+        // strategies that queue it at the back first visit all states that use fewer such
+        // transactions.
         switch (strategy) {
           case GREEDY, RELAXED -> tasks.addFirst(new Task(state, true));
           case NARROW, WIDE, EXHAUSTIVE -> tasks.addLast(new Task(state, true));

@@ -64,13 +64,15 @@ final class ResolvedHistory {
   /// For each list key, its longest read, which shows the whole observed append order.
   int[] longestRead = {};
 
-  /// By key: all writes, in the order of their nodes.
+  /// All writes, grouped by key and ordered by node within each key. `writesFirst[key]` is the
+  /// index in `writes` at which the key's group starts.
   int[] writesFirst = {0};
 
   int[] writes = {};
 
-  /// By node: the node before it in its session, or -1. A transaction of unknown outcome may take
-  /// effect late, so its session does not wait for it.
+  /// For each node, the previous committed transaction's node in the same session, or -1.
+  /// Transactions of unknown outcome are skipped, because they may take effect after later
+  /// transactions of their session.
   int[] before = {};
 
   /// A read that no execution explains, with the reason; empty if none was found.

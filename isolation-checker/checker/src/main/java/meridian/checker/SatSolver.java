@@ -328,9 +328,10 @@ final class SatSolver {
     return conclude(learned.toArray(), from.toArray());
   }
 
-  /// The longest backjump, in decision levels. A longer one could repeat thousands of unrelated
-  /// decisions, so only the last decision is undone instead (Nadel and Ryvchin, "Chronological
-  /// backtracking", SAT 2018). The trail is therefore not sorted by level.
+  /// The longest backjump, in decision levels. After a longer one, the solver might have to repeat
+  /// thousands of unrelated decisions, so it undoes only the last decision instead (Nadel and
+  /// Ryvchin, "Chronological backtracking", SAT 2018). As a result, the trail of assigned literals
+  /// is not sorted by decision level.
   private static final int BACKJUMP_MAX = 100;
 
   private int conclude(int[] clause, int[] from) {

@@ -150,8 +150,9 @@ final class ScanOmissionFinder {
             // At these levels, a scan may have read any missing key from the initial state.
             case READ_UNCOMMITTED, READ_COMMITTED -> -1;
             case SNAPSHOT, SESSION_SNAPSHOT, STRONG_SNAPSHOT -> snapshot[at];
-            // With mixed levels, use the final state: other levels may reorder sessions, so a
-            // causal predecessor may come later in the execution.
+            // With mixed levels, compare a causal scan with the final state. Transactions at other
+            // levels need not respect session order, so a causal predecessor of the scan may come
+            // after it in the execution.
             case CAUSAL -> levels.size() > 1 ? order.length : at;
             case READ_ATOMIC,
                 PARALLEL_SNAPSHOT,

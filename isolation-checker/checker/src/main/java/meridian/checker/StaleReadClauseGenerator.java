@@ -87,12 +87,12 @@ final class StaleReadClauseGenerator {
   }
 
   /// Returns a predecessor of `node`, at position `from` or later, that wrote the key of `read`, or
-  /// -1. Searches backward within that window for the path with the fewest choices, which gives the
-  /// strongest clause.
+  /// -1. Searches backward for the dependency path that assumes the fewest write orders. Each
+  /// assumed order becomes a literal, and a shorter clause excludes more executions.
   private int preceding(int read, int node, int from, CommitTests tests) {
     var level = shape.level(node);
-    // Search the whole execution if sessions are out of order, as other levels allow: a causal path
-    // may then pass through positions before `from`.
+    // With mixed levels, the execution may violate session order. A causal path can then pass
+    // through positions before `from`, so the whole execution must be searched.
     int limit = level == Level.CAUSAL && !tests.sessionsInOrder ? 0 : from;
     search++;
     var todo = new ArrayDeque<Integer>();
@@ -127,9 +127,10 @@ final class StaleReadClauseGenerator {
     for (int write = facts.writeFirst[at];
         level == Level.PARALLEL_SNAPSHOT && write < facts.writeFirst[at + 1];
         write++) {
-      // Walk back through the key's earlier writes. A range deletion need not precede later writes,
-      // so the walk cannot stop at one, and a write that conflicts with range deletions must visit
-      // them all.
+      // Visit the earlier writes of the key that conflict with this one. Normally the previous
+      // write suffices, since the search continues from there. A range deletion, however, conflicts
+      // only with later writers that read the key as present. So continue past range deletions and,
+      // if this writer read the key as present, visit all earlier writes.
       boolean visitsAll = !facts.byRange.isEmpty() && facts.updatesValue(write);
       int before = previous[write];
       while (before != ResolvedHistory.INITIAL && position[facts.writeNode[before]] >= limit) {

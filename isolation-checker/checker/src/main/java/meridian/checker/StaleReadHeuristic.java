@@ -2,10 +2,11 @@ package meridian.checker;
 
 import java.util.Arrays;
 
-/// Heuristically improves a guessed order for parallel snapshot isolation. The order respects reads
-/// and the order of lists. Wherever a transaction read an already overwritten version, the reader
-/// or the overwriter is moved, unless that creates a cycle. The level allows only some stale reads,
-/// so a search from this order is much faster.
+/// Improves a guessed order for parallel snapshot isolation by removing stale reads. Wherever a
+/// transaction read an already overwritten version, the reader or the overwriter is moved, unless
+/// the move contradicts a reads-from dependency or a list's append order, or otherwise creates a
+/// cycle. Each stale read may violate the level, so the search is much faster from an order that
+/// has few of them.
 final class StaleReadHeuristic {
   private static final int ROUNDS = 40;
 

@@ -18,9 +18,10 @@ import java.util.TreeMap;
 /// excluded from then on. A SAT solver finds the next reading. If none remains, the level is
 /// violated, and the failures form a proof by cases.
 final class WriterAssignmentSearch {
-  /// How many operations all assignments together may examine before the verdict is unknown:
-  /// seconds of work at the default budget, scaled for other budgets. A few assignments are tried
-  /// however large the history is.
+  /// The total number of operations that the search may examine, over all assignments, before it
+  /// gives up with an unknown verdict. This value, a few seconds of work, applies at the default
+  /// budget and is scaled for other budgets. A few assignments are tried however large the history
+  /// is.
   private static final long OPERATIONS_MAX = 4_000_000;
 
   private static final String ADVICE =
@@ -48,8 +49,9 @@ final class WriterAssignmentSearch {
   private final List<ExcludedAssignment> reasons = new ArrayList<>();
   private long tried;
 
-  /// A combination of writers that violates a level. `writers` maps reads to writes, ordered so
-  /// that earlier entries prove that each read's transaction committed.
+  /// A combination of writers that violates a level. `writers` maps reads to writes, in the order
+  /// in which a proof uses them: a read by a transaction of unknown outcome comes after the entries
+  /// that prove that this transaction committed.
   private record ExcludedAssignment(Level level, Map<Integer, Integer> writers, Evidence evidence) {
     boolean agreesWith(Map<Integer, Integer> chosen) {
       return writers.entrySet().stream()
@@ -309,8 +311,10 @@ final class WriterAssignmentSearch {
         : new Verdict.Unknown("a proof would exceed the limit of " + CASES_MAX + " cases");
   }
 
-  /// Builds the proof by cases. Some excluded combination always agrees with `chosen`; the one with
-  /// the fewest unassigned reads supplies the next read to split on.
+  /// Builds the proof by cases, given the writers `chosen` by the enclosing cases. The combinations
+  /// in `needed` exclude every assignment, so at least one is consistent with `chosen`. Takes the
+  /// one with the fewest unassigned reads, and creates a case for each possible writer of its first
+  /// unassigned read. If it has no such read, its evidence concludes the current case.
   private Evidence byCases(List<ExcludedAssignment> needed, SortedMap<Integer, Integer> chosen) {
     var reason =
         needed.stream()

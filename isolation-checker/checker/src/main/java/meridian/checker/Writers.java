@@ -10,8 +10,8 @@ public final class Writers {
   private final History history;
 
   /// An open-addressing hash table of the last write of each key and value. Each key has its own
-  /// region, so that the keys in use stay in the CPU cache: with one shared region, lookups took a
-  /// third of a check.
+  /// region, so that the entries of the keys in use stay in the CPU cache. With one shared region,
+  /// lookups took a third of the checker's running time.
   private final int[] table;
 
   /// By key: the start of its region in `table`.

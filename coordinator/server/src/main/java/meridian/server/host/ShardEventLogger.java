@@ -24,8 +24,9 @@ final class ShardEventLogger {
   /// candidates.
   private static final int LEADER_SAMPLES = 20;
 
-  /// A shard with no newly chosen entry for this many samples (five seconds) is stalled. A leader
-  /// appends several entries per second, so the shard has no majority or this replica is cut off.
+  /// A shard counts as stalled after this many samples (five seconds) without a newly chosen log
+  /// entry. A working leader appends several entries per second, so such a pause means that the
+  /// shard has lost its majority or that this replica is cut off.
   private static final int STALL_SAMPLES = 100;
 
   private static final class Shard {

@@ -27,8 +27,9 @@ import meridian.server.host.HostedNode;
 
 /// Routes a request, authenticates it, reads its body, and sends the answer of the [Dispatcher].
 ///
-/// Only the raw path selects the route. Normalizing it would bypass a proxy's path rules, and some
-/// load balancers probe without a valid `Host` header.
+/// The route is selected by the raw request path alone. The path is not normalized, because a path
+/// such as `/a/../b` could then reach a route that a proxy blocks. The `Host` header plays no part,
+/// because some load balancers send health checks without a valid one.
 public final class ApiRouter {
   private record Entry(Pattern path, Handlers.Bound<?, ?> bound) {}
 

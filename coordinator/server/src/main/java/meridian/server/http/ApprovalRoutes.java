@@ -45,7 +45,9 @@ final class ApprovalRoutes {
             found -> found.map(Future::succeededFuture).orElseGet(ApprovalRoutes::unavailable));
   }
 
-  /// Answers once the approval is logged, or a configuration has been approved since it was signed.
+  /// Submits a member's approval. The future completes once shard 0 has logged the approval, or
+  /// once the approval is no longer needed because a configuration with the proposed number, or a
+  /// later one, has been approved.
   Future<FederationApprovals> submit(String base64) {
     try {
       if (Decoder.decode(Base64.getDecoder().decode(base64), Submission::read)
@@ -91,10 +93,13 @@ final class ApprovalRoutes {
     return directory(node).isPresent();
   }
 
-  /// Rejects a proposal that readmits a server key from an earlier configuration. A joining server
-  /// trusts the members of any configuration that has its key, and the earlier members may have
-  /// departed (rule D7). Checking here suffices, because every quorum includes an honest member's
-  /// approval.
+  /// Rejects a proposal that readmits a server with a key that it had in an earlier configuration.
+  /// A joining server starts to trust a configuration's members once it finds its own key in that
+  /// configuration. With a reused key, it would trust the members of the earlier configuration, who
+  /// may have left the federation since (rule D7).
+  ///
+  /// It suffices to check when an approval is submitted: every quorum includes an honest member,
+  /// whose server runs this check.
   private static void refuseUsedKeys(
       Configuration proposal, Configuration current, FederatedNode node) {
     List<Server> added =

@@ -17,9 +17,9 @@ import meridian.storage.Feature;
 
 /// Delays admin requests until the node knows whether the cluster has users.
 ///
-/// A coordinator, or a server with a new disk, learns this from its first peer. A request admitted
-/// earlier would wait for that peer, then run without a login. So would a request to a server that
-/// was down when the first user was created.
+/// A coordinator, or a server with a new disk, learns this from the first peer that it reaches.
+/// Without the barrier, such a node would admit a request without a login, and execute it once a
+/// peer connects. The same applies to a server that was down when the first user was created.
 record AuthDiscoveryBarrier(HostedNode node) {
   private static final List<Route<?, ?>> DIRECTORY_READS =
       List.of(Routes.USERS, Routes.ROLES, Routes.TOKENS, Routes.FEEDS, Routes.EVENTS);
@@ -43,9 +43,10 @@ record AuthDiscoveryBarrier(HostedNode node) {
         .compose(may -> may ? Future.succeededFuture() : awaitDirectory(route));
   }
 
-  /// Whether the request may run without waiting for the directory. Rebuilds and membership changes
-  /// may, since they can repair it. They require connections to a majority of the servers, which
-  /// reveal whether the cluster has users; [#mayRebuildInIsolation] is the exception.
+  /// Whether the request may run before this node has reached the directory. Rebuilds and
+  /// membership changes may, because they can be needed to repair the directory. The node must
+  /// instead be connected to a majority of the servers, from which it learns whether the cluster
+  /// has users. A rebuild that passes [#mayRebuildInIsolation] does not need that majority.
   private Future<Boolean> mayPrecedeDirectory(Route<?, ?> route, HttpServerRequest http) {
     boolean isRebuild = route.equals(Routes.REBUILD);
     if (isRebuild && mayRebuildInIsolation(http)) {
@@ -56,9 +57,12 @@ record AuthDiscoveryBarrier(HostedNode node) {
         : Future.succeededFuture(false);
   }
 
-  /// Whether a rebuild request may run without contacting other servers. [HttpAuthenticator] still
-  /// enforces any login or health token afterward. A forced dry run counts as a change: it may
-  /// repeat an earlier rebuild's announcement, to keep one configuration number from getting two
+  /// Whether a rebuild request may run without contacting other servers. It may if this node
+  /// already requires a login or health token, which [HttpAuthenticator] checks afterward; if the
+  /// operator has created a [RebuildPermit] file; or if the request changes nothing.
+  ///
+  /// A forced dry run counts as a change, because it may repeat the announcement of an earlier
+  /// rebuild. Servers continue an announced rebuild so that one configuration number never gets two
   /// sets of members (rule N17).
   private boolean mayRebuildInIsolation(HttpServerRequest http) {
     if (node.directory().store().areThereUsers()
@@ -99,9 +103,10 @@ record AuthDiscoveryBarrier(HostedNode node) {
   }
 
   /// Returns an error until a peer has told this node which features, such as authentication, the
-  /// cluster uses. A confirmed identity normally proves that. A server that joined later starts out
-  /// confirmed, so it must also have learned of the membership-change feature, which its join
-  /// required.
+  /// cluster uses. Normally a node knows the features once its identity is confirmed. A server that
+  /// joined an existing cluster, however, counts as confirmed from the start. For such a server,
+  /// also require that it knows `CONFIGURATIONS` to be in use: every join needs that feature, so
+  /// its absence means that the server has not yet learned the cluster's features.
   private Optional<String> complaint(Greeting own) {
     boolean hasJoined =
         node.config().node().filter(id -> node.config().cluster().node(id).isEmpty()).isPresent();

@@ -22,22 +22,25 @@ public final class DataAccessGuard {
       return Optional.of(
           "reading data requires a client certificate: use the client port with --tls");
     }
-    // Check for DNS rebinding only on loopback. Remote access means that the operator has chosen
-    // --insecure, and clients may use any host name.
+    // Check for DNS rebinding only if the request comes from loopback. A remote request without TLS
+    // gets this far only if the operator has chosen --insecure, and remote clients may know this
+    // node by any host name.
     return isLocal && mayBeRebound(request, node)
         ? Optional.of(
             "without users or TLS, reading data requires an IP address, localhost or the node's configured host name")
         : Optional.empty();
   }
 
-  /// Whether statistics must omit all keys. In a cluster with users, their rights decide.
+  /// Whether statistics must omit all keys. In a cluster with users, only [#HIDE_KEYS_HEADER] hides
+  /// all keys; otherwise the caller's rights determine which keys are shown.
   static boolean hidesKeys(HttpServerRequest request, ApiHost node) {
     return request.headers().contains(HIDE_KEYS_HEADER)
         || (!hasUsers(node) && refusal(request, node).isPresent());
   }
 
   /// Whether the request could come from a web page that has rebound its DNS name to this node.
-  /// Such a page has neither the node's certificate nor a secret.
+  /// TLS, logins and a health token each rule this out: the node's certificate does not match the
+  /// page's host name, and the page knows no password or token.
   public static boolean mayBeRebound(HttpServerRequest request, HostedNode node) {
     return mayBeRebound(request, ApiHost.of(node));
   }

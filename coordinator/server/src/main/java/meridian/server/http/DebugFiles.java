@@ -16,8 +16,9 @@ import meridian.server.host.HostedNode;
 
 /// A node's part of a debug bundle.
 ///
-/// It omits the environment, JVM arguments and logs, which may hold secrets, and the keys in
-/// statistics. The configuration names the files of secrets, but only a URL can contain one.
+/// The bundle omits the environment, JVM arguments and logs, which may hold secrets. Its statistics
+/// contain no keys. The configuration is included with its URLs redacted: a URL may embed a secret,
+/// whereas other settings only name the files that hold secrets.
 final class DebugFiles {
   private static final Pattern URL = Pattern.compile("(\\w+://)(?:[^/\\s]*@)?([^/?#\\s]*)\\S*");
 

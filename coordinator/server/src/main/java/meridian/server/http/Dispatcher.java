@@ -66,13 +66,15 @@ final class Dispatcher {
             });
   }
 
-  /// Returns the query parameters; none for monitoring routes, whose probes may not escape them.
+  /// Returns the query parameters. The query of a monitoring route is not parsed, because a health
+  /// probe may send one that is not correctly URL-encoded.
   private static MultiMap query(Route<?, ?> route, HttpServerRequest http) {
     return route.access().isMonitoring() ? MultiMap.caseInsensitiveMultiMap() : http.params();
   }
 
-  /// Maps a failure to an error reason. An unexpected failure may have followed the commit, so a
-  /// change then has an unknown outcome: resending it could undo a later change (rule C12).
+  /// Maps a failure to an error reason. If a change fails unexpectedly, its outcome is reported as
+  /// unknown, because it may already have committed. A client that resent it automatically could
+  /// undo a later change (rule C12).
   static AdminException classify(Throwable failure, boolean isChange) {
     String message = String.valueOf(failure.getMessage());
     return switch (failure) {

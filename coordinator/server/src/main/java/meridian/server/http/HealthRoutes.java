@@ -34,8 +34,11 @@ import meridian.tls.Credentials;
 ///
 /// A server is healthy if each of its replicas leads, or is connected to its leader and not far
 /// behind. A node without replicas must reach a majority of every shard. A stalled node is never
-/// healthy. A server with a full disk is healthy only while it leads: then no other server could
-/// take over, and clients can still read and delete.
+/// healthy.
+///
+/// A server with a full disk is healthy only while it leads a shard. Such a server tries to hand
+/// over leadership, so if it still leads, no other server could take over. Clients can still read
+/// and delete through it.
 public final class HealthRoutes {
   /// The most chosen log entries that a healthy replica has not applied.
   private static final long LAG_MAX = 10_000;
@@ -61,8 +64,8 @@ public final class HealthRoutes {
         (caller, _) -> vertx.executeBlocking(() -> shards(node.group(), caller.user())));
   }
 
-  /// Combines the health of a server's nodes. Skips a sibling that is still joining and has no
-  /// replicas.
+  /// Combines the health of a server's first node and its siblings (the additional nodes in the
+  /// same process). Skips a sibling that is still joining and has no replicas.
   private static HealthReport ofServer(NodeGroup group) {
     return group.siblings().stream()
         .filter(
@@ -114,8 +117,8 @@ public final class HealthRoutes {
         node.gateway());
   }
 
-  /// Reports a sibling node that has replicas but is not running, so that a rolling restart does
-  /// not continue without them.
+  /// Reports a sibling node that has replicas but is not running. This makes the server unhealthy,
+  /// so that a rolling restart does not stop the next server while these replicas are down.
   private static Optional<String> missingSibling(HostedNode node) {
     ClusterMap map = node.map().map();
     return SiblingMapOperations.of(map, node.server().self()).stream()
@@ -129,8 +132,8 @@ public final class HealthRoutes {
                     .formatted(id));
   }
 
-  /// Returns why this node refuses every login, if it does, so that a rolling restart does not
-  /// continue meanwhile.
+  /// Returns the reason if this node currently refuses every login. This makes the node unhealthy,
+  /// so that a rolling restart does not stop the next server until clients can log in here.
   private static Optional<String> loginTrouble(DirectoryServices directory) {
     if (directory.logins().isStale()) {
       return Optional.of("its list of users is stale");
@@ -212,8 +215,8 @@ public final class HealthRoutes {
                     node.storedSize(replica.shard(), () -> System.nanoTime() < endNanos)));
   }
 
-  /// Describes a shard's key range, unless the user may not read its boundaries, which are keys or
-  /// prefixes.
+  /// Describes a shard's key range. Its boundaries reveal keys or key prefixes, so the result is
+  /// `hidden` unless the user may read both.
   static String keys(KeyRange range, User user) {
     boolean mayRead =
         Stream.concat(Stream.of(range.start()), range.end().stream())

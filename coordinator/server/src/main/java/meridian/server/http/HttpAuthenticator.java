@@ -82,7 +82,8 @@ final class HttpAuthenticator {
         .isPresent();
   }
 
-  /// The caller whose rights decide which keys are shown. The health token shows all keys.
+  /// Identifies the caller of a status route, whose rights determine which keys the answer shows. A
+  /// caller with the health token is treated as unrestricted.
   private Future<Caller> viewer(HttpServerRequest request) {
     boolean hasToken = node.config().rights().healthToken().isPresent();
     if (port == Port.CLIENT) {

@@ -77,8 +77,9 @@ final class ShardRoutes {
         migrations.count() + (migrations.plan().isPresent() ? 1 : 0));
   }
 
-  /// Tries a change on the local map first, so that an invalid request does not enable a feature
-  /// that older releases lack.
+  /// Applies a change to the cluster map, enabling the `MIGRATIONS` feature if necessary. Older
+  /// releases lack that feature, so an invalid request must not enable it. While the feature is
+  /// off, the change is therefore first tried on this node's copy of the map.
   private ClusterMap change(
       ClusterRequest request,
       PolledDirectoryValue.Change<ClusterMap, ChangeRefusedException> change)

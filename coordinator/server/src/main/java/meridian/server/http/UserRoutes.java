@@ -217,8 +217,9 @@ final class UserRoutes {
       throw new AdminException(
           ErrorReason.INVALID_ARGUMENT, String.valueOf(invalid.getMessage()), invalid);
     } catch (IOException notEnabled) {
-      // The required feature is checked before the commit and enabled after it. If the change has
-      // run, it may therefore have committed despite this error.
+      // This error can arise before the commit, when the required feature is checked, or after the
+      // commit, when the feature is enabled. If the change function has run, the change may
+      // therefore have committed, so report an unknown outcome.
       String message = String.valueOf(notEnabled.getMessage());
       throw hasRun.get()
           ? AdminException.unconfirmed(true, message)

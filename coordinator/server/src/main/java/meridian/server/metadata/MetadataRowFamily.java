@@ -75,8 +75,8 @@ record MetadataRowFamily(Kind kind, String tag, String noun, Feature feature, De
     Object decode(Value row) throws BadMessage;
   }
 
-  /// Creates a family of user data. It requires the `ROLES` feature, since an earlier release would
-  /// drop a user's roles and tokens.
+  /// Creates a family of rows in the `USERS` category. Restoring them requires the `ROLES` feature,
+  /// because a server of a release without it would drop a user's roles and tokens.
   private static MetadataRowFamily users(String tag, Decoder decoder) {
     return new MetadataRowFamily(Kind.USERS, tag, tag, Feature.ROLES, decoder);
   }

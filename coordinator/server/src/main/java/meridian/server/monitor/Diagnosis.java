@@ -159,8 +159,9 @@ public final class Diagnosis {
             .map(Math::abs)
             .sorted()
             .toList();
-    // Use the lower median of the offsets, so that only the wrong clock is reported, and not every
-    // server that measures it.
+    // Use the lower median of this node's offsets from its peers. A node with a wrong clock differs
+    // from most peers and is reported. A node with a correct clock differs only from the faulty
+    // peer, and the median ignores that outlier.
     long offset = offsets.isEmpty() ? 0 : offsets.get((offsets.size() - 1) / 2);
     if (offset > CLOCK_OFFSET_MICROS) {
       add(

@@ -7,8 +7,8 @@ import meridian.control.FeedSync;
 ///
 /// @param keepMillis the lag beyond which the feed expires
 public record FeedLag(String feed, long millis, long keepMillis) {
-  /// Returns each feed's lag as of the time of the server's cached copy, because readers may have
-  /// advanced since.
+  /// Returns each feed's lag at the time when this server cached the feeds' positions. Measuring
+  /// against the current time would overstate the lag of a reader that has advanced since.
   public static List<FeedLag> of(FeedSync sync) {
     long asOfMillis = sync.current().asOf().millis();
     return sync.all().stream()

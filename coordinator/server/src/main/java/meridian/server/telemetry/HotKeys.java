@@ -31,8 +31,10 @@ final class HotKeys {
     conflicts.halve();
   }
 
-  /// @param waits the coordinator's own counts, which include programs that waited instead of
-  ///   aborting
+  /// Returns the most used and most contended keys that the caller may read.
+  ///
+  /// @param waits the coordinator's count of conflicts per key. Unlike the aborts counted here, it
+  ///   includes programs that waited for a key instead of aborting.
   List<NodeStats.KeyLoad> hottest(Predicate<Key> mayRead, Map<Key, Long> waits) {
     Map<Key, Long> samples = accesses.counts();
     // A single sample says nothing about a key's frequency.

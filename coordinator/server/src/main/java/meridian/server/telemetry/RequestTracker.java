@@ -109,8 +109,9 @@ final class RequestTracker {
     return bySubject.getOrDefault(subject, List.of());
   }
 
-  /// Links a shard read to the client request whose delivery caused it. Ids cannot link them, since
-  /// the coordinator numbers its own reads.
+  /// Associates an outgoing shard read (`effect`) with the client request that it serves, based on
+  /// the incoming message that triggered it (`cause`). They cannot be matched by id, because the
+  /// coordinator gives shard reads ids of its own.
   void caused(Input.Deliver cause, Message effect) {
     if (cause.message() instanceof ClientMessage.Read read) {
       TrackedRequest request = requests.get(new Id(cause.from(), read.id()));

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.runtime.Histogram;
 
-/// One answer to `GET /metrics`. Each has its own registry, so the series of a shard or a peer
-/// disappear with it.
+/// One answer to `GET /metrics`. Each scrape builds a new registry, so that a shard or peer that no
+/// longer exists leaves no stale series behind.
 public final class Scrape implements AutoCloseable {
   private static final List<Double> BOUNDS_SECONDS =
       Stream.concat(
@@ -32,8 +32,9 @@ public final class Scrape implements AutoCloseable {
 
   private Labels common = Labels.EMPTY;
 
-  /// Sets the `sibling` label of the series added afterwards. Prometheus ignores an empty label, so
-  /// the series of a server's first node keep their identity when it gets siblings.
+  /// Sets the `sibling` label of the series added afterwards. The label distinguishes the nodes of
+  /// one server, and is empty for the first node. Prometheus ignores an empty label, so the first
+  /// node's series keep their identity when the server adds more nodes.
   public void setSibling(String name) {
     common = Labels.of("sibling", name);
   }

@@ -3,6 +3,7 @@
 ///
 /// The event loop updates plain counters. Micrometer is loaded by the first [Scrape], and
 /// OpenTelemetry only if a collector is configured. Metrics, traces and logs contain no keys. They
-/// contain no transaction ids either, because an id entitles its holder to the outcome.
+/// contain no transaction ids either, because anyone who knows a transaction's id may query its
+/// outcome.
 @org.jspecify.annotations.NullMarked
 package meridian.server.telemetry;

@@ -31,11 +31,12 @@ import meridian.model.ErrorReason;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 
-/// Compares the next keys of one shard on all its replicas. All read at one timestamp, so that
-/// correct replicas are not reported as different (rule S18).
+/// Compares one batch of a shard's keys across its replicas. All replicas read at the same
+/// timestamp, so that concurrent writes do not make correct replicas appear different (rule S18).
 ///
-/// All replicas hash chunks of keys. After the last chunk on which they agree, they hash single
-/// keys. Each comparison has a new timestamp, so a long verification retains no old versions.
+/// The replicas first hash chunks of keys. After the last chunk on which they agree, they hash
+/// single keys to locate the differences. Each batch uses a new timestamp, so a long verification
+/// does not require servers to retain old versions.
 public final class ReplicaComparison {
   private static final Duration CATCH_UP_TIME = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -105,7 +106,8 @@ public final class ReplicaComparison {
         all.stream().mapToLong(Position::timestamp).max().orElse(0));
   }
 
-  /// Returns the first key that is not known to be equal, if there is one.
+  /// Compares the replicas' chunk hashes. Returns the key that follows the leading chunks on which
+  /// all replicas agree, or empty if they agree up to the end of the shard.
   private Optional<String> compareChunks(String from, Position at) throws InterruptedException {
     Collection<Hashes> all = askAll(node -> hashes(node, from, at, false)).values();
     List<Chunk> common =
@@ -123,7 +125,8 @@ public final class ReplicaComparison {
     return mismatch < 0 ? one : one.subList(0, mismatch);
   }
 
-  /// Returns the first key that some replica has not read, if there is one.
+  /// Compares single keys as far as every replica has read, and records the differences. Returns
+  /// the key at which the next batch must start, or empty at the end of the shard.
   private Optional<String> compareKeys(String from, Position at) throws InterruptedException {
     Map<String, Hashes> all = askAll(node -> hashes(node, from, at, true));
     Optional<String> next =

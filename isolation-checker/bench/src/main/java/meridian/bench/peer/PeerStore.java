@@ -124,8 +124,8 @@ public sealed interface PeerStore {
       return folder.resolve(LAUNCHER);
     }
 
-    /// Runs the launcher once so that a source checkout builds itself, which would exceed the
-    /// timeout for starting a server.
+    /// Runs the release's launcher once in advance. A source checkout builds itself on first use,
+    /// and that build would exceed the startup timeout if it ran when the first server starts.
     public void prepare(Path parent) throws BenchmarkException, IOException, InterruptedException {
       Path log = Files.createTempFile(parent, "release-", ".log");
       try (ChildProcess child = ChildProcess.start(command("--version"), log)) {

@@ -172,8 +172,9 @@ final class MeasurementRunner implements AutoCloseable {
     stableSteps = isStable ? stableSteps + 1 : 0;
   }
 
-  /// Returns the unmeasured time before a measurement. With a short retention, a write workload
-  /// runs until its first writes are due for garbage collection.
+  /// Returns how long to run a job before measuring it. If a retention period is configured, a
+  /// write workload runs until its first writes are due for garbage collection, so that the
+  /// measurement includes the cost of collection.
   private long leadInMillis(BenchJob job) {
     long ramp = Math.min(RAMP_MILLIS, job.plan().warmUpMillis());
     Optional<Duration> retention =
@@ -189,7 +190,8 @@ final class MeasurementRunner implements AutoCloseable {
   private Tally run(BenchJob job, Loop.Watcher watcher)
       throws BenchmarkException, IOException, InterruptedException {
     long start = System.nanoTime();
-    // Use a new seed for each run, because the keys of the warm-up would all be cached.
+    // Use a new seed for each run. Otherwise the measurement would access the same keys as the
+    // warm-up, and find them all cached.
     Tally tally = contender.run(job.reseeded(runs++), watcher);
     if (job.plan().workload().writes()) {
       writes.add(start, System.nanoTime());

@@ -141,7 +141,9 @@ public final class SqlBench {
     }
   }
 
-  /// Imports each file into a new table. Shuffled rows interleave with those of the previous batch.
+  /// Compares a CSV import with writing as many keys through the key-value client. Each import
+  /// fills a new table. With `isShuffled`, the rows are in random order, so the keys of each batch
+  /// fall between those already written.
   private void imports(Database kv, Connection sql, boolean isShuffled) throws SQLException {
     var ids = new ArrayList<>(IntStream.range(0, ROWS).boxed().toList());
     if (isShuffled) {

@@ -131,8 +131,8 @@ public record WatchBench(
     return perSecond;
   }
 
-  /// Takes a measurement while idle watches are open. Each watches its own prefix, which lies
-  /// between the written keys.
+  /// Takes a measurement while idle watches are open. Each watch has its own prefix, which sorts
+  /// among the written keys but matches none of them.
   private double besideIdleWatchers(AlternatingComparison.Measurement measurement, Duration time)
       throws BenchmarkException, IOException, InterruptedException {
     try (MeridianStore watchers = connect()) {

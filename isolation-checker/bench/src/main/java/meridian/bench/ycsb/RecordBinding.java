@@ -141,9 +141,9 @@ public abstract class RecordBinding extends DB {
         });
   }
 
-  /// Runs an operation, and converts an exception to a status named after its class. YCSB would
-  /// exit with status 0 after an exception. It counts statuses by name, so unknown outcomes stay
-  /// distinct from aborts.
+  /// Runs an operation, and converts an exception to a YCSB status. If the exception escaped, YCSB
+  /// would terminate with exit code 0, as if it had succeeded. The status is named after the
+  /// exception's class, so that YCSB counts unknown outcomes and aborts separately.
   private static Status attempt(Function<Connection, Status> operation) {
     try {
       return operation.apply(shared.orElseThrow());

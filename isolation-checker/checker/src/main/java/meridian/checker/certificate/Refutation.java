@@ -192,8 +192,9 @@ final class Refutation {
     return choices.stream().map(choice -> List.of(choice.first(), choice.second())).toList();
   }
 
-  /// Adds the lines for a cycle. An atomic edge, a causal edge, or a read-modify-write implies the
-  /// order of two writes. The opposite order forms a separate cycle, which is excluded first.
+  /// Adds the proof lines for a cycle. Atomic and causal edges, and edges derived from a
+  /// read-modify-write, rely on an inferred order of two writes, which must itself be proved. For
+  /// each such edge, first adds a line showing that the opposite order would form another cycle.
   private int cycle(List<List<Integer>> not, List<Edge> edges) {
     var choices = new ArrayList<>(not);
     var premises = new ArrayList<Integer>();

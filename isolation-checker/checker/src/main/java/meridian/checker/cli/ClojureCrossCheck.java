@@ -20,10 +20,13 @@ import meridian.checker.Report;
 
 /// Cross-checks a report with the dependency-graph checker written in Clojure.
 ///
-/// The two must agree on lists. That checker is sound but incomplete for registers, whose write
-/// order it does not search, and for lists with two unread appends, which it leaves unordered. It
-/// identifies writes by value, so it is skipped if a value was written twice or equals the initial
-/// value, or if reads name versions in a history without ranges.
+/// The Clojure checker reports no false violations, but can miss some. It does not search for the
+/// order of register writes, nor for the order of two appends to a list that were never read. On
+/// all other list histories, the two checkers must agree.
+///
+/// The Clojure checker identifies writes by value. The cross-check is therefore skipped if a value
+/// was written twice or equals the initial value, or if reads name versions in a history without
+/// ranges.
 final class ClojureCrossCheck {
   private final Map<String, String> verdicts = new TreeMap<>();
   private final Map<String, String> disagreements = new TreeMap<>();
@@ -191,7 +194,8 @@ final class ClojureCrossCheck {
       long value = history.value(op);
       boolean initial = value == History.ABSENT || value == history.initialValue();
       boolean write = !history.kind(op).isRead();
-      // With ranges, deletions are allowed: the absence of a deleted key then yields no edge.
+      // In a history with ranges, deletions need not be unique, because the Clojure checker derives
+      // no edge from the absence of a key that is ever deleted.
       boolean exempt = value == History.ABSENT && !history.ranges().isEmpty();
       if (write && !exempt && (initial || !seen.add(List.of((long) history.key(op), value)))) {
         return false;

@@ -5,9 +5,10 @@ import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 
-/// Splits a stream of JSON or EDN objects into blocks, before a line that begins with an object. An
-/// object may span lines, but a nested object must not begin a line, except for the settings of a
-/// scan.
+/// Splits a stream of JSON or EDN objects into blocks that can be parsed in parallel. Each cut is
+/// made before a line that begins with an object. An object may span lines, but a nested object
+/// must not begin a line, or it could be mistaken for a top-level one. The options object of a scan
+/// is recognized, and is exempt from this restriction.
 final class BlockSplitter {
   private static final int BYTES = 4 << 20;
 

@@ -18,7 +18,8 @@ final class JepsenMicroOperations {
   private final HistoryBuilder builder;
   private final ValueParser elements;
 
-  /// Whether a write may have nil as its key, or no value, for its completion to fill in.
+  /// Whether a write may have a nil key or lack a value. This is allowed in an invocation, whose
+  /// completion can supply the missing part.
   private final boolean placeholders;
 
   private final List<Write> writes = new ArrayList<>();

@@ -26,8 +26,8 @@ import meridian.checker.format.JepsenScanner.Process;
 final class JepsenReader {
   private final BlockSplitter blocks;
 
-  /// By process: its pending invocations. One of Elle's tests has several per process; they
-  /// complete in order.
+  /// The pending invocations of each process. A process normally has at most one, but one of Elle's
+  /// test histories has several. Completions are matched to them oldest first.
   private final Map<Process, Queue<Invocation>> pending = new LinkedHashMap<>();
 
   /// How many operations there were that name no process.

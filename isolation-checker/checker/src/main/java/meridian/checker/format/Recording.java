@@ -76,8 +76,8 @@ public record Recording(History history, String format, SortedSet<String> unread
         try {
           return JepsenReader.read(new BlockSplitter(in));
         } catch (BadHistory _) {
-          // The layout may not allow splitting into blocks. Parsing the whole text reports any real
-          // error.
+          // The file may be valid, but formatted so that it cannot be split into blocks. Parse it
+          // whole below, which reports the error again if the file is really invalid.
         }
       }
     }

@@ -380,8 +380,9 @@ final class TextCursor {
 
   private int lines;
 
-  /// The offsets of all line ends, built at the first out-of-order lookup. Recounting each time
-  /// would take minutes on the concatenated logs of two workers.
+  /// The offsets of all line ends, built when [#lineOf] is first asked for an offset before the
+  /// previous one. Such lookups are frequent if the input concatenates the logs of several workers,
+  /// and recounting from the start for each would take minutes.
   private Optional<int[]> lineEnds = Optional.empty();
 
   /// Returns the 1-based line number of an offset.

@@ -157,7 +157,8 @@ final class Execution {
   /// Predecessors are found through reads (only direct ones for read atomic), plus session order
   /// for causal, or overwrites for parallel snapshot.
   private boolean seesAll(int at, Level level) {
-    // Predecessors come earlier, except causal ones if some sessions are out of order.
+    // Predecessors normally come earlier in the execution, which bounds the search. If the
+    // execution violates session order, a causal predecessor can be anywhere.
     boolean descends = inOrder || level != Level.CAUSAL;
     int window = descends ? operations(at).map(op -> last[op]).min().orElse(at) : 0;
     var preceding = new TreeSet<Integer>();

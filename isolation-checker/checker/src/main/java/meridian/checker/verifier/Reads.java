@@ -8,7 +8,7 @@ import meridian.checker.History;
 import meridian.checker.Level;
 import meridian.checker.Outcome;
 
-/// Finds the writers of reads.
+/// Finds the writers of reads. The lemmas cited here are listed in `docs/checker/reference.md`.
 ///
 /// @param writes a cache of the operations on each key
 /// @param chosen the assumed writer of each ambiguous read
@@ -41,8 +41,9 @@ record Reads(
     return new Reads(history, levels, internal, writes, all, counting);
   }
 
-  /// Returns the key under which `chosen` stores a read's assumed writer. Each register read has
-  /// its own key. Reads of a list share one per position, because they must agree on its writer.
+  /// Returns the map key under which `chosen` stores a read's assumed writer. Each register read
+  /// has its own entry. All reads of a list share one entry per list position, because they must
+  /// agree on which transaction appended there.
   long question(int op, int place) {
     return history.isList(history.key(op)) ? (1L + history.key(op)) << 32 | place : op;
   }
@@ -63,8 +64,9 @@ record Reads(
     return history.kind(op).isRead() && counts.get(txn) && level(txn) != Level.READ_UNCOMMITTED;
   }
 
-  /// Lemma *candidates*: the writer must match the read's value and any recorded version. An absent
-  /// or initial value may also come from the initial state.
+  /// Returns the transactions that could have written the first value in `seen`. A writer must
+  /// match the value and any version that the read recorded. An absent or initial value may also
+  /// come from the initial state (lemma *candidates*).
   private Set<Integer> candidates(int op, List<Long> seen, int place) {
     int key = history.key(op);
     var all = IntStream.range(0, history.operations()).filter(write -> history.key(write) == key);

@@ -17,7 +17,8 @@ import meridian.checker.verifier.Certificate.Edge;
 import meridian.checker.verifier.Certificate.Line;
 import meridian.checker.verifier.Certificate.Refutation;
 
-/// Verifies a refutation step by step.
+/// Verifies a refutation step by step. The lemmas that justify the steps are listed in
+/// `docs/checker/reference.md`.
 ///
 /// @param reads finds the writers of reads
 /// @param assumed the orderings of transaction pairs that are to be refuted
@@ -58,8 +59,9 @@ record Replay(History history, Reads reads, Set<List<Integer>> assumed) {
     require(excluded.getLast().isEmpty(), "the last line assumes something");
   }
 
-  /// Lemma *propagation*: choices are contradictory if unit propagation from them excludes both
-  /// orders of two transactions.
+  /// Whether the `assumed` orderings contradict the premises, each a set of orderings that cannot
+  /// all hold. If all but one ordering of a premise hold, the reverse of the remaining one is
+  /// deduced. A premise whose orderings all hold is a contradiction (lemma *propagation*).
   private boolean isExcluded(List<Set<List<Integer>>> premises) {
     var made = new HashSet<>(assumed);
     for (boolean more = true; more; ) {
@@ -145,10 +147,14 @@ record Replay(History history, Reads reads, Set<List<Integer>> assumed) {
 
   /// Whether the reader's level forbids missing the write, given the rest of the cycle.
   ///
-  /// Lemma *points*: a serializable reader precedes a writer that it misses. At snapshot levels
-  /// only the reader's start does, and only edges other than `rw` lead to a start. Lemma
-  /// *precedes*: weaker levels forbid missing a write of a transaction that the reader read from
-  /// directly, follows causally, or depends on through reads and writes.
+  /// A serializable reader must precede any writer whose write it missed. At snapshot levels, only
+  /// the reader's start must precede that writer. The cycle is then a contradiction only if the
+  /// previous edge leads to the reader's start, which is true of every edge type but `rw` (lemma
+  /// *points*).
+  ///
+  /// Weaker levels forbid missing a write only if the rest of the cycle shows that the reader
+  /// depends on the writer: by one direct read for read atomic, by reads and session order for
+  /// causal, or by reads and overwrites for parallel snapshot (lemma *precedes*).
   private boolean forbidsMissing(Edge edge, Edge before, List<Edge> cycle) {
     var others = cycle.stream().filter(e -> !e.equals(edge)).map(this::strength).toList();
     return switch (reads.level(edge.from())) {

@@ -36,9 +36,13 @@ record Scans(History history, boolean internal) {
     return history.withGaps(gaps);
   }
 
-  /// Checks that each register that a scan omitted is absent in the scanned state. If any level
-  /// tests precedence, the register must also be unwritten, so that the read neither adds nor
-  /// misses a predecessor. With mixed levels, causal predecessors may be anywhere in the order.
+  /// Checks that each register that a scan omitted is absent in the scanned state.
+  ///
+  /// If any transaction is checked at read atomic, causal or parallel snapshot, the register must
+  /// also never have been written up to that state. Otherwise the scan could depend on the deleting
+  /// transaction, or miss a predecessor's write, and only explicit reads are checked for that. With
+  /// mixed levels, a causal scan is checked against the final state, because its predecessors may
+  /// be anywhere in the order.
   void check(int[] order, int[] snapshot, IntFunction<Level> asks) {
     require(Abridgement.preservesExecution(history, order, snapshot, asks), "abridged deletions");
     var levels = Arrays.stream(order).mapToObj(asks).collect(Collectors.toSet());

@@ -12,9 +12,10 @@ import meridian.checker.Outcome;
 /// run one at a time in real-time order, and each reads the register's current value (lemma
 /// *states*). A transaction of unknown outcome may be omitted.
 ///
-/// Three shortcuts lose no order. A committed read of the current value can go first. Of two
-/// eligible transactions with equal operations, the first to complete can go first. A state is
-/// skipped if an earlier one differs only in having more transactions of unknown outcome left.
+/// Three shortcuts prune the search without changing its result. A committed read of the current
+/// value can go first. Of two eligible transactions with equal operations, the first to complete
+/// can go first. A state is skipped if an already visited state differs only in having more
+/// transactions of unknown outcome still available.
 ///
 /// @param txns the transactions on the register, in invocation order
 record States(History history, int register, List<Integer> txns) {
@@ -35,8 +36,9 @@ record States(History history, int register, List<Integer> txns) {
     return new States(history, register, txns);
   }
 
-  /// Whether a linearization exists. A first pass lets transactions of unknown outcome repeat,
-  /// which only adds orders and needs far fewer states.
+  /// Whether a linearization exists. A first pass, which needs far fewer states, lets each
+  /// transaction of unknown outcome take effect repeatedly. This admits every valid order and more,
+  /// so the exact pass is needed only if the first pass finds an order.
   boolean canOrder() {
     return hasOrder(/* repeats= */ true) && hasOrder(/* repeats= */ false);
   }

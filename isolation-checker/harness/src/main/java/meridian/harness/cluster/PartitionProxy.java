@@ -16,10 +16,11 @@ import java.util.TreeSet;
 /// A TCP proxy for all traffic between local servers, used to partition them. During a partition,
 /// data is held back and arrives after healing, as on a network that temporarily drops packets.
 ///
-/// Every server is known to the others as `localhost` and a port, which a joining server may also
-/// use without TLS. The server in slot S resolves that name to 127.0.S.1. It listens on its own
-/// port of that address, and the proxy listens on the other servers' ports. Linux has these
-/// addresses; other systems must configure them first.
+/// Servers address each other as `localhost` and a port, because a joining server may use that name
+/// without TLS. Each server resolves `localhost` differently: the server in address slot S gets
+/// 127.0.S.1. On that address, the server listens on its own port and the proxy listens on the
+/// other servers' ports, so the proxy knows both ends of every connection. Linux provides these
+/// loopback addresses by default; on other systems they must be configured first.
 final class PartitionProxy implements AutoCloseable {
   /// The host name of every server.
   static final String HOST = "localhost";

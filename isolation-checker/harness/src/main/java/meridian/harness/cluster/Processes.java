@@ -85,7 +85,8 @@ public final class Processes implements AutoCloseable {
     return isolated(command, environment);
   }
 
-  /// Starts a script of `sh`. Signals reach only a command that it starts with `exec`.
+  /// Starts a shell script with `sh`. Signals go to the shell's process, so they reach a command in
+  /// the script only if the script runs it with `exec`.
   public void startScript(String name, Map<String, String> environment, String script)
       throws IOException {
     group.start(name, isolated(List.of("sh", "-c", script), environment));

@@ -72,7 +72,8 @@ final class JdbcTransactionAttempt {
     }
   }
 
-  /// Records an unfinished transaction as unknown. It sends no further statement.
+  /// Records an unfinished transaction with an unknown outcome. The attempt sends no further
+  /// statements afterward.
   void abandon() {
     finish(Outcome.UNKNOWN, "no answer");
   }

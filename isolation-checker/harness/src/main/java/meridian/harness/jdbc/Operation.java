@@ -24,7 +24,8 @@ sealed interface Operation {
   /// @param value the column's text; empty for NULL
   record Row(int key, String value) {}
 
-  /// A result that is wrong in every state of the table.
+  /// Thrown for a result that no state of the table could produce, such as two rows with the same
+  /// primary key.
   final class Malformed extends SQLException {
     Malformed(String problem) {
       super(problem, "XX001");

@@ -44,7 +44,8 @@ final class MeridianExtension implements BeforeEachCallback, AfterEachCallback, 
     }
     boolean hasFailed = context.getExecutionException().isPresent();
     MeridianTest settings = settings(context);
-    // The checker always checks the transactions' requested levels.
+    // With `expectAsked`, no level needs to be listed, because the checker always checks each
+    // transaction at the level that it requested.
     var levels =
         settings.expectAsked() ? EnumSet.noneOf(Level.class) : EnumSet.of(settings.expect());
     recorded(context).end(new Options(levels, true, settings.budget()), hasFailed);

@@ -47,8 +47,9 @@ public @interface MeridianTest {
   /// The number of nodes.
   int nodes() default 3;
 
-  /// Whether to use one cluster for all classes that set this and have the same `nodes`. Use it
-  /// when connections outlive a class, as in a cached Spring context. Do not run them in parallel.
+  /// Whether to share one cluster among all test classes that set this option and have the same
+  /// `nodes`. Use it when connections outlive a class, as in a cached Spring context. Classes that
+  /// share a cluster must not run in parallel.
   boolean sharedCluster() default false;
 
   /// The number of search conflicts after which the checker's verdict is unknown.

@@ -135,7 +135,8 @@ final class TestHistory {
   }
 
   /// Removes the single-key operations and scan rows that fail `isKept`. A scan keeps its full
-  /// range, since the writes of removed rows are removed too.
+  /// range. The checker does not report a removed row as missing, because the writes of that key
+  /// are removed from the history too.
   private static Stream<Op> filter(Op op, Predicate<Op> isKept) {
     return switch (op) {
       case Op.Scan(var range, var rows) ->

@@ -2,8 +2,9 @@ package meridian.harness.soak;
 
 /// A periodically sampled server metric, with its allowed growth.
 enum Gauge {
-  /// The live heap after a full GC. A server's limits allow an eighth of its heap for its cache,
-  /// and a quarter for responses to stalled clients.
+  /// The live heap after a full GC. The allowed growth includes what a server may legitimately
+  /// fill: an eighth of its heap for its cache and, if clients are frozen, a quarter for the
+  /// responses that they have not read.
   HEAP("live heap", Unit.BYTES, 0.15, 0) {
     @Override
     double allowance(double first, Settings settings) {

@@ -24,8 +24,9 @@ import meridian.model.Timestamp;
 import meridian.model.Value;
 
 /// Work that keeps the servers' background tasks busy: a queue that is trimmed by range deletions,
-/// leases that expire, a change feed, and a continuous backup. The queue is larger than a shard may
-/// be, so its head keeps splitting, and its emptied tail keeps merging.
+/// leases that expire, a change feed, and a continuous backup. The queue exceeds the maximum shard
+/// size, so the shard that receives new jobs keeps splitting, and the shards emptied by trimming
+/// keep being merged.
 final class MixedLoad implements AutoCloseable {
   private static final String BACKUP = "backup";
   private static final Duration TRIM_EVERY = Duration.ofMillis(100);

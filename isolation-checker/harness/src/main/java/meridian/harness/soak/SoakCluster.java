@@ -91,8 +91,9 @@ final class SoakCluster implements AutoCloseable {
     // Retain snapshots longer under the mixed load: a split is cancelled if it stalls for the
     // retention period, and heap sampling stalls a server.
     int snapshotSeconds = settings.isMixed() ? 15 : 1;
-    // The outcome retention is also how long a merged shard keeps its log and its map entry, so
-    // that a late participant cannot abort a committed transaction (rule H9).
+    // Retain outcomes more briefly under the mixed load, so that merged shards are removed sooner.
+    // A merged shard keeps its log and its map entry for the outcome retention period; otherwise a
+    // participant that asks for an outcome late could abort a committed transaction (rule H9).
     int outcomeSeconds = settings.isMixed() ? 60 : 600;
     return """
         tuning:
