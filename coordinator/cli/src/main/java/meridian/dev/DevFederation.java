@@ -96,7 +96,8 @@ public final class DevFederation implements AutoCloseable {
     return folder.resolve(id + ".fault");
   }
 
-  /// Waits until every running server applies blocks. On a timeout, returns one server's problem.
+  /// Waits until every running server applies blocks. Returns empty on success, or after a timeout
+  /// the reason why one of the servers is not ready.
   public Optional<String> awaitReady() throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS_MAX);
     while (trouble().isPresent() && System.nanoTime() < deadline) {

@@ -36,8 +36,8 @@ import meridian.runtime.Cluster;
 /// The real-time counterpart of `simulate --latency`. It uses real nodes, files and streams, delays
 /// each stream by half the round trip between its regions, and runs a client beside each node.
 final class DevLatency {
-  /// The number of unmeasured rounds, during which streams open, leaders and electorates become
-  /// known, and code is compiled.
+  /// The number of unmeasured warm-up rounds. During them, connections open, coordinators learn
+  /// each shard's leader and fast-path voters, and the JVM compiles hot code.
   private static final int WARM_UP = 2;
 
   private static final int ROUNDS = 3;

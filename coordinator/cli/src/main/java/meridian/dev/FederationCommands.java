@@ -107,8 +107,9 @@ record FederationCommands(DevFederation federation) implements ClusterCommands {
             });
   }
 
-  /// Requests a new leader for a shard. Only f + 1 members ask, since a further request could count
-  /// against the next leader.
+  /// Requests a new leader for a shard. Only f + 1 members send the request, which is enough for a
+  /// view change. A further request might be made after that view change, and would then count
+  /// toward deposing the new leader.
   private Table depose(ShardId shard) {
     List<NodeId> asking =
         federation.running().stream()

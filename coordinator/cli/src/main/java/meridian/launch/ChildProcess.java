@@ -93,7 +93,8 @@ public final class ChildProcess implements AutoCloseable {
       throws IOException, InterruptedException {
     long start = System.nanoTime();
     while (true) {
-      // Check for exits first: a process may meet the condition just before it exits.
+      // Look for exited processes before testing the condition. In the opposite order, a process
+      // that met the condition and exited between the two checks would be reported as failed.
       Optional<ChildProcess> exited =
           children.stream().filter(child -> !child.isAlive()).findFirst();
       if (condition.holds()) {

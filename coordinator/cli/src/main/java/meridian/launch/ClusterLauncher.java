@@ -60,8 +60,8 @@ public final class ClusterLauncher implements AutoCloseable {
     processes.start(name(node), meridian, "server", "--config", config.toAbsolutePath().toString());
   }
 
-  /// Starts any server, also one that joins, with options in place of a configuration file. Their
-  /// paths are relative to the cluster's directory.
+  /// Starts an initial or a joining server with command-line options instead of a configuration
+  /// file. Paths in the options are relative to the cluster's directory.
   public void startWithOptions(int node, ProcessBuilder meridian, List<String> options)
       throws IOException {
     Stream<String> own =

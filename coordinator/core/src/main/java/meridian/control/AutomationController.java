@@ -31,8 +31,9 @@ public final class AutomationController {
   private static final Duration REPORT_EVERY = Duration.ofSeconds(1);
   private static final Duration PLAN_EVERY = Duration.ofMillis(500);
 
-  /// A sentinel for an unknown stored report. It equals no real report, since those always have an
-  /// entry for their server's round-trip times.
+  /// The value of `reported` while this server does not know which of its reports the directory
+  /// holds. It equals no real report, since a real one always has an entry for the server's
+  /// round-trip times.
   private static final Written<ClusterMeasurements> UNKNOWN =
       new Written<>(ClusterMeasurements.NONE, 0);
 

@@ -99,8 +99,9 @@ public final class ClusterAdmin {
     awaitRebuiltMap(map -> MapRecovery.awaitedServers(map).stream().noneMatch(host::isUp));
   }
 
-  /// Waits until the map records any known directory rebuild and satisfies `isDone`. An older map
-  /// would not list the servers that must still report to the rebuilt directory.
+  /// Waits until the map satisfies `isDone` and, if this node knows that the directory was rebuilt,
+  /// also records that rebuild. Only a map that records the rebuild lists the servers that have yet
+  /// to report their state to the rebuilt directory.
   private void awaitRebuiltMap(Predicate<ClusterMap> isDone) throws ChangeRefusedException {
     await(() -> !local.lacksRebuild(local.map()) && isDone.test(local.map()));
   }
@@ -164,9 +165,10 @@ public final class ClusterAdmin {
     try {
       local.change(map -> PendingMemberChanges.with(map, order));
     } catch (MeridianException failure) {
-      // The directory must be able to move off full disks, even if a leader of an earlier release
-      // refuses this write. Skipping the record is safe: a full directory cannot retire a server
-      // either.
+      // If the directory's disks are full, a leader of an earlier release refuses this write.
+      // Ignore that failure when moving the directory's own replicas, or they could never leave the
+      // full disks. This is safe: the record only prevents retirements, and a full directory cannot
+      // write a retirement either.
       boolean isFull =
           failure.reason().filter(why -> why.kind() == AbortReason.Kind.OVERLOADED).isPresent();
       if (!isFull || !order.shard().equals(ShardId.DIRECTORY)) {
@@ -318,9 +320,10 @@ public final class ClusterAdmin {
     return planRebuild(id, local.map(), census(id, false));
   }
 
-  /// Plans a rebuild that the caller will then execute. If polling the replicas reveals an earlier
-  /// directory rebuild, this node announces that one again, even if the new plan is refused. It
-  /// might otherwise never take effect (rule N17).
+  /// Plans a rebuild that the caller will then execute. Polling the replicas may reveal an earlier
+  /// rebuild of the directory whose announcement the surviving replicas have missed. This node then
+  /// announces the earlier rebuild again, even if the new plan is refused, so that the earlier one
+  /// still takes effect (rule N17).
   public Rebuild planForcedRebuild(ShardId id) throws ChangeRefusedException {
     return planRebuild(id, local.map(), census(id, id.equals(ShardId.DIRECTORY)));
   }
@@ -333,9 +336,13 @@ public final class ClusterAdmin {
     return answers;
   }
 
-  /// Refuses the rebuild if a running server may have a newer cluster map, since this node could
-  /// then overlook replicas (rule N15). This node cannot refresh its map without the directory. A
-  /// server that joined later has a newer map, unless it has not read any map yet.
+  /// Refuses the rebuild if a running server may have a newer cluster map. With an outdated map
+  /// this node could overlook replicas (rule N15), and it cannot refresh its map while the
+  /// directory is down.
+  ///
+  /// A server that this node's map does not list has joined later, and is presumed to have a newer
+  /// map. If the map does not even list this server, all other running servers are presumed to have
+  /// one. Servers that report having no map yet are exempt.
   private void checkNoNewerMap(Map<NodeId, Holding> answers) throws ChangeRefusedException {
     Optional<NodeId> unlistedSelf = host.self().filter(self -> !local.listsSelf());
     Stream<NodeId> others =
@@ -393,10 +400,13 @@ public final class ClusterAdmin {
         map.with(id, next).shard(id).orElseThrow(), lost.stream().distinct().toList());
   }
 
-  /// Returns the servers that are down and may know of a migration that the rebuilt directory has
-  /// lost. If one returned later, the shard would lose all its writes to those keys (rule N11).
+  /// Returns the servers that are down and have not reported to the rebuilt directory. They must be
+  /// given up before shard `id` is rebuilt, because one may know of a migration that the directory
+  /// has lost. If it returned and restored that migration, the shard would lose everything that it
+  /// has since written to the migrated keys (rule N11).
   ///
-  /// @throws ChangeRefusedException unless each is out of service, or is part of a lost majority
+  /// @throws ChangeRefusedException if one of them is still in service, and is not a member of any
+  ///   shard that has lost its majority
   private List<NodeId> lostWitnesses(ShardId id, ClusterMap map) throws ChangeRefusedException {
     List<NodeId> down =
         MapRecovery.awaitedServers(map).stream().filter(any -> !host.isUp(any)).toList();
@@ -425,8 +435,9 @@ public final class ClusterAdmin {
     return members.stream().filter(host::isUp).count() >= Configuration.majority(members);
   }
 
-  /// Returns why this server's replica cannot lead the rebuilt shard, if this server is a survivor.
-  /// Rebuilding from such a replica would stop the shard permanently (rule N9).
+  /// If this server is a member of the planned configuration `next` but its replica could not lead
+  /// the shard, returns the reason. Rebuilding from such a replica would stop the shard permanently
+  /// (rule N9).
   public Optional<String> obstacleToRebuild(ClusterMap.Shard next) {
     ShardId id = next.shard().id();
     return host.self()
@@ -503,7 +514,8 @@ public final class ClusterAdmin {
     try {
       local.refresh();
     } catch (MeridianException unreachable) {
-      // If planning is refused, that error is more useful: it names the remedy.
+      // Plan with the cached map, only to see whether that throws. A refusal tells the operator
+      // what to do, so it is a more useful error than the failed refresh.
       var _ = planRebuild(id);
       throw unreachable;
     }

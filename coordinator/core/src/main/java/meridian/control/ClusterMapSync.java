@@ -92,9 +92,9 @@ public final class ClusterMapSync {
         all = MapRecovery.merged(all, replica.logged().get());
       }
       all = MapRecovery.withReplicaOf(all, replica.shard());
-      // Also report the highest shard that takes part in an undecided transaction. If the rebuild
-      // has lost that shard's creation, the transaction holds its locks until the directory removes
-      // the shard.
+      // Also report the highest-numbered shard that takes part in an undecided transaction. The
+      // rebuilt directory may have no record that this shard was created. In that case the
+      // transaction holds its locks until the directory learns of the shard and dissolves it.
       all = MapRecovery.withReplicaOf(all, replica.lastParticipant());
       all =
           replica.serves() ? MapRecovery.markReported(all, replica.shard(), replica.range()) : all;
@@ -141,8 +141,9 @@ public final class ClusterMapSync {
         .ifPresent(shard -> host.broadcast(new PaxosMessage.AskStanding(replica.shard(), 0)));
   }
 
-  /// Announces a rebuilt directory's members to all servers. Otherwise a returning majority of lost
-  /// members would keep using its own map, which shows no rebuild (rule N16).
+  /// Announces a rebuilt directory's members to all servers. The former members that were presumed
+  /// lost may come back and form a majority of the old configuration. Their copy of the map shows
+  /// no rebuild, so without this announcement they would keep using it (rule N16).
   private void announceRebuiltDirectory(LocalReplica replica) {
     if (replica.shard().equals(ShardId.DIRECTORY) && replica.configuration().isAfterRebuild()) {
       host.broadcast(

@@ -34,8 +34,9 @@ final class DirectoryRebuilds {
     found(rebuilt);
   }
 
-  /// Records a rebuild found by a [ReplicaCensus]. A replica that the rebuild erased may hold the
-  /// only record of it.
+  /// Records a rebuild found by a [ReplicaCensus]. The surviving replicas may have missed its
+  /// announcement, so the only server that knows of it may be one that erased its replica in
+  /// response.
   synchronized void found(Configuration rebuilt) {
     latest = later(latest, rebuilt);
   }

@@ -54,7 +54,9 @@ public final class FeedSync {
     }
     Timestamp at = now().minusMillis(AGE_MILLIS);
     List<ChangeFeed> feeds = host.directory().read(ReadOptions.at(at), FeedRows::all);
-    // The map is read second, so it shows any merge that was planned before one of these feeds.
+    // Read the map after the feeds, so that it shows any merge that was planned before one of these
+    // feeds was created. During a merge, each feed must protect the history of all shards (rule
+    // W14).
     if (local.isInDirectory()) {
       local.refresh();
     }

@@ -18,9 +18,10 @@ record FirstReconfigurationCheck(ControlPlaneHost host, LocalClusterMap local) {
   /// elections.
   private static final Duration WAIT = Duration.ofSeconds(4);
 
-  /// Refuses unless every shard starts within the timeout. A shard's first start needs all its
-  /// members (rule M4), and after the first reconfiguration none can start with an empty disk (rule
-  /// N8). Losing a member, even one that is connected now, would then block the shard forever.
+  /// Refuses unless every shard starts within the timeout. A shard needs all its members for its
+  /// first start (rule M4). After the cluster's first reconfiguration, a server that loses its disk
+  /// can return only as a new node (rule N8). A shard that has not started by then could therefore
+  /// never start if it lost a member, so it is not enough that all members are connected now.
   void checkShardsHaveStarted() throws ChangeRefusedException {
     long due = host.monotonicNanos() + WAIT.toNanos();
     for (Optional<String> why = complaint(); why.isPresent(); why = complaint()) {
@@ -64,8 +65,9 @@ record FirstReconfigurationCheck(ControlPlaneHost host, LocalClusterMap local) {
   private boolean lacksLog(List<NodeId> members, Map<NodeId, Holding> answers) {
     boolean isUpgraded = host.isInUse(Feature.IDENTITIES);
     if (members.stream().noneMatch(answers::containsKey)) {
-      // No member replied. Only a single-member shard is known to start as soon as its server has a
-      // disk.
+      // No member replied, so in an upgraded cluster assume that the shard has not started. The
+      // exception is a single-member shard whose server is in the roster: that server has a disk,
+      // and the shard needs nothing else to start.
       return isUpgraded && (members.size() > 1 || !host.roster().containsAll(members));
     }
     return (isUpgraded || members.stream().filter(host::isUp).allMatch(answers::containsKey))

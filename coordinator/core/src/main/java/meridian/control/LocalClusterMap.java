@@ -42,8 +42,9 @@ public final class LocalClusterMap {
   /// The map on disk. It is older than `map` while writes fail.
   private volatile ClusterMap stored;
 
-  /// The last map read from a directory leader. After a directory rebuild, a standalone coordinator
-  /// restores lost entries from this map, even if it routes by a newer one.
+  /// The last map read from a directory leader. `map` can be newer, since it may also come from a
+  /// follower. After a directory rebuild, a standalone coordinator uses this field, not `map`, to
+  /// detect the rebuild and to restore the entries that the directory has lost.
   private volatile ClusterMap adopted;
 
   private boolean isStoreFailing;
@@ -106,8 +107,9 @@ public final class LocalClusterMap {
         .filter(server -> host.isUp(server) && read.node(server).isEmpty());
   }
 
-  /// Whether the map on disk lists this server. An unlisted server refuses to host a directory
-  /// replica, because the directory's members might not know each other's addresses (rule N18).
+  /// Whether the map on disk lists this server. Until it does, the server refuses to host a
+  /// directory replica. This ensures that of any two directory members, at least one has stored the
+  /// other's address, so that they can connect and elect a leader (rule N18).
   public boolean listsSelf() {
     return host.self().flatMap(stored::node).isPresent();
   }
@@ -122,8 +124,9 @@ public final class LocalClusterMap {
     return host.isInUse(Feature.CONFIGURATIONS) || host.isInUse(Feature.MIGRATIONS);
   }
 
-  /// Whether servers publish their size and load reports in the directory. All servers must run a
-  /// release that can write there, which is certain once the map or procedures are stored in it.
+  /// Whether servers publish their size and load reports in the directory. This requires that all
+  /// servers run a release that supports writes to the directory. If the cluster already stores its
+  /// map or procedures there, they all do.
   boolean sharesReports() {
     return isInDirectory() || host.isInUse(Feature.PROCEDURES);
   }
@@ -139,16 +142,19 @@ public final class LocalClusterMap {
     }
   }
 
-  /// Reads the map from the directory's leader. A node that the leader does not dial may lack the
-  /// leader's address, so on failure it learns the map from any replica (rule N18).
+  /// Reads the map from the directory's leader. The read may fail because neither this node nor the
+  /// leader has the other's current address. A node that peers cannot dial therefore tries to
+  /// update its map, and with it the addresses, from any replica before it rethrows the failure
+  /// (rule N18).
   private ClusterMap readFromDirectory() {
     try {
       return directory.refresh();
     } catch (MeridianException noLeader) {
       if (!isDialled()) {
         ClusterMap recent = directory.peek();
-        // A server must first merge its own map into a rebuilt directory, or lost entries would not
-        // be restored (rule N9).
+        // On a server, ignore this map if the directory was rebuilt in between. The server's own
+        // map may have entries that the rebuild has lost, and must not be replaced before they are
+        // written back to the directory (rule N9).
         if (host.self().isEmpty()
             || MapRecovery.generation(recent) == MapRecovery.generation(map)) {
           take(recent);
@@ -228,9 +234,9 @@ public final class LocalClusterMap {
         .findFirst();
   }
 
-  /// Whether this node knows of a directory rebuild that `read` does not record. The directory
-  /// serves before its leader has recorded the rebuild, and until then its map lists no servers
-  /// that must report.
+  /// Whether this node knows of a directory rebuild that `read` does not record. A rebuilt
+  /// directory answers reads before its leader has written the rebuild into the map. A map read in
+  /// that interval does not show that servers have yet to report their state to the directory.
   boolean lacksRebuild(ClusterMap read) {
     Stream<Configuration> own =
         host.replicas().stream()

@@ -12,9 +12,10 @@ import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.state.StateMessage.Holding;
 
-/// Finds members that a rebuilt directory does not know of, so that they are not retired (rule N7).
-/// The rebuild may have lost the record of a membership request. The shard may execute that request
-/// even after reporting its members, and cannot report again without a leader.
+/// Finds shard members that a rebuilt directory does not know of, so that they are not retired
+/// (rule N7). The rebuild may have lost the record of a pending membership request. A shard can
+/// report its old members to the directory, then execute that request, and lose its leader before
+/// it reports the new members. This check therefore asks the replicas directly.
 record UnrecordedMemberCheck(ControlPlaneHost host, LocalClusterMap local) {
   /// Refuses to retire a server that a shard may need for its next election.
   void checkAbsent(NodeId server) throws ChangeRefusedException {

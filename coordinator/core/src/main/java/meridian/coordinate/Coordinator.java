@@ -139,7 +139,8 @@ public final class Coordinator implements Node {
     knowsTime = isKnown;
   }
 
-  /// Updates the clock's server count until it has readings from a majority.
+  /// Tells the cluster clock how many servers to count when it determines a majority. Does nothing
+  /// once the clock has readings from a majority.
   public void countServers(ClusterClock clock) {
     if (!clock.hasHeardMajority()) {
       clock.setServerCount(clockQuorum.servers(clock));
@@ -213,8 +214,9 @@ public final class Coordinator implements Node {
       }
       case Input.Flushed flushed -> {}
       case Input.Mapped mapped -> {
-        // Discard routes from before a directory rebuild, even on a server: a migration known only
-        // from a MapReply is never restored to the rebuilt directory.
+        // Discard routes from before a directory rebuild. This is necessary even on a server,
+        // although servers restore lost migrations to the directory: a migration that the router
+        // learned only from a shard's MapReply is not among those restored.
         router.forgetIfRebuilt(mapped.configurations().getOrDefault(ShardId.DIRECTORY, 0));
         mapped.configurations().forEach(router::forgetLostLeader);
         router.learn(mapped.map(), mapped.directory());

@@ -10,12 +10,13 @@ import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.txn.LeaderHints;
 
-/// Builds the hints with which clients send requests directly to shard leaders. They name only
-/// nearby leaders, since a distant coordinator adds a round trip (rule C18).
+/// Builds the hints that let a client send each request to the server that leads its keys. That
+/// server then acts as the request's coordinator. The hints name only nearby leaders, since a
+/// coordinator far from the client would add a round trip (rule C18).
 ///
 /// @param leaders the presumed leader of a shard
-/// @param serverOf the server that runs a node; a client cannot choose among the nodes at one
-///   address
+/// @param serverOf the server that runs a node. Hints name servers, because all nodes of a server
+///   share one address
 public record LeaderHintSource(
     NodeId self,
     Function<ShardId, NodeId> leaders,

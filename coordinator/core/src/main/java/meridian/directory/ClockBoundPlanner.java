@@ -28,9 +28,10 @@ public final class ClockBoundPlanner {
     return rule.bound().equals(wanted) && rule.readsByClock() == wanted.isKnown();
   }
 
-  /// Returns the first step after a directory rebuild, unless already taken. A coordinator may
-  /// follow a rule that no surviving server knows. This step supersedes that rule, and disables
-  /// clock-based reads.
+  /// Returns the first clock rule to install after a directory rebuild, or empty if that was
+  /// already done. The rebuild may have lost a rule that a coordinator still follows and that no
+  /// surviving server knows. The new rule has a higher version than any lost one, so it supersedes
+  /// them all. It also disables clock-based reads.
   public static Optional<ClockRule> afterRebuild(ClockRule rule, int generation) {
     long first = generation * VERSIONS_PER_GENERATION;
     return rule.version() < first
@@ -51,8 +52,10 @@ public final class ClockBoundPlanner {
     if (isReached(rule, wanted)) {
       return Optional.empty();
     } else if (rule.readsByClock()) {
-      // A smaller bound can coexist with the current one. A larger one suspends clock-based reads,
-      // as a first bound does: clocks may already differ by more than other servers' commit wait.
+      // Clock-based reads can continue while the bound is lowered, since servers with the old bound
+      // only wait longer than necessary. When it is raised, suspend them until all servers have the
+      // new bound, just as when a bound is first set: clocks may already differ by more than the
+      // old commit wait covers.
       boolean isNoLarger = wanted.isKnown() && wanted.millis() <= rule.bound().millis();
       return Optional.of(rule.next(wanted.isKnown() ? wanted : rule.bound(), isNoLarger));
     } else if (!wanted.isKnown()) {

@@ -218,8 +218,9 @@ public record ClusterMap(
         && cuts.migrations().plan().isPresent()) {
       Key cut = cuts.migrations().plan().get().keys().start();
       ClusterMap without = with(shardMap().withdrawn());
-      // A withdrawn merge into a new shard leaves the boundary in place, so keep the record of
-      // whether an automatic split created it.
+      // After a withdrawn split, the boundary `cut` does not exist, so remove it from the automatic
+      // boundaries. After a withdrawn merge it still exists, so keep the record of whether an
+      // automatic split created it.
       ShardBoundaries rest =
           cuts.merging().isPresent() ? without.cuts() : without.cuts().with(cut, false);
       return without.with(rest.merging(Optional.empty()));

@@ -27,19 +27,20 @@ import meridian.model.ShardMap;
 import meridian.node.ClockBound;
 import meridian.node.ClockRule;
 
-/// Recovers the cluster map after the directory is rebuilt from a lagging replica. Otherwise nodes
-/// would ignore the older map, or numbers would be reused (rule N9).
+/// Recovers the cluster map after the directory is rebuilt from a lagging replica. Such a directory
+/// has lost changes that other nodes have seen and acted on. Without recovery, nodes would ignore
+/// its map as older than their own, or it would assign server and shard numbers that are already in
+/// use (rule N9).
 ///
-/// Such a directory has lost changes that other nodes have seen and acted on. Each rebuild begins a
-/// new *generation*:
+/// Each rebuild begins a new *generation*:
 ///
-/// 1. The transaction that records it raises all change counters above any earlier value.
+/// 1. The transaction that records the rebuild raises all change counters above any earlier value.
 /// 2. Each node merges its map from earlier generations into the directory.
 /// 3. No split or merge is planned until every server has done so, and the leader of every shard
-///    has confirmed its keys: it could reuse a shard number.
+///    has confirmed its keys. An earlier plan could reuse a shard number.
 /// 4. If a replica or an undecided transaction names a shard that no map or log has, the directory
-///    records a withdrawn split in its name. Servers then erase it, and its number is not used
-///    again.
+///    records that shard as the target of a withdrawn split. Servers then erase its replicas, and
+///    its number is not used again.
 public final class MapRecovery {
   private static final long COUNTER_STEP = Configuration.REBUILD_COUNTER_STEP;
 
@@ -112,9 +113,10 @@ public final class MapRecovery {
     return map.directory().contains(server) && !isUp.test(server);
   }
 
-  /// Returns the number for the next server to join. While servers have yet to report after a
-  /// rebuild, it skips ahead: they may know of lost joins, and would mistake the new server for one
-  /// of those.
+  /// Returns the number for the next server to join. A directory rebuild may have lost the record
+  /// of recently joined servers, which servers that have not reported yet may still know. Until all
+  /// have reported, this method skips the numbers that may have been assigned, so that the new
+  /// server is not mistaken for an earlier one.
   static long nextServerNumber(ClusterMap map) {
     long last = lastNumber(map);
     if (awaitedServers(map).isEmpty()) {
@@ -125,8 +127,10 @@ public final class MapRecovery {
     return Math.max(last + 1, unusedNumber(map).orElse(last + LOST_JOINS_MAX));
   }
 
-  /// Returns the map with the roster's server numbers marked as used. A rebuild may have lost those
-  /// joins, and servers refuse a second disk under one number.
+  /// Returns the map with the numbers in `roster`, the servers known from connection handshakes,
+  /// marked as used. A rebuild may have removed some of those servers from the map. If a new server
+  /// got one of their numbers, its peers would refuse it, since they know a different disk id for
+  /// that number.
   public static ClusterMap withNumbersUsed(ClusterMap map, Collection<NodeId> roster) {
     long highest = roster.stream().map(map::serverOf).mapToLong(NodeId::number).max().orElse(0);
     return highest > lastNumber(map)
@@ -244,9 +248,10 @@ public final class MapRecovery {
   }
 
   /// Returns the map with a shard's new configuration. If the shard was rebuilt, also drops any
-  /// request to cancel its migration, since obeying it could erase a target shard that is in use
-  /// (rule N11). This also covers a directory that has lost the record of the rebuild but kept the
-  /// request.
+  /// request to cancel its migration. The shard may have completed the migration and lost that fact
+  /// in the rebuild, so cancelling could erase a target shard that is in use (rule N11). The
+  /// request is also dropped if the directory had lost its record of the shard's rebuild, and is
+  /// learning of the rebuild again.
   public static ClusterMap withMembers(ClusterMap map, ShardId id, Configuration members) {
     boolean isRebuilt =
         map.shard(id)
@@ -273,18 +278,20 @@ public final class MapRecovery {
     return withClockRule(withShards(withNodes(map, earlier), earlier), earlier);
   }
 
-  /// Merges a standalone coordinator's earlier map, without its migrations. No rebuild waits for
-  /// such a coordinator, so the source shard may have accepted writes to those keys since. The
-  /// targets are marked as lost, because transactions that name them end only once they are
-  /// dissolved.
+  /// Merges a standalone coordinator's map from before a rebuild, except for its migrations.
+  /// Recovery does not wait for standalone coordinators, so the source shard of a lost migration
+  /// may have accepted writes to the keys again, which restoring the migration would discard.
+  /// Instead, the target shards are marked as lost, so that they get dissolved. Transactions with
+  /// such a participant cannot end until then.
   public static ClusterMap mergedFromCoordinator(ClusterMap map, ClusterMap earlier) {
     ShardId lastUsed = new ShardId(earlier.shardMap().nextId().number() - 1);
     return withReplicaOf(withClockRule(withNodes(map, earlier), earlier), lastUsed);
   }
 
   /// Returns a map that also awaits a report from each server that is down and was not a directory
-  /// member in `earlier`. The surviving directory replica may not know that the server had left the
-  /// directory, and so have counted it as a lost member.
+  /// member in `earlier`. [#begun] does not await directory members that are down, since it
+  /// presumes them lost. But it uses the member list of a replica that may have lagged, and so may
+  /// have exempted a server that had already left the directory.
   public static ClusterMap awaitingAbsent(
       ClusterMap map, ClusterMap earlier, Predicate<NodeId> isUp) {
     // Ignore the initial directory membership, which every new server starts with: it shows no

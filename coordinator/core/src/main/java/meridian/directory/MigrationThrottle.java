@@ -36,8 +36,9 @@ public record MigrationThrottle(Duration retention, Timestamp now) {
   }
 
   /// Counts the migrations of any of these keys since the last pause long enough for garbage
-  /// collection. A migration's `cutoff` timestamp approximates its time. That is inexact only for
-  /// an idle source shard, which has no recent garbage.
+  /// collection. Uses each migration's `cutoff` timestamp as the time at which it happened. The two
+  /// differ much only if the source shard was idle. The error is then harmless, since an idle shard
+  /// has no recently overwritten versions to collect.
   private int movesWithoutPause(Migrations migrations, KeyRange keys) {
     long retainedMillis = Math.max(retention.toMillis(), Limits.TXN_MILLIS_MAX);
     long pauseMillis = Math.min(retainedMillis + MARGIN_MILLIS, PAUSE_MILLIS_MAX);

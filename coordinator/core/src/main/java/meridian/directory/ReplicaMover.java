@@ -125,8 +125,9 @@ public final class ReplicaMover {
     return failures.stream().filter(any -> any.order().shard().equals(shard)).count();
   }
 
-  /// Disables balancing while replicas are being copied, or while the cluster still has its initial
-  /// layout. Ignores a copy to a server that is down, which never ends if its withdrawal is lost.
+  /// Returns the map with balancing disabled while replicas are being copied, or while the cluster
+  /// still has its initial layout. A copy to a server that is down does not count: if the request
+  /// to cancel it were lost, it would block balancing forever.
   private static ClusterMap allowingBalance(
       ClusterMap map, Predicate<NodeId> isUp, ClusterMeasurements reports) {
     boolean isCopying =
@@ -198,8 +199,9 @@ public final class ReplicaMover {
     return step.order().members().stream().filter(any -> !shard.members().contains(any)).toList();
   }
 
-  /// Returns the target servers that lag the most. Only those count as stalled, since a policy may
-  /// need the others in the next attempt.
+  /// Returns the step's target servers that lag the most. Only these are blamed for the stall and
+  /// avoided for a while. The other targets stay eligible, since the next attempt may need them to
+  /// meet a placement policy.
   private static List<NodeId> stalled(Step step, Shard shard, ClusterMeasurements reports) {
     Map<NodeId, Long> lags =
         reports

@@ -290,8 +290,9 @@ public final class ReplicaPlanner {
     return policy(shard)
         .filter(policy -> complaint(policy, shard.members()).isPresent())
         .flatMap(policy -> meeting(policy, mayStay, allowed(shard)))
-        // Apply the filter to existing members too. Otherwise a stalled change that only removes
-        // replicas would always be chosen again, and block other shards.
+        // Require `allowed` of the members that stay too, not only of new ones. A change that only
+        // removes replicas has no new members, so after a stall it would otherwise be chosen again
+        // every time, and block other shards.
         .filter(next -> next.stream().allMatch(allowed(shard)))
         .flatMap(next -> possible(shard, next));
   }
@@ -312,10 +313,11 @@ public final class ReplicaPlanner {
   }
 
   /// Chooses the members of a new target shard: those of the source, unless a policy requires
-  /// others. The running node that is listed first in the fewest shards comes first, and so becomes
-  /// the leader.
+  /// others. The first member of the list becomes the initial leader. To spread the leaders, that
+  /// place goes to the running node that is the first member of the fewest shards.
   ///
-  /// @param bytes the size of the copy; a policy prefers servers that have space for it
+  /// @param bytes the size of the data to copy. When a policy applies, servers with enough space
+  ///   for it are preferred
   List<NodeId> founders(Shard from, KeyRange keys, long bytes) throws ChangeRefusedException {
     List<NodeId> members =
         map.wishes()

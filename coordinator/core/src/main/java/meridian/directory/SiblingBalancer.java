@@ -12,12 +12,13 @@ import meridian.directory.ReplicaPlanner.MembershipOrder;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 
-/// Distributes each server's replicas over its nodes, so that shards use few sets of nodes and
-/// their messages share frames.
+/// Distributes each server's replicas over the nodes that the server runs. It places many shards on
+/// the same set of nodes, so that their messages can be batched into the same network frames.
 ///
-/// A shard's *anchor* is its member on the server with the most nodes. Only anchors move by load.
-/// The other members follow, to the node with the same position on their own server. Servers are
-/// totally ordered for this, so the moves end.
+/// A shard's *anchor* is its member on the server with the most nodes. Only anchors are moved to
+/// balance load. Each other member then moves to the node that has the same index on its server as
+/// the anchor has on its own. Ties between servers are broken by server id, so the anchor stays on
+/// one server, and members cannot follow each other forever.
 
 final class SiblingBalancer {
   private final ClusterMap map;

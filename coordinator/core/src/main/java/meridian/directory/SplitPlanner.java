@@ -112,11 +112,12 @@ public final class SplitPlanner {
                     .findFirst());
   }
 
-  /// Plans the next migration of the merge at a boundary: the left shard hands its keys to the
-  /// right one. The right shard must have the higher number, so that participant lists from
-  /// different maps stay distinguishable (rule H1). It must also hold no stale copies of those
-  /// keys, which would bring back deleted values (rule H11). If either condition fails, it first
-  /// hands all its keys to a new shard.
+  /// Plans the next migration of the merge at a boundary. Normally the left shard hands its keys to
+  /// the right one, which must meet two conditions. It must have the higher number; otherwise two
+  /// maps could partition a transaction differently but yield the same participant list, and votes
+  /// on the two could not be told apart (rule H1). It must also hold no stale copies from a
+  /// withdrawn merge, which would bring back deleted values (rule H11). If either condition fails,
+  /// the right shard first hands all its keys to a new shard.
   ClusterMap mergeAt(Key cut) throws ChangeRefusedException {
     ShardMap.Shard right = shards.owner(cut);
     if (!right.range().start().equals(cut)) {

@@ -61,9 +61,10 @@ public final class SurvivingReplicas {
             .orElse(new Configuration(recorded.configuration(), recorded.members(), List.of()));
   }
 
-  /// Returns the configuration in which the survivors continue. Fewer candidates give a higher
-  /// number, so that a second rebuild after another loss supersedes a first one that is still in
-  /// transit.
+  /// Returns the configuration in which the survivors continue. The fewer replicas are eligible to
+  /// survive, the higher its configuration number. So if another replica is lost and the shard is
+  /// rebuilt again, the second rebuild supersedes the first, even if the announcement of the first
+  /// is still in transit.
   ///
   /// @throws ChangeRefusedException if the shard can elect a leader, or has no usable replica
   public Configuration rebuilt() throws ChangeRefusedException {
@@ -139,9 +140,10 @@ public final class SurvivingReplicas {
     return newest;
   }
 
-  /// Whether an election can reach the current and, if necessary, the previous majority, so that no
-  /// chosen entry is lost (rule N2). A leader repairs damaged replicas, so they count while there
-  /// is one.
+  /// Whether the shard can elect a leader without a rebuild. That takes a majority of the current
+  /// members. Until one of them has a log of the current configuration, it also takes a majority of
+  /// the previous members, so that no chosen entry is lost (rule N2). Damaged replicas count as
+  /// voters only while the shard has a leader that can repair them.
   private boolean canElect() {
     boolean isLed = answers.values().stream().anyMatch(Holding::leads);
     Predicate<NodeId> votes =

@@ -41,8 +41,8 @@ public record Grants(NavigableSet<Grant> all) {
 
   /// Like [#without], for prefixes that an operator typed.
   ///
-  /// @throws BadChange if a prefix is merely the display text of a granted tuple, so the right
-  ///   would remain
+  /// @throws BadChange if a prefix has no grant, but is the printed form of a tuple prefix that has
+  ///   one. The text and the tuple are different keys, so the right would silently remain
   Grants revoke(Collection<Key> prefixes) throws BadChange {
     Grants left = without(prefixes);
     for (Key prefix : prefixes) {

@@ -23,8 +23,10 @@ public interface RequestAuthorizer {
     return "";
   }
 
-  /// The organization that transaction ids must name, so that no transaction commits twice through
-  /// different members (rule U3); 0 outside a federation.
+  /// The organization that runs this server in a federation; 0 outside a federation. The
+  /// coordinator commits no transaction whose id names another organization. One organization
+  /// cannot recognize another's requests, so a transaction resent through both could commit twice
+  /// (rule U3).
   default int organization() {
     return 0;
   }

@@ -101,8 +101,9 @@ public final class RightsChecker {
   /// requires the right to administer each prefix.
   private static Optional<String> complaint(User user, ClientMessage.ChangeAccess request) {
     if (request.name().startsWith(SqlSpace.GRANT_MOVE)) {
-      // Write access to all SQL definitions suffices, since it already allows placing any table's
-      // rows under any prefix.
+      // This request moves a SQL table's grants. It needs only write access to all SQL definitions.
+      // That gives the user no new power, since by editing a definition the user can already place
+      // any table's rows under any prefix.
       return user.may(Right.WRITE, KeyRange.prefix(SqlSpace.ROOT))
           ? Optional.empty()
           : Optional.of(

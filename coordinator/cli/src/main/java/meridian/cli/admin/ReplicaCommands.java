@@ -204,8 +204,9 @@ final class ReplicaCommands {
     @Option(names = "--region", paramLabel = "NAME", description = "All servers of a region.")
     private Optional<String> region = Optional.empty();
 
-    /// The servers that this command has seen draining. The polled map may be stale, so a server in
-    /// service counts as undrained only if it is in this set.
+    /// The servers that this command has seen draining. If the polled map shows a server in
+    /// service, the map may just predate the drain. The command therefore concludes that the drain
+    /// was undone only if the server is in this set.
     private final Set<String> seenDraining = new HashSet<>();
 
     @Override
@@ -311,9 +312,10 @@ final class ReplicaCommands {
       return ClusterRequest.Plan.replicas(MapFile.shard(shard), count);
     }
 
-    /// Runs the change, and plans again if rebalancing moves the shard first, as when servers join
-    /// after a rebuild. Does not retry after `admin cancel` or another change of the replica count,
-    /// which supersede the request.
+    /// Runs the change. If it fails because the rebalancer has moved one of the shard's replicas
+    /// meanwhile, plans it again; this can happen when servers join after a rebuild. Does not retry
+    /// after `admin cancel` or another change of the replica count, since those supersede this
+    /// request.
     @Override
     void run() throws AdminException, InterruptedException {
       for (int plans = 1; ; plans++) {

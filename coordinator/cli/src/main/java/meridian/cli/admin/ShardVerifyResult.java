@@ -49,8 +49,8 @@ final class ShardVerifyResult {
     isComplete = part.next().isEmpty();
   }
 
-  /// Records that all keys were compared, although this shard's last keys may have migrated to
-  /// another shard.
+  /// Marks this shard as complete, once the scan has covered the whole key space. [#add] may never
+  /// see the end of the shard, because its last keys can migrate to another shard during the scan.
   void complete() {
     isComplete = true;
   }

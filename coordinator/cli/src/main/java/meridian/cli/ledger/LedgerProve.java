@@ -237,8 +237,9 @@ final class LedgerProve extends LedgerSubcommand {
     }
   }
 
-  /// Reads the key with a program and proves that read. The ledger records program reads, which
-  /// avoids a Merkle tree over the state (rule T2).
+  /// Proves a key's value by running a program that reads the key. The ledger records the values
+  /// that programs read, so that record serves as the proof, and servers need not maintain a Merkle
+  /// tree over all keys (rule T2).
   private Proof proveValue(Key key, Heads recipient) {
     try (ClusterLedger ledger = source.cluster.ledger(wait, this::warn)) {
       // Wait until every shard's chain has started; an earlier read would not be recorded.

@@ -89,8 +89,9 @@ abstract class VerifyingCommand extends LedgerSubcommand {
     return heads;
   }
 
-  /// Checks for gaps in the shard numbers. Nothing else reveals the omission of a shard that was
-  /// split off and merged again (rule T25).
+  /// Checks for gaps in the shard numbers. A shard that was split off and later merged away owns no
+  /// keys, so if its chain is omitted from the export, the missing number is the only sign (rule
+  /// T25).
   private void checkShardNumbers(Heads heads) {
     int expected = 1;
     for (ShardId shard : heads.byShard().keySet()) {

@@ -77,10 +77,11 @@ public final class ExportVerifier {
     return heads;
   }
 
-  /// Handles a backdated commit: one that the trusted heads do not cover, although it is at or
-  /// below their closed timestamp. Rejects it, so that a forged shard cannot alter trusted history
-  /// (rule T24). If its shard may have been merged away before the heads were saved, the shard is
-  /// added to [#omittedShards] instead.
+  /// Handles a backdated commit: its timestamp is one that the trusted heads had already closed,
+  /// but its block is not part of the history under those heads. Such a commit is rejected, so that
+  /// a forged shard cannot add to trusted history (rule T24). The exception is a shard that may
+  /// have been merged away before the heads were saved, which the heads may legitimately lack. That
+  /// shard is added to [#omittedShards] for the user to confirm.
   private void checkBackdated(Commit commit) {
     ShardId shard = commit.block().shard();
     if (!ownership.mayHaveMergedBefore(shard, trusted.kept())) {
@@ -97,9 +98,10 @@ public final class ExportVerifier {
     return List.copyOf(omittedShards);
   }
 
-  /// Whether [#verify] has ruled out that a whole shard was removed from the export. Pruned chains
-  /// do not show which keys they own, so the check then relies on the trusted heads, which list all
-  /// shards unless keys have since migrated.
+  /// Whether [#verify] has ruled out that a whole shard was removed from the export. Normally a
+  /// removed shard leaves keys that no chain owns. Pruned chains do not show which keys they own,
+  /// so a pruned export is compared with the shards in the trusted heads instead. That comparison
+  /// is conclusive only if no keys have migrated since the heads were saved.
   public boolean hasAllShards() {
     return !ownership.isPruned() || (!hasNewShard && ownership.isUnchangedSince(trusted.kept()));
   }

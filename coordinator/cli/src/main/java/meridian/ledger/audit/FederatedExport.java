@@ -32,8 +32,9 @@ import meridian.storage.lmdb.LmdbStores;
 import meridian.storage.lmdb.MapLimits;
 import meridian.storage.records.RecordStore;
 
-/// The export of a federation. Its files are the replicas' segments, so the last one of a shard is
-/// replaced as it grows. The head file is written last.
+/// The export of a federation's ledger. Each segment file is a copy of one segment of the replicas'
+/// archive. A shard's newest segment may still be growing, so a later export replaces its file. The
+/// head file is written after all segments.
 public record FederatedExport(Export export, ConfigurationHistory trusted) {
   /// Copies the blocks that the export lacks, and checks their hash links and certificates.
   public void extend(ChainSource source, Consumer<Header> copied) throws IOException {

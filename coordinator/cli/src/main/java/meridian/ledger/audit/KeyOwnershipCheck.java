@@ -17,8 +17,8 @@ import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 
-/// Detects a shard that was removed from an export together with its head, by the keys that no
-/// other chain accounts for.
+/// Detects that a shard's chain and its head were both removed from an export. Such a removal
+/// leaves a key range that none of the remaining chains owns.
 final class KeyOwnershipCheck {
   private record Claim(Header block, KeyRange range) {
     boolean isCoveredBy(Heads kept) {

@@ -18,14 +18,14 @@ import meridian.node.Now;
 /// Determines whose clock readings a starting node needs before it serves clients, so that one
 /// wrong clock cannot set its time (rule K3).
 ///
-/// The node needs a majority of the servers that hold replicas. Its map may list servers that are
-/// permanently gone, and it cannot read a newer map without knowing the time. So after a wait, a
-/// majority of the directory's members is enough. They report their group's size themselves, also
-/// after a rebuild.
+/// Normally the node needs a majority of the servers that hold replicas. However, its map may list
+/// servers that are permanently gone, and it cannot read a newer map until it knows the time. So
+/// after a wait, a majority of the directory's members is enough. Their replies state how many
+/// members the directory has, so the count does not depend on the map, even after a rebuild.
 ///
-/// A standalone coordinator, or a newly joined server without a map, may have the address of only
-/// one member of a directory that has moved. So for a node without keys in its own map, that
-/// member's clock is enough if the node's own clock agrees with it.
+/// If the directory's members have changed, a standalone coordinator or a newly joined server may
+/// have the address of only one of them. So a node that holds no replica of user keys, according to
+/// its own map, needs only that member's reading, provided that its own clock agrees with it.
 public final class ClockQuorum {
   private static final long ASK_MICROS = 100_000;
   private static final long REFRESH_MICROS = 1_000_000;
@@ -64,8 +64,9 @@ public final class ClockQuorum {
     return router.map().shards().stream().anyMatch(shard -> shard.replicas().contains(self));
   }
 
-  /// Requests new readings while clocks disagree. Otherwise a node that hears from only a minority
-  /// keeps the old time after clocks are set (rule K9).
+  /// Requests new readings from the servers while clocks disagree. After the servers' clocks are
+  /// adjusted, a node that gets messages from only a minority would otherwise keep computing the
+  /// time from outdated readings of the rest (rule K9).
   public void refresh(ClusterClock clock, Now now, Effects out) {
     if (now.monotonicMicros() - askedMicros >= REFRESH_MICROS && clock.isDisputed()) {
       clock.forgetSilent(clock.serversOf(router.servers()));

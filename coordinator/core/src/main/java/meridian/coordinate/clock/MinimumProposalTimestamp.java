@@ -19,10 +19,12 @@ import meridian.node.Now;
 /// Computes the lowest timestamp that a coordinator may propose under a clock bound, so that no
 /// write is ordered before one already acknowledged (rule K11).
 ///
-/// Commit wait puts every machine's clock past each acknowledged timestamp. A node's estimate of
-/// cluster time has no such guarantee: late messages make it lag, which looks the same as a fast
-/// machine clock. Only a round trip distinguishes the two. A server reads its clock after the probe
-/// was sent, so that clock is at most the reading plus the probe's age, however late the reply is.
+/// Commit wait ensures that every machine's clock has passed each acknowledged timestamp, so the
+/// floor is this machine's clock. The node's estimate of cluster time would not do, since delayed
+/// messages make it lag. However, when the machine's clock is ahead of that estimate, the cause may
+/// also be that the clock is fast. To tell the two apart, this class probes the servers. A server
+/// reads its clock after the probe was sent, so its current time is at most that reading plus the
+/// time since the probe was sent, however late the reply is. These upper bounds cap the floor.
 ///
 /// A floor that is too high costs a wait or a retry. One that is too low breaks real-time order.
 public final class MinimumProposalTimestamp {
@@ -74,8 +76,9 @@ public final class MinimumProposalTimestamp {
   }
 
   /// Returns the lowest timestamp that may be proposed: this machine's clock, capped at the
-  /// servers' estimated time plus the clock bound. Returns zero if neither a bound nor a server's
-  /// reply shows that this clock is plausible.
+  /// servers' estimated time plus the clock bound. If no bound is known, nothing guarantees that
+  /// this clock is right, so the result is zero unless [#mayHaveBound] holds and a server has
+  /// answered a probe.
   public Timestamp floor(Now now) {
     boolean isBacked = bound.isKnown() || (mayHaveBound() && !answers.isEmpty());
     return isBacked ? Timestamp.ofMicros(plausibleMicros(now)) : Timestamp.ZERO;
@@ -95,7 +98,8 @@ public final class MinimumProposalTimestamp {
   private long latestMicros(Answer answer, Now now) {
     long age = now.monotonicMicros() - answer.askedMicros();
     if (bound.isKnown()) {
-      // If this clock has jumped forward, the bound implies that the server's has too.
+      // All clocks stay within the bound of each other. So if this machine's clock has jumped
+      // forward since the probe, assume that the server's clock has jumped too.
       age = Math.max(age, now.machineMicros() - answer.asked().machineMicros());
     }
     // Add one millisecond, since clock readings are rounded down.

@@ -141,9 +141,9 @@ public final class CommitAdmission {
       ClientMessage.Commit m, PartitionedTransaction division, ShardMap map, Now now) {
     if (division.outdated().isPresent()) {
       ShardId shard = division.outdated().get();
-      // The client read keys from a shard that does not own them in this map. If they have migrated
-      // since, the read is too old. Otherwise this map may be stale, and the same commit can
-      // succeed later.
+      // The client read keys from a shard that does not own them in this coordinator's map. If the
+      // keys have migrated away since the read, report TOO_OLD. Otherwise the coordinator's map may
+      // be stale, so report UNAVAILABLE: the same commit can succeed later.
       boolean hasCeded =
           map.migrations().count() > 0
               && m.reads().stream().anyMatch(read -> hasMigrated(read, map));
@@ -167,9 +167,10 @@ public final class CommitAdmission {
                     now));
   }
 
-  /// Refuses a transaction whose keys have migrated since it began. The source may have committed
-  /// it, and the target would execute it again (rule H6). A client that has sent it before queries
-  /// the outcome; otherwise it retries under a new id.
+  /// Refuses a transaction whose keys have migrated since it began. The previous owner may already
+  /// have committed it, and the new owner would execute it a second time (rule H6). On this
+  /// refusal, a client that has sent the transaction more than once queries its outcome. Any other
+  /// client retries under a new id.
   private Optional<ClientMessage.Refused> refusalIfMigrated(
       long id, TxnId txn, Supplier<Stream<KeyRange>> keys, ShardMap map, Now now) {
     if (map.migrations().areBefore(txn.begin())

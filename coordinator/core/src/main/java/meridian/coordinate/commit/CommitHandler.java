@@ -214,9 +214,10 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
     if (decision instanceof Decision.Commit) {
       committed =
           committed.plus(txn.isProvenFast(), !txn.participants().contains(ShardId.DIRECTORY));
-      // Stop counting the transaction's bytes as in transit. After an abort this waits for all
-      // shards to acknowledge, since parts may still be on the network. A retry queued behind them
-      // needs the extra time, or shards would abort it as abandoned (rule R4).
+      // A commit proves that all parts have arrived, so stop counting their bytes as in transit. An
+      // aborted transaction stays counted until it finishes, since its parts may still be on the
+      // network. A retry would queue behind those parts, and its timeouts must allow for them, or
+      // shards would abort the retry as abandoned (rule R4).
       large.arrived(txn.id());
     }
     contention.decided(decision, now);

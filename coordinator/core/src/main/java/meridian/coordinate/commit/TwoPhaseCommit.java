@@ -109,9 +109,10 @@ public final class TwoPhaseCommit {
   private final Map<ShardId, List<CoordinatorMessage.ReadAtVote>> read = new TreeMap<>();
   private Optional<Decision> decision = Optional.empty();
 
-  /// Whether to rely on the token's participant list if the map shows no migrations. A client's
-  /// token may name the target of a migration that a rebuild has lost. Querying that shard would
-  /// abort a transaction that the keys' owner has committed (rule N11).
+  /// Whether [#owners] may use the token's participant list when the map shows no migrations,
+  /// instead of looking up the keys' owners. The list in a client's token is not reliable: it may
+  /// name the target shard of a migration that was lost in a rebuild. That shard would answer a
+  /// query by aborting the transaction, although the keys' owner may have committed it (rule N11).
   private boolean trustsParticipants = true;
 
   private TwoPhaseCommit(
@@ -148,10 +149,10 @@ public final class TwoPhaseCommit {
     return new TwoPhaseCommit(owner, token, List.of(), true, 0, 0);
   }
 
-  /// Creates an outcome query for a client's token. The shard to ask is normally found from the
-  /// token's anchor, a key of the transaction. If the anchor is empty, the token's participant list
-  /// is trusted instead: the anchor was then omitted, or is the start of a scan in a read-only
-  /// transaction.
+  /// Creates an outcome query for a client's token. The shard to ask is normally the owner of the
+  /// token's anchor, which is one of the transaction's keys. An empty anchor means either that the
+  /// token omits it, or that a read-only transaction scanned from the start of the key space. In
+  /// both cases the token's participant list is trusted instead.
   static TwoPhaseCommit ofClientsToken(Owner owner, Outcome.Token token) {
     TwoPhaseCommit txn = ofAnother(owner, token);
     txn.trustsParticipants = token.anchor().isEmpty();
@@ -358,9 +359,10 @@ public final class TwoPhaseCommit {
     return CommitRule.decide(participants(), votes);
   }
 
-  /// Whether the transaction may be a single-shard program that has not run yet: its content is
-  /// unknown here, and its only participant has prepared it. Such a program is prepared under its
-  /// own id.
+  /// Whether the transaction may be a single-shard program that is prepared but has not run yet.
+  /// Such a program is not batched, and uses its own id as the transaction id. A coordinator that
+  /// only queries the outcome, and so lacks the content, cannot tell it from an ordinary prepared
+  /// transaction with one participant.
   boolean mayBeUnfinishedProgram() {
     return parts.isEmpty()
         && participants().size() == 1

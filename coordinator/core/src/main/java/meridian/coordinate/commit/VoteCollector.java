@@ -105,9 +105,10 @@ public final class VoteCollector {
     }
   }
 
-  /// Whether to use the fast path for a part. A large transaction never does, since it may reach a
-  /// follower seconds before the leader. The follower would report its vote as stale (rule E5), and
-  /// the leader would refuse every attempt (rule R4).
+  /// Whether to use the fast path for a part. A large transaction never does, since its part may
+  /// reach a follower seconds before it reaches the leader. After a second, the follower reports
+  /// its unresolved tentative vote, and a leader that does not know the transaction then votes NO
+  /// (rule E5). Every attempt would abort in this way (rule R4).
   private boolean isFast(TwoPhaseCommit txn, TxnPart part, Now now) {
     return txn.sendMicros == 0 && canvass.isFast(part, now);
   }
@@ -225,9 +226,9 @@ public final class VoteCollector {
       // abort.
       forget(txn, now, out);
     } else if (tally.isPresent() && txn.mayBeUnfinishedProgram()) {
-      // Send the decision, and then ask the shard again for the program's result. A program can end
-      // without writing, so reporting a commit now could promise writes that never happened (rule
-      // Q14).
+      // Do not report the commit yet. If the transaction is a program, it may still end without
+      // writing, and the client would rely on writes that never happened (rule Q14). Send the
+      // decision so that the shard runs the program, and then query the shard again for the result.
       txn.votes.clear();
       out.send(router.leader(shard), new ParticipantMessage.Decided(shard, txn.id(), tally.get()));
       sendWithin(txn, SOON_MICROS << Math.min(txn.sends, DOUBLINGS_MAX), now);
@@ -363,8 +364,9 @@ public final class VoteCollector {
       running.values().forEach(txn -> redirect(txn, now, out));
     }
     for (TwoPhaseCommit txn : due(now)) {
-      // Skip replaced entries: ending a batch earlier in this loop may have replaced the outcome
-      // query for one of its programs.
+      // Skip a transaction that is no longer the registered one for its id. Ending a batch earlier
+      // in this loop may have replaced the outcome query for one of the batch's programs with a new
+      // query.
       if (!txn.equals(running.get(txn.id()))) {
         continue;
       }

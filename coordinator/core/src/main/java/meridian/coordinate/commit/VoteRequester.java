@@ -24,9 +24,9 @@ import meridian.node.Now;
 /// worthwhile. Proposes timestamps no earlier than the clock, so that a later write is not ordered
 /// first (rule C1). Adapts both choices to past results.
 public final class VoteRequester {
-  /// The cap on the estimated time to prove a leaderless vote, which is added to the proposed
-  /// timestamp. It is well below the limit at which shards refuse future timestamps to avoid
-  /// delaying other clients (rule K6).
+  /// The upper limit of [#proofMicros], which moves a leaderless commit's proposed timestamp into
+  /// the future. Shards refuse a timestamp too far in the future, since it would delay other
+  /// clients (rule K6). This limit keeps proposals well short of that point.
   private static final long PROOF_MICROS_MAX = 500_000;
 
   private final Hlc hlc;

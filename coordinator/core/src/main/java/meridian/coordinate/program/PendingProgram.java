@@ -102,9 +102,10 @@ final class PendingProgram {
         || (participants(call, map).equals(code.participants()) && !hasMoved(map));
   }
 
-  /// Whether a key has migrated since the program began. Comparing participants is not enough: a
-  /// rebuilt shard may repeat a lost migration at a later timestamp, and source and target could
-  /// then both run the program (rules H6, N11).
+  /// Whether one of the program's keys has migrated since the program began. This can be true
+  /// although its participants are unchanged: a shard that lost a migration in a rebuild may repeat
+  /// it, to the same target, at a later timestamp. Without this check, both the source and the
+  /// target could run the program (rules H6, N11).
   private boolean hasMoved(ShardMap map) {
     return !map.migrations().areBefore(txn().begin())
         && call.footprint().keys().stream()

@@ -37,7 +37,8 @@ public final class ProgramForwarder {
   private final RemoteSequencers sequencers;
 
   /// For each server that has not replied since it was sent a program, the time at which it is
-  /// considered unresponsive. This deadline outlives programs with short timeouts.
+  /// considered unresponsive. The deadline is kept per server, because a program with a short
+  /// timeout may expire before the deadline is reached.
   private final Map<NodeId, Long> answerDueMicros = new TreeMap<>();
 
   ProgramForwarder(NodeId self, Router router, ReplicaProber silent, CoordinatorLimits limits) {
@@ -56,7 +57,8 @@ public final class ProgramForwarder {
             .holder()
             .filter(holder -> holder.sequence() > CLIENT_SEQUENCE_MAX)
             .filter(holder -> OrganizationIds.organizationOf(holder) == 0)
-            // A batch's attempt number is 0, unless it carries another federation member's tag.
+            // Ignore the batches of other federation members. Their ids carry the member's number
+            // in the attempt field, which is otherwise 0 for a batch.
             .filter(holder -> holder.attempt() == 0)
             .map(holder -> new NodeId(~holder.incarnation()))
             .filter(node -> !node.equals(self));
@@ -69,9 +71,9 @@ public final class ProgramForwarder {
     server.ifPresent(node -> batch.forEach(program -> learn(program, node, now)));
   }
 
-  /// Picks a server as sequencer, since standalone coordinators cannot reach each other. Probes it
-  /// too, because programs with short timeouts would expire before detecting that it is dead (rule
-  /// S17).
+  /// Picks a server to sequence the programs of two conflicting standalone coordinators, which
+  /// cannot reach each other. Also probes that server: if it is dead, forwarded programs with short
+  /// timeouts would expire before this coordinator noticed the failure (rule S17).
   private Optional<NodeId> meetingServer(ShardId shard, Now now, Effects out) {
     Optional<NodeId> server = router.nearest(shard, now.monotonicMicros()).stream().findFirst();
     server.ifPresent(node -> silent.probe(shard, node, now, out));

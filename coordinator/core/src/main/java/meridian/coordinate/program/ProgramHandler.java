@@ -337,8 +337,10 @@ public final class ProgramHandler implements TwoPhaseCommit.Owner {
       program.refusal = isOver ? Optional.empty() : Optional.of(reason);
       program.goesAlone |= !reason.kind().isRetriable();
       program.endedCompanions += hasEnded ? 1 : 0;
-      // After repeated refusals for other finished programs, query this one's outcome. Each refusal
-      // names only one, but a crashed sequencer may have run hundreds in this batch.
+      // A shard refuses a batch in which a program already has an outcome, but names only one such
+      // program. A sequencer that crashed may have run hundreds of this batch's programs, and
+      // finding them would take one retry each. So after the second refusal of this kind, query
+      // this program's outcome even if the refusal names another.
       boolean mayBeOver = isOver || program.endedCompanions > 1;
       if (mayBeOver || isHopeless || now.monotonicMicros() >= program.dueMicros()) {
         resolve(program, now, out);
@@ -414,7 +416,8 @@ public final class ProgramHandler implements TwoPhaseCommit.Owner {
 
   private void end(
       PendingProgram program, Outcome outcome, Optional<Executed> executed, Now now, Effects out) {
-    // A late duplicate request may have arrived after this one was dropped. Answer its waiters too.
+    // `program` may have been dropped from `pending`, and a late duplicate request may have created
+    // a new entry with the same id. Answer that entry's waiters too.
     Optional.ofNullable(pending.remove(program.txn()))
         .filter(copy -> !copy.equals(program))
         .ifPresent(copy -> program.waiters.addAll(copy.waiters));

@@ -27,8 +27,9 @@ final class LargeReplyTracker {
   /// Until when the next reply of each replica may be in transit.
   private final Map<NodeId, Long> busyUntilMicros = new TreeMap<>();
 
-  /// The sequence number of the last request that each server has answered. An earlier request is
-  /// not queued behind that reply: it is lost, or blocked for another reason.
+  /// For each server, the highest sequence number of a request that it has answered. An unanswered
+  /// request with a lower number is not being delayed by the link, since a later one got through.
+  /// It was lost, or is blocked for another reason.
   private final Map<NodeId, Long> answered = new TreeMap<>();
 
   private final Set<Request> delayed = new LinkedHashSet<>();

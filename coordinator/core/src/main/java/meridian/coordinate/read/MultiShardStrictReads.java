@@ -49,9 +49,10 @@ final class MultiShardStrictReads implements TwoPhaseCommit.Owner {
   /// How long to wait for votes before falling back to ordinary reads.
   private static final long TIMEOUT_MICROS = 700_000;
 
-  /// How far the transaction's begin time is backdated. Wait-die prevents deadlocks by refusing
-  /// younger transactions (rule L5), so an older read waits for most writers instead, and later
-  /// ones cannot overtake it.
+  /// How far the read transaction's begin time is backdated. Under wait-die deadlock prevention, a
+  /// transaction may wait for a lock only if it is older than the holders, and aborts otherwise
+  /// (rule L5). Backdating makes the read older than most writers, so it waits for them instead of
+  /// aborting, and writers that arrive later cannot take the lock first.
   private static final long HEAD_START_MILLIS = 500;
 
   /// The maximum number of attempts while an older transaction locks the keys. Retrying is faster

@@ -159,8 +159,10 @@ public final class ReadHandler {
       long timeout = Math.min(m.timeoutMicros(), 1_000 * Limits.TXN_MILLIS_MAX);
       InFlightRead fetch = new InFlightRead(client, m, now.monotonicMicros() + timeout);
       fetch.isByClock = asked.mode() == Reading.Mode.NOW && m.mode() == Reading.Mode.NEAREST;
-      // With a clock bound, only the leader can order a strict read. A quorum read could miss a
-      // write that clock-based reads order earlier (rule S13).
+      // Do not use quorum reads under a clock bound. A quorum read could miss a delayed write whose
+      // timestamp is below that of an acknowledged write. Clock-based reads show the two in
+      // timestamp order, so no serial order would explain all results. Only the leader can prevent
+      // this, by closing the read's timestamp first (rule S13).
       if (!rule.bound().isKnown() && quorumReads.canServe(fetch, now)) {
         quorumReads.begin(nextId(now), fetch, now, out);
       } else if (!lockPoints.begin(fetch, now, out)) {

@@ -18,9 +18,10 @@ public final class ReadReplyLimits {
   /// A reply is full once its pages reach this size, and the client then requests the rest.
   public static final long PAGES_BYTES_MAX = Limits.MESSAGE_BYTES_MAX / 2;
 
-  /// The limit for pages and the request's range bounds together, since a reply names each range
-  /// that it omits. The rest of a message is reserved for the last page, which has up to 4 MiB if a
-  /// vote has read it.
+  /// The limit on the combined size of the pages and the request's range bounds. The bounds count
+  /// because a reply repeats them for each range that it leaves unread. The last page may overshoot
+  /// this limit, so the rest of the message is reserved for it. That page has up to 4 MiB if a
+  /// shard returned it with its vote on a multi-shard strict read.
   private static final long TOTAL_BYTES_MAX = 11 * MIB;
 
   private static final long BOUNDS_BYTES_MAX = 10 * MIB;

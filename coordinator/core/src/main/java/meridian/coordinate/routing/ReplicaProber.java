@@ -9,9 +9,10 @@ import meridian.model.ShardId;
 import meridian.node.Effects;
 import meridian.node.Now;
 
-/// Probes a replica that has left a request unanswered, so that later requests avoid it (rule S17).
-/// Reads alone cannot detect the failure: a reply names no leader, a snapshot read may wait at a
-/// healthy replica, and a read with a short timeout ends before it tries a second replica.
+/// Probes a replica that has left a request unanswered, so that later requests avoid it if it is
+/// dead (rule S17). Ordinary reads cannot replace the probe. Their replies do not say who the
+/// current leader is. A late reply proves no failure, since a snapshot read may wait even at a
+/// healthy replica. And a read with a short timeout expires before it tries a second replica.
 public final class ReplicaProber {
   /// How long the router avoids a slow or silent replica.
   public static final long AVOID_MICROS = 2_000_000;

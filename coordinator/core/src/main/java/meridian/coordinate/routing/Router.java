@@ -116,9 +116,9 @@ public final class Router {
     }
   }
 
-  /// Forgets a shard's cached leader if the shard has since been rebuilt. With only one surviving
-  /// replica, no redirect would correct the entry, so each read would first wait for the lost
-  /// server (rule N23).
+  /// Forgets a shard's cached leader if the shard has since been rebuilt. Normally a follower's
+  /// redirect corrects a stale entry, but a shard rebuilt from one replica has no followers. Each
+  /// read would then first wait for the lost leader (rule N23).
   public void forgetLostLeader(ShardId shard, int configuration) {
     int known = ballot(shard).configuration();
     if (Configuration.rebuilds(known) < Configuration.rebuilds(configuration)) {
@@ -142,8 +142,8 @@ public final class Router {
   }
 
   /// Returns the participant list that a vote must name in order to count. A vote with another list
-  /// used another shard map, and counting it could commit without a migration target's part (rule
-  /// H8).
+  /// was cast on the transaction as partitioned by a different shard map. Counting it could commit
+  /// the transaction without the part for a shard to which keys have migrated (rule H8).
   public Participants division(List<ShardId> participants) {
     return first.division(participants);
   }
@@ -194,7 +194,8 @@ public final class Router {
     return leaderIn(shard, ballot(shard));
   }
 
-  /// Returns the presumed leader if `ballot` is the highest known one.
+  /// Returns the node that [#leader] would return if `ballot` were the shard's highest known
+  /// ballot.
   public NodeId leaderIn(ShardId shard, Ballot ballot) {
     return Optional.of(ballot.leader())
         // Accept any server: the leader may be a member that the map does not list yet.
@@ -242,8 +243,9 @@ public final class Router {
         : Electorate.EMPTY;
   }
 
-  /// Whether a single-shard transaction benefits from the fast path: the leader is distant, and too
-  /// few replicas are nearby to complete a majority as soon as its entry arrives.
+  /// Whether a single-shard transaction benefits from the fast path. It does if the leader is
+  /// distant, unless the replicas near this coordinator form a majority with the leader. In that
+  /// case ordinary replication proves the vote as soon as the leader's log entry reaches them.
   public boolean isFarFrom(ShardId shard) {
     return isFar(leader(shard))
         && replicas(shard).stream().filter(node -> !isFar(node)).count()
@@ -318,15 +320,17 @@ public final class Router {
     slowUntilMicros.put(node, untilMicros);
   }
 
-  /// Ranks a node that does not answer probes behind even the slow nodes. Otherwise strict reads
-  /// could wait for it to confirm the leader, and blame the delay on the leader (rule S17).
+  /// Ranks a node that does not answer probes behind even the slow nodes. Otherwise a strict read
+  /// could pick it as a follower that must confirm the leader's ballot. The read would stall, and
+  /// the coordinator would attribute the delay to the leader (rule S17).
   void silent(NodeId node, long untilMicros) {
     silentUntilMicros.put(node, untilMicros);
   }
 
-  /// Deprioritizes a node that refused a directory read, and may have left the directory. Only the
-  /// map can confirm that, and reading it takes several requests. If each tried that node first,
-  /// the read could time out (rule C10).
+  /// Makes directory reads try a node last after it has refused one, since it may no longer be a
+  /// directory member. Only the cluster map can confirm that, and fetching the map itself takes
+  /// several directory reads. If each of those tried this node first, the fetch could time out
+  /// (rule C10).
   public void refusedDirectory(NodeId node, long nowMicros) {
     refusedUntilMicros.put(node, nowMicros + REFUSED_MICROS);
   }

@@ -22,8 +22,9 @@ import meridian.watch.replica.DeadlineQueue;
 /// Requests the changes of each [ShardSpan] from the nearest replica that answers, and follows
 /// migrations.
 final class ShardChangeReader {
-  /// How much each open [ShardSpan] adds to the request timeout, which detects dead replicas. Idle
-  /// spans thus send about 1,000 requests per second in total.
+  /// An idle [ShardSpan] repeats its request after a timeout, in order to detect a dead replica.
+  /// The timeout is this value times the number of open spans, within the limits below, so that all
+  /// idle spans together send about 1,000 requests per second.
   private static final long WAIT_MICROS_PER_SPAN = 1_000;
 
   private static final long WAIT_MICROS_MIN = 1_000_000;
@@ -104,9 +105,10 @@ final class ShardChangeReader {
     }
   }
 
-  /// Records that a replica lacks a span's history. A repair may have raised only that replica's
-  /// horizon, and must not end the watch. The refusal is final once all replicas were tried and a
-  /// majority lacks the history (rule W7).
+  /// Records that a replica has refused a span's cursor as older than its garbage-collection
+  /// horizon. One refusal must not end the watch, since a repair may have discarded history on that
+  /// replica alone. The refusal is final once all replicas were tried and a majority lacks the
+  /// history (rule W7).
   ///
   /// @return the earliest horizon, if the refusal is final
   Optional<Timestamp> tooOld(ShardSpan span, NodeId replica, Timestamp horizon, Now now) {

@@ -4,8 +4,9 @@ import meridian.node.Now;
 
 /// Adjusts a [ShardSpan]'s page size and timeout, so that retries do not saturate a slow link.
 ///
-/// A timeout halves the page size. Only a duplicate page extends the timeout, since it proves that
-/// the replica was alive. Failover thus stays quick.
+/// When a request times out, the page size is halved. The timeout stays the same, since the replica
+/// may be dead and failover must stay quick. It grows only when a page arrives twice, which shows
+/// that the replica was slow rather than dead.
 final class SpanCongestionControl {
   private static final long REPLY_MICROS = 1_000_000;
   private static final int STEPS_MAX = 6;
@@ -32,8 +33,9 @@ final class SpanCongestionControl {
     changedMicros = now.monotonicMicros();
   }
 
-  /// Doubles the timeout after a duplicate page, at most once per timeout that occurred. A more
-  /// urgent request can also cause a duplicate.
+  /// Doubles the timeout after a duplicate page, but at most once for each request that timed out.
+  /// A duplicate alone does not prove congestion: it can also arise when a pending request is
+  /// replaced by one that waits for an earlier timestamp.
   void duplicated(Now now) {
     if (timeoutDoublings < pageHalvings) {
       timeoutDoublings++;

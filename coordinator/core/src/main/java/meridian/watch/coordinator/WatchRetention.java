@@ -29,9 +29,10 @@ final class WatchRetention {
     Timestamp position = cursor.timestamp();
     long lagMillis = host.clock(now).millis() - position.millis();
     if (lagMillis >= LAG_MILLIS_MIN && lagMillis <= LAG_MILLIS_MAX) {
-      // Retain from just before the cursor, which may point between two changes with the same
-      // timestamp. Replicas refuse such a cursor at the horizon, since a deletion after it may have
-      // been garbage-collected (rule W7).
+      // Keep the garbage-collection horizon strictly below the cursor's timestamp. The cursor may
+      // point between two changes with that timestamp. If the horizon were equal to it, a deletion
+      // among the unread changes might have been collected, so replicas would refuse the cursor
+      // (rule W7).
       unclaimed = Timestamp.min(unclaimed, position.minusMillis(1));
     }
   }

@@ -128,9 +128,9 @@ public final class Watches {
   private Optional<Complaint> complaintAboutRequest(WaitingPoll poll) {
     Poll request = poll.request();
     if (poll.client().equals(NodeId.DIRECTORY_CLIENT)) {
+      // Watches cover only user keys, which the node's internal directory client must not read
+      // (rule C10).
       return Optional.of(Complaint.invalid("the directory cannot be watched"));
-      // The directory's client must not reach user
-      // keys, which watches cover (rule C10).
     }
     if (request.cluster() != 0 && request.cluster() != host.cluster()) {
       return Optional.of(

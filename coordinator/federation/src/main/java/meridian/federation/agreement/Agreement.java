@@ -49,7 +49,8 @@ public interface Agreement {
   List<Block> prepared();
 
   /// The height of the highest certificate, or the applied height if that is greater. A strict read
-  /// waits for the heights of a quorum.
+  /// collects this value from a quorum of replicas, and waits until the local replica has applied
+  /// the chain up to all of those heights.
   long certifiedHeight();
 
   /// A height that at least one honest peer has reported as applied.

@@ -63,8 +63,9 @@ public sealed interface AgreementMessage {
     private static final int SERVER_ATTACHMENT_BYTES_MAX = 32 * ATTACHMENT_BYTES_MAX;
     private static final String PURPOSE = "view-change";
 
-    /// Returns the size limit of an attachment. A view change cannot wait for a memory budget, so a
-    /// fixed share per shard bounds the server's total (rule J7).
+    /// Returns the size limit of an attachment. A view change must proceed without waiting for
+    /// memory, so shards cannot draw on a common budget. Instead, each shard gets a fixed share of
+    /// the server's limit (rule J7).
     public static int attachmentBytesMax(Committee committee) {
       return Math.min(
           ATTACHMENT_BYTES_MAX,

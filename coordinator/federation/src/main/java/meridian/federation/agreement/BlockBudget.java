@@ -34,9 +34,10 @@ public final class BlockBudget {
         || usage.totalWithoutLargest() < WAITING_BYTES_MAX;
   }
 
-  /// Whether a follower has the budget to validate another block of `leader`. This admits every
-  /// subset of the blocks that [#mayPropose] admits. Otherwise followers could fill their budgets
-  /// with different blocks of an honest leader, none of which has a quorum.
+  /// Whether a follower has the budget to validate another block of `leader`. The limit is looser
+  /// than that of [#mayPropose], so that all blocks that an honest leader proposes fit, in whatever
+  /// order they arrive. Otherwise each follower could fill its budget with different blocks, and no
+  /// block would reach a quorum.
   boolean mayValidate(NodeId leader) {
     return usage(accepted, leader).totalWithoutLargest() < ACCEPTED_BYTES_MAX;
   }

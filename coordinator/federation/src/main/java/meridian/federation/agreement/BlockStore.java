@@ -72,8 +72,8 @@ public final class BlockStore {
     chain.delete(height);
   }
 
-  /// The records that [Agreement#start] needs. They are read one by one, since each failed view may
-  /// have left a block.
+  /// Returns the records that [Agreement#start] needs. The stream reads them one at a time to limit
+  /// memory use, since each failed view may have left an uncommitted block.
   public Stream<AgreementRecord> recover() {
     return Stream.concat(
             voting.get(Key.EMPTY).stream(),

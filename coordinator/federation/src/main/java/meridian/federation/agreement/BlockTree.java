@@ -37,8 +37,9 @@ final class BlockTree {
   private final AgreementHost host;
   private final Map<Hash, Header> uncommitted = new LinkedHashMap<>();
 
-  /// The uncommitted blocks except for new-view blocks. Those are read from the disk, because each
-  /// failed view leaves one behind and no budget can refuse it (rule J8).
+  /// The uncommitted blocks, except for new-view blocks, which are read from disk when needed. Each
+  /// failed view leaves a new-view block behind, and view changes are exempt from the memory
+  /// budget, so those blocks could otherwise fill the heap (rule J8).
   private final Map<Hash, Block> inMemory = new LinkedHashMap<>();
 
   private final Deque<Link> speculative = new ArrayDeque<>();

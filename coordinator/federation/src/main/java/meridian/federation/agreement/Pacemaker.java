@@ -88,10 +88,11 @@ final class Pacemaker {
     }
   }
 
-  /// Doubles the view-change timeout if the previous view lasted about one timeout, which suggests
-  /// that it is too short. Half to twice the timeout counts, since replicas' timers expire at
-  /// different times. A longer view counts if it stalled early, since a slow network delays the
-  /// view change itself.
+  /// Doubles the view-change timeout if the previous view ended at its first timeout, which
+  /// suggests that the timeout is too short. Replicas' timers expire at different times, so this is
+  /// assumed for any view that lasted between half and twice the timeout. It is also assumed for a
+  /// longer view that stalled early and never recovered, since on a slow network the view change
+  /// itself takes long.
   private void backOff(Now now) {
     long age = now.monotonicMicros() - enteredAtMicros;
     if (timedView.round() > 0

@@ -26,8 +26,8 @@ public final class ShardMemoryUsage {
     return total;
   }
 
-  /// Returns the total without the largest shard. A limit on this value admits one shard of any
-  /// size, regardless of arrival order.
+  /// Returns the total minus the usage of the shard that uses the most. Limiting this value instead
+  /// of the total lets one shard use any amount, whether it allocates before or after the others.
   public long totalWithoutLargest() {
     return total - byShard.values().stream().reduce(0L, Math::max);
   }

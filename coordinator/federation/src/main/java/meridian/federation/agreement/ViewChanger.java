@@ -193,8 +193,8 @@ final class ViewChanger {
   private Block derive(List<ViewChange> changes, Timestamp time) {
     ChainHead base = state.blocks().tip();
     if (base.height() > state.height() && base.header().endsConfiguration()) {
-      // A block that ends the configuration must have no child in it, so it is proposed again (rule
-      // D1).
+      // The uncommitted base block ends the configuration, so only the next configuration may
+      // extend it. Propose the base block again instead of a child (rule D1).
       return state.blocks().find(base.header().hash()).orElseThrow();
     }
     View certifiedIn =

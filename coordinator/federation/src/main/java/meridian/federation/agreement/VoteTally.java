@@ -52,7 +52,9 @@ final class VoteTally {
       peers.handleEvidence(
           signed.signer(), new Evidence(state.committee().shard(), old.signed(), signed), now);
       if (isVerified && !old.isVerified()) {
-        // Replace the unverified vote: if forged, it would invalidate all evidence for this height.
+        // Keep the verified vote instead of the unverified one. Evidence of equivocation pairs the
+        // stored vote with a conflicting one, so a stored vote with a bad signature would make all
+        // evidence against this signer at this height invalid.
         votes.put(signed.signer(), new Entry(signed, true));
       }
     } else if (old == null

@@ -6,8 +6,10 @@ import meridian.node.Now;
 
 /// Limits the memory of all archives of a server together (rule J8).
 ///
-/// A segment needs the replies of several peers at once, so a budget per peer could fill up with
-/// shares of different segments. Instead, fetchers queue for a few permits to keep large replies.
+/// Restoring a segment needs erasure-coded shares from several peers at once. With a budget per
+/// peer, each budget could fill up with shares of a different segment, and no segment would
+/// complete. Instead, a fetcher may keep large replies only while it holds one of a few permits,
+/// for which fetchers queue.
 public final class ArchiveBudget {
   static final int PERMITS = 2;
   static final long PERMIT_MICROS = 10_000_000;

@@ -51,8 +51,9 @@ final class OpenSegment {
             || block.entries().stream().anyMatch(OpenSegment::isCheckpoint);
   }
 
-  /// Whether an entry requests a checkpoint. Such an entry ends a segment, because a state transfer
-  /// skips the blocks through it and peers serve only sealed segments.
+  /// Whether an entry requests a checkpoint. Its block must end the segment: a replica that
+  /// receives the checkpoint by state transfer skips all blocks up to and including this one. It
+  /// must fetch them from its peers' archives, which serve only sealed segments.
   private static boolean isCheckpoint(Value leaf) {
     return !Receipt.isReceipt(leaf)
         && Entry.decode(leaf).submission() instanceof SignedRequest signed

@@ -29,8 +29,9 @@ final class SegmentTree implements MerkleTree {
             block ->
                 roots.put(new Span(block.height(), block.height() + 1), block.header().hash()));
     if (!last.path().isEmpty()) {
-      // A path is built from the root downwards, so rebuilding it maps each of its hashes to a tree
-      // node.
+      // Find the subtree that each hash of the proof's path stands for. `inclusionProof` requests
+      // the subtree roots from the top down, so run it on a stub that answers each request with the
+      // next hash of the reversed path, and records that hash in `roots`.
       Iterator<Hash> path = last.path().reversed().iterator();
       MerkleTree recorder = (from, to) -> roots.compute(new Span(from, to), (_, _) -> path.next());
       recorder.inclusionProof(segment.through(), last.certificate().header().height());

@@ -66,17 +66,18 @@ public sealed interface Claim {
 
   private static List<ChainRecord> effects(TxnPart part, Decision.Commit commit, KeyRange owned) {
     if (!part.hasPrograms()) {
-      // A part without writes proves no commit: it may be a `Batch` whose precondition has failed
-      // (rule T26).
+      // Derive no commit claim from a part without writes. A client's `Batch` whose precondition
+      // has failed commits as a read-only transaction, and must not be provable as a success (rule
+      // T26).
       return part.writes().isEmpty()
           ? List.of()
           : List.of(new ChainRecord.Committed(part.txn(), commit.ts()));
     }
     ProgramEffects effects = ProgramEffects.of(part, commit.inputs());
     if (part.isOfClient() && part.programs().size() == 1 && !effects.isCompleted(0)) {
+      // Report a program that ended without effect as aborted, or an application could rely on
+      // writes that never happened (rule Q14).
       return List.of(new ChainRecord.Aborted(part.txn()));
-      // A program without effect must not be reported as committed (rule
-      // Q14).
     }
     List<ChainRecord> records = new ArrayList<>();
     for (int i = 0; i < effects.ends().size(); i++) {

@@ -66,7 +66,10 @@ public record ClaimProof(
     return claim.txn().map(MemberTxnIds::memberOf).flatMap(atVote::member);
   }
 
-  /// Compares the proof with trusted heads, which rules out keys that were retired before them.
+  /// Checks the proof against trusted heads, and returns what authenticates it: the trusted head
+  /// itself, or the signatures on a later head. A later head must not be certified by an older
+  /// configuration than the one in force after the trusted head, so signing keys that were already
+  /// retired cannot forge a proof.
   public Proof.Basis basis(CertifiedHeads trusted) {
     lineage.requireConsistent(trusted.lineage());
     Header kept = trusted.of(head.header().shard()).header();

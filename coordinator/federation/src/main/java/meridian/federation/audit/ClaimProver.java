@@ -65,8 +65,9 @@ public record ClaimProver(
         .or(() -> findAround(txn.begin(), shards, isOutcome));
   }
 
-  /// Proves a key's value from the recorded read of the program that committed at `ts`. This avoids
-  /// a Merkle tree over the state (rule T2).
+  /// Proves the value that the program committed at `ts` read from a key. The chain records the
+  /// values that programs read, so that record serves as the proof, and replicas need not maintain
+  /// a Merkle tree over all keys (rule T2).
   public Optional<ClaimProof> read(Key key, Timestamp ts) {
     Configuration first = chains.heads().lineage().first();
     return findAround(

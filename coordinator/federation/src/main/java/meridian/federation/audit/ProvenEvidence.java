@@ -6,7 +6,8 @@ import meridian.federation.membership.CodecSupport;
 import meridian.federation.membership.Member;
 import meridian.ledger.format.Encoder;
 
-/// Verified evidence, with the configurations that lead to the culprit's key.
+/// Verified evidence that a server has signed conflicting votes, with the configuration history
+/// that proves that the signing key belonged to that server.
 public record ProvenEvidence(ConfigurationHistory lineage, Evidence evidence) {
   public ProvenEvidence {
     CodecSupport.require(

@@ -15,8 +15,9 @@ import meridian.model.Value;
 /// A member's vote for a proposed configuration, signed with the member's key. A proposal needs a
 /// quorum of approvals (rule D5).
 ///
-/// @param proposal numbered as the successor of the last approved configuration, regardless of
-///   later key changes
+/// @param proposal the proposed configuration. Its number follows that of the last configuration
+///   that a quorum approved. Configurations created since by server key changes are not counted, so
+///   that a member cannot invalidate a proposal by changing a key
 /// @param issued the time of signing; a member's later approval replaces its earlier one
 public record Approval(Configuration proposal, int member, Timestamp issued, Value signature)
     implements ConfigurationChange {

@@ -11,8 +11,8 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 
-/// A shard's vote in the form that is sent to the other participants. It is a separate Merkle leaf,
-/// so that its proof does not contain the part.
+/// A shard's vote in the form that is sent to the other participants. It is a Merkle leaf of its
+/// own, so that the vote can be proven without sending the shard's whole part of the transaction.
 ///
 /// @param plan the hash of the participants and programs, which keeps shards from committing
 ///   different transactions under one id (rule Z2); zero for a NO

@@ -14,10 +14,12 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 
-/// Gives a server a new key, on the authority of its member alone (rule D6).
+/// Gives a server a new key. Only the member that runs the server must authorize this; no quorum of
+/// approvals is needed (rule D6).
 ///
-/// @param possession a signature by the new key. Without it a member could block its own
-///   replacement by claiming the key of its successor
+/// @param possession a signature by the new key, which proves that the member holds the private
+///   key. A key may occur only once in a configuration, so without this proof a member could block
+///   its own replacement by registering its successor's public key as its own
 public record Rekey(
     NodeId server, PublicKey key, Timestamp issued, Value signature, Value possession)
     implements ConfigurationChange {

@@ -67,8 +67,9 @@ public sealed interface Request {
     };
   }
 
-  /// Returns a transaction's begin time minus the extra skew allowed for clients' clocks. That skew
-  /// is limited because an id from the far future would never be garbage-collected.
+  /// Returns a transaction's begin time for the check against future timestamps. The begin time
+  /// comes from a client's clock, so an allowance for skew is subtracted. It cannot be exempt from
+  /// the check, because the record of an id from the far future would never be garbage-collected.
   private static Timestamp timeOf(TxnId txn) {
     return txn.begin().minusMillis(Limits.TXN_MILLIS_MAX);
   }
