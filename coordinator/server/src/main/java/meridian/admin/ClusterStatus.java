@@ -33,7 +33,7 @@ public record ClusterStatus(
   /// A server that is not retired, or the coordinator that collected the status.
   ///
   /// @param state as in the cluster map
-  /// @param up whether it answered, if only with an error
+  /// @param up whether the server answered, even if the answer was an error
   /// @param error why there is no report
   /// @param failed whether that error is a fault, rather than a refusal or an unknown route
   public record Server(

@@ -4,6 +4,7 @@ package meridian.admin;
 ///
 /// @param number the map's count of migrations once this one has ended
 public record MigrationPlan(String planned, @WireName("cessions") int number) {
-  /// The value of `planned` if no migration is needed. Released commands compare this text.
+  /// The value of `planned` if no migration is needed. It must not change, because the command-line
+  /// tools of published releases compare this exact text.
   public static final String NOTHING = "there is nothing to do";
 }

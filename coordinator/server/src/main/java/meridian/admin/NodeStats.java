@@ -39,7 +39,8 @@ public record NodeStats(
   /// A distribution of durations.
   ///
   /// @param boundsMicros the inclusive upper bound of each bucket, the same in all histograms
-  /// @param counts the observations in each bucket alone, followed by those above the last bound
+  /// @param counts the number of observations in each bucket (not cumulative), with one extra
+  ///   element for the observations above the last bound
   public record Histogram(List<Long> boundsMicros, List<Long> counts, long sumMicros) {}
 
   /// The link to another server.

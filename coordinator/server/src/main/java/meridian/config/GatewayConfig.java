@@ -151,8 +151,8 @@ public record GatewayConfig(
     return postgres.isPresent() || http.isPresent();
   }
 
-  /// Reads the certificates. A node leaves this to its child, so that an expired gateway
-  /// certificate cannot keep replicas from starting.
+  /// Reads the gateway's certificates. When a node runs a gateway as a child process, only the
+  /// child calls this, so that an expired gateway certificate cannot keep the node from starting.
   public Optional<Certificates> openCertificates() throws BadConfig {
     try {
       return tls.isNone()
@@ -163,8 +163,9 @@ public record GatewayConfig(
     }
   }
 
-  /// Returns why the certificates are unusable for a gateway, if they are. With a user's
-  /// certificate, anonymous callers would act as that user.
+  /// Returns why the certificates are unusable for a gateway, if they are. A gateway certificate is
+  /// required: if the gateway connected with a user's certificate, its anonymous callers would get
+  /// that user's rights.
   private static Optional<String> complaint(Credentials read) {
     if (read.identity().filter(Identity.OfGateway.class::isInstance).isEmpty()) {
       return Optional.of(

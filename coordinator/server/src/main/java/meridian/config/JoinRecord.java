@@ -52,8 +52,9 @@ public record JoinRecord(
     return readStored(data).map(json -> json.getString(KEY)).map(NodeKey::of);
   }
 
-  /// Stores a key in the data directory, unless it has one. This precedes the join request, since
-  /// the response may be lost.
+  /// Generates and stores the server's key, unless the data directory has one. Call this before
+  /// sending the join request. If the response is lost, the retry then presents the same key, and
+  /// the cluster assigns the same node id.
   ///
   /// @return the identity of the disk
   public static long prepare(Path data) {

@@ -69,9 +69,9 @@ public final class LiveSettings {
         ofFile.isFollowLoadSet() || settings.containsKey(FOLLOW_LOAD));
   }
 
-  /// Whether leaders move toward their clients although `follow-load` is not set. This is the
-  /// default only in new multi-region clusters, so that it does not prevent gathering leaders on
-  /// nearby servers (rule B13).
+  /// Whether leaders move toward their clients although `follow-load` is not set. This default
+  /// applies only to clusters that span several regions, and were created by a release that has it.
+  /// Within one region, it would prevent the co-location of leaders on nearby servers (rule B13).
   public static boolean followsLoadByDefault(
       ClusterFile file, ClusterMap map, Predicate<Feature> isInUse) {
     return isInUse.test(Feature.LOAD_FOLLOWING)

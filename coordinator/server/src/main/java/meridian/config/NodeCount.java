@@ -10,16 +10,16 @@ public record NodeCount(int nodes, boolean isAutomatic) {
   private static final String AUTO = "auto";
   private static final int NODES_MAX = 16;
 
-  /// The limit for `auto`. Every node connects to every other, so a higher count must be set
-  /// explicitly.
+  /// The most nodes that `auto` chooses. Every node connects to every other, so the number of
+  /// connections grows quadratically. An operator can still set a higher count explicitly.
   private static final int AUTOMATIC_MAX = 8;
 
   /// The cores that each node needs: for its event loop, its log, its state store and the garbage
   /// collector.
   private static final int CORES_PER_NODE = 4;
 
-  /// The heap that each node needs. Write buffers and the largest message do not shrink with a
-  /// node's share of the heap.
+  /// The heap that each node needs. A node's write buffers and its largest message take a fixed
+  /// amount of memory, however many nodes share the heap.
   private static final long HEAP_BYTES_PER_NODE = 1L << 30;
 
   static NodeCount read(ConfigSection top) {

@@ -121,8 +121,9 @@ public record ClusterJoin(
   }
 
   /// Whether a server from the cluster file (a founder) has an empty disk, and is configured to
-  /// join a server outside that file. The cluster then exists, but may have no other founder left
-  /// to refuse the disk, so a normal start could create a second cluster (rule I3).
+  /// join a server outside that file. Such a join address shows that the cluster already exists, so
+  /// the founder must join as a new node. A normal start relies on the other founders to reject the
+  /// empty disk. If none of them is left, it could create a second cluster (rule I3).
   private static boolean mustBeReplaced(NodeConfig founder, ConfigSection top) {
     List<HostPort> founders =
         founder.cluster().nodes().stream().map(Cluster.Member::address).toList();

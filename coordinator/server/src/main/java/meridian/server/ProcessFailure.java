@@ -43,8 +43,9 @@ public final class ProcessFailure {
     return switch (failure) {
       case BadConfig bad -> ExitCode.CONFIG;
       case StoreUnusable unusable -> ExitCode.CANNOT_CREATE;
-      // A supervisor should restart a coordinator that has reached another cluster, but never a
-      // rejected server.
+      // The exit code tells a process supervisor whether to restart. It should restart a
+      // coordinator whose servers now belong to a new cluster, but never a server that the cluster
+      // has rejected.
       case NodeRejectedException dismissal ->
           dismissal.reason() == NodeRejectedException.Reason.OTHER_CLUSTER
               ? ExitCode.UNAVAILABLE

@@ -118,14 +118,15 @@ final class ServerNodes implements AutoCloseable {
     }
   }
 
-  /// Whether this server should start additional nodes. More nodes mean smaller batches, so they
-  /// help only under load. Once one server has added nodes, the others do too, since they replicate
-  /// its writes.
+  /// Whether this server should start additional nodes (siblings). Dividing the work among more
+  /// nodes makes each node's batches smaller, so automatic mode adds them only under sustained
+  /// load. Once one server has added nodes, the others do too, since they must replicate its
+  /// writes.
   private boolean wantsSiblings(SustainedLoadDetector load) {
     HostedNode first = group.first();
     ClusterMap map = first.map().map();
-    // Until this feature is in use, a downgrade to 0.2.0, which has no siblings, must remain
-    // possible.
+    // Add no siblings until the cluster has enabled this feature. Before that, a downgrade to
+    // release 0.2.0, which does not support siblings, must remain possible.
     if (!first.server().features().isInUse(Feature.SIBLINGS)) {
       return false;
     }

@@ -23,8 +23,9 @@ public sealed interface Submission
   /// that aborts it. A leader thus cannot invent a decision (rule Z1).
   record Decide(TxnId txn, List<ProvenReceipt> votes) implements Submission {}
 
-  /// Requests a NO because another participant's YES has waited too long for this shard's vote.
-  /// Requiring that cause keeps a leader from aborting arbitrary transactions (rule Z4).
+  /// Forces this shard to vote NO on a transaction that another participant has prepared, and that
+  /// has waited too long for this shard's vote. `cause` is that participant's certified YES.
+  /// Requiring it keeps a leader from aborting arbitrary transactions (rule Z4).
   record Fence(ProvenReceipt cause) implements Submission {}
 
   /// A certified header that shows up to which time another shard has decided all its transactions.

@@ -53,7 +53,8 @@ record FastPathCandidate(View view, SignedRequest request, List<Signature> quoru
     return !quorum.isEmpty();
   }
 
-  /// Returns the bytes charged to the member's share for this candidate; at least its encoded size.
+  /// Returns the bytes that this candidate counts against its member's quota of tentative votes.
+  /// The result is at least the candidate's encoded size.
   int weightBytes() {
     return OVERHEAD_BYTES + request.bytes().size() + BYTES_PER_PROGRAM * part().programs().size();
   }

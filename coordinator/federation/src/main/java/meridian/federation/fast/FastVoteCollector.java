@@ -23,7 +23,8 @@ import meridian.validation.LockTable;
 /// Requests fast votes on this server's requests, and counts them. Only a quorum of equal votes
 /// proves a result, since fewer may not survive a view change (rule Y3).
 public final class FastVoteCollector {
-  /// The limit on outstanding requests. It exceeds any member's share of tentative votes.
+  /// The limit on outstanding requests. It exceeds the number of tentative votes that a replica
+  /// will hold for any one member.
   private static final int REQUESTS_MAX = 128;
 
   /// A YES that the chain is certain to contain.

@@ -23,8 +23,8 @@ public final class FastVoteRecovery {
   /// Builds the new-view block on the validator's tip. The result depends only on the arguments and
   /// the chain.
   ///
-  /// @param certifiedIn the view of the tip's certificate. Fast votes of earlier views are already
-  ///   in the chain, and later views had none
+  /// @param certifiedIn the view in which the tip was certified. Only this view's fast votes are
+  ///   repeated: those of earlier views are already in the chain, and none were cast in later views
   /// @param attachments the attachments of a quorum's view changes
   public static BlockContents newViewBlock(
       Validator validator, Timestamp time, View certifiedIn, List<Value> attachments) {
@@ -61,7 +61,8 @@ public final class FastVoteRecovery {
           attachment.unsafeBytes(),
           in -> in.list(BlockContents.ENTRIES_MAX, FastPathCandidate::read));
     } catch (InvalidChain malformed) {
-      // The sender is faulty, so treat its attachment as empty, which it could also have sent.
+      // Only a faulty replica sends a malformed attachment. Treating it as empty is safe, because
+      // that replica could just as well have sent an empty one.
       return List.of();
     }
   }

@@ -26,8 +26,9 @@ import meridian.storage.records.BufferedRecords;
 /// Casts a replica's tentative and fast votes. A fast vote is cast only if a new leader could
 /// repeat it after a view change (rules Y1, Y2).
 public final class FastVoter {
-  /// How far a request may be ahead of the local clock. A new-view block skips the check against
-  /// future timestamps (rule J5), so tentative votes must enforce it.
+  /// How far a request's timestamp may be ahead of the local clock. After a view change, the first
+  /// block repeats the fast votes without the usual check against future timestamps (rule J5). A
+  /// replica must therefore make that check before it casts a tentative vote.
   private static final long AHEAD_MILLIS_MAX = Limits.AHEAD_MILLIS_MAX / 2;
 
   private final Validator validator;
@@ -97,8 +98,9 @@ public final class FastVoter {
           .toList()
           .forEach(candidates::remove);
     }
-    // Fast votes wait for an applied block of this view. Only then is the next view certain to
-    // start from a certificate of this view, and so to repeat them (rule Y4).
+    // Cast no fast vote until a block of this view is applied. A new leader repeats only the fast
+    // votes from the view of the highest certificate (rule Y4). Once a block of this view has
+    // committed, that certificate cannot be from an earlier view.
     if (!agreement.isVoting() || !applied.view().equals(agreement.view())) {
       // Drop the decoded entries of an earlier view, which no memory budget covers.
       hasNewCandidates |= entries.update(List.of());
@@ -134,8 +136,8 @@ public final class FastVoter {
     }
   }
 
-  /// The requests with a tentative vote. Their keys stay reserved until the chain has voted on
-  /// them.
+  /// Returns the requests that have this replica's tentative vote. Each blocks tentative votes for
+  /// conflicting requests until the replica applies a vote on it, or a block of a later view.
   public List<SignedRequest> requests() {
     return candidates.all().stream().map(FastPathCandidate::request).toList();
   }

@@ -66,8 +66,9 @@ final class PreparedEntries {
     return votes;
   }
 
-  /// Returns the part that an entry accepts or decides. A decision whose prepare is not yet applied
-  /// yields nothing, since an earlier entry contains that part.
+  /// Returns the transaction part that an entry votes YES on or decides. For a decision, returns
+  /// empty if the entry that prepared the part is not applied yet. The caller visits all unapplied
+  /// entries in order, so it has already seen the part in that earlier entry.
   private static Optional<TxnPart> affectedPart(Entry entry, ShardState state) {
     if (entry.submission() instanceof Submission.Decide decide) {
       return Optional.ofNullable(state.prepared().get(decide.txn()))

@@ -18,8 +18,8 @@ import meridian.model.NodeId;
 /// The latest tentative votes of each replica. They may arrive before their request, and are
 /// verified only when they complete a quorum.
 final class TentativeVoteTally {
-  /// A lower bound on a request's size in a view change. It bounds the number of tentative votes of
-  /// an honest replica.
+  /// A lower bound on a request's size in a view-change message. An honest replica holds only as
+  /// many tentative votes as fit in that message, so the tally need not keep more per replica.
   private static final int REQUEST_BYTES_MIN = 768;
 
   private final Map<NodeId, SequencedMap<Hash, TentativeVote>> byReplica = new TreeMap<>();

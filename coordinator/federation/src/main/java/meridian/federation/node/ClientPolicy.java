@@ -82,8 +82,9 @@ final class ClientPolicy implements RequestAuthorizer {
   }
 
   private Optional<Complaint> forbidden(List<Write> writes) {
-    // Reject idempotency ids (request ids) before checking rights. A procedure called with one runs
-    // without the procedure's own rights, so a permission error would hide the real cause.
+    // Reject request ids (idempotency ids), which a federation does not support, before checking
+    // rights. A procedure that is called with a request id runs without the procedure's own write
+    // rights. The check below could then report a permission error, and hide the real cause.
     for (Write write : writes) {
       if (write.key().startsWith(UserSpace.RECEIPTS.root())) {
         return unsupported("request ids", "omit the id, and make retries safe with a condition");

@@ -7,12 +7,13 @@ import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.node.Envelope;
 
-/// A request for a configuration that is answered on connections opened by the requester. A server
-/// that has missed changes may refuse all incoming connections, while its peers still accept its
-/// outgoing ones (rule D10).
+/// A request for a configuration. Unlike other messages, the reply travels on a connection that the
+/// requester opened. A server that has missed changes may not know its peers' current keys, and so
+/// refuse all their connections, while the peers still accept its own (rule D10).
 ///
 /// @param sources the configuration whose servers are asked; they are not trusted
-/// @param shards the requester's shards. Only their servers may still accept a departing member
+/// @param shards the requester's shards. Their servers are asked in addition to those of shard 0,
+///   because they may be the only ones that still accept a requester whose member is being removed
 /// @param attempt distinguishes a retry
 public record ConfigurationLookup(
     int number, Configuration sources, List<ShardId> shards, int attempt) {

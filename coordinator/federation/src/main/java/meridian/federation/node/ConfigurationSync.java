@@ -107,10 +107,11 @@ final class ConfigurationSync {
     };
   }
 
-  /// Verifies an offered configuration and appends it if it is the next one. An admitted server
-  /// trusts the keys of its latest configuration, as its replicas do (rule A5). A server with a new
-  /// disk also needs matching offers from f + 1 members, since it starts from the first keys, which
-  /// may have leaked.
+  /// Verifies an offered configuration and appends it if it is the next one. Once a configuration
+  /// has contained this server's key, a certificate signed with the latest configuration's keys is
+  /// sufficient, as it is for blocks (rule A5). Until then, f + 1 members must also offer the same
+  /// configuration: a server with a new disk starts verifying from the federation's original keys,
+  /// which may have leaked since.
   ///
   /// @param witness the member of the cluster file that has authenticated itself as the sender
   /// @return false if the proof was checked and is forged
@@ -146,8 +147,9 @@ final class ConfigurationSync {
     }
   }
 
-  /// Sends the latest configuration to the peers, which may be outdated themselves. They cannot ask
-  /// for it if they have missed this server's change of address.
+  /// Sends the latest configuration to the other servers of shard 0 unasked, in case they are the
+  /// outdated ones. A peer that has missed this server's change of address cannot reach this server
+  /// to ask for the configuration.
   private void announce(Effects out) {
     log.get(latest.number())
         .map(ConfigurationMessage.Offer::new)
@@ -162,8 +164,10 @@ final class ConfigurationSync {
     return contacts().members().stream().map(member -> member.serverOf(ShardId.DIRECTORY).id());
   }
 
-  /// Whether this server may have missed a configuration. Only shard 0 is then certain to stall:
-  /// the servers of another shard may all have missed the same change.
+  /// Whether this server may have missed a configuration. One sign is a stalled replica, but only a
+  /// replica of shard 0 is certain to stall: another shard keeps committing if all its servers have
+  /// missed the same change. A server without shard 0 therefore also needs regular confirmation
+  /// from its organization's server of shard 0 that no newer configuration exists.
   private boolean mayBeOutdated(Collection<FederatedReplica> replicas, Now now) {
     return replicas.stream().anyMatch(replica -> isStalled(replica, now))
         || (!identity.self().equals(ownDirectoryServer())

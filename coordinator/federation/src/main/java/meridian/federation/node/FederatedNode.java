@@ -246,9 +246,10 @@ public final class FederatedNode implements Node {
     forgetRetiredKeys(now);
   }
 
-  /// Drops the replies received under retired keys, so that a stolen key cannot add to the replies
-  /// of f faulty peers (rule D6). Also mutes their servers, since more replies can arrive until the
-  /// peer port has closed those connections.
+  /// Drops the replies that peers sent under keys that have since been replaced. Otherwise a reply
+  /// under a stolen key and those of f faulty peers could add up to f + 1 (rule D6). Also ignores
+  /// the affected servers briefly, since more replies can arrive under the old keys until the peer
+  /// port has closed their connections.
   private void forgetRetiredKeys(Now now) {
     Configuration previous = authenticated;
     Configuration current = sync.contacts();
@@ -314,13 +315,15 @@ public final class FederatedNode implements Node {
     return sync.isAdmitted();
   }
 
-  /// How many keys of peers were replaced since the start. The caller must close their connections.
+  /// Returns how many peer keys have been replaced since this server started. When the count grows,
+  /// the caller must close the connections that were authenticated with the old keys.
   public int retiredKeys() {
     return retiredKeys;
   }
 
-  /// The configurations whose servers this one must reach; later ones take precedence. A shard may
-  /// need a departing member's vote to leave the old configuration.
+  /// Returns the configurations whose servers this server must reach; later ones take precedence.
+  /// They include any older configuration that a local replica still uses, because its shard may
+  /// need a departing member's vote to commit the switch to the next configuration.
   public List<Configuration> peerConfigurations() {
     SortedMap<Integer, Configuration> inUse = new TreeMap<>();
     replicas.values().stream()

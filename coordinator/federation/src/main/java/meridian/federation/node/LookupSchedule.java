@@ -6,9 +6,9 @@ import meridian.federation.membership.Configuration;
 import meridian.model.ShardId;
 import meridian.node.Now;
 
-/// Decides when a server starts a [ConfigurationLookup], and whom it asks. The cluster file has no
-/// number, and may be older or newer than the known configuration, so attempts alternate between
-/// them.
+/// Decides when a server starts a [ConfigurationLookup], and whom it asks. Attempts alternate
+/// between the servers of the newest known configuration and those in the cluster file. The file
+/// has no configuration number, so the server cannot tell which of the two lists is more recent.
 final class LookupSchedule {
   /// The delay before the first attempt, long enough for a restart or a view change.
   private static final long DELAY_MICROS = 2_000_000;
@@ -45,7 +45,8 @@ final class LookupSchedule {
     return continues;
   }
 
-  /// Restarts the current attempt's timer, since its sources may have further configurations.
+  /// Restarts the current attempt's timer. Called when a configuration arrives, since the servers
+  /// being asked may have later configurations too.
   void extend(Now now) {
     sinceMicros = now.monotonicMicros();
   }

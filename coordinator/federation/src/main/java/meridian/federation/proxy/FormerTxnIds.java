@@ -9,9 +9,11 @@ import meridian.model.TxnPart;
 import meridian.state.ShardState;
 
 /// Recognizes the transaction ids that an organization used before it was removed and readmitted
-/// under another member number. Otherwise a commit could be repeated, or reported as aborted (rule
-/// U5). A replica accepts requests under the new number only once its chain can include none under
-/// a former one, so the applied state is conclusive.
+/// under another member number. Shards tag each id with the member number, so such an id would
+/// otherwise look unused, and its commit could be repeated or reported as aborted (rule U5).
+///
+/// Checking the applied state is sufficient. By the time a replica accepts requests under the new
+/// number, its chain can include no further request under a former one.
 record FormerTxnIds(List<Integer> numbers) {
   boolean overlap(TxnPart part, ShardState state) {
     return !numbers.isEmpty() && idsOf(part).anyMatch(id -> contain(id, state));

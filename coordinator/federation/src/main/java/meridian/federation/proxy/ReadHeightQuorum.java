@@ -12,9 +12,13 @@ import meridian.model.NodeId;
 import meridian.node.Effects;
 import meridian.node.Now;
 
-/// Finds out when a replica has applied every block that was committed before a read began (rule
-/// U1). Any quorum includes an honest replica with a certificate for the last such block. A replica
-/// that exaggerates its height merely drops out of the quorum.
+/// Finds out when the local replica has applied every block that was committed before a strict read
+/// began (rule U1).
+///
+/// Each round asks all replicas for the height of their highest certificate. The round is confirmed
+/// once a quorum has reported heights that the local replica has applied. This suffices because any
+/// quorum includes an honest replica with a certificate for the last committed block. A faulty
+/// replica that reports too great a height merely does not count toward the quorum.
 final class ReadHeightQuorum {
   /// While a round is in progress, new reads accumulate for this long and share the next round.
   private static final long GATHER_MICROS = 5_000;
@@ -72,7 +76,8 @@ final class ReadHeightQuorum {
     heightsByRound.values().forEach(heights -> heights.remove(replica));
   }
 
-  /// Confirms the newest round whose heights are applied, and returns whether there was one.
+  /// Confirms the newest round in which a quorum reported heights of at most `appliedHeight`.
+  /// Returns false if there is no such round.
   boolean advance(Committee committee, long appliedHeight) {
     for (var round : heightsByRound.reversed().entrySet()) {
       int reached = 0;

@@ -223,7 +223,8 @@ final class ReadProxy implements SnapshotReads.Host {
   /// Answers a read if it need not wait, and returns whether it did.
   private boolean answer(WaitingRead read, Now now, Effects out) {
     long waitedMicros = now.monotonicMicros() - read.sinceMicros;
-    // Also wait at slot 0, where an empty disk is indistinguishable from a shard without keys.
+    // Also wait until the replica has applied its first log entry. Before that, it cannot tell
+    // whether the shard has no keys or only its own disk is empty.
     if (!quorum.hasConfirmed(read.round) || state.slot() == 0) {
       boolean isLate = waitedMicros > QUORUM_WAIT_MICROS;
       if (isLate) {
@@ -236,7 +237,8 @@ final class ReadProxy implements SnapshotReads.Host {
       return false;
     }
     boolean isLate = waitedMicros > UNDECIDED_WAIT_MICROS;
-    // Even a weak read should see what this server has acknowledged by a fast vote.
+    // This server acknowledges a fast-path write before its replica has applied it. Wait for such
+    // writes, because even a read that is not strict should see them.
     if (!isLate && read.keys().anyMatch(replica.fastPath().learner()::hasUnappliedWrite)) {
       return false;
     }
@@ -285,9 +287,9 @@ final class ReadProxy implements SnapshotReads.Host {
     return read.isOfOneKey() || !read.newest.isAfter(state.closedTimestamp());
   }
 
-  /// Whether the read overlaps a write of a prepared transaction, which may already be
-  /// acknowledged. A single-key read can be ordered before transactions that were prepared after
-  /// its confirmation.
+  /// Whether the read overlaps a write of a prepared transaction, whose commit may already have
+  /// been acknowledged to a client. A single-key read ignores transactions that were prepared after
+  /// a quorum confirmed the read (`read.slot`), since it can be serialized before them.
   private boolean overlapsUndecidedWrite(WaitingRead read) {
     return !state.prepared().isEmpty()
         && state.prepared().values().stream()

@@ -133,7 +133,9 @@ final class VoteProxy {
   void acknowledge(TxnId untagged, NodeId from, Now now, Effects out) {
     TxnId txn = MemberTxnIds.tag(untagged, member);
     register(txn, OptionalLong.empty(), from, now);
-    // Repeating a YES would make the coordinator resend its decision immediately (rule Q14).
+    // Do not reply while the transaction is still prepared. The reply would repeat the YES vote,
+    // and the coordinator would react by resending its decision immediately, because it needs a
+    // program's result before it may report the commit (rule Q14).
     if (!replica.state().prepared().containsKey(txn)) {
       report(txn, out);
     }
@@ -156,8 +158,8 @@ final class VoteProxy {
       return;
     }
     if (step instanceof Command.OnePhase done && !done.part().isOfClient()) {
-      // The stored outcome of a batch lacks the inputs, from which its coordinator computes
-      // results.
+      // Reply from the log entry instead of the stored outcome. The coordinator computes a batch's
+      // results from the values that its programs read, and the stored outcome omits those values.
       sendStatus(
           done.txn(), new TxnStatus.Settled(new Decision.Commit(done.ts(), done.inputs())), out);
     } else {
@@ -202,8 +204,8 @@ final class VoteProxy {
       take(txn)
           .forEach(
               (coordinator, waiter) -> {
-                // A vote on different content under the same id must not count, or two clients
-                // would share it (rule L7).
+                // Do not report the YES to a coordinator that sent different content under the same
+                // id. Two different transactions could otherwise commit on one vote (rule L7).
                 if (waiter.hash.isEmpty() || waiter.hash.getAsLong() == prepared.part().hash()) {
                   sendPrepared(prepared, coordinator, out);
                 }

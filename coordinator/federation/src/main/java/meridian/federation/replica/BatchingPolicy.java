@@ -6,14 +6,16 @@ import meridian.model.NodeId;
 import meridian.node.NearbyServers;
 import meridian.node.Now;
 
-/// Lets requests accumulate while a block is in progress (rule V8). Between nearby servers a block
-/// takes processor time rather than network time, so a pipeline only spreads the same requests over
-/// more signatures.
+/// Lets requests accumulate while a block is in progress, if a quorum of servers is nearby
+/// (rule V8). Throughput is then limited by the CPU cost of each block's signatures, not by the
+/// network. Pipelining would only spread the same requests over more blocks, and so cost more
+/// signatures.
 final class BatchingPolicy {
   private static final long NEAR_MICROS = 3_000;
 
-  /// The longest delay of a block. It is far below the view-change timeouts (rule V3), since
-  /// measured round trips can be stale or falsified.
+  /// The longest that a leader delays a block. Stale or falsified round-trip times can make a
+  /// leader wait for a quorum that is in fact distant. The limit is far below the view-change
+  /// timeouts (rule V3), so that such a wait does not get the leader replaced.
   private static final long BLOCK_INTERVAL_MICROS_MAX = 100_000;
 
   private static final long BATCH_INTERVAL_MICROS_MAX = 50_000;

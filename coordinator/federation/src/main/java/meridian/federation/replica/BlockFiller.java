@@ -26,7 +26,8 @@ final class BlockFiller {
   /// in transit to arrive.
   private static final long SHORT_WAIT_MICROS = 30_000;
 
-  /// Limits the lock searches for one block. Beyond it, requests get their votes without waiting.
+  /// Limits the keys visited in searches for lock conflicts, per block. Beyond the limit, requests
+  /// are no longer deferred, so a request for a locked key gets a NO at once.
   private static final long SEARCHED_MAX = 200_000;
 
   private final Validator validator;
@@ -41,8 +42,9 @@ final class BlockFiller {
     this.now = now;
   }
 
-  /// Fills the block from the pool. After a full block, the urgent and ordinary queues alternate in
-  /// going first, since a faulty member can keep either kind full.
+  /// Fills the block from the pool, normally taking the urgent queues first. While blocks are full,
+  /// the urgent and ordinary queues alternate in going first. A faulty member could otherwise
+  /// starve one kind of queue by keeping the other kind full.
   void fill(SubmissionPool pool, boolean wasLastFull) {
     if (wasLastFull && validator.tipHeight() % 2 == 0) {
       drain(pool.ordinary(), true);

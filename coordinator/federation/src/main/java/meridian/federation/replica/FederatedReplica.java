@@ -205,8 +205,8 @@ public final class FederatedReplica {
     int since = committee.configuration().number();
     while (since > 0 && !isVoterIn(since)) {
       since--;
-      // Skip the configurations after this server's removal. Its shard may still need its vote to
-      // switch to them.
+      // If this server has been removed, go back to the last configuration in which it was a voter.
+      // Its shard may still be in that configuration, and need its vote to switch to the next one.
     }
     while (since > 0 && isVoterIn(since - 1)) {
       since--;
@@ -235,8 +235,8 @@ public final class FederatedReplica {
     transferFrom = Optional.of(current);
   }
 
-  /// Reports an authentic configuration, whose members replace earlier ones as sources of state,
-  /// and can supply missed blocks.
+  /// Informs the replica of a configuration that the caller has verified. The replica then fetches
+  /// state only from the newest known members, and also accepts missed blocks from them.
   public void learn(Configuration configuration) {
     sources.learn(configuration);
     running.agreement().learn(configuration);

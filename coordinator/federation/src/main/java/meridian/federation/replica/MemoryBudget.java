@@ -97,9 +97,10 @@ public final class MemoryBudget {
     return receipts.computeIfAbsent(member, _ -> new ShardMemoryUsage());
   }
 
-  /// Whether one of a peer's queues may grow to a size. The last item may exceed the limit.
-  /// Forwarded submissions have a limit of their own, since a faulty member can make an honest one
-  /// forward its requests.
+  /// Whether one of a peer's queues may grow to `queueBytes`. The limit is compared with current
+  /// usage, so the last item accepted may exceed it. Submissions that the peer forwards have a
+  /// separate limit. Otherwise a faulty member could use up an honest peer's budget by making that
+  /// peer forward the member's requests.
   boolean allows(NodeId peer, boolean isForwarded, long queueBytes) {
     return queueBytes <= ShardMemoryUsage.RESERVED_BYTES
         || heldBytes(pool -> pool.heapBytes(peer, isForwarded)) < SHARED_BYTES_MAX;

@@ -79,8 +79,10 @@ final class ReceiptInbox {
     }
   }
 
-  /// Returns the inbox to evict from: the member's largest that holds several transactions. A shard
-  /// that waits for an unavailable one must not monopolize the member's budget.
+  /// Returns the inbox to evict from when the member of `txn` is over its budget. Among this
+  /// server's inboxes that hold several of the member's transactions, it picks the one that uses
+  /// the most memory for them. Otherwise a shard whose transactions wait for an unavailable shard
+  /// could occupy the member's whole budget.
   private Optional<ReceiptInbox> largestWithSeveralSets(TxnId txn) {
     int member = MemberTxnIds.memberOf(txn);
     return budget.inboxes().stream()

@@ -25,14 +25,14 @@ import meridian.model.TxnId;
 import meridian.node.Now;
 
 /// Exchanges certified votes (receipts) with other shards, so that no transaction stays undecided
-/// (rule Z3). It uses cluster-sending (Hellings and Sadoghi): each message goes to another replica
-/// of the same organization.
+/// (rule Z3). It uses cluster-sending (Hellings and Sadoghi): instead of broadcasting, a replica
+/// sends only to its own organization's replica of the receiving shard.
 final class ReceiptRelay {
   private static final long ASK_MICROS = 1_000_000;
 
-  /// The interval at which this shard sends the others a certified header that shows up to which
-  /// time it has decided all transactions. It is measured by that time. The others can then delete
-  /// the votes that they retain for this shard (rule Z5).
+  /// Each block header states the time up to which this shard has decided all transactions.
+  /// Whenever that time passes a multiple of this interval, the shard sends the certified header to
+  /// the other shards. They can then delete the votes that they retain for this shard (rule Z5).
   private static final long HEAD_MILLIS = 150_000;
 
   private final Validator validator;
@@ -85,8 +85,9 @@ final class ReceiptRelay {
     }
   }
 
-  /// Whether this replica relays receipts to `receiver`. The receiving leader's member and the next
-  /// 2f members do, so at least one pair of sender and receiver is honest.
+  /// Whether this replica relays receipts to the shard `receiver`. Only 2f + 1 members relay: the
+  /// one that leads that shard, and the next 2f in the configuration. With up to f faulty replicas
+  /// in each of the two shards, at least one honest sender then reaches an honest receiver.
   private boolean isSenderFor(ShardId receiver) {
     List<Member> members = configuration().members();
     Optional<Member> leader = configuration().member(leaders.getOrDefault(receiver, 0));

@@ -90,8 +90,8 @@ record ReplicaArchiveHost(
     return true;
   }
 
-  /// Returns the height of the flushed state, or 0 during a flush, which may be visible before it
-  /// is durable.
+  /// Returns the height of the durably flushed state. Returns 0 while a flush is in progress, since
+  /// the store may show the new state before it is durable.
   private long flushedHeight() {
     return host.isFlushing()
         ? 0

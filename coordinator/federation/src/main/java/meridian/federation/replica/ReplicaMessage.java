@@ -22,8 +22,8 @@ public sealed interface ReplicaMessage extends Message {
   /// The shard of the receiving replica.
   ShardId shard();
 
-  /// Only votes and reports of stored data wait for the disk. Applied blocks are already durable at
-  /// a quorum.
+  /// Only votes and reports that data is stored are held until the sender's writes are durable.
+  /// Messages about applied blocks need not wait, since a quorum already has those blocks on disk.
   @Override
   default boolean waitsForDisk() {
     return (this instanceof Consensus consensus && consensus.message.waitsForDisk())

@@ -66,8 +66,8 @@ final class RequestSubmitter {
     return sizeBytes(request) + SubmissionQueue.OVERHEAD_BYTES;
   }
 
-  /// Returns at least the size that the leader charges for the request, so that its queue can hold
-  /// everything queued here.
+  /// Returns an upper bound on the bytes that the request takes in the leader's queue. Counting
+  /// this size locally ensures that the leader has space for every request that this server queues.
   private static long sizeBytes(Request request) {
     return SubmissionQueue.OVERHEAD_BYTES
         + (request instanceof Request.Vote(TxnPart part) ? ShardMetadata.sizeBytes(part) : 0);
@@ -146,8 +146,8 @@ final class RequestSubmitter {
 
   private void resend(NodeId leader, Now now) {
     if (hasNewLeader || now.monotonicMicros() >= resendAtMicros) {
-      // Drop requests with future timestamps. After the clock is set back, they would fill the
-      // queue until it catches up.
+      // Drop requests whose timestamps are too far in the future, as happens when this server's
+      // clock is set back. They would otherwise fill the queue until the clock catches up.
       queue()
           .removeIf(
               item ->

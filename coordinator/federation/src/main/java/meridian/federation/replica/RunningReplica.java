@@ -87,8 +87,9 @@ final class RunningReplica {
             budget.blocks());
   }
 
-  /// Replays the stored blocks, and returns whether that has finished. After the transfer of an old
-  /// state it can take several flushes (rule D11).
+  /// Replays the stored blocks, and returns whether the replay has finished. If a state transfer
+  /// has installed a state far behind those blocks (rule D11), the replay must pause for flushes,
+  /// and so takes several calls.
   boolean start(Now now) {
     if (!isReplaying) {
       headers.startAt(validator.applied().head());
@@ -143,8 +144,9 @@ final class RunningReplica {
     }
   }
 
-  /// Returns the member whose queue holds the change, so that it cannot displace other members'
-  /// submissions.
+  /// Returns the number of the member that issued the change, or 0 for a configuration that shard 0
+  /// has committed. The change is queued under that number, so that it cannot displace other
+  /// members' submissions.
   private int authorOf(ConfigurationChange change) {
     return switch (change) {
       case Approval approval -> approval.member();

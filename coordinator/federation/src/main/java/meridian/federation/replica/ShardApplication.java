@@ -33,9 +33,10 @@ final class ShardApplication implements ReplicatedStateMachine {
   /// How often a leader retries the requests that it has deferred.
   private static final long RETRY_MICROS = 10_000;
 
-  /// How far a proposed request may be ahead of this follower's clock (rule J9). An honest leader
-  /// accepts requests up to 1 s ahead, coordinators refuse a client that has seen a timestamp over
-  /// 2 s ahead, and clocks differ by up to 0.5 s.
+  /// How far the timestamp of a proposed request may be ahead of this follower's clock (rule J9).
+  /// The value allows for 0.5 s of clock skew in each direction. A lower limit could reject the
+  /// blocks of an honest leader, which accepts requests up to 1 s ahead. A higher one could show a
+  /// client a timestamp over 2 s ahead of its coordinator, which would then refuse that client.
   private static final long AHEAD_MILLIS_MAX = 1_500;
 
   private final Validator validator;
@@ -145,8 +146,9 @@ final class ShardApplication implements ReplicatedStateMachine {
     pool.findProposable(awaited).ifPresent(this::forward);
   }
 
-  /// Forwards an overdue item. Another member's part goes only to the leader, since an honest
-  /// member sends it to all replicas itself, and more copies would congest slow links (rule V5).
+  /// Forwards an overdue item, normally to all replicas. Another member's vote request goes only to
+  /// the leader: if that member is honest, it sends the request to all replicas itself, and further
+  /// copies would congest slow links (rule V5).
   private void forward(SubmissionQueue.Item item) {
     boolean isForeign = !isOwn(item.submission);
     boolean isPart =
@@ -160,9 +162,10 @@ final class ShardApplication implements ReplicatedStateMachine {
     host.send(receivers, isForeign, List.of(item.submission));
   }
 
-  /// Whether the submission originates from this member. If so, it is not marked as forwarded: a
-  /// faulty leader can keep the receivers' queues of forwarded submissions full, and they would
-  /// then never notice that it is being censored (rule V3).
+  /// Whether the submission originates from this member. Such a submission is not marked as
+  /// forwarded, so that receivers put it in their queue for this member's own submissions. A faulty
+  /// leader can keep their queues of forwarded submissions full. They would then drop the
+  /// submission, and never notice that the leader is censoring it (rule V3).
   private boolean isOwn(Submission submission) {
     if (submission instanceof Approval approval) {
       return validator

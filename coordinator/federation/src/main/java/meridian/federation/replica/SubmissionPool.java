@@ -30,16 +30,17 @@ import meridian.node.Now;
 final class SubmissionPool {
   private static final long QUEUE_BYTES_MAX = 2L * 1024 * 1024;
 
-  /// How far a request may be ahead of the local clock. It is half the limit in a block, so that no
-  /// replica waits for a request that the leader must omit (rule J5).
+  /// How far a queued request's timestamp may be ahead of the local clock. It is half of what a
+  /// block allows (rule J5), as a margin for clock skew. Otherwise a follower could queue a request
+  /// that the leader must omit, and blame the leader for the delay.
   private static final long AHEAD_MILLIS_MAX = Limits.AHEAD_MILLIS_MAX / 2;
 
   /// How long the sender of an invalid submission is ignored. This bounds the signature checks that
   /// a faulty peer can waste.
   private static final long PENALTY_MICROS = 100_000;
 
-  /// The size from which queued requests expire. It exceeds that of any fast-path request, which
-  /// the leader must log once it has votes.
+  /// Only queued requests of at least this size expire. All fast-path requests are smaller. They
+  /// must not expire, because the leader has to log a request for which replicas have cast votes.
   private static final long EXPIRING_BYTES_MIN = 16 * 1024;
 
   /// How long a large request stays queued after its deadline. Strict reads need this grace period:
@@ -72,9 +73,9 @@ final class SubmissionPool {
         .isAfter(Timestamp.ofMicros(now.wallMicros()).plusMillis(AHEAD_MILLIS_MAX));
   }
 
-  /// Whether a large request has expired by the local clock. Its block may take longer to send than
-  /// any view lasts. No block would then commit, so the request would never expire by the chain's
-  /// time (rule V7).
+  /// Whether a large request has expired. This uses the local clock, because the chain's time
+  /// advances only when a block commits. If the block with this request takes longer to send than a
+  /// view lasts, every leader would propose it in vain, and the chain's time would stop (rule V7).
   static boolean hasExpired(Request request, long bytes, Now now) {
     return bytes >= EXPIRING_BYTES_MIN
         && request instanceof Request.Vote(TxnPart part)
@@ -187,9 +188,13 @@ final class SubmissionPool {
     return Stream.concat(urgent().stream(), direct.values().stream());
   }
 
-  /// Returns the id of each queue's oldest item that the next block could include. Obsolete items
-  /// do not count: by resending one, a faulty peer could depose every leader. If an item's block
-  /// never commits, the lag of the chain's time triggers the view change instead.
+  /// Returns the ids of the submissions that this replica expects the leader to propose before a
+  /// timeout: the oldest item of each queue that the next block could include.
+  ///
+  /// Obsolete items do not count. No leader can propose one, so a faulty peer could depose every
+  /// leader by resending it. That also excludes items that are already in an uncommitted block. If
+  /// the block never commits, the chain's time falls behind, which triggers the view change
+  /// instead.
   List<Hash> awaited() {
     return queues()
         .flatMap(queue -> queue.items().stream().filter(this::isProposable).findFirst().stream())

@@ -28,8 +28,8 @@ final class SubmissionQueue {
   /// The approximate ratio of heap size to encoded size for a submission with tiny keys.
   static final long EXPANSION_MAX = 16;
 
-  /// A queued submission. It stays until the block that makes it obsolete is applied, since a view
-  /// change may discard that block.
+  /// A queued submission. It stays queued when a proposed block includes it or makes it obsolete,
+  /// since a view change may discard that block. It is removed once the block is applied.
   static final class Item {
     private static final long OPEN = Long.MAX_VALUE;
 

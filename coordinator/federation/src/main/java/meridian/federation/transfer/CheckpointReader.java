@@ -49,7 +49,7 @@ final class CheckpointReader {
   private final ToLongFunction<TxnId> endedAt;
 
   /// @param endedAt returns the height at which a transaction ended; it may return 0 for one that
-  ///   ended by the checkpoint
+  ///   ended at or before the checkpoint's height
   CheckpointReader(
       Timestamp id,
       Validator validator,

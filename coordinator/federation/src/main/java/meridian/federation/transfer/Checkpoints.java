@@ -16,9 +16,12 @@ import meridian.model.Timestamp;
 import meridian.node.Now;
 import meridian.storage.records.BufferedRecords;
 
-/// The checkpoints that a replica offers to each peer: the last logged one, and the state at which
-/// the shard last halted. A checkpoint in use survives garbage collection, because a faulty member
-/// can keep the receiver's `Retain` requests out of the chain (rule D8).
+/// The checkpoints that a replica offers to each peer for a state transfer: the last one that the
+/// peer requested through the chain, and the state at which the shard last stopped committing.
+///
+/// The peer normally holds back garbage collection with `Retain` requests, but a faulty member can
+/// keep those out of the chain. The replica therefore keeps the data of a checkpoint that is in
+/// use, even if the chain allows collecting it (rule D8).
 final class Checkpoints {
   private static final long HALTED_MICROS = 1_000_000;
   private static final long IDLE_MICROS = 1_000 * Retention.CLAIM_MILLIS;
@@ -89,9 +92,10 @@ final class Checkpoints {
 
   /// Returns a checkpoint's reader, and marks the checkpoint as in use.
   ///
-  /// A shard that has stopped committing cannot log a checkpoint request, so this also makes a
-  /// checkpoint of its applied state (rule D7). That happens before the peer asks for it, since
-  /// after another block too few replicas would have that state.
+  /// A shard that has stopped committing cannot log the peer's checkpoint request. If `id` is
+  /// unknown in such a shard, this method creates a checkpoint of the applied state, to which the
+  /// peer can fall back (rule D7). It does not wait for the peer to ask for that state: another
+  /// block could commit in the meantime, and too few replicas would still have the state.
   Optional<CheckpointReader> use(NodeId peer, Timestamp id) {
     if (find(peer, id).isEmpty()
         && nowMicros - appliedMicros > HALTED_MICROS

@@ -13,8 +13,9 @@ import meridian.storage.StateReader;
 import meridian.storage.records.BufferedRecords;
 import meridian.storage.records.RecordTable;
 
-/// Stores the validator's state for each flush. Records become durable before flushes, so a restart
-/// always finds the manifest of the last completed flush.
+/// Stores the validator's state for each flush of the shard's state. It is written to the record
+/// store, and is durable before the flush is. A restart therefore always finds the [Manifest] of
+/// the last completed flush.
 public final class ManifestStore {
   /// The stored form of a manifest.
   ///
@@ -76,8 +77,9 @@ public final class ManifestStore {
     return bySlot.get(name).map(bytes -> Decoder.decode(bytes, Saved::read));
   }
 
-  /// Prepares for the erasure of the state. An erased store looks like a new one, so the manifest
-  /// is also saved under slot 0 until the first flush after the transfer.
+  /// Saves the manifest of a state transfer before the old state is erased. After a restart, the
+  /// erased store would be mistaken for that of a new shard. To tell them apart, a second copy of
+  /// the manifest is kept under slot 0 until the first flush after the transfer.
   void beginTransfer(Manifest next) {
     save(next, 0);
     put(0, next);

@@ -10,8 +10,9 @@ import meridian.model.TxnId;
 import meridian.storage.records.BufferedRecords;
 import meridian.storage.records.RecordTable;
 
-/// Records the height at which each transaction ended while a checkpoint existed. Outcomes have no
-/// slots, so a checkpoint's reader needs these heights to skip later ones.
+/// Records the block height at which each transaction ends, for as long as a checkpoint exists. A
+/// [CheckpointReader] needs these heights to skip the outcomes written after its checkpoint,
+/// because stored outcomes, unlike versions, do not record their log slot.
 final class OutcomeHeightIndex {
   private static final int ROWS_PER_STEP = 200;
 

@@ -53,9 +53,10 @@ public final class StateTransfer implements StateRecovery {
     STORED
   }
 
-  /// @param votingSince the first configuration with this replica's key. The shard may need this
-  ///   replica's vote to leave that configuration or any later one, regardless of what shard 0 has
-  ///   committed since (rule D7)
+  /// @param votingSince the number of the first configuration with this replica's key. Peers'
+  ///   status messages are accepted from that configuration onward, even if shard 0 has committed
+  ///   newer ones: this shard may be stuck in any of them, waiting for this replica's vote
+  ///   (rule D7)
   public StateTransfer(
       Committee committee,
       int votingSince,
@@ -85,9 +86,9 @@ public final class StateTransfer implements StateRecovery {
     return viewChanges.replyTo(from, status);
   }
 
-  /// Notes a peer's applied height. A shard that needs this replica for a quorum cannot log a
-  /// checkpoint, so the transfer then asks for the state at which f + 1 peers have halted (rule
-  /// D7).
+  /// Records a peer's applied height, to detect that the shard has stopped committing. If the shard
+  /// needs this replica for a quorum, it cannot log the checkpoint request. So once f + 1 peers
+  /// have stayed at one height for long enough, the transfer asks for that state instead (rule D7).
   private void noteHeight(NodeId from, long height, Now now) {
     if (stage != Stage.CHECKPOINT) {
       return;
@@ -143,9 +144,10 @@ public final class StateTransfer implements StateRecovery {
     return Progress.RUNNING;
   }
 
-  /// Accepts a transferred manifest, unless the replica could not regain its previous height from
-  /// its own blocks. A lagging peer and f faulty ones can confirm an old state, and this replica
-  /// has already reported later heights to others (rule D11).
+  /// Accepts a transferred manifest, unless that would move this replica backward (rule D11). A
+  /// lagging peer and f faulty ones can confirm a state below the height that this replica has
+  /// already reported to others. Such a state is accepted only if the replica still has all the
+  /// blocks needed to replay up to its previous height.
   private Progress adopt(Manifest manifest) {
     var manifests = new ManifestStore(records, reader, committee.shard());
     var blocks = new BlockStore(records, committee.shard());

@@ -8,9 +8,10 @@ import meridian.federation.agreement.AgreementMessage.Status;
 import meridian.federation.membership.Committee;
 import meridian.model.NodeId;
 
-/// Lets a replica without state join the view-change requests of f + 1 peers (rule V1). If the
-/// quorum needs this replica, a faulty leader could otherwise lead forever by omitting the
-/// replica's checkpoint request from its blocks.
+/// Lets a replica that is transferring state join a view change that f + 1 peers request (rule V1).
+/// The view change may need this replica for its quorum. A faulty leader could otherwise lead
+/// forever: by omitting the replica's checkpoint request from its blocks, it would keep the replica
+/// from finishing the transfer, and so from supporting the view change.
 final class ViewChangeResponder {
   private final Committee committee;
   private final Map<NodeId, Status> latest = new TreeMap<>();

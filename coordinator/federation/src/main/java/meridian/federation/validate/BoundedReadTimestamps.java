@@ -16,8 +16,8 @@ final class BoundedReadTimestamps {
 
   private final ReadTimestampFloors floors = new ReadTimestampFloors();
 
-  /// An upper bound on the floors' heap size. It differs between replicas, so it only triggers an
-  /// exact count.
+  /// An upper bound on the floors' heap size. It differs between replicas, which must all agree on
+  /// whether the limit is exceeded. It therefore only decides when to compute the exact size.
   private long bytesBound;
 
   ReadTimestampFloors floors() {

@@ -12,9 +12,10 @@ import meridian.model.TxnId;
 import meridian.storage.records.BufferedRecords;
 import meridian.storage.records.RecordTable;
 
-/// Maps each cross-shard vote (receipt) and recorded file hash (note) to its block. Replicas delete
-/// settled receipts at their own pace, so validation treats those as absent; otherwise replicas
-/// would disagree (rule J1).
+/// Maps each cross-shard vote (receipt) and recorded file hash (note) to its block. A receipt is
+/// settled once no participant needs it, and each replica then deletes it at its own pace.
+/// Validation treats a settled receipt as absent even if it is still stored, so that all replicas
+/// reach the same verdict (rule J1).
 public final class ChainIndex {
   private static final int NOTE = 1;
   private static final int RECEIPT = 2;

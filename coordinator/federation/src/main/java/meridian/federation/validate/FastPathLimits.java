@@ -26,8 +26,9 @@ public final class FastPathLimits {
         : Optional.empty();
   }
 
-  /// Whether a vote is a small YES at the proposed timestamp. A raised timestamp may depend on
-  /// blocks that a view change discards.
+  /// Whether a new leader could repeat this vote exactly: it must be a small YES at the timestamp
+  /// that the request proposed. If the shard chose a higher timestamp, that choice may depend on
+  /// earlier blocks that a view change discards.
   public static boolean isRepeatable(TxnPart part, Decision vote) {
     return vote instanceof Decision.Commit yes
         && yes.ts().equals(part.ts())

@@ -38,7 +38,8 @@ public final class HeapCost {
     return SERVER_UNDECIDED_BYTES_MAX / configuration.shardsPerServer();
   }
 
-  /// Accounts for an entry that the tip has just executed.
+  /// Charges the memory of an entry that was just executed on `tip`. A vote request counts against
+  /// the block's limit and, if it leaves a part undecided, against its member's limit too.
   static void charge(Entry entry, SpeculativeState tip) {
     if (entry.submission() instanceof SignedRequest signed
         && signed.request() instanceof Request.Vote(TxnPart part)) {

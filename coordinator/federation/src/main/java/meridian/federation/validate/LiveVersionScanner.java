@@ -11,9 +11,10 @@ import meridian.state.VersionStore;
 import meridian.storage.Version;
 import meridian.validation.LogTail;
 
-/// Scans the newest versions, skipping tombstones below the horizon. Replicas collect those at
-/// their own pace, so a work limit that counted them would make verdicts differ (rule J1). Instead,
-/// long runs of tombstones are read only once per block, however many ranges cover them.
+/// Scans the newest versions, skipping tombstones below the garbage collection horizon. Each
+/// replica deletes those tombstones at its own pace, so counting them against the work limit would
+/// make verdicts differ between replicas (rule J1). To bound their cost anyway, the scanner caches
+/// long runs of tombstones, and reads each run only once per block, however many ranges cover it.
 final class LiveVersionScanner {
   private static final int RUN_LENGTH_MIN = 8;
   private static final long GAP_OVERHEAD_BYTES = 128;
@@ -42,8 +43,8 @@ final class LiveVersionScanner {
     forgetGaps(RUN_LENGTH_MIN);
   }
 
-  /// Drops the cached gaps if they are large. Only the shard that is executing a block may hold
-  /// many.
+  /// Drops the cached gaps if they are large. A server has many shards, so each may keep a large
+  /// cache only while it is executing a block.
   void blockEnded() {
     if (gapBytes > KEPT_BYTES_MAX) {
       forgetGaps(RUN_LENGTH_MIN);

@@ -121,8 +121,8 @@ public final class LockFairnessTracker {
     }
   }
 
-  /// Truncates the ranges to a size limit, since a refused part is charged to no member's memory
-  /// share.
+  /// Returns the first of `ranges`, up to a size limit. They come from a refused part, which counts
+  /// against no member's memory quota, so their size must be bounded here.
   private static List<KeyRange> firstOf(List<KeyRange> ranges) {
     int count = 0;
     for (long bytes = 0; count < ranges.size() && bytes < BARRED_BYTES_MAX; count++) {

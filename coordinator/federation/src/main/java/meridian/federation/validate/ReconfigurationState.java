@@ -43,8 +43,9 @@ public final class ReconfigurationState {
     return copy;
   }
 
-  /// The number of the last configuration that a quorum has approved, or 0. Key changes do not
-  /// count: a member could otherwise void the approvals of its own removal.
+  /// The number of the last configuration that a quorum has approved, or 0. An approval is valid
+  /// only if its proposal has the next number. Configurations created by key changes do not count,
+  /// or a member could void the pending approvals of its own removal by changing a server key.
   public int approved() {
     return approved;
   }

@@ -30,7 +30,8 @@ import meridian.wire.BadMessage;
 import meridian.wire.ProgramCodec;
 
 /// The checks of a request that depend only on the configuration. They keep a member from using
-/// another's ids, writing outside its prefixes, or running half of a program (rules J2, J3, J4).
+/// another's ids, writing outside its prefixes, or omitting some of a program's shards or keys so
+/// that only part of the program takes effect (rules J2, J3, J4).
 final class RequestChecks {
   private static final long PART_BYTES_MAX = 12L * 1024 * 1024;
   private static final long CODE_BYTES_MAX = 2L * 1024 * 1024;
@@ -190,7 +191,8 @@ final class RequestChecks {
       return invalid(
           "the program has more than %d bytes: split it".formatted(Limits.PROGRAM_BYTES_MAX));
     }
-    // Only this program version limits how much a batch writes.
+    // Batched programs must use this language version, because only it enforces a limit on the
+    // total size of a batch's writes.
     if (batchSize > 1 && call.program().version() != Program.VERSION_IN_BATCHES) {
       return invalid("a program of this version cannot run in a batch");
     }

@@ -97,9 +97,10 @@ public final class Retention {
     return Optional.of(new Command.Collect(watermark, reported, horizon.slot, horizon.tsMax));
   }
 
-  /// Returns the oldest timestamp that a server has asked to retain. Once the horizon is a day
-  /// behind, one collection ignores all such requests. A faulty member can thus neither stop
-  /// collection permanently, nor interrupt others more than once a day.
+  /// Returns the oldest timestamp that a server has asked to retain. Once garbage collection is a
+  /// day behind, one collection ignores all such requests, so that a faulty member cannot block
+  /// collection forever. That collection also discards the snapshots and checkpoints of honest
+  /// members, but a faulty member can cause this only once a day.
   private Timestamp oldestClaim(Timestamp time) {
     return samples.getFirst().time.isBefore(time.minusMillis(Limits.SNAPSHOT_KEPT_MILLIS_MAX))
         ? Timestamp.MAX

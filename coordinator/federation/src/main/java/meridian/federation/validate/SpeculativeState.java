@@ -219,13 +219,16 @@ final class SpeculativeState {
     if (!closed.isBefore(tail.closedTimestamp().plusMillis(CLOSE_MILLIS))) {
       close(closed);
     }
-    // Close the highest read timestamp early to free memory. Reads at future timestamps would
-    // otherwise be tracked for seconds.
+    // If the tracked read timestamps take too much memory, advance the closed timestamp to the
+    // highest of them, which makes them all redundant. Reads at future timestamps would otherwise
+    // be tracked for seconds.
     if (reads.exceedsLimit(admission.committee().configuration())) {
       close(Timestamp.max(floors().max(), tail.closedTimestamp()));
     }
     retention.collect(time, slot, tail.tsMax()).ifPresent(this::collect);
-    // A replica that restarts after this block must derive the same settlement (rule J1).
+    // Recompute `settlement` if this block has decided a transaction that it lists as undecided. A
+    // replica that restarts after this block computes it afresh, and all replicas must have the
+    // same value to reach the same verdicts (rule J1).
     if (open.ended().stream().anyMatch(settlement.undecided()::contains)) {
       settle(settlement.elsewhere());
     }
@@ -291,8 +294,9 @@ final class SpeculativeState {
         && state.versions().outcome(txn).isEmpty();
   }
 
-  /// Whether the chain has a note, or a receipt that is not settled. After a restart the stored
-  /// index may be ahead of the state.
+  /// Whether the chain contains the named file hash (note), or the named cross-shard vote (receipt)
+  /// and a participant may still need it. Rows above the current height are ignored, because after
+  /// a restart the stored index may cover blocks that have not been replayed yet.
   boolean isIndexed(Key name) {
     return Optional.ofNullable(indexed.get(name))
         .or(() -> index.get(name).filter(row -> row.height() <= height))

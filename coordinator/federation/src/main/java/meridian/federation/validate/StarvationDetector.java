@@ -18,9 +18,9 @@ final class StarvationDetector {
 
   /// One member's wait for a key that another member has locked.
   ///
-  /// @param isRelieved whether the holder was barred from the key at `since`. The record then
-  ///   remains for twice the duration of the bar, so a faulty waiter cannot bar a member
-  ///   permanently
+  /// @param isRelieved whether the wait has ended, at `since`, with the holder being barred from
+  ///   the key. The record then remains for twice the duration of the bar, and prevents a new bar
+  ///   for this pair of members. A faulty waiter thus cannot keep the holder barred permanently
   private record Wait(
       int waiter, int holder, Key key, boolean isWrite, Timestamp since, boolean isRelieved) {
     boolean isContinuedBy(TxnPart part) {

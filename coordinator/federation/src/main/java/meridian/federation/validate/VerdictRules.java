@@ -48,8 +48,9 @@ final class VerdictRules {
       return Eligibility.NOT_YET;
     }
     return switch (signed.request()) {
-      // A program in an undecided batch has its vote under the batch's id. The request waits, or
-      // the program could be refused here and run elsewhere (rule Q6).
+      // The id of a program in an undecided batch looks unused, because the shard voted under the
+      // batch's id. A request with the program's id must wait until the batch is decided. Otherwise
+      // this shard could refuse the program while other shards run it (rule Q6).
       case Request.OfTxn request
           when tip.isUnused(request.txn()) && !isFencedInBatch(request, tip) ->
           tip.tail().locks().hasProgram(request.txn()) ? Eligibility.NOT_YET : Eligibility.READY;
@@ -95,8 +96,8 @@ final class VerdictRules {
           };
       case Submission.Decide decide -> Optional.of(DecisionRules.of(decide, tip.tail()));
       case Submission.Fence fence -> {
-        // A faulty member may have used the id for another transaction here, whose outcome must not
-        // change.
+        // Record an abort only if the id is unused in this shard. A faulty member may have used the
+        // same id for a different transaction here, and that transaction's outcome must not change.
         TxnId txn = fence.cause().receipt().txn();
         yield tip.isUnused(txn) && !tip.tail().locks().hasProgram(txn)
             ? Optional.of(ORPHANED)

@@ -25,8 +25,9 @@ import meridian.validation.VoteTimestamps;
 /// Computes the vote on one part from the chain alone, so that replicas cannot disagree on it (rule
 /// J1).
 final class VoteEvaluator {
-  /// The maximum size of the values that a batch's programs read. A decision holds them twice, and
-  /// must fit in one block.
+  /// The maximum size of the values that a batch's programs read. The entry that decides the batch
+  /// must fit in one block, and holds these values twice: in the other shards' votes, and in its
+  /// own verdict.
   private static final long INPUT_BYTES_MAX = 4L * 1024 * 1024;
 
   private static final long UNDECIDED_BYTES_MAX = 12L * 1024 * 1024;

@@ -101,9 +101,10 @@ public final class CallerConnectionPool implements AutoCloseable {
     return lease(claim, address);
   }
 
-  /// Probes the credentials by looking up a procedure: any user may do so, and the coordinator
-  /// answers locally for an invalid name. An unanswered probe counts as not revoked, which is safe
-  /// because the servers still check each request.
+  /// Tests whether the credentials are revoked by looking up a procedure with an invalid name. Any
+  /// user may send that request, and the coordinator answers it without contacting other servers.
+  /// If there is no answer, the credentials count as valid. That is safe, because the servers still
+  /// check each request.
   private static boolean isRevoked(Database database) {
     try {
       database.withTimeout(PROBE_TIMEOUT).procedures().find("login probe");

@@ -20,8 +20,8 @@ final class BrowserPolicy {
   /// Throws if the request is refused, and adds the CORS headers for an allowed origin.
   void check(HttpServerRequest request) {
     HostAndPort authority = request.authority();
-    // A foreign name that resolves to loopback is DNS rebinding. With TLS, browsers detect that
-    // themselves.
+    // Prevent DNS rebinding, in which a web page makes its own host name resolve to loopback. With
+    // TLS no check is needed, since the browser rejects a certificate that lacks that name.
     if (isLoopback && !request.isSSL() && authority != null && !isLocal(authority.host())) {
       throw new CallFailure(
           FailureReason.PERMISSION_DENIED,

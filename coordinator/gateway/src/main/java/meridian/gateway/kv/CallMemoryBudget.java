@@ -44,8 +44,9 @@ final class CallMemoryBudget implements ReadBudget, AutoCloseable {
     rowBytes = bytes;
   }
 
-  /// Returns the extra memory that must be free before a large read starts: space for its next
-  /// reply. Without it, concurrent reads could exhaust the budget halfway, and all fail.
+  /// Returns the extra memory that must be free to accept the first rows of a large read: enough
+  /// for a second reply of the same size. Without this margin, concurrent reads could all start,
+  /// exhaust the budget when half done, and all fail.
   private long headroom(long bytes) {
     boolean startsLargeRead = rowBytes == 0 && bytes > Limits.VALUE_BYTES_MAX;
     return startsLargeRead ? Math.clamp(limitBytes - chargedBytes - bytes, 0, bytes) : 0;

@@ -107,7 +107,8 @@ enum GrpcEncoding implements Encoding {
 
   @Override
   public Future<Void> finish(HttpServerResponse response, Buffer rest) {
-    // With trailers, `end` succeeds at once, even if flow control still holds the message back.
+    // Wait for the message's own write too. When a response has trailers, `end` reports success at
+    // once, even if flow control is still holding the message back.
     Future<Void> sent = send(response, rest, false);
     return end(response, Map.of("grpc-status", "0")).compose(_ -> sent);
   }

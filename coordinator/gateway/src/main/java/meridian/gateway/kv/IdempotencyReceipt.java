@@ -124,8 +124,9 @@ record IdempotencyReceipt(Key key, ByteString requestHash) {
     }
   }
 
-  /// Returns the failure for an unknown outcome. It carries no outcome token: a failed condition
-  /// also commits a receipt, so the token would report that request as committed.
+  /// Returns the failure for an unknown outcome. It omits the outcome token, with which a caller
+  /// could ask whether the transaction committed. The answer would mislead: if a precondition
+  /// fails, the transaction still commits, in order to store that failure in the receipt.
   private static CallFailure unknownOutcome() {
     return new CallFailure(
         FailureReason.OUTCOME_UNKNOWN,

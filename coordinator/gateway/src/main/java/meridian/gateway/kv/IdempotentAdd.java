@@ -111,14 +111,16 @@ record IdempotentAdd(Database db, Mutation.Add add, IdempotencyReceipt receipt) 
         written.response(), Optional.of(new Version(at, isOverwritten(sum, at))), true);
   }
 
-  /// Whether a later program of the same batch changed the key. The receipt does not record this,
-  /// and a version must not identify two different values (rule Q17).
+  /// Whether a later program of the same batch, and so with the same timestamp, changed the key.
+  /// The response must then carry an intermediate [Version], or one version would identify two
+  /// different values (rule Q17). The receipt does not record this, so the key is read at `at`.
   private boolean isOverwritten(Value sum, Timestamp at) {
     try {
       return !db.get(add.key(), ReadOptions.at(at)).equals(Optional.of(sum));
     } catch (PermanentException gone) {
-      // The snapshot is no longer readable, so check the current row. A caller can now use the
-      // version only in a precondition on that row.
+      // The snapshot is no longer readable, so check the current row instead. That suffices: the
+      // caller cannot read at this version either, and can use it only in a precondition, which is
+      // compared with the current row.
       return db.reading(ReadOptions.STRICT, tx -> tx.getEntry(add.key()))
           .filter(row -> row.version().equals(Optional.of(at)) && !row.value().equals(sum))
           .isPresent();

@@ -80,8 +80,8 @@ final class JsonReader {
     Set<GenericDescriptor> given = new HashSet<>();
     while (parser.nextToken() == JsonToken.FIELD_NAME) {
       FieldDescriptor field = field(message.getDescriptorForType(), parser.currentName());
-      // The standard mapping ignores null, which would turn a forgotten token into an unconditional
-      // commit.
+      // Reject null, which protobuf's JSON mapping treats as an absent field. A client that sent
+      // null for a precondition's token by mistake would otherwise commit unconditionally.
       expect(
           parser.nextToken() != JsonToken.VALUE_NULL, "a value other than null, or no such field");
       expect(

@@ -28,12 +28,14 @@ public final class KeyValueServer implements AutoCloseable {
   /// round trips.
   private static final int WINDOW_BYTES = 1 << 20;
 
-  /// The HTTP/2 stream limit, at which a client waits silently. It exceeds the combined limits on
-  /// uploads, calls and watches, so that a caller reaches those first and gets an error.
+  /// The limit on concurrent HTTP/2 streams. A client that reaches it queues further calls without
+  /// reporting an error. It is therefore higher than the limits on uploads, calls and watches
+  /// combined, so that a caller reaches one of those first and gets an error.
   private static final int STREAMS_MAX = 4 * PortLimits.DEFAULT.calls();
 
-  /// The limit on HTTP/2 stream resets. It is high because a client ends each watch with one.
-  /// Resets cannot multiply the gateway's work, since a call keeps its slot until it has ended.
+  /// The limit on HTTP/2 stream resets. It is high because a client ends each watch with a reset. A
+  /// client cannot use resets to start unbounded work, since a call counts against the limit on
+  /// running calls until it has ended, even if its stream was reset.
   private static final int RESETS_PER_SECOND_MAX = 2 * STREAMS_MAX;
 
   /// The settings of the HTTP port.

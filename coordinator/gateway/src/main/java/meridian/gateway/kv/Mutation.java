@@ -51,9 +51,9 @@ sealed interface Mutation {
             .orElseThrow(() -> CallFailure.invalid("delta is missing: give the number to add")));
   }
 
-  /// Rejects writes to keys reserved for SQL tables or idempotency receipts. A grant on a table is
-  /// a right to its keys, so a user with only a password could otherwise bypass the table's
-  /// constraints.
+  /// Rejects writes to keys reserved for SQL tables, idempotency receipts or leases. A grant on a
+  /// table allows writing its underlying keys. Without this check, a user who has only a password
+  /// for the gateway could write those keys directly, and bypass the table's constraints.
   static void checkWritable(Key key) {
     if (SqlKeyLayout.isReserved(key)) {
       throw new CallFailure(

@@ -41,8 +41,8 @@ final class Responder {
     }
   }
 
-  /// Closes the connection if the response has no length. HTTP/1.0 has no chunks, so only that ends
-  /// the body.
+  /// Closes the connection if the response has no `content-length`. HTTP/1.0 has no chunked
+  /// encoding, so closing is the only other way to mark the end of the body.
   private void closeUnlessDelimited() {
     if (!request.response().headers().contains("content-length")) {
       loop.runOnContext(_ -> request.connection().close());

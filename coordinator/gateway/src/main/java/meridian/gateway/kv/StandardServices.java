@@ -38,8 +38,8 @@ final class StandardServices {
             .addService(Service.service(name, Rpc.service()).build())
             .addService(HealthService.create(vertx).register("", check).register(name, check))
             .addService(ReflectionService.v1());
-    // Replace the library's health watch handler: it keeps closed watches, and one of those stops
-    // the reports to the others.
+    // Replace the library's health watch handler. It never removes closed watches, and a single
+    // closed watch keeps it from reporting to the open ones.
     server.callHandler(GrpcHealthWatchV1Handler.SERVICE_METHOD, null);
     server.callHandler(
         GrpcHealthWatchV1Handler.SERVICE_METHOD,

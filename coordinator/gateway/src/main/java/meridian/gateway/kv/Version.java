@@ -9,10 +9,11 @@ import meridian.txn.Entry;
 
 /// A version in a request or response.
 ///
-/// Programs of one batch share a timestamp, and only the state after the last is stored. The others
-/// have an *intermediate* version, so that conditional writes and watches do not miss the batch's
-/// later writes (rule Q17). It is sent negated: it then equals no row's version, and gateways of
-/// earlier releases refuse it.
+/// The programs of one batch share a commit timestamp, and only the state after the last program is
+/// stored. A program whose writes may have been overwritten within its batch gets an *intermediate*
+/// version, so that conditional writes and watches based on it do not miss the batch's later writes
+/// (rule Q17). An intermediate version is sent as the negated timestamp. It thus equals no row's
+/// version, and gateways of earlier releases refuse it.
 record Version(Timestamp timestamp, boolean isIntermediate) {
   static Optional<Version> of(Result<?> result) {
     return result.commitTimestamp().map(at -> new Version(at, result.isIntermediate()));

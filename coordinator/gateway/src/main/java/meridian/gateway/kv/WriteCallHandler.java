@@ -122,15 +122,15 @@ record WriteCallHandler(Database db, String user) {
         .complete(db);
   }
 
-  /// Runs a program. One whose keys depend on what it reads runs in the gateway, so that each
-  /// written key can be checked.
+  /// Runs a program, normally on the servers. If its keys depend on the values that it reads, it
+  /// runs as a transaction in the gateway instead, so that writes to reserved keys can be rejected.
   private WriteCallResult execute(ProgramCall call, Function<Returned, Message> respond) {
     if (call.mayStray()) {
       try {
         return transact(tx -> respond.apply(LocalPrograms.run(tx, call, Mutation::checkWritable)));
       } catch (PermanentException refused) {
-        // A procedure agreed by a federation runs with its own privileges only on the replicas, so
-        // try there.
+        // In a federation, a procedure may write keys that its caller may not, but only when the
+        // servers run it. So after a permission error, fall through and send it to the servers.
         if (refused.errorReason() != ErrorReason.PERMISSION_DENIED
             || !db.procedures().haveOwnRights()) {
           throw refused;

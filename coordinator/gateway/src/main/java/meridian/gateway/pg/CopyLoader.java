@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.h2.value.Value;
 
-/// Inserts the rows of one COPY in batches: within the transaction, or as pieces that each commit.
+/// Inserts the rows of one COPY in batches. Either all batches belong to the current transaction,
+/// or each is committed separately, as a "piece".
 final class CopyLoader {
   private static final int ROWS_MAX = 5_000;
   private static final int BYTES_MAX = 4 << 20;

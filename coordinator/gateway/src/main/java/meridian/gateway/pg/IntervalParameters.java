@@ -67,7 +67,8 @@ final class IntervalParameters {
                     : addends(level.get(i).children()));
   }
 
-  /// Removes the other parameters from all sums, because H2's error does not name the parameter.
+  /// Removes all parameters except `number` from the statement's sums. When H2 rejects the sum of a
+  /// time and a parameter, its error does not say which parameter, so the caller tests each alone.
   static List<Node> withOnlyAddend(List<Node> statement, int number) throws SQLException {
     return SqlTree.rewrite(
         statement,

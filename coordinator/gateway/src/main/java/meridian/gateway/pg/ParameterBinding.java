@@ -30,8 +30,9 @@ sealed interface ParameterBinding {
     }
   }
 
-  /// Values of types that were inferred from a cached schema. Checking that schema first would cost
-  /// a round trip, so they are decoded again if the execution finds another one.
+  /// Values whose types were inferred from a cached schema, which may be outdated. Checking the
+  /// schema in advance would cost a round trip. Instead, if the execution finds that the schema has
+  /// changed, the values are decoded again and the statement is retried.
   record Inferred(
       List<Value> values, long bytes, long schemaVersion, SqlSession.Work<List<Value>> decodeAgain)
       implements ParameterBinding {

@@ -19,12 +19,13 @@ import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.HeapWatchdog;
 import meridian.gateway.access.MessageBudget;
 
-/// Listens for PostgreSQL's clients. Each gets a platform thread: a statement that computes for
-/// long would occupy the carrier of a virtual one.
+/// Listens for PostgreSQL clients. Each connection gets a platform thread: on a virtual thread, a
+/// long CPU-bound statement would monopolize a carrier thread that other connections need.
 public final class PgServer implements AutoCloseable {
   public static final int CONNECTIONS_DEFAULT = 200;
 
-  /// Sockets beyond the connection limit, so that a full server can still cancel statements.
+  /// The number of sockets accepted beyond the connection limit. A cancel request arrives on a new
+  /// socket, and must get through even when the server is full.
   private static final int SPARE_SOCKETS = 64;
 
   private static final Duration PERIOD = Duration.ofMillis(25);

@@ -72,8 +72,9 @@ final class ReplayJournal {
     }
   }
 
-  /// Replays the transaction to check an error that may stem from outdated reads. Returns that
-  /// error if current data gives the same answers, and otherwise the conflict.
+  /// Checks whether a statement's error was caused only by outdated reads, by replaying the
+  /// transaction on current data. If every statement gives the same answer again, the error is
+  /// genuine and is returned. Otherwise returns the replay's failure, normally `conflict`.
   private SQLException confirmed(OutdatedReadsException conflict) {
     try {
       replay.rehearse(() -> repeatAnswers(conflict));

@@ -52,7 +52,8 @@ final class StatementDescriber {
     types.replaceAll(type -> type == UNKNOWN_OID ? PgType.UNSPECIFIED : type);
     types.addAll(Collections.nCopies(Math.max(0, count - given.size()), PgType.UNSPECIFIED));
     boolean isIncomplete = types.subList(0, count).contains(PgType.UNSPECIFIED);
-    // Only data statements detect an outdated schema when they execute; see [ParameterBinding].
+    // Types are inferred from the cached schema. Queries and DML detect an outdated schema when
+    // they execute (see [ParameterBinding]). For other statements that read tables, refresh it now.
     boolean isCheckedLater =
         command instanceof Command.Sql && PgCommandParser.isDataStatement(nodes);
     if (isIncomplete) {

@@ -95,15 +95,17 @@ final class TransactionBlock {
     return open.run(job.work(), job.bytes());
   }
 
-  /// Whether the current statement has committed changes, so that it can no longer fail.
+  /// Whether the current statement has already committed its changes in autocommit mode. It must
+  /// then no longer be cancelled, and any later error must say that it has committed.
   boolean hasAutocommitted() {
     return hasAutocommitted;
   }
 
   private ReplayJournal open() throws SQLException {
     if (journal.isEmpty()) {
-      // Above READ COMMITTED, the read-only hint selects snapshot reads. At every level, a
-      // transaction that writes still validates its reads.
+      // `setReadOnly` is only a hint: it selects snapshot reads, which the levels above READ
+      // COMMITTED need, and does not forbid writes. At every level, a transaction that writes still
+      // validates its reads.
       sql.setReadOnly(!settings.get(Setting.TRANSACTION_ISOLATION).startsWith("read "));
       if (settings.isOn(Setting.TRANSACTION_READ_ONLY)) {
         sql.control(sql.plan("BEGIN READ ONLY"));

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A file with which an operator allows a rebuild on a server that cannot determine whether the
-/// cluster has users. Creating it needs access to the data directory, which would also suffice to
-/// disable authentication. A request from loopback would prove less: any local user or proxy can
-/// send one.
+/// A file with which an operator authorizes a shard rebuild on a server that cannot determine
+/// whether the cluster has users, and so whether to require a login. The file grants no new power:
+/// anyone who can write to the data directory could also disable authentication. Trusting requests
+/// from loopback instead would be weaker, since any local user or proxy can send them.
 public final class RebuildPermit {
   public static final String FILE = "ALLOW_REBUILD";
 

@@ -10,8 +10,9 @@ import meridian.directory.CachedDirectoryValue;
 
 /// Determines whether the cluster's first user was created while this server was down.
 ///
-/// A peer's handshake states whether there are users, and precedes all its messages. The server
-/// therefore knows once the directory has answered a strict read.
+/// Each peer states in its handshake, before any other message, whether the cluster has users. The
+/// check therefore repeats a strict read of the directory until one succeeds. By then, this server
+/// has received the handshake of every peer that it needed for that read.
 public final class RestartAuthCheck implements AutoCloseable {
   /// How long to wait to learn whether users exist. Servers dial each other at least once per
   /// second.

@@ -31,8 +31,9 @@ import meridian.txn.Entry;
 /// user's stored request results. The directory's leader runs it after its election, and after each
 /// change of rights.
 public final class RevocationCleanup {
-  /// The runs of this periodic task that check all leases, numbered from the last change of rights.
-  /// One check is not enough, since nodes that have not yet received the change still grant locks.
+  /// Which runs of this periodic task check all leases; run 0 is the first after a change of
+  /// rights. The check is repeated because a node that has not yet received the change can still
+  /// grant locks under the old rights.
   private static final Set<Long> CHECKING_RUNS = Set.of(0L, 4L, 20L, 140L);
 
   private final UserStore store;

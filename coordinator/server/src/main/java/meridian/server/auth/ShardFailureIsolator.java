@@ -11,8 +11,8 @@ import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 
-/// One pass of work over several shards. It skips a shard after its first failure, so an
-/// unavailable shard costs the others one timeout.
+/// Runs one pass of work over several shards. After a shard's first failure, it skips that shard
+/// for the rest of the pass, so an unavailable shard delays the pass by only one timeout.
 final class ShardFailureIsolator {
   private final ShardMap map;
   private final SequencedMap<ShardId, MeridianException> failures = new LinkedHashMap<>();

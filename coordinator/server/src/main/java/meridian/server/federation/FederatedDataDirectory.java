@@ -32,8 +32,8 @@ import meridian.storage.records.RecordStore;
 /// (rule D2).
 ///
 /// The stores are in a folder named after the federation, and a file lists each federation for
-/// which the key was used. Starting with the wrong cluster file therefore does not make the key
-/// unusable.
+/// which the key was used. Records count as lost only if a listed federation's stores are missing
+/// or damaged. A start with the wrong cluster file therefore does not make the key unusable.
 public record FederatedDataDirectory(
     DataDirectory directory, RecordStore records, CachedStateStore state) implements AutoCloseable {
   private static final String KEY = "SERVER_KEY";
@@ -174,8 +174,9 @@ public record FederatedDataDirectory(
     return LmdbRecords.open(folder);
   }
 
-  /// Advises a new key for a damaged store. An ordinary cluster's remedies would reuse the key
-  /// without its records, so that it could contradict its earlier votes (rule D2).
+  /// If the failure reports a damaged store, replaces its advice with that of creating a new server
+  /// key. Following the advice for an ordinary cluster would keep the key but lose the record of
+  /// its votes, so the server could contradict its earlier votes (rule D2).
   static StoreUnusable withRemedy(StoreUnusable failure) {
     return failure.isDamage() ? lost(failure.damage()) : failure;
   }

@@ -47,9 +47,10 @@ public final class FederatedNodeHandle implements ForwardingNode {
     return view;
   }
 
-  /// Sets the listener that is called when a peer's key is replaced. It runs in the same event-loop
-  /// turn, with an updated [#view]. The node ignores that peer only briefly, so a delay from a slow
-  /// disk could let in messages under the old key (rule D6).
+  /// Sets the listener that closes a peer's connections when its key is replaced. The listener runs
+  /// in the same event-loop turn as the replacement, with an updated [#view]. It cannot wait for a
+  /// later turn, which a slow disk may delay: the node ignores the peer only briefly, and would
+  /// then accept messages from connections authenticated with the old key (rule D6).
   void onKeyRetired(Runnable listener) {
     keysListener = listener;
   }

@@ -280,8 +280,8 @@ public final class FederatedServer implements AutoCloseable {
       peerPort.setPeers(peersOfAll(inUse));
       inUse.getLast().memberOf(identity.self()).ifPresent(this::dialOwnServers);
     }
-    // One submission of the key change suffices: the peer presents it again with each connection
-    // attempt.
+    // Submit a key change that a peer has presented in its handshake. No retry is needed here,
+    // since the peer presents the change again with each connection attempt.
     peerPort
         .takeRekey()
         .ifPresent(

@@ -24,8 +24,9 @@ public final class ClockFault {
     this.clock = clock;
   }
 
-  /// Returns a clock with the offset applied before its first reading. Timestamps never decrease,
-  /// so a single correct reading would defeat a negative offset.
+  /// Returns a clock with the offset applied before its first reading. A node's timestamps never
+  /// decrease, so after a single reading of the true time, a negative offset could not set them
+  /// back.
   public static NodeClock newClock(Optional<Path> file) {
     var clock = new NodeClock();
     file.ifPresent(path -> new ClockFault(path, clock).apply());

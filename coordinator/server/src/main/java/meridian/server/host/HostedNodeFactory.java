@@ -161,9 +161,9 @@ final class HostedNodeFactory {
         new Telemetry.Sources(node.shards()::replicas, Optional.of(state)));
   }
 
-  /// Opens the stores. Once the cluster has had a membership change, damaged stores are not
-  /// replaced by empty ones. The node would try to recover its lost Paxos promises from an outdated
-  /// list of members (rule N8).
+  /// Opens the stores. Once the cluster has had a membership change, damaged stores fail the start
+  /// instead of being replaced by empty ones. With empty stores, the node would try to recover its
+  /// lost Paxos promises from its peers, but the replicas that knew them may have left (rule N8).
   private LmdbStores.Opened openStores(DataDirectory data, NodeId self) {
     boolean isMoved = data.features().contains(Feature.CONFIGURATIONS);
     try {
@@ -184,8 +184,9 @@ final class HostedNodeFactory {
         .formatted(self);
   }
 
-  /// Reports whether the node is connected to all other initial servers. It counts no connections
-  /// until the [NodeServer] is set, which is created after the node that it drives.
+  /// Reports whether the node is connected to all other initial servers. The [NodeServer], which
+  /// has the connections, is created after the node and so is set later. Until then, no peer counts
+  /// as connected.
   private static final class PeerConnectivity implements BooleanSupplier {
     private final int others;
     private volatile Optional<NodeServer> of = Optional.empty();

@@ -3,8 +3,9 @@ package meridian.server.host;
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
-/// The idle CPU time of this machine or container. The JVM measures it since the last call by any
-/// thread, so all nodes of a process share one sample.
+/// The idle CPU time of this machine or container. The JVM reports the CPU load since the previous
+/// query by any thread, so nodes that sampled separately would shorten each other's intervals. All
+/// nodes of a process therefore share one sample.
 final class IdleCpu {
   private static final long SAMPLE_NANOS = 900_000_000;
 
@@ -23,8 +24,8 @@ final class IdleCpu {
     return percent;
   }
 
-  /// Measures the idle CPU. An unknown load counts as zero, so that only event loop utilization
-  /// limits the co-location of leaders.
+  /// Measures the idle CPU. If the JVM cannot report the load, the machine counts as fully idle.
+  /// Only event loop utilization then limits how many leaders are co-located on this server.
   private static void sample() {
     double load =
         ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system

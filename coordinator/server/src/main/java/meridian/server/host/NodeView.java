@@ -197,11 +197,12 @@ public record NodeView(
   /// @param writtenBytes the bytes of keys and values written since the replica started
   /// @param flushedBytes the part of `writtenBytes` that is on disk
   /// @param copies for each future member, the number of slots that it still lacks
-  /// @param logged the last shard map that it has applied, or received if it does not serve
+  /// @param logged the last shard map that the replica has applied if it is the serving leader;
+  ///   otherwise the last one that it has received
   /// @param isSpent whether it leads a shard that may be dissolved
   /// @param obstacle why it could not lead without the help of another replica
-  /// @param lastParticipant the highest shard that its undecided transactions name, or the
-  ///   directory
+  /// @param lastParticipant the highest shard id among the participants of its undecided
+  ///   transactions; the directory's id if it has none
   public record Changes(
       long writtenBytes,
       long flushedBytes,

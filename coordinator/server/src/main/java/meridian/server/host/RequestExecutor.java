@@ -36,8 +36,9 @@ public final class RequestExecutor {
   private final BiConsumer<NodeId, Reply> replies;
   private final Set<Call> running = new HashSet<>();
 
-  /// The replies to the latest changes. Released clients repeat a change whose reply is late or
-  /// lost, and a second run could fail because of the first, or undo a later change.
+  /// The replies to the latest changes, kept so that a repeated request is answered without running
+  /// again. Clients of published releases resend a change whose reply is late or lost. A second run
+  /// could fail because the first has succeeded, or could undo a later change.
   private final SequencedMap<Call, Reply> finished = new LinkedHashMap<>();
 
   /// @param subject what the requests are about, for error messages
@@ -105,8 +106,8 @@ public final class RequestExecutor {
         LOG.log(Level.WARNING, "a request for {0} failed: {1}", subject, failure.toString());
       }
       String cause = String.valueOf(failure.getMessage());
-      // Any failure may have followed the commit. Report an unknown outcome, because a resent
-      // change could undo a later one (rule C12).
+      // The change may have committed before the failure. Report an unknown outcome, so that the
+      // client does not resend the change, which could undo a later one (rule C12).
       if (request.isChange()) {
         return ClientMessage.Refused.unconfirmed(request.id(), cause);
       }

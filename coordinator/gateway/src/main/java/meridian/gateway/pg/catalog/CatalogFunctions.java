@@ -18,8 +18,9 @@ import org.h2.value.Value;
 import org.h2.value.ValueArray;
 import org.jspecify.annotations.Nullable;
 
-/// The functions of catalog queries: H2 calls `formatType` for `format_type`. It passes its own
-/// connection, represents NULL by `null`, and returns NULL if a primitive argument is NULL.
+/// Implements the PostgreSQL functions that catalog queries use; for example, H2 calls `formatType`
+/// for `format_type`. H2 supplies any `Connection` parameter itself, and passes SQL NULL as `null`.
+/// If the argument for a primitive parameter is NULL, H2 returns NULL without calling the method.
 public final class CatalogFunctions {
   private CatalogFunctions() {}
 

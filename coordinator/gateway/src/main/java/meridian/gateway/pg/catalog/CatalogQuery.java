@@ -115,8 +115,9 @@ final class CatalogQuery {
     return out;
   }
 
-  /// Removes and returns the last operand in `level`. Its size is limited, because translated casts
-  /// and subscripts nest their operand, and a subscript repeats it.
+  /// Removes and returns the last operand in `level`, and rejects it if it is too large. The
+  /// translation of a cast or subscript wraps its operand, and that of a subscript also repeats it.
+  /// A chain of them could otherwise nest very deeply, or grow exponentially.
   private static List<Node> removeOperand(List<Node> level) throws SQLException {
     List<Node> end = tail(level, OperandBoundaries.startOfLast(level));
     List<Node> operand = List.copyOf(end);

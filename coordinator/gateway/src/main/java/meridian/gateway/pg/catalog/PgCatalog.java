@@ -73,8 +73,8 @@ public final class PgCatalog {
     if (before.is(".")) {
       return at(level, index - 2).isName("pg_catalog");
     }
-    // Users may give system-like names to their own tables and columns, so check the position and
-    // the schema.
+    // Users may give system-like names to their own tables and columns. Count the name only if it
+    // is used as a function or table, and the user's schema has no object with that name.
     boolean isCall = has(level, index + 1, "(") && !OperandBoundaries.isIdentifier(before);
     boolean isTable =
         before.isAny(Set.of("from", "join", "update")) || (index == 1 && before.is("table"));

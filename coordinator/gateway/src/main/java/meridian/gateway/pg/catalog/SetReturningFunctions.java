@@ -19,8 +19,9 @@ import meridian.gateway.pg.dialect.OperandBoundaries;
 import meridian.gateway.pg.dialect.SelectList;
 import meridian.gateway.pg.dialect.SqlTree;
 
-/// Replaces functions that return a row for each element of a column's array. H2 has no lateral
-/// joins, so the query joins all possible positions and keeps those that the array has.
+/// Rewrites calls of functions such as `unnest`, which return a row for each element of an array
+/// column. H2 has no lateral joins, so the rewritten query joins each row with a fixed range of
+/// subscripts, and filters out the subscripts beyond the array's length.
 final class SetReturningFunctions {
   static final int ELEMENTS_MAX = 32;
 

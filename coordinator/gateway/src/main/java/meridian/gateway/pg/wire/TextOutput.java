@@ -73,8 +73,8 @@ final class TextOutput {
     return number.toPlainString();
   }
 
-  /// Formats a float as the shortest text that parses back to it or, unless `extraDigits` is
-  /// positive, rounded.
+  /// Formats a float. If `extraDigits` is positive, returns the shortest text that parses back to
+  /// the same value. Otherwise rounds to `digits + extraDigits` significant digits, at least one.
   private static String floating(Value value, int digits, int extraDigits) {
     if (!Numerics.isFinite(value)) {
       return value.getString();

@@ -9,7 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// Reads the fields of a message or a binary value. It never allocates by an unchecked length.
+/// Reads the fields of a message or a binary value. It checks each length that the client sends
+/// before allocating memory for it.
 final class WireInput {
   private final ByteBuffer bytes;
   private final String state;

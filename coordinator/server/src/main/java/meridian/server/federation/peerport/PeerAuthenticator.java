@@ -28,14 +28,14 @@ import meridian.model.NodeId;
 import meridian.model.Value;
 import meridian.tls.Certificates;
 
-/// Authenticates peers. A certificate must come from the authority of the peer's organization. A
-/// dialling server also signs a challenge, so replacing its key locks out any holder of its old
-/// disk.
+/// Authenticates peers. A certificate must come from the authority of the peer's organization. The
+/// connecting server must also sign a challenge with the key in its data directory. Once that key
+/// is replaced, someone who has the server's old disk can therefore no longer connect.
 ///
 /// @param federation the hash of the first configuration
 /// @param certificates empty on loopback without TLS
-/// @param rekey introduces the key of a new disk, which peers do not accept until they have logged
-///   it
+/// @param rekey the signed key change that a server with a new disk presents in its handshake.
+///   Peers accept the new key only after they have logged this change
 public record PeerAuthenticator(
     Hash federation,
     NodeId self,
