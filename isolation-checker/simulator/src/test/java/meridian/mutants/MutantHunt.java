@@ -84,10 +84,14 @@ final class MutantHunt {
     return CompletableFuture.supplyAsync(run, Thread.ofPlatform().name(name)::start).join();
   }
 
-  /// Any exception exposes a mutant, except an exhausted heap: other tests share the heap.
+  /// Any exception exposes a mutant, with two exceptions. Other tests share the heap, and a class
+  /// that does not link means that the mutant changed a signature instead of a rule.
   private static Optional<String> failure(InvocationTargetException thrown) {
     if (thrown.getCause() instanceof OutOfMemoryError error) {
       throw new IllegalStateException(Thread.currentThread().getName() + " ran out of heap", error);
+    }
+    if (thrown.getCause() instanceof IncompatibleClassChangeError error) {
+      throw new IllegalStateException(Thread.currentThread().getName() + " does not link", error);
     }
     return Optional.of(String.valueOf(thrown.getCause()));
   }
