@@ -8,8 +8,8 @@ package meridian.validation;
 /// @param horizonSamplesMax the maximum number of sampled slots that the horizon can advance to
 ///   (rule G5)
 /// @param claimedVotesMax how many of a leaderless shard's last 64 votes may need a claim (a log
-///   entry by which the leader takes over the vote) before the shard becomes leader-based
-///   (rule O15)
+///   entry by which the leader takes over the vote) before the shard becomes leader-based (rule
+///   O15)
 /// @param indexPositionsMin how many changes a watch's index may hold even without free memory. A
 ///   lagging watch then receives at most this many per round trip (rule W11)
 public record WorkLimits(

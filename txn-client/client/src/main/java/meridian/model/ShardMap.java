@@ -166,8 +166,8 @@ public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Migr
   /// Returns a copy with the next migration planned: a shard's last keys move to a new shard, or
   /// all its keys move to the following shard. The target must have a higher number than the
   /// source. This ensures that if two versions of the map assign a transaction's keys to shards
-  /// differently, their participant lists differ too, which is how shards detect the mismatch
-  /// (rule H1).
+  /// differently, their participant lists differ too, which is how shards detect the mismatch (rule
+  /// H1).
   public ShardMap planning(Migrations.Plan plan) {
     KeyRange had = find(plan.from()).orElseThrow().range();
     boolean isNew = !plan.founders().isEmpty();

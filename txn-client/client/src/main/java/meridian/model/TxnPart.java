@@ -5,8 +5,8 @@ import java.util.stream.Stream;
 
 /// Internal: the part of a transaction on which one participant shard votes. The part carries a
 /// hash of its content, and a shard refuses different content under the same transaction ID.
-/// Otherwise, if two transactions used the same ID, a vote on one would count for the other
-/// (rule L7).
+/// Otherwise, if two transactions used the same ID, a vote on one would count for the other (rule
+/// L7).
 ///
 /// @param txn the transaction's ID
 /// @param shard the participant that votes

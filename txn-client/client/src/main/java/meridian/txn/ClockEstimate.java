@@ -15,8 +15,8 @@ final class ClockEstimate {
 
   /// Updates the estimate from a coordinator's clock reading. A reading may be behind the estimate
   /// merely because the reply was slow, so the estimate is never set back below the reading plus
-  /// the round-trip time. Otherwise a slow reply would make later snapshot reads too stale
-  /// (rule C16).
+  /// the round-trip time. Otherwise a slow reply would make later snapshot reads too stale (rule
+  /// C16).
   ///
   /// @param askedMicros when the corresponding request was made, if that is still known
   void learn(Timestamp clock, OptionalLong askedMicros, long nowMicros) {

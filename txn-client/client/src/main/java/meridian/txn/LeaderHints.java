@@ -5,8 +5,8 @@ import meridian.model.Key;
 import meridian.model.NodeId;
 
 /// Tells a client which server leads each key range. An outdated hint is harmless: the server that
-/// receives the request forwards it, at the cost of one extra hop between nearby servers
-/// (rule C18).
+/// receives the request forwards it, at the cost of one extra hop between nearby servers (rule
+/// C18).
 ///
 /// @param server the server that gives the hints
 /// @param ranges in key order; each ends where the next starts

@@ -6,10 +6,9 @@ import meridian.model.NodeId;
 import meridian.node.NearbyServers;
 import meridian.node.Now;
 
-/// Lets requests accumulate while a block is in progress, if a quorum of servers is nearby
-/// (rule V8). Throughput is then limited by the CPU cost of each block's signatures, not by the
-/// network. Pipelining would only spread the same requests over more blocks, and so cost more
-/// signatures.
+/// Lets requests accumulate while a block is in progress, if a quorum of servers is nearby (rule
+/// V8). Throughput is then limited by the CPU cost of each block's signatures, not by the network.
+/// Pipelining would only spread the same requests over more blocks, and so cost more signatures.
 final class BatchingPolicy {
   private static final long NEAR_MICROS = 3_000;
 

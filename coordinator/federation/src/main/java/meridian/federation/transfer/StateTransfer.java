@@ -55,8 +55,8 @@ public final class StateTransfer implements StateRecovery {
 
   /// @param votingSince the number of the first configuration with this replica's key. Peers'
   ///   status messages are accepted from that configuration onward, even if shard 0 has committed
-  ///   newer ones: this shard may be stuck in any of them, waiting for this replica's vote
-  ///   (rule D7)
+  ///   newer ones: this shard may be stuck in any of them, waiting for this replica's vote (rule
+  ///   D7)
   public StateTransfer(
       Committee committee,
       int votingSince,
