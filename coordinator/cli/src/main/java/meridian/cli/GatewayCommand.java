@@ -68,6 +68,13 @@ public final class GatewayCommand implements Callable<Integer> {
   private Optional<String> region = Optional.empty();
 
   @Option(
+      names = "--health",
+      paramLabel = "HOST:PORT",
+      description =
+          "Serve the gateway's /healthz, /readyz and /metrics here, over plain HTTP (default: off).")
+  private Optional<String> health = Optional.empty();
+
+  @Option(
       names = "--tls",
       paramLabel = "FILES",
       description =
@@ -112,6 +119,7 @@ public final class GatewayCommand implements Callable<Integer> {
   private Map<String, String> flags() {
     Map<String, String> flags = new LinkedHashMap<>();
     ports.addTo(flags);
+    health.ifPresent(text -> flags.put(GatewayConfig.HEALTH, text));
     connect.ifPresent(text -> flags.put("connect", text));
     region.ifPresent(text -> flags.put("region", text));
     tls.ifPresent(text -> flags.put("tls", text));

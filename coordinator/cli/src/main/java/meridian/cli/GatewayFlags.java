@@ -1,9 +1,11 @@
 package meridian.cli;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.config.GatewayConfig;
+import meridian.terminal.DurationConverter;
 import picocli.CommandLine.Option;
 
 /// The flags for a gateway's ports, which `gateway`, `server` and `coordinator` share.
@@ -32,7 +34,16 @@ final class GatewayFlags {
       description = "Let web pages of this origin call the key-value API; may be repeated.")
   private List<String> origins = List.of();
 
+  @Option(
+      names = "--slow-statement",
+      paramLabel = "TIME",
+      converter = DurationConverter.class,
+      description = "Log SQL statements that take this long, without their values (default: 1s).")
+  private Optional<Duration> slowStatement = Optional.empty();
+
   void addTo(Map<String, String> flags) {
+    slowStatement.ifPresent(
+        time -> flags.put(GatewayConfig.SLOW_STATEMENT, time.toMillis() + "ms"));
     postgres.ifPresent(text -> flags.put(GatewayConfig.POSTGRES, text));
     connections.ifPresent(text -> flags.put(GatewayConfig.CONNECTIONS, text));
     http.ifPresent(text -> flags.put(GatewayConfig.HTTP, text));

@@ -107,6 +107,13 @@ final class NodeFlags {
       description = "The heap of the gateway process (default: 512MiB).")
   private Optional<String> gatewayHeap = Optional.empty();
 
+  @Option(
+      names = "--gateway-health",
+      paramLabel = "HOST:PORT",
+      description =
+          "Serve the gateway's /healthz, /readyz and /metrics here, over plain HTTP (default: off).")
+  private Optional<String> gatewayHealth = Optional.empty();
+
   boolean printConfig() {
     return printConfig;
   }
@@ -127,6 +134,7 @@ final class NodeFlags {
     otlpEndpoint.ifPresent(text -> flags.put(TelemetryConfig.ENDPOINT, text));
     traceEvery.ifPresent(text -> flags.put(TelemetryConfig.TRACE_EVERY, text));
     gateway.addTo(flags);
+    gatewayHealth.ifPresent(text -> flags.put(GatewayConfig.CHILD_HEALTH, text));
     gatewayTls.ifPresent(text -> flags.put(GatewayConfig.CHILD_TLS, text));
     gatewayHeap.ifPresent(text -> flags.put(GatewayConfig.CHILD_HEAP, text));
     if (healthTls) {

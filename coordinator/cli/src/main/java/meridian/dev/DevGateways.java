@@ -61,13 +61,7 @@ final class DevGateways implements AutoCloseable {
       throws IOException, BadConfig {
     int offset = gateways.size();
     vertx = vertx.or(() -> Optional.of(NodeServer.vertx(1)));
-    var config =
-        new GatewayConfig(
-            Optional.empty(),
-            Optional.empty(),
-            tls,
-            options.origins,
-            GatewayConfig.CONNECTIONS_DEFAULT);
+    var config = GatewayConfig.embedded(tls, options.origins);
     var gateway =
         new Gateway(
             config,

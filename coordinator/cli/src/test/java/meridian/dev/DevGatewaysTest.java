@@ -19,7 +19,7 @@ class DevGatewaysTest {
   @Test
   void aBusyPortIsAnErrorOnlyIfTheUserChoseIt() throws Exception {
     Vertx vertx = NodeServer.vertx(1);
-    var config = new GatewayConfig(Optional.empty(), Optional.empty(), TlsFiles.NONE, List.of(), 1);
+    var config = GatewayConfig.embedded(TlsFiles.NONE, List.of());
     try (var busy = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
         var gateway = new Gateway(config, List.of(), "", _ -> {})) {
       int port = busy.getLocalPort();

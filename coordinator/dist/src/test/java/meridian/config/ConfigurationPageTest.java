@@ -70,6 +70,8 @@ class ConfigurationPageTest {
       http-origin | web origins that may call the key-value API: `[https://app.example.com]`
       gateway-tls | the gateway's certificates, written like `tls`
       gateway-heap | heap of the gateway process
+      gateway-health | address of the gateway's probes and metrics
+      slow-statement | SQL statements that take this long are logged
       insecure | allow remote connections without TLS
       delays | emulate latency between regions; loopback only
       rtt | override emulated round trips: `[oregon-taiwan=80ms]`

@@ -16,10 +16,15 @@ import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.ClusterConnector;
 import meridian.gateway.access.HeapWatchdog;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.activity.ClusterLink;
+import meridian.gateway.activity.GatewayActivity;
 import meridian.gateway.kv.KeyValueServer;
 import meridian.gateway.pg.PgServer;
 import meridian.net.HostPort;
 import meridian.server.host.HostedNode;
+import meridian.server.telemetry.MetricCatalog;
+import meridian.server.telemetry.ProcessMetrics;
+import meridian.server.telemetry.Scrape;
 import meridian.tls.Certificates;
 
 /// The PostgreSQL and HTTP ports of one gateway, with the logins and limits that they share.
@@ -28,9 +33,12 @@ public final class Gateway implements AutoCloseable {
   private final HeapWatchdog heap;
   private final MessageBudget budget = MessageBudget.ofHeap();
   private final GatewayConfig config;
+  private final ClusterLink link;
   private final Optional<Certificates> certificates;
   private Optional<PgServer> postgres = Optional.empty();
   private Optional<KeyValueServer> http = Optional.empty();
+  private Optional<HealthPort> health = Optional.empty();
+  private volatile boolean isDraining;
 
   /// Creates a gateway that does not listen yet.
   ///
@@ -50,6 +58,8 @@ public final class Gateway implements AutoCloseable {
                     ours -> new TlsClusterConnector(cluster, options, config.tls(), ours))
                 .orElseGet(() -> ClusterConnector.plain(cluster, options)));
     this.heap = new HeapWatchdog(restart);
+    this.link =
+        ClusterLink.start(cluster, certificates, new GatewayActivity(config.slowStatementMicros()));
   }
 
   /// @return the address with the port that was bound
@@ -58,13 +68,16 @@ public final class Gateway implements AutoCloseable {
         new PgServer.Options(
             new InetSocketAddress(address.host(), address.port()),
             certificates.map(ours -> () -> currentContext(ours)),
-            config.connections());
+            config.connections(),
+            link);
     try {
       postgres = Optional.of(PgServer.start(options, callers, heap, budget));
     } catch (IOException failure) {
       throw HostedNode.cannotListen(address, failure);
     }
-    return new HostPort(address.host(), postgres.orElseThrow().port());
+    var bound = new HostPort(address.host(), postgres.orElseThrow().port());
+    link.activity().listensOn(bound);
+    return bound;
   }
 
   private static SSLContext currentContext(Certificates certificates) {
@@ -84,8 +97,39 @@ public final class Gateway implements AutoCloseable {
     return new HostPort(address.host(), http.orElseThrow().port());
   }
 
+  /// Serves probes and metrics. Call it once the other ports listen.
+  ///
+  /// @return the address with the port that was bound
+  public HostPort listenForHealth(Vertx vertx, HostPort address) throws IOException {
+    health = Optional.of(new HealthPort(vertx, address, this::whyNotReady, this::addMetrics));
+    return new HostPort(address.host(), health.orElseThrow().port());
+  }
+
+  /// Why a load balancer should send new connections elsewhere, if it should.
+  public Optional<String> whyNotReady() {
+    if (isDraining) {
+      return Optional.of("the gateway is shutting down");
+    }
+    return link.reachesCluster()
+        ? Optional.empty()
+        : Optional.of(
+            "no node accepts this gateway: check --connect, the network and the certificates");
+  }
+
+  private void addMetrics(Scrape scrape) {
+    ProcessMetrics.addTo(scrape);
+    scrape.add(MetricCatalog.GATEWAY_READY, whyNotReady().isEmpty() ? 1 : 0);
+    certificates
+        .flatMap(ours -> ours.current().ownEnds())
+        .ifPresent(
+            end -> scrape.add(MetricCatalog.CERTIFICATE_EXPIRY, end.getEpochSecond(), "own"));
+    link.activity().addTo(scrape);
+    http.ifPresent(server -> server.addTo(scrape));
+  }
+
   /// Stops listening, and waits for running requests and transactions.
   public void drain(Duration timeout) throws InterruptedException {
+    isDraining = true;
     Thread calls =
         Thread.ofPlatform().daemon().start(() -> http.ifPresent(server -> server.drain(timeout)));
     if (postgres.isPresent()) {
@@ -98,6 +142,8 @@ public final class Gateway implements AutoCloseable {
   public void close() {
     postgres.ifPresent(PgServer::close);
     http.ifPresent(KeyValueServer::close);
+    health.ifPresent(HealthPort::close);
+    link.close();
     heap.close();
     callers.close();
   }

@@ -70,6 +70,9 @@ public final class GatewayProcess {
     if (config.http().isPresent()) {
       ports.add(gateway.listenForHttp(vertx, config.http().get()) + " (HTTP, gRPC)");
     }
+    if (config.health().isPresent()) {
+      ports.add(gateway.listenForHealth(vertx, config.health().get()) + " (health)");
+    }
     return String.join(", ", ports);
   }
 

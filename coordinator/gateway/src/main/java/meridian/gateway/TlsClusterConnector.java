@@ -10,9 +10,7 @@ import meridian.client.Options;
 import meridian.gateway.access.CallerCredentials;
 import meridian.gateway.access.ClusterConnector;
 import meridian.tls.Certificates;
-import meridian.tls.ForwardedCaller;
 import meridian.tls.Identity;
-import meridian.tls.IssueTime;
 import meridian.tls.TlsFiles;
 
 /// Connects a gateway to a cluster over TLS, and forwards the client certificates that the gateway
@@ -23,12 +21,7 @@ record TlsClusterConnector(
   @Override
   public Database connect(CallerCredentials claim, String address) {
     return Meridian.connectFor(
-        new ForwardedCaller(
-            address,
-            claim.identity(),
-            claim.chain().stream().findFirst().map(IssueTime::millisOf).orElse(0L)),
-        new Address(endpoints, files, claim.login()),
-        options);
+        claim.forwardedFrom(address), new Address(endpoints, files, claim.login()), options);
   }
 
   @Override

@@ -2,6 +2,7 @@ package meridian.gateway;
 
 import static meridian.gateway.access.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +18,12 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import meridian.admin.AdminException;
+import meridian.admin.Routes;
+import meridian.admin.SqlActivity;
+import meridian.admin.SqlRequest;
+import meridian.admin.client.AdminClient;
 import meridian.cert.Authority;
 import meridian.client.Address;
 import meridian.client.Database;
@@ -29,6 +36,7 @@ import meridian.config.BadConfig;
 import meridian.config.GatewayConfig;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.CallerCredentials;
+import meridian.gateway.access.Eventually;
 import meridian.gateway.access.LoginFailure;
 import meridian.gateway.access.TestServer;
 import meridian.gateway.kv.JsonClient;
@@ -97,7 +105,7 @@ class SecureGatewayTest {
   private static Ports gateway(String name) throws Exception {
     var gateway =
         new Gateway(
-            new GatewayConfig(Optional.empty(), Optional.empty(), files(name), List.of(), 10),
+            GatewayConfig.embedded(files(name), List.of()),
             Endpoint.parseAll(server.uri()),
             "oregon",
             _ -> {});
@@ -220,5 +228,36 @@ class SecureGatewayTest {
       JsonObject last = watch.filter(line -> line.containsKey("error")).findFirst().orElseThrow();
       assertEquals("UNAUTHENTICATED", last.getJsonObject("error").getString("reason"));
     }
+  }
+
+  @Test
+  void onlyGatewaysReportSessionsAndOnlyAVouchingOneAsksForACertificateHolder() throws Exception {
+    var poll = new SqlRequest.Poll("id", "name", 0, Optional.empty());
+    var show = new SqlRequest.Show(false, false);
+    var root =
+        new ForwardedCaller("127.0.0.1", Optional.of(new Identity.OfUser("shop", "root")))
+            .headers();
+    try (var user = admin("ada");
+        var gateway = admin("plain");
+        var voucher = admin("vouching");
+        var _ = plain.sql("root", SECRET)) {
+      assertEquals(
+          ErrorReason.PERMISSION_DENIED,
+          assertThrows(AdminException.class, () -> user.send(Routes.SQL_POLL, poll)).reason());
+      assertEquals(
+          ErrorReason.UNAUTHENTICATED,
+          assertThrows(AdminException.class, () -> gateway.send(Routes.SQL_ACTIVITY, show, root))
+              .reason());
+      Predicate<SqlActivity> showsRoot =
+          all -> all.sessions().stream().anyMatch(one -> one.user().equals("root"));
+      Eventually.eventually(() -> showsRoot.test(voucher.send(Routes.SQL_ACTIVITY, show, root)));
+      assertFalse(showsRoot.test(user.send(Routes.SQL_ACTIVITY, show, root)));
+    }
+  }
+
+  private static AdminClient admin(String certificate) {
+    return AdminClient.of(
+        "https://127.0.0.1:" + server.node().server().port(),
+        folder.resolve(certificate).toString());
   }
 }

@@ -12,6 +12,7 @@ public sealed interface Request
         LedgerRequest,
         FederationRequest,
         ShareQuery,
+        SqlRequest,
         ConsoleRequest {
   /// The request of a route without parameters.
   record None() implements Request {}

@@ -29,6 +29,7 @@ public record Route<Q extends Request, A>(
   public boolean hasBody() {
     return UserRequest.class.isAssignableFrom(request)
         || ConsoleRequest.class.isAssignableFrom(request)
+        || SqlRequest.class.isAssignableFrom(request)
         || VerifyRequest.class.isAssignableFrom(request);
   }
 

@@ -16,6 +16,9 @@ public enum RouteAccess {
   PEER_READER,
   /// A cluster administrator, including one whose request another node forwards over TLS.
   PEER_ADMIN,
+  /// A gateway or a node, on the client port. Like the streams between servers, such a request is
+  /// authenticated only by TLS.
+  GATEWAY,
   /// Requires a login as the user named in the request's path.
   OWNER,
   /// Requires the right to administer every key prefix in the request. The request must not assign

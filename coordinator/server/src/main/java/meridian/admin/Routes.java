@@ -73,6 +73,33 @@ public final class Routes {
           Request.None.class,
           HotKey.LINES,
           "Contended keys");
+  public static final Route<SqlRequest.Show, SqlActivity> SQL_ACTIVITY =
+      add(
+          "POST",
+          "/sql/activity",
+          RouteAccess.PEER,
+          READ_ONLY,
+          SqlRequest.Show.class,
+          ResponseFormat.compact(SqlActivity.class),
+          "SQL sessions and statement statistics");
+  public static final Route<SqlRequest.Cancel, SqlActivity> SQL_CANCEL =
+      add(
+          "POST",
+          "/sql/cancel",
+          RouteAccess.PEER,
+          AUDITED,
+          SqlRequest.Cancel.class,
+          ResponseFormat.compact(SqlActivity.class),
+          "Cancel a statement");
+  public static final Route<SqlRequest.Poll, SqlRequest.Next> SQL_POLL =
+      add(
+          "POST",
+          "/sql/poll",
+          RouteAccess.GATEWAY,
+          READ_ONLY,
+          SqlRequest.Poll.class,
+          ResponseFormat.compact(SqlRequest.Next.class),
+          "Questions for a gateway");
   public static final Route<ClusterRequest.PinLeader, String> PIN_LEADER =
       add(
           "POST",

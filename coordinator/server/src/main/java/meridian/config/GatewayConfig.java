@@ -16,12 +16,19 @@ import meridian.tls.TlsFiles;
 /// @param tls the gateway's certificate, which it presents to callers and to the cluster
 /// @param origins the web origins that may call the HTTP port
 /// @param connections the limit of PostgreSQL connections
+/// @param health the address for probes and metrics
+/// @param slowStatementMicros the duration from which a statement is logged
 public record GatewayConfig(
     Optional<HostPort> postgres,
     Optional<HostPort> http,
     TlsFiles tls,
     List<String> origins,
-    int connections) {
+    int connections,
+    Optional<HostPort> health,
+    long slowStatementMicros) {
+  public static final String HEALTH = "health";
+  public static final String CHILD_HEALTH = "gateway-health";
+  public static final String SLOW_STATEMENT = "slow-statement";
   public static final String POSTGRES = "postgres";
   public static final String HTTP = "http";
   public static final String ORIGINS = "http-origin";
@@ -31,15 +38,45 @@ public record GatewayConfig(
   public static final int CONNECTIONS_DEFAULT = 200;
 
   static final List<String> NODE_KEYS =
-      List.of(POSTGRES, HTTP, ORIGINS, CONNECTIONS, CHILD_TLS, CHILD_HEAP);
+      List.of(
+          POSTGRES,
+          HTTP,
+          ORIGINS,
+          CONNECTIONS,
+          CHILD_TLS,
+          CHILD_HEAP,
+          CHILD_HEALTH,
+          SLOW_STATEMENT);
   private static final List<String> STANDALONE_KEYS =
       List.of(
-          POSTGRES, HTTP, ORIGINS, CONNECTIONS, TlsConfig.FILES, "connect", "region", "insecure");
+          POSTGRES,
+          HTTP,
+          ORIGINS,
+          CONNECTIONS,
+          TlsConfig.FILES,
+          HEALTH,
+          SLOW_STATEMENT,
+          "connect",
+          "region",
+          "insecure");
 
   private static final int CONNECTIONS_MAX = 10_000;
+  private static final long SLOW_MICROS_DEFAULT = 1_000_000;
   private static final long HEAP_BYTES_DEFAULT = 512L << 20;
   private static final long HEAP_BYTES_MIN = 64L << 20;
   private static final Pattern ORIGIN = Pattern.compile("[a-z][a-z-]*://[a-z0-9._:\\[\\]-]+");
+
+  /// The settings of a gateway whose owner chooses the ports.
+  public static GatewayConfig embedded(TlsFiles tls, List<String> origins) {
+    return new GatewayConfig(
+        Optional.empty(),
+        Optional.empty(),
+        tls,
+        origins,
+        CONNECTIONS_DEFAULT,
+        Optional.empty(),
+        SLOW_MICROS_DEFAULT);
+  }
 
   /// A gateway that a node runs as its child process.
   public record Child(GatewayConfig ports, long heapBytes) {}
@@ -53,7 +90,7 @@ public record GatewayConfig(
   /// Reads the gateway settings of a server or coordinator. Returns empty unless they specify a
   /// port.
   static Optional<Child> ofNode(ConfigSection top) {
-    GatewayConfig ports = read(top, CHILD_TLS);
+    GatewayConfig ports = read(top, CHILD_TLS, CHILD_HEALTH);
     long heapBytes = top.bytes(CHILD_HEAP, HEAP_BYTES_DEFAULT);
     if (heapBytes < HEAP_BYTES_MIN) {
       top.addError(
@@ -76,8 +113,11 @@ public record GatewayConfig(
     ConfigSection top = new ConfigSection(given.merged(STANDALONE_KEYS), complaints);
     List<Endpoint> cluster = cluster(top);
     String region = top.text("region", "");
-    GatewayConfig ports = read(top, TlsConfig.FILES);
-    new ListenAddresses(top).add(Optional.of(ports));
+    GatewayConfig ports = read(top, TlsConfig.FILES, HEALTH);
+    new ListenAddresses(top)
+        .add(POSTGRES, ports.postgres)
+        .add(HTTP, ports.http)
+        .add(HEALTH, ports.health);
     if (!top.has(POSTGRES) && !top.has(HTTP)) {
       top.addError(
           POSTGRES,
@@ -107,7 +147,7 @@ public record GatewayConfig(
     }
   }
 
-  private static GatewayConfig read(ConfigSection top, String tlsKey) {
+  private static GatewayConfig read(ConfigSection top, String tlsKey, String healthKey) {
     List<String> origins = top.texts(ORIGINS).stream().map(String::strip).toList();
     origins.forEach(
         origin -> complaintAboutOrigin(origin).ifPresent(what -> top.addError(ORIGINS, what)));
@@ -117,7 +157,9 @@ public record GatewayConfig(
         address(top, HTTP, mayBeRemote, tlsKey),
         files(top, tlsKey),
         origins,
-        (int) top.number(CONNECTIONS, CONNECTIONS_DEFAULT, 1, CONNECTIONS_MAX));
+        (int) top.number(CONNECTIONS, CONNECTIONS_DEFAULT, 1, CONNECTIONS_MAX),
+        top.address(healthKey),
+        top.micros(SLOW_STATEMENT, SLOW_MICROS_DEFAULT));
   }
 
   public static Optional<String> complaintAboutOrigin(String origin) {

@@ -22,7 +22,8 @@ final class ListenAddresses {
 
   ListenAddresses add(Optional<GatewayConfig> gateway) {
     return add(GatewayConfig.POSTGRES, gateway.flatMap(GatewayConfig::postgres))
-        .add(GatewayConfig.HTTP, gateway.flatMap(GatewayConfig::http));
+        .add(GatewayConfig.HTTP, gateway.flatMap(GatewayConfig::http))
+        .add(GatewayConfig.CHILD_HEALTH, gateway.flatMap(GatewayConfig::health));
   }
 
   private void add(String key, HostPort address) {

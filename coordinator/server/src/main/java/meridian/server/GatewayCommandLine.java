@@ -59,6 +59,8 @@ final class GatewayCommandLine {
     ports.http().ifPresent(address -> command.add("--http=" + address));
     ports.origins().forEach(origin -> command.add("--http-origin=" + origin));
     command.add("--postgres-connections=" + ports.connections());
+    ports.health().ifPresent(address -> command.add("--health=" + address));
+    command.add("--slow-statement=" + ports.slowStatementMicros() + "us");
     command.add(
         ports.tls().isNone()
             ? "--insecure"

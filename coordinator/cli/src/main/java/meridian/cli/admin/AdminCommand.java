@@ -26,6 +26,9 @@ import picocli.CommandLine.Spec;
     subcommands = {
       StatusCommand.class,
       TopCommand.class,
+      SqlCommands.Sessions.class,
+      SqlCommands.Statements.class,
+      SqlCommands.Cancel.class,
       VerifyCommand.class,
       DebugBundleCommand.class,
       UpgradeCommand.class,

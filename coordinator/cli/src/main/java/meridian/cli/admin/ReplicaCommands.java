@@ -285,6 +285,12 @@ final class ReplicaCommands {
 
     @Override
     void run() throws AdminException, InterruptedException {
+      if (shard.matches("\\d{5,}")) {
+        throw new IllegalArgumentException(
+            "this command cancels replica moves: for SQL, use `meridian admin cancel-statement "
+                + shard
+                + "`");
+      }
       String name = MapFile.shard(shard).toString();
       MapView.Shard now =
           map().shard(name).orElseThrow(() -> new IllegalArgumentException("there is no " + name));

@@ -268,6 +268,10 @@ public final class CallerConnectionPool implements AutoCloseable {
       shared.leases++;
     }
 
+    public CallerCredentials credentials() {
+      return shared.claim;
+    }
+
     /// The shared connection. Close the lease, not the database.
     public Database database() {
       return shared.database;

@@ -7,7 +7,9 @@ import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import meridian.client.Login;
+import meridian.tls.ForwardedCaller;
 import meridian.tls.Identity;
+import meridian.tls.IssueTime;
 
 /// The credentials that a caller presents. The servers decide whether they are valid.
 ///
@@ -49,5 +51,11 @@ public record CallerCredentials(Optional<Login> login, List<X509Certificate> cha
                             shown instanceof Identity.OfUser user
                                 ? Optional.of(user.name())
                                 : Optional.empty()));
+  }
+
+  /// What a gateway reports to the servers about this caller.
+  public ForwardedCaller forwardedFrom(String address) {
+    return new ForwardedCaller(
+        address, identity(), chain.stream().findFirst().map(IssueTime::millisOf).orElse(0L));
   }
 }

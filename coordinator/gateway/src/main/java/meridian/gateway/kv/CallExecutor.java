@@ -5,13 +5,19 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import meridian.client.MeridianException;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.CallerCredentials;
 import meridian.gateway.access.MessageBudget;
 import meridian.model.ErrorReason;
+import meridian.runtime.Histogram;
+import meridian.server.telemetry.MetricCatalog;
+import meridian.server.telemetry.Scrape;
 
 /// Runs each call on a virtual thread: logs in, parses, executes and responds.
 final class CallExecutor {
@@ -24,7 +30,10 @@ final class CallExecutor {
   private final RequestBodyReader uploads;
   private final Semaphore running;
   private final Semaphore watching;
+  private final Map<Series, Histogram> durations = new ConcurrentHashMap<>();
   private volatile boolean isServing = true;
+
+  private record Series(Rpc rpc, boolean isOk) {}
 
   private record Call(
       Rpc rpc,
@@ -41,6 +50,16 @@ final class CallExecutor {
     this.uploads = new RequestBodyReader(vertx, limits);
     this.running = new Semaphore(limits.calls());
     this.watching = new Semaphore(limits.calls());
+  }
+
+  void addTo(Scrape scrape) {
+    durations.forEach(
+        (series, histogram) ->
+            scrape.add(
+                MetricCatalog.GATEWAY_CALLS,
+                histogram,
+                series.rpc.name().toLowerCase(Locale.ROOT),
+                series.isOk ? "ok" : "error"));
   }
 
   boolean isServing() {
@@ -88,13 +107,19 @@ final class CallExecutor {
     }
     return Thread.startVirtualThread(
         () -> {
+          long startNanos = System.nanoTime();
+          boolean isOk = false;
           try {
             run(call, body);
+            isOk = true;
           } catch (RuntimeException | Error failure) {
             call.responder.fail(CallFailure.of(failure, call.rpc.isWrite()));
           } finally {
             call.allowance.close();
             slots.release();
+            durations
+                .computeIfAbsent(new Series(call.rpc, isOk), _ -> new Histogram())
+                .record((System.nanoTime() - startNanos) / 1_000);
           }
         });
   }

@@ -16,6 +16,7 @@ import meridian.net.HostPort;
 import meridian.runtime.grpc.H2cUpgrades;
 import meridian.runtime.grpc.TlsPort;
 import meridian.server.host.HostedNode;
+import meridian.server.telemetry.Scrape;
 import meridian.tls.Certificates;
 
 /// The HTTP port of a gateway.
@@ -106,6 +107,10 @@ public final class KeyValueServer implements AutoCloseable {
     started.tls.ifPresentOrElse(
         port -> port.follow(vertx, started.server), () -> H2cUpgrades.ignore(started.server));
     return started;
+  }
+
+  public void addTo(Scrape scrape) {
+    calls.addTo(scrape);
   }
 
   public int port() {

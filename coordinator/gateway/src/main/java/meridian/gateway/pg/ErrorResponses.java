@@ -24,7 +24,7 @@ final class ErrorResponses {
 
   private ErrorResponses() {}
 
-  static BackendMessage of(
+  static BackendMessage.Report of(
       BackendMessage.Severity severity, SQLException failure, Catalog catalog) {
     PgError error = SqlStates.of(failure, catalog);
     var fields = new TreeMap<Character, String>();

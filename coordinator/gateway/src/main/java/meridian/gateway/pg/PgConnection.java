@@ -8,14 +8,16 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import meridian.client.Database;
 import meridian.gateway.access.CallerConnectionPool;
+import meridian.gateway.activity.ActivityView;
+import meridian.gateway.activity.ClusterLink;
+import meridian.gateway.activity.SessionActivity;
 import meridian.gateway.pg.wire.BackendMessage;
 import meridian.jdbc.MeridianDriver;
 import meridian.sql.catalog.Catalog;
 
 /// Serves one connection, from its handshake to its last message.
-final class PgConnection implements Runnable {
+final class PgConnection implements Runnable, SessionActivity.Control {
   private static final System.Logger LOG = System.getLogger("meridian.pg");
 
   private final MessageChannel channel;
@@ -26,6 +28,7 @@ final class PgConnection implements Runnable {
   private final Deadline idle = new Deadline();
   private volatile boolean isBetweenTransactions;
   private volatile boolean isDraining;
+  private volatile boolean isTerminated;
 
   PgConnection(MessageChannel channel, long key, PgServer.Shared server) {
     this.channel = channel;
@@ -56,7 +59,7 @@ final class PgConnection implements Runnable {
             new SessionSettings(
                 parameters.get(), (int) (key >>> 32), server.options().connections());
         try (CallerConnectionPool.Lease lease = handshake.login(settings.user())) {
-          serve(lease.database(), settings);
+          serve(lease, settings);
         }
       }
     } catch (SQLException failure) {
@@ -76,16 +79,23 @@ final class PgConnection implements Runnable {
     }
   }
 
-  private void serve(Database database, SessionSettings settings) throws SQLException {
+  private void serve(CallerConnectionPool.Lease lease, SessionSettings settings)
+      throws SQLException {
     if (!server.sessions().tryAcquire()) {
       throw FatalError.tooManyConnections(server.options().connections());
     }
-    try (Connection jdbc = MeridianDriver.connect(database);
+    ClusterLink link = server.options().link();
+    var owner =
+        new SessionActivity.Owner(
+            settings.processId(), settings.user(), settings.database(), channel.address());
+    var view = new ActivityView(link, settings.user(), lease.credentials(), channel.address());
+    try (SessionActivity activity = link.activity().open(owner, this);
+        Connection jdbc = MeridianDriver.connect(lease.database());
         var session =
-            new PgSession(jdbc, settings, channel, canceller, server.limits().retained())) {
+            new PgSession(jdbc, settings, channel, canceller, server.limits().retained(), view)) {
       channel.send(new BackendMessage.AuthenticationOk());
       channel.send(new BackendMessage.KeyData(key));
-      var protocol = new QueryProtocol(channel, session, settings, canceller);
+      var protocol = new QueryProtocol(channel, session, settings, canceller, activity);
       protocol.ready();
       login.clear();
       while (awaitMessage(protocol.isReady(), session.transaction().isExplicit(), settings)) {
@@ -106,6 +116,9 @@ final class PgConnection implements Runnable {
     idle.start(isReady ? settings.duration(timeout) : Duration.ZERO);
     isBetweenTransactions = isReady && !isInTransaction;
     int type = channel.peekType();
+    if (isTerminated) {
+      throw new FatalError("terminating connection due to administrator command", "57P01");
+    }
     if (isDraining && isBetweenTransactions) {
       throw new FatalError("the gateway is shutting down: connect again", "57P01");
     }
@@ -120,13 +133,29 @@ final class PgConnection implements Runnable {
 
   // --- for other threads ---
 
-  void cancel() {
+  @Override
+  public void cancel() {
     canceller.request();
+  }
+
+  @Override
+  public void terminate() {
+    isTerminated = true;
+    cancel();
+    channel.endInput();
+  }
+
+  @Override
+  public String sqlState(SQLException failure) {
+    return ErrorResponses.of(BackendMessage.Severity.ERROR, failure, Catalog.EMPTY).state();
   }
 
   /// Enforces the time limits.
   void check(boolean drains) {
     isDraining = drains;
+    if (isTerminated) {
+      cancel();
+    }
     canceller.poll();
     // Disconnect a cancelled statement that is blocked on client I/O. Otherwise it would appear to
     // ignore its cancellation, which restarts the gateway.

@@ -38,6 +38,10 @@ final class PgPreparedStatement {
     this.parsed = new WeakReference<>(command);
   }
 
+  String text() {
+    return text;
+  }
+
   Command command() throws SQLException {
     Command command = parsed.get();
     if (command == null) {

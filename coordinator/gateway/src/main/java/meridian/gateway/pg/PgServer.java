@@ -18,6 +18,7 @@ import javax.net.ssl.SSLContext;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.HeapWatchdog;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.activity.ClusterLink;
 
 /// Listens for PostgreSQL clients. Each connection gets a platform thread: on a virtual thread, a
 /// long CPU-bound statement would monopolize a carrier thread that other connections need.
@@ -35,7 +36,10 @@ public final class PgServer implements AutoCloseable {
   ///
   /// @param tls supplies the current certificates; if present, plaintext logins are refused
   public record Options(
-      InetSocketAddress address, Optional<Supplier<SSLContext>> tls, int connections) {}
+      InetSocketAddress address,
+      Optional<Supplier<SSLContext>> tls,
+      int connections,
+      ClusterLink link) {}
 
   /// The state that all connections of a server share.
   ///

@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.activity.ActivityView;
+import meridian.gateway.pg.catalog.ActivityFunctions;
 import meridian.gateway.pg.command.Assignment;
 import meridian.gateway.pg.command.Command;
 import meridian.gateway.pg.command.PgCommandParser;
@@ -39,6 +41,7 @@ final class PgSession implements AutoCloseable {
   private final StatementDescriber describer;
   private final Cursors cursors;
   private final CopyProtocol copy;
+  private final ActivityView activity;
   private final PlanCachePressure pressure = new PlanCachePressure();
 
   // The settings last applied to the SQL engine.
@@ -52,8 +55,10 @@ final class PgSession implements AutoCloseable {
       SessionSettings settings,
       MessageChannel channel,
       StatementCanceller canceller,
-      MessageBudget retained)
+      MessageBudget retained,
+      ActivityView activity)
       throws SQLException {
+    this.activity = activity;
     this.jdbc = jdbc;
     this.sql = jdbc.unwrap(SqlSession.class);
     this.settings = settings;
@@ -87,6 +92,10 @@ final class PgSession implements AutoCloseable {
   void cancellable(StatementCanceller.Action action) throws SQLException {
     applySettings();
     ScopedValue.where(TextCast.SETTINGS, settings)
+        .where(
+            ActivityFunctions.CURRENT,
+            new ActivityFunctions(
+                activity, warning -> channel.warn(warning, "01000"), transaction::forbidReplay))
         .call(
             () -> {
               canceller.run(sql, settings.duration(Setting.STATEMENT_TIMEOUT), action);

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import meridian.gateway.activity.SessionActivity;
 import meridian.gateway.pg.command.Command;
 import meridian.gateway.pg.command.PgCommandParser;
 import meridian.gateway.pg.dialect.Node;
@@ -25,6 +26,7 @@ final class QueryProtocol {
   private final PgSession session;
   private final SessionSettings settings;
   private final StatementCanceller canceller;
+  private final SessionActivity activity;
   private final StatementRegistry names;
   private final TransactionBlock transaction;
   private final StatementDescriber describer;
@@ -39,7 +41,9 @@ final class QueryProtocol {
       MessageChannel channel,
       PgSession session,
       SessionSettings settings,
-      StatementCanceller canceller) {
+      StatementCanceller canceller,
+      SessionActivity activity) {
+    this.activity = activity;
     this.channel = channel;
     this.session = session;
     this.settings = settings;
@@ -85,6 +89,7 @@ final class QueryProtocol {
         channel.send(new BackendMessage.ParameterStatus(setting.label(), value));
       }
     }
+    activity.ready(transaction.status(), settings.get(Setting.APPLICATION_NAME));
     channel.send(new BackendMessage.Ready(transaction.status()));
     channel.flush();
     isReady = true;
@@ -92,8 +97,9 @@ final class QueryProtocol {
 
   private void answer(FrontendMessage message) throws SQLException {
     switch (message) {
-      case FrontendMessage.Query(String sql) -> query(sql);
-      case FrontendMessage.Parse parse -> session.cancellable(() -> parse(parse));
+      case FrontendMessage.Query(String sql) -> activity.execute(sql, () -> query(sql));
+      case FrontendMessage.Parse parse ->
+          activity.prepare(parse.sql(), () -> session.cancellable(() -> parse(parse)));
       case FrontendMessage.Bind bind -> session.cancellable(() -> bind(bind));
       case FrontendMessage.Describe(Target target, String name) -> {
         if (target == Target.PORTAL) {
@@ -229,7 +235,9 @@ final class QueryProtocol {
     // or Flush.
     boolean awaitsData = command instanceof Command.CopyTable copy && copy.isIn();
     boolean isLast = !transaction.isExplicit() && !awaitsData && channel.peekType() == 'S';
-    session.cancellable(() -> runPortal(portal, execute, describes, isLast));
+    activity.execute(
+        portal.statement().text(),
+        () -> session.cancellable(() -> runPortal(portal, execute, describes, isLast)));
   }
 
   private void runPortal(
@@ -262,7 +270,8 @@ final class QueryProtocol {
     }
   }
 
-  private static BackendMessage completion(Command command, Result result, long rows) {
+  private BackendMessage completion(Command command, Result result, long rows) {
+    activity.completed(result.tag(rows));
     return command instanceof Command.Empty
         ? Signal.EMPTY_QUERY
         : new BackendMessage.Complete(result.tag(rows));

@@ -6,12 +6,15 @@ import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.HeapWatchdog;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.activity.ClusterLink;
+import meridian.gateway.activity.GatewayActivity;
 import meridian.sql.Local;
 
 /// A PostgreSQL gateway on a free loopback port.
@@ -49,7 +52,16 @@ public final class TestGateway implements AutoCloseable {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     server =
         PgServer.start(
-            new PgServer.Options(address, tls, connections), callers, heap, budget, limits);
+            new PgServer.Options(
+                address,
+                tls,
+                connections,
+                ClusterLink.start(
+                    List.of(), Optional.empty(), new GatewayActivity(Long.MAX_VALUE))),
+            callers,
+            heap,
+            budget,
+            limits);
   }
 
   static CallerConnectionPool inMemory() {

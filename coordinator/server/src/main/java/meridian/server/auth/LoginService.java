@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import meridian.client.Login;
 import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.KeyRange;
@@ -205,31 +206,46 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
       Optional<X509Certificate> certificate,
       String address,
       ForwardedCaller forwarded) {
+    return callerOfGateway(authorization, certificate, forwarded)
+        .map(
+            login ->
+                login.<Login>map(
+                    caller ->
+                        new StreamLogin(
+                            caller,
+                            forwarded.address(),
+                            namesUser(authorization, forwarded.identity()))))
+        .orElseGet(() -> authenticate(authorization, certificate, address));
+  }
+
+  /// Authenticates the caller that a gateway forwards; empty if the certificate is not a gateway's.
+  public Optional<Future<Caller>> callerOfGateway(
+      Optional<String> authorization,
+      Optional<X509Certificate> certificate,
+      ForwardedCaller forwarded) {
     if (!(certificate.flatMap(Identity::of).orElse(null) instanceof Identity.OfGateway gateway)) {
-      return authenticate(authorization, certificate, address);
+      return Optional.empty();
     }
     Optional<Identity> shown =
         forwarded.identity().filter(identity -> identity.cluster().equals(gateway.cluster()));
-    return restart
-        .awaitAtStart()
-        .<Caller>compose(
-            _ -> {
-              if (shown.isEmpty() && !store.areThereUsers()) {
-                // Without users, client certificates are the cluster's only protection, which a
-                // gateway must not bypass.
-                return rejectLogin(
-                    "this cluster has no users: present a client certificate, or create users");
-              }
-              return caller(
-                  authorization,
-                  certificate,
-                  shown.filter(_ -> gateway.vouches()),
-                  forwarded.issuedMillis(),
-                  forwarded.address());
-            })
-        .map(
-            caller ->
-                new StreamLogin(caller, forwarded.address(), namesUser(authorization, shown)));
+    return Optional.of(
+        restart
+            .awaitAtStart()
+            .<Caller>compose(
+                _ -> {
+                  if (shown.isEmpty() && !store.areThereUsers()) {
+                    // Without users, client certificates are the cluster's only protection, which a
+                    // gateway must not bypass.
+                    return rejectLogin(
+                        "this cluster has no users: present a client certificate, or create users");
+                  }
+                  return caller(
+                      authorization,
+                      certificate,
+                      shown.filter(_ -> gateway.vouches()),
+                      forwarded.issuedMillis(),
+                      forwarded.address());
+                }));
   }
 
   private static boolean namesUser(Optional<String> authorization, Optional<Identity> identity) {

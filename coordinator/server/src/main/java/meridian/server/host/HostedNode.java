@@ -34,6 +34,7 @@ import meridian.runtime.Meters;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.Wan;
 import meridian.runtime.grpc.NodeServer;
+import meridian.server.monitor.PollingGateways;
 import meridian.server.monitor.SampleHistory;
 import meridian.server.telemetry.Telemetry;
 import meridian.shard.ShardLayout;
@@ -56,6 +57,7 @@ public final class HostedNode {
   private final List<String> logDamages;
   private final Optional<ShardSizeScanner> sizeScanner;
   private final SampleHistory history = new SampleHistory();
+  private final PollingGateways pollingGateways = new PollingGateways();
   private volatile List<Cluster.Member> joined = List.of();
   private volatile boolean isStopped;
   private volatile boolean garblesShares;
@@ -175,6 +177,10 @@ public final class HostedNode {
 
   public SampleHistory history() {
     return history;
+  }
+
+  public PollingGateways pollingGateways() {
+    return pollingGateways;
   }
 
   public boolean isStopped() {

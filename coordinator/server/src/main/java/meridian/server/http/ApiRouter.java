@@ -34,6 +34,7 @@ public final class ApiRouter {
   private record Entry(Pattern path, Handlers.Bound<?, ?> bound) {}
 
   private static final int BODY_BYTES_MAX = 256 * 1024;
+  private static final int GATEWAY_BODY_BYTES_MAX = 8 * 1024 * 1024;
 
   private final Handlers handlers;
   private final HttpAuthenticator gate;
@@ -74,6 +75,7 @@ public final class ApiRouter {
     NodeRoutes.register(handlers, node);
     new DiagnosticRoutes(node).register(handlers);
     new LedgerRoutes(node).register(handlers);
+    new SqlRoutes(node).register(handlers);
     new StatusRoutes(vertx, node).register(handlers);
     new MapRoutes(node.map()).register(handlers);
     new ReplicaRoutes(node.map()).register(handlers);
@@ -145,7 +147,9 @@ public final class ApiRouter {
     Future<String> body =
         admitted.failed() || route.access().isMonitoring()
             ? Future.succeededFuture("")
-            : body(http);
+            : body(
+                http,
+                route.access() == RouteAccess.GATEWAY ? GATEWAY_BODY_BYTES_MAX : BODY_BYTES_MAX);
     admitted
         .compose(caller -> body.compose(text -> dispatcher.dispatch(bound, caller, http, text)))
         .onSuccess(answer -> succeed(http, route.answer(), answer))
@@ -176,20 +180,20 @@ public final class ApiRouter {
   }
 
   /// Reads the request body up to a size limit, since the caller is not authenticated yet.
-  private static Future<String> body(HttpServerRequest http) {
+  private static Future<String> body(HttpServerRequest http, int bytesMax) {
     Promise<String> whole = Promise.promise();
     Buffer read = Buffer.buffer();
     http.exceptionHandler(
         _ -> whole.tryFail(new IllegalArgumentException("the request body is incomplete")));
     http.handler(
         part -> {
-          if (read.length() + part.length() <= BODY_BYTES_MAX) {
+          if (read.length() + part.length() <= bytesMax) {
             read.appendBuffer(part);
           } else {
             whole.tryFail(
                 new AdminException(
                     ErrorReason.LIMIT_EXCEEDED,
-                    "the request exceeds " + BODY_BYTES_MAX + " bytes: send less at a time"));
+                    "the request exceeds " + bytesMax + " bytes: send less at a time"));
           }
         });
     http.endHandler(

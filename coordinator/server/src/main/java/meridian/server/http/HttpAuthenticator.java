@@ -15,6 +15,7 @@ import meridian.rights.User;
 import meridian.runtime.Authenticator;
 import meridian.runtime.grpc.TlsPort;
 import meridian.server.auth.Caller;
+import meridian.tls.ForwardedCaller;
 import meridian.tls.Identity;
 
 /// Authenticates the requests of one port by health token, client certificate and login.
@@ -53,12 +54,24 @@ final class HttpAuthenticator {
       return Future.succeededFuture(vouchedFor(request.getHeader(USER_HEADER)));
     }
     boolean lacksToken = lacksToken(request);
-    if (access != RouteAccess.PUBLIC && lacksToken && !hasUsers()) {
+    if (access != RouteAccess.PUBLIC
+        && access != RouteAccess.GATEWAY
+        && lacksToken
+        && !hasUsers()) {
       request.response().putHeader("www-authenticate", "Bearer");
       return refuse(ErrorReason.UNAUTHENTICATED, HealthToken.REQUIRED_MESSAGE);
     }
     return switch (access) {
       case PUBLIC -> Future.succeededFuture(lacksToken ? ANONYMOUS : UNRESTRICTED);
+      case GATEWAY ->
+          port == Port.CLIENT
+                  && (!request.isSSL()
+                      || isNode(request)
+                      || holds(Identity.OfGateway.class, request))
+              ? Future.succeededFuture(ANONYMOUS)
+              : refuse(
+                  ErrorReason.PERMISSION_DENIED,
+                  "only gateways use this route, on the client port");
       case MONITOR -> lacksToken ? login(request) : Future.succeededFuture(ANONYMOUS);
       case STATUS -> lacksToken ? login(request) : viewer(request);
       case USER, PEER, PEER_READER, PEER_ADMIN, OWNER, PREFIX_ADMIN, ADMIN ->
@@ -117,19 +130,25 @@ final class HttpAuthenticator {
   }
 
   private Future<Caller> identify(HttpServerRequest request) {
-    return node.logins()
-        .caller(
-            Optional.ofNullable(request.getHeader("authorization")),
-            TlsPort.peerCertificate(request.connection())
-                .filter(_ -> certificateError(request).isEmpty()),
-            request.remoteAddress().hostAddress());
+    Optional<String> authorization = Optional.ofNullable(request.getHeader("authorization"));
+    Optional<X509Certificate> certificate =
+        TlsPort.peerCertificate(request.connection())
+            .filter(_ -> certificateError(request).isEmpty());
+    String address = request.remoteAddress().hostAddress();
+    return ForwardedCaller.from(name -> Optional.ofNullable(request.getHeader(name)))
+        .flatMap(forwarded -> node.logins().callerOfGateway(authorization, certificate, forwarded))
+        .orElseGet(() -> node.logins().caller(authorization, certificate, address));
   }
 
   private boolean isNode(HttpServerRequest request) {
+    return holds(Identity.OfNode.class, request);
+  }
+
+  private boolean holds(Class<? extends Identity> kind, HttpServerRequest request) {
     return certificateError(request).isEmpty()
         && TlsPort.peerCertificate(request.connection())
             .flatMap(Identity::of)
-            .filter(Identity.OfNode.class::isInstance)
+            .filter(kind::isInstance)
             .isPresent();
   }
 

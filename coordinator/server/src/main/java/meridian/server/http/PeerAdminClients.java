@@ -36,6 +36,7 @@ final class PeerAdminClients {
   private record Target(HostPort address, Optional<Credentials> credentials) {}
 
   private final HostedNode node;
+  private final Duration timeout;
 
   /// The cached clients. Evicted ones are not closed, since the JDK releases an unreferenced HTTP
   /// client.
@@ -43,6 +44,11 @@ final class PeerAdminClients {
       Caffeine.newBuilder().expireAfterAccess(Duration.ofMinutes(1)).build();
 
   PeerAdminClients(HostedNode node) {
+    this(node, TIMEOUT);
+  }
+
+  PeerAdminClients(HostedNode node, Duration timeout) {
+    this.timeout = timeout;
     this.node = node;
   }
 
@@ -94,6 +100,6 @@ final class PeerAdminClients {
         node.config().tls().certificates().map(Certificates::current);
     return clients.get(
         new Target(address, credentials),
-        _ -> new AdminClient(address, credentials, Optional.empty(), TIMEOUT));
+        _ -> new AdminClient(address, credentials, Optional.empty(), timeout));
   }
 }

@@ -19,7 +19,7 @@ final class Permissions {
   static boolean allows(RouteAccess access, User user, Supplier<? extends Request> request) {
     return user.isAdmin()
         || switch (access) {
-          case PUBLIC, MONITOR, STATUS, USER, PEER -> true;
+          case PUBLIC, MONITOR, STATUS, USER, PEER, GATEWAY -> true;
           case PEER_READER -> user.may(Right.READ, KeyRange.ALL);
           case OWNER -> request.get() instanceof UserRequest own && own.name().equals(user.name());
           case PREFIX_ADMIN -> administers(user, request.get());

@@ -243,6 +243,38 @@ public final class MetricCatalog {
   public static final Metric BUFFERS =
       add("jvm_buffer_pool_used_bytes", Metric.Type.GAUGE, "pool", "Direct and mapped buffers");
 
+  public static final Metric GATEWAY_READY =
+      add("meridian_gateway_ready", Metric.Type.GAUGE, "", "On a gateway: 1 if `/readyz` succeeds");
+  public static final Metric GATEWAY_SESSIONS =
+      add(
+          "meridian_gateway_sessions",
+          Metric.Type.GAUGE,
+          "state",
+          "On a gateway: PostgreSQL sessions");
+  public static final Metric GATEWAY_LONGEST =
+      add(
+          "meridian_gateway_longest_statement_seconds",
+          Metric.Type.GAUGE,
+          "",
+          "On a gateway: age of the oldest running statement");
+  public static final Metric GATEWAY_STATEMENTS =
+      add(
+          "meridian_gateway_statement_seconds",
+          Metric.Type.HISTOGRAM,
+          "",
+          "On a gateway: duration of SQL statements");
+  public static final Metric GATEWAY_ERRORS =
+      add(
+          "meridian_gateway_statement_errors_total",
+          Metric.Type.COUNTER,
+          "sqlstate",
+          "On a gateway: failed SQL statements");
+  public static final Metric GATEWAY_CALLS =
+      add(
+          "meridian_gateway_call_seconds",
+          Metric.Type.HISTOGRAM,
+          "call,outcome",
+          "On a gateway: duration of key-value calls");
   public static final Metric FEDERATION_HEIGHT =
       add(
           "meridian_federation_height",

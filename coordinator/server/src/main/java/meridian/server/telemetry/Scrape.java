@@ -61,7 +61,7 @@ public final class Scrape implements AutoCloseable {
 
   /// Adds a histogram directly to the Prometheus registry, since Micrometer has no meter for
   /// buckets that are counted elsewhere.
-  void add(Metric metric, Histogram histogram, String... labels) {
+  public void add(Metric metric, Histogram histogram, String... labels) {
     histograms
         .computeIfAbsent(
             metric, _ -> HistogramSnapshot.builder().name(metric.name()).help(metric.description()))

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import meridian.admin.AdminException;
 import meridian.admin.Route;
+import meridian.admin.RouteAccess;
 import meridian.admin.Routes;
 import meridian.admin.client.AdminClient;
 import meridian.cert.Authority;
@@ -150,7 +151,12 @@ class HttpApiTest {
     assertEquals(401, send(request(client, "GET", "/shards", "")).statusCode());
     for (int port : List.of(health, client)) {
       for (Route<?, ?> route : Routes.all()) {
-        if (!route.access().isMonitoring()) {
+        if (route.access() == RouteAccess.GATEWAY) {
+          // Without TLS, only the port is checked; SecureGatewayTest covers certificates.
+          assertEquals(
+              port == health ? 403 : 400,
+              send(request(port, "POST", route.path(), "{}")).statusCode());
+        } else if (!route.access().isMonitoring()) {
           var request = request(port, route.method(), route.path().replace(":name", "root"), "{}");
           assertEquals(
               Optional.of("UNAUTHENTICATED"),
@@ -158,7 +164,10 @@ class HttpApiTest {
               route.path());
           request.header("authorization", new Login("ada", "long enough").authorization());
           assertEquals(
-              List.of("/tokens", "/report", "/status").contains(route.path()) ? 200 : 403,
+              List.of("/tokens", "/report", "/status", "/sql/activity", "/sql/cancel")
+                      .contains(route.path())
+                  ? 200
+                  : 403,
               send(request).statusCode(),
               route.path());
         }

@@ -7,9 +7,12 @@ import static meridian.gateway.pg.dialect.SqlTree.split;
 import static meridian.gateway.pg.dialect.SqlTree.sql;
 import static meridian.gateway.pg.dialect.SqlTree.tail;
 
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,6 +24,8 @@ import meridian.gateway.pg.dialect.SelectList;
 import meridian.gateway.pg.dialect.SessionValues;
 import meridian.gateway.pg.dialect.SqlTree;
 import meridian.gateway.pg.dialect.UnsupportedFeatures;
+import meridian.gateway.pg.wire.Format;
+import meridian.gateway.pg.wire.PgType;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.dialect.Literals;
 
@@ -104,6 +109,10 @@ final class CatalogQuery {
         int end = OperandBoundaries.endOfType(level, i + 1);
         out.addAll(cast(removeOperand(out), level.subList(i + 1, end)));
         i = end - 1;
+      } else if (node.is("interval")
+          && at(level, i + 1).kind() == Node.Kind.STRING
+          && !at(level, i + 2).isAny(SqlTree.words("year month day hour minute second"))) {
+        out.addAll(cast(List.of(level.get(++i)), List.of(node)));
       } else if (node.is("[") && !node.children().isEmpty() && !has(level, i - 1, "array")) {
         out.addAll(SetReturningFunctions.subscript(removeOperand(out), node.children()));
       } else if (node.kind() == Node.Kind.WORD && has(level, i + 1, "(")) {
@@ -172,6 +181,16 @@ final class CatalogQuery {
     }
     if (OID_TYPES.contains(name)) {
       return sql(name + "in($1)", value);
+    }
+    if (name.equals("interval")
+        && type.size() == 1
+        && value.size() == 1
+        && value.getFirst().kind() == Node.Kind.STRING) {
+      byte[] text = value.getFirst().text().getBytes(StandardCharsets.UTF_8);
+      return sql(
+          Format.TEXT
+              .decode(Optional.of(text), PgType.INTERVAL.oid(), ZoneOffset.UTC)
+              .getTraceSQL());
     }
     if (name.equals("regproc")) {
       return sql("replace($1, 'pg_catalog.', '')", value);

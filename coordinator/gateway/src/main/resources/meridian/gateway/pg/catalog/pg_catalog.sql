@@ -102,5 +102,22 @@ create view pg_indexes comment '12002' as
 select 'public' schemaname, t.relname tablename, i.relname indexname, cast(null as text) tablespace, i.reldefinition indexdef
 from pg_index join pg_class t on t.oid = indrelid join pg_class i on i.oid = indexrelid;
 
+create alias meridian_sessions for 'meridian.gateway.pg.catalog.ActivityFunctions.sessions';
+create alias meridian_statements for 'meridian.gateway.pg.catalog.ActivityFunctions.statements';
+create alias pg_cancel_backend for 'meridian.gateway.pg.catalog.ActivityFunctions.cancel';
+create alias pg_terminate_backend for 'meridian.gateway.pg.catalog.ActivityFunctions.terminate';
+create view pg_stat_activity comment '12004' as
+select datname, cast(pid as int) pid, usename, application application_name, client client_addr,
+  cast(started as timestamp with time zone) backend_start, cast(nullif(xact, '') as timestamp with time zone) xact_start,
+  cast(nullif(queried, '') as timestamp with time zone) query_start, cast(changed as timestamp with time zone) state_change,
+  cast(null as text) wait_event_type, cast(null as text) wait_event, state, nullif(cast(id as bigint), 0) query_id, query,
+  'client backend' backend_type, gateway
+from meridian_sessions();
+create view pg_stat_statements comment '12005' as
+select usename, cast(id as bigint) queryid, query, cast(n as bigint) calls, cast(total as double) total_exec_time,
+  cast(longest as double) max_exec_time, cast(total as double) / cast(n as double) mean_exec_time,
+  cast(returned as bigint) "rows", cast(failed as bigint) errors
+from meridian_statements();
+
 create user reader password '';
 grant select on schema public to reader;

@@ -39,8 +39,8 @@ class PgCatalogTest {
   void whatIsUnknownIsRefusedByName() throws SQLException {
     try (Connection connection = store.connect()) {
       Map.of(
-              "select * from pg_stat_activity",
-              "pg_stat_activity",
+              "select * from pg_stat_replication",
+              "pg_stat_replication",
               "select rolname from pg_roles",
               "pg_roles",
               "select relacl from pg_class",

@@ -1,0 +1,137 @@
+package meridian.gateway.activity;
+
+import java.sql.SQLException;
+import java.util.Optional;
+import meridian.admin.SqlActivity;
+
+/// What one SQL session is doing. Its own thread reports; any thread may look.
+
+public final class SessionActivity implements AutoCloseable {
+  static final String IN_TRANSACTION = "idle in transaction";
+  static final String ABORTED = "idle in transaction (aborted)";
+  private static final int NAME_CHARS_MAX = 63;
+
+  /// The properties that are fixed at login.
+  public record Owner(int pid, String user, String database, String client) {}
+
+  /// The session's connection. Any thread may call it.
+  public interface Control {
+    void cancel();
+
+    void terminate();
+
+    /// The SQLSTATE that the client receives for a failure.
+    String sqlState(SQLException failure);
+  }
+
+  public interface Work {
+    void run() throws SQLException;
+  }
+
+  private final GatewayActivity gateway;
+  private final Owner owner;
+  private final Control control;
+  private final long startedMillis = System.currentTimeMillis();
+  private String application = "";
+  private String state = SqlActivity.Session.IDLE;
+  private long stateChangedMillis = startedMillis;
+  private Fingerprint statement = Fingerprint.NONE;
+  private Optional<Long> transactionStartedMillis = Optional.empty();
+  private Optional<Long> queryStartedMillis = Optional.empty();
+  private long rows;
+
+  SessionActivity(GatewayActivity gateway, Owner owner, Control control) {
+    this.gateway = gateway;
+    this.owner = owner;
+    this.control = control;
+  }
+
+  Owner owner() {
+    return owner;
+  }
+
+  Control control() {
+    return control;
+  }
+
+  /// Runs a statement, and records it.
+  public void execute(String sql, Work work) throws SQLException {
+    run(sql, true, work);
+  }
+
+  /// Prepares a statement. That counts as an execution only if it fails.
+  public void prepare(String sql, Work work) throws SQLException {
+    run(sql, false, work);
+  }
+
+  private void run(String sql, boolean isExecution, Work work) throws SQLException {
+    long startNanos = System.nanoTime();
+    Fingerprint running = Fingerprint.of(sql);
+    begin(running);
+    rows = 0;
+    Optional<String> error = Optional.of("08006"); // an unchecked exception ends the connection
+    try {
+      work.run();
+      error = Optional.empty();
+    } catch (SQLException failure) {
+      error = Optional.of(control.sqlState(failure));
+      throw failure;
+    } finally {
+      if (isExecution || error.isPresent()) {
+        gateway.record(owner, running, (System.nanoTime() - startNanos) / 1_000, rows, error);
+      }
+    }
+  }
+
+  private synchronized void begin(Fingerprint running) {
+    statement = running;
+    state = SqlActivity.Session.ACTIVE;
+    stateChangedMillis = System.currentTimeMillis();
+    queryStartedMillis = Optional.of(stateChangedMillis);
+    transactionStartedMillis = transactionStartedMillis.or(() -> queryStartedMillis);
+  }
+
+  /// Counts the rows that a command tag, such as `UPDATE 3`, reports.
+  public void completed(String tag) {
+    String last = tag.substring(tag.lastIndexOf(' ') + 1);
+    if (!last.isEmpty() && last.chars().allMatch(Character::isDigit)) {
+      rows += Long.parseLong(last);
+    }
+  }
+
+  /// @param status the transaction status of a ReadyForQuery message
+  public synchronized void ready(char status, String applicationName) {
+    application = applicationName;
+    state = status == 'I' ? SqlActivity.Session.IDLE : status == 'T' ? IN_TRANSACTION : ABORTED;
+    stateChangedMillis = System.currentTimeMillis();
+    transactionStartedMillis = transactionStartedMillis.filter(_ -> status != 'I');
+  }
+
+  synchronized SqlActivity.Session snapshot() {
+    return new SqlActivity.Session(
+        owner.pid,
+        gateway.name(),
+        shown(owner.user),
+        shown(owner.database),
+        shown(application),
+        owner.client,
+        state,
+        statement.text(),
+        statement.id(),
+        startedMillis,
+        transactionStartedMillis,
+        queryStartedMillis,
+        stateChangedMillis,
+        Math.max(0, System.currentTimeMillis() - stateChangedMillis));
+  }
+
+  /// Bounds a name that a client has chosen, and keeps it on one line.
+  static String shown(String name) {
+    return name.substring(0, Math.min(name.length(), NAME_CHARS_MAX)).replaceAll("\\p{Cc}", "?");
+  }
+
+  @Override
+  public void close() {
+    gateway.remove(this);
+  }
+}

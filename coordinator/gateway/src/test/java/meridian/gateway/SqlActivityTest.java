@@ -1,0 +1,215 @@
+package meridian.gateway;
+
+import static meridian.gateway.access.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.vertx.core.Vertx;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.logging.Logger;
+import meridian.client.Endpoint;
+import meridian.config.BadConfig;
+import meridian.config.GatewayConfig;
+import meridian.gateway.access.TestServer;
+import meridian.model.Key;
+import meridian.net.HostPort;
+import meridian.rights.Grant;
+import meridian.rights.Right;
+import meridian.runtime.grpc.NodeServer;
+import meridian.tls.TlsFiles;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Two gateways in front of a server with users.
+@Tag("slow")
+@Timeout(120)
+class SqlActivityTest {
+  private static final String SECRET = "correct-horse";
+  private static final HostPort ANY = new HostPort("127.0.0.1", 0);
+
+  @TempDir private static Path folder;
+  private static TestServer server;
+  private static List<Gateway> gateways;
+  private static HostPort near;
+  private static HostPort far;
+
+  private static Gateway gateway(String uri) throws BadConfig {
+    return new Gateway(
+        new GatewayConfig(
+            Optional.empty(),
+            Optional.empty(),
+            TlsFiles.NONE,
+            List.of(),
+            10,
+            Optional.empty(),
+            200_000),
+        Endpoint.parseAll(uri),
+        "",
+        _ -> {});
+  }
+
+  @BeforeAll
+  static void start() throws Exception {
+    server = new TestServer(folder);
+    for (String user : List.of("root", "ada", "bob")) {
+      server
+          .node()
+          .addUser(
+              user, SECRET, user.equals("root"), List.of(new Grant(Right.WRITE, Key.utf8("sql"))));
+    }
+    gateways = List.of(gateway(server.uri()), gateway(server.uri()));
+    near = gateways.getFirst().listenForPostgres(ANY);
+    far = gateways.getLast().listenForPostgres(ANY);
+    eventually(() -> gateways.stream().allMatch(gateway -> gateway.whyNotReady().isEmpty()));
+  }
+
+  @AfterAll
+  static void stop() {
+    gateways.forEach(Gateway::close);
+    server.close();
+  }
+
+  private static Connection connect(HostPort gateway, String user) throws SQLException {
+    return DriverManager.getConnection("jdbc:postgresql://" + gateway + "/shop", user, SECRET);
+  }
+
+  /// The cells of the result, or the SQLSTATE of the error.
+  private static String run(Connection connection, String sql) {
+    try (var statement = connection.createStatement()) {
+      var cells = new StringJoiner("|");
+      if (statement.execute(sql)) {
+        for (ResultSet rows = statement.getResultSet(); rows.next(); ) {
+          for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+            cells.add(rows.getString(i));
+          }
+        }
+      }
+      return cells.toString();
+    } catch (SQLException failure) {
+      System.out.println(sql + ": " + failure.getMessage());
+      return failure.getSQLState();
+    }
+  }
+
+  @Test
+  void onlyItsOwnerAndAdministratorsSeeAndCancelAStatementOfAnotherGateway() throws Exception {
+    try (Connection ada = connect(far, "ada");
+        Connection adaToo = connect(near, "ada");
+        Connection bob = connect(near, "bob");
+        Connection root = connect(near, "root")) {
+      String pid = run(ada, "select pg_backend_pid()");
+      String find =
+          "select usename, gateway from pg_stat_activity where state = 'active' and query like '%pg_sleep%' and now() - query_start > interval '0 seconds'";
+      assertEquals("", run(root, find));
+      for (Connection entitled : List.of(root, adaToo)) {
+        var sleeping = CompletableFuture.supplyAsync(() -> run(ada, "select pg_sleep(50)"));
+        eventually(() -> run(entitled, find).equals("ada|" + far));
+        assertEquals("", run(bob, find));
+        assertEquals("f", run(bob, "select pg_terminate_backend(" + pid + ")"));
+        assertEquals(
+            "0A000",
+            run(
+                root,
+                "select pg_cancel_backend(pid) from pg_stat_activity order by query_start limit 1"));
+        assertFalse(sleeping.isDone());
+        assertEquals(
+            pid + "|t",
+            run(
+                entitled,
+                "select pid, pg_cancel_backend(pid) from (select * from pg_stat_activity where state = 'active' order by query_start limit 1) oldest"));
+        assertEquals("57014", sleeping.get());
+      }
+    }
+  }
+
+  @Test
+  void terminationRollsBack() throws Exception {
+    try (Connection ada = connect(far, "ada");
+        Connection root = connect(near, "root")) {
+      run(ada, "create table abandoned(id int primary key)");
+      run(ada, "begin; insert into abandoned values (1)");
+      assertEquals(
+          "t",
+          run(
+              root,
+              "select pg_terminate_backend(pid) from pg_stat_activity where state = 'idle in transaction' and xact_start is not null and pid <> pg_backend_pid()"));
+      assertNotEquals("", run(ada, "commit"));
+      assertEquals("0", run(root, "select count(*) from abandoned"));
+    }
+  }
+
+  @Test
+  void statisticsAddUpOverGatewaysAndNothingRecordsValues() throws Exception {
+    var lines = new CopyOnWriteArrayList<String>();
+    Logger log = Logger.getLogger("meridian.sql.slow");
+    log.setFilter(line -> lines.add(line.getMessage()));
+    try (Connection one = connect(far, "ada");
+        Connection two = connect(near, "ada");
+        Connection bob = connect(near, "bob");
+        var insert = two.prepareStatement("INSERT INTO card VALUES (?)")) {
+      run(one, "create table card(name text primary key)");
+      run(one, "insert into card values ('secret'), ('secret too')");
+      insert.setString(1, "secret");
+      assertThrows(SQLException.class, insert::execute);
+      String query =
+          "select query, calls, rows, errors from pg_stat_statements where query like 'insert into card%' order by total_exec_time desc limit 5";
+      assertEquals("insert into card values (?)|2|2|1", run(two, query));
+      assertEquals("", run(bob, query));
+      run(one, "select pg_sleep(0.2) from card where name = 'secret'");
+      assertTrue(lines.getLast().endsWith("from card where name = ?"), lines.toString());
+      assertFalse(lines.toString().contains("secret"));
+    } finally {
+      log.setFilter(null);
+    }
+  }
+
+  @Test
+  void readinessFollowsTheCluster(@TempDir Path other) throws Exception {
+    Vertx vertx = NodeServer.vertx(1);
+    var doomed = new TestServer(other);
+    try (Gateway gateway = gateway(doomed.uri());
+        var http = java.net.http.HttpClient.newHttpClient()) {
+      HostPort health = gateway.listenForHealth(vertx, ANY);
+      Function<String, HttpResponse<String>> get =
+          path ->
+              http.sendAsync(
+                      HttpRequest.newBuilder(URI.create("http://" + health + path)).build(),
+                      HttpResponse.BodyHandlers.ofString())
+                  .join();
+      try (doomed;
+          Connection sql = connect(gateway.listenForPostgres(ANY), "any")) {
+        eventually(() -> get.apply("/readyz").statusCode() == 200);
+        assertEquals("42P01", run(sql, "select * from absent"));
+        String metrics = get.apply("/metrics").body();
+        assertTrue(
+            metrics.contains("meridian_gateway_statement_errors_total{sqlstate=\"42P01\"} 1"),
+            metrics);
+        assertTrue(metrics.contains("meridian_gateway_sessions{state=\"idle\"} 1"), metrics);
+      }
+      eventually(() -> get.apply("/readyz").statusCode() == 503);
+      assertEquals(200, get.apply("/healthz").statusCode());
+    } finally {
+      vertx.close().await();
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package meridian.gateway.activity;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.admin.SqlRequest;
+import org.junit.jupiter.api.Test;
+
+class GatewayActivityTest {
+  @Test
+  void noFormOfConstantOrCommentSurvives() {
+    for (String value :
+        List.of(
+            "'sec''ret'",
+            "E'sec\\'ret'",
+            "e'a'\n'sec\\'ret'",
+            "$$sec'ret$$",
+            "$a$ $$secret $a$",
+            "4711.5e3",
+            "-4711",
+            "$12",
+            "x'ff'",
+            "TRUE",
+            "/* /* a */ secret */ 1",
+            "-- secret\n1",
+            "'back\\'")) {
+      assertEquals(
+          "select ? from \"T'1\"",
+          Fingerprint.of("SELECT  " + value + " FROM \"T'1\";").text().replace("? ?", "?"),
+          value);
+    }
+    for (String unterminated : List.of("'secret", "E'secret\\", "$$secret", "1 /* secret")) {
+      assertEquals("select ?", Fingerprint.of("select " + unterminated).text());
+    }
+  }
+
+  @Test
+  void theLengthOfAListDoesNotMatterButTheMiddleOfALongStatementDoes() {
+    assertEquals(
+        Fingerprint.of("insert into t values (1,'a')"),
+        Fingerprint.of("insert into t values ($1, $2), (3, 4), (5, 6)"));
+    assertEquals(
+        Fingerprint.of("a=1 or a in (1,2)").id(), Fingerprint.of("a = 2 or a in (1, 2, 3)").id());
+    String pad = " column,".repeat(500);
+    assertNotEquals(Fingerprint.of(pad + "a" + pad).id(), Fingerprint.of(pad + "b" + pad).id());
+    assertTrue(Fingerprint.of(pad).text().length() < 1_100);
+  }
+
+  @Test
+  void aFloodOfCheapStatementsDoesNotEvictACostlyOne() {
+    var activity = new GatewayActivity(Long.MAX_VALUE);
+    var owner = new SessionActivity.Owner(1, "ada", "shop", "127.0.0.1");
+    for (int i = 0; i < 3 * GatewayActivity.ROWS_MAX; i++) {
+      activity.record(
+          owner, Fingerprint.of("table t" + i), i == 0 ? 1_000 : 1, 0, Optional.empty());
+    }
+    var kept =
+        activity
+            .answer(new SqlRequest.Question(Optional.empty(), true, Optional.empty()))
+            .statements();
+    assertTrue(kept.size() <= GatewayActivity.ROWS_MAX);
+    assertTrue(kept.stream().anyMatch(one -> one.query().equals("table t0")));
+  }
+}

@@ -1,0 +1,114 @@
+package meridian.server.http;
+
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.admin.AdminException;
+import meridian.admin.Route;
+import meridian.admin.Routes;
+import meridian.admin.SqlActivity;
+import meridian.admin.SqlRequest;
+import meridian.admin.SqlRequest.Question;
+import meridian.directory.ClusterMap;
+import meridian.model.ErrorReason;
+import meridian.model.NodeId;
+import meridian.runtime.PeerStatus;
+import meridian.server.auth.Caller;
+import meridian.server.host.HostedNode;
+import meridian.server.monitor.PollingGateways;
+
+/// Collects the SQL activity of all gateways, through the servers that they poll.
+final class SqlRoutes {
+  private final HostedNode node;
+  private final PeerAdminClients peers;
+
+  SqlRoutes(HostedNode node) {
+    this.node = node;
+    this.peers = new PeerAdminClients(node, PollingGateways.WAIT.plusSeconds(2));
+  }
+
+  void register(Handlers handlers) {
+    handlers.async(Routes.SQL_POLL, (_, poll) -> poll(poll));
+    handlers.raw(
+        Routes.SQL_ACTIVITY,
+        (caller, show, http) ->
+            collect(
+                new Question(onlyUser(caller), show.statements(), Optional.empty()),
+                show.local()
+                    ? List.of()
+                    : askPeers(
+                        Routes.SQL_ACTIVITY,
+                        new SqlRequest.Show(show.statements(), true),
+                        peers.headersFor(caller, http))));
+    handlers.raw(
+        Routes.SQL_CANCEL,
+        (caller, cancel, http) ->
+            collect(
+                new Question(onlyUser(caller), false, Optional.of(cancel)),
+                cancel.local()
+                    ? List.of()
+                    : askPeers(
+                        Routes.SQL_CANCEL,
+                        new SqlRequest.Cancel(cancel.pid(), cancel.terminate(), true),
+                        peers.headersFor(caller, http))));
+  }
+
+  private static Optional<String> onlyUser(Caller caller) {
+    return caller.user().isAdmin() ? Optional.empty() : Optional.of(caller.user().name());
+  }
+
+  /// A standalone coordinator passes polls to a server, since no other node knows its address.
+  private Future<SqlRequest.Next> poll(SqlRequest.Poll poll) {
+    if (node.server().self().isServer()) {
+      return Future.fromCompletionStage(node.pollingGateways().poll(poll));
+    }
+    return VirtualThreads.call(
+        () -> {
+          NodeId server =
+              otherServers()
+                  .filter(this::isConnected)
+                  .findFirst()
+                  .orElseThrow(
+                      () -> new AdminException(ErrorReason.UNAVAILABLE, "no server is connected"));
+          return peers.client(server).send(Routes.SQL_POLL, poll, Map.of());
+        });
+  }
+
+  private boolean isConnected(NodeId id) {
+    return Optional.ofNullable(node.server().peers().get(id))
+        .filter(PeerStatus::connected)
+        .isPresent();
+  }
+
+  private Stream<NodeId> otherServers() {
+    return node.map().map().nodes().values().stream()
+        .filter(each -> each.state() != ClusterMap.State.RETIRED)
+        .map(ClusterMap.Node::id)
+        .filter(id -> !id.equals(node.server().self()));
+  }
+
+  private <Q extends SqlRequest> List<Future<SqlActivity>> askPeers(
+      Route<Q, SqlActivity> route, Q request, Map<String, String> headers) {
+    return otherServers()
+        .map(
+            id ->
+                VirtualThreads.call(
+                        () -> peers.client(id).sendTo(id.toString(), route, request, headers))
+                    .otherwise(
+                        why ->
+                            SqlActivity.warning(
+                                "any gateways of " + id + " are missing: " + why.getMessage())))
+        .toList();
+  }
+
+  private Future<SqlActivity> collect(Question question, List<Future<SqlActivity>> ofPeers) {
+    var parts = new ArrayList<>(ofPeers);
+    node.pollingGateways()
+        .ask(question)
+        .forEach(part -> parts.add(Future.fromCompletionStage(part)));
+    return Future.all(parts).map(all -> SqlActivity.merge(all.list()));
+  }
+}
