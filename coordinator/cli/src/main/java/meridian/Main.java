@@ -14,6 +14,7 @@ import meridian.cli.CoordinatorCommand;
 import meridian.cli.GatewayCommand;
 import meridian.cli.ServerCommand;
 import meridian.cli.admin.AdminCommand;
+import meridian.cli.admin.InitClusterCommand;
 import meridian.cli.admin.InitUsersCommand;
 import meridian.cli.federation.FederationCommand;
 import meridian.cli.learner.LearnerCommand;
@@ -102,6 +103,7 @@ public final class Main implements Runnable {
         CommandGroup.of(
             "Run a cluster",
             ServerCommand.class,
+            InitClusterCommand.class,
             CoordinatorCommand.class,
             GatewayCommand.class,
             StartupCacheCommand.class),

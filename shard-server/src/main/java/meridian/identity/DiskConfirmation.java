@@ -24,12 +24,14 @@ import meridian.storage.Feature;
 /// @param founders all founders, including this one
 /// @param holdsSoleReplica whether the cluster file gives this server the only replica of a shard
 /// @param groups the members that the cluster file gives each shard
+/// @param requiresInit whether only an operator may propose a new cluster (rule I7)
 /// @param peers the current greetings of connected servers that are not refused
 record DiskConfirmation(
     NodeId self,
     SortedSet<NodeId> founders,
     boolean holdsSoleReplica,
     List<List<NodeId>> groups,
+    boolean requiresInit,
     SortedMap<NodeId, Greeting> peers) {
 
   /// Why this disk can never be confirmed, if the greetings show a reason.
@@ -50,6 +52,16 @@ record DiskConfirmation(
                       + " volume is not mounted, mount it. If the disk is lost, add --replaces %1$s."
                       + " To create a new cluster, first stop all servers of the old one.")
                   .formatted(self, changed.get())));
+    }
+    if (requiresInit && hadOtherDisk(own) && !holdsSoleReplica) {
+      // Taking the number would lock out the previous disk at once. If this server joins as a new
+      // node instead, that disk stays valid until its replicas have been copied (rule I7).
+      return Optional.of(
+          new NodeRejectedException(
+              NodeRejectedException.Reason.EMPTY_DISK,
+              ("The data directory of %1$s is empty, but the cluster knows %1$s with another disk. If the"
+                      + " volume is not mounted, mount it. If the disk is lost, add --replaces auto.")
+                  .formatted(self)));
     }
     return holdsSoleReplica && hadOtherDisk(own)
         ? Optional.of(
@@ -90,6 +102,18 @@ record DiskConfirmation(
     return new NodeIdentity(own.disk(), 0, true, Roster.NONE.with(self, disk));
   }
 
+  /// Returns the identity with a vote for a new cluster, if all founders are present and empty. An
+  /// absent one may hold the data of an existing cluster.
+  NodeIdentity proposing(NodeIdentity own) {
+    return awaitsProposal(own) && missing().isEmpty()
+        ? new NodeIdentity(own.disk(), Long.reverse(own.disk()), false, Roster.NONE)
+        : own;
+  }
+
+  private boolean awaitsProposal(NodeIdentity own) {
+    return own.isBlank() && own.vote() == 0 && committed().findAny().isEmpty();
+  }
+
   /// What the server is waiting for, for operators.
   String obstacle(NodeIdentity own) {
     if (committed().map(Roster::cluster).distinct().count() > 1) {
@@ -98,6 +122,8 @@ record DiskConfirmation(
       return "a majority of the servers has lost its disks";
     } else if (isMajorityLost(known(own), own)) {
       return "a majority of a shard's members has lost its disks";
+    } else if (requiresInit && awaitsProposal(own) && missing().isEmpty()) {
+      return "all servers of the cluster file are empty: mount their volumes, or create a new cluster with `meridian init`";
     }
     return missing().isEmpty()
         ? "the other servers have not recorded it yet"
@@ -147,7 +173,7 @@ record DiskConfirmation(
     boolean isLowest = votes.firstKey().equals(self);
     List<Long> cast = votes.values().stream().filter(vote -> vote != 0).toList();
     if (own.vote() == 0) {
-      long proposal = isLowest ? Long.reverse(own.disk()) : 0;
+      long proposal = isLowest && !requiresInit ? Long.reverse(own.disk()) : 0;
       return new NodeIdentity(
           own.disk(), cast.isEmpty() ? proposal : cast.getFirst(), false, Roster.NONE);
     }

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import meridian.model.NodeId;
 import meridian.storage.Feature;
 import meridian.storage.StoreUnusable;
@@ -41,11 +42,21 @@ public final class Gatekeeper {
   /// @param founders the servers of the cluster file
   /// @param holdsSoleReplica whether the file gives this node the only replica of a shard
   /// @param groups the members that the file gives each shard
+  /// @param requiresInit whether only [Gatekeeper#initialize] may create a cluster
   public record ConfiguredRole(
       NodeId self,
       SortedSet<NodeId> founders,
       boolean holdsSoleReplica,
-      List<List<NodeId>> groups) {
+      List<List<NodeId>> groups,
+      boolean requiresInit) {
+    public ConfiguredRole(
+        NodeId self,
+        SortedSet<NodeId> founders,
+        boolean holdsSoleReplica,
+        List<List<NodeId>> groups) {
+      this(self, founders, holdsSoleReplica, groups, false);
+    }
+
     public ConfiguredRole(NodeId self, SortedSet<NodeId> founders, boolean holdsSoleReplica) {
       this(self, founders, holdsSoleReplica, List.of());
     }
@@ -115,6 +126,17 @@ public final class Gatekeeper {
     return self.isServer() && !own().isConfirmed()
         ? Optional.of(confirmation().obstacle(own()))
         : Optional.empty();
+  }
+
+  /// Proposes a new cluster, unless one exists or a server of the cluster file is absent (rule I7).
+  ///
+  /// @return why there is no cluster yet, or empty if this server belongs to one
+  public Optional<String> initialize() {
+    if (self.isServer() && dismissal.isEmpty()) {
+      keep(memory.with(confirmation().proposing(own())));
+      reevaluate();
+    }
+    return self.isServer() ? obstacle() : Optional.of("a coordinator cannot create a cluster");
   }
 
   private NodeIdentity own() {
@@ -302,7 +324,7 @@ public final class Gatekeeper {
 
   private DiskConfirmation confirmation() {
     return new DiskConfirmation(
-        self, seat.founders(), seat.holdsSoleReplica(), seat.groups(), peers);
+        self, seat.founders(), seat.holdsSoleReplica(), seat.groups(), seat.requiresInit(), peers);
   }
 
   private Optional<NodeRejectedException> dismissalOfMember() {
@@ -345,7 +367,18 @@ public final class Gatekeeper {
       }
     }
     features.enableForNewCluster(others());
+    if (seat.requiresInit() && isCreationUnfinished()) {
+      Stream.of(Feature.values()).filter(Feature::isAutomatic).forEach(requested::add);
+    }
     enableRequested();
+  }
+
+  /// Whether a restart has interrupted the cluster's creation before it enabled any feature.
+  private boolean isCreationUnfinished() {
+    return !isNew
+        && seat.founders().contains(self)
+        && roster().hasIdentity()
+        && features.inUse().stream().noneMatch(Feature::isAutomatic);
   }
 
   private List<NodeId> admitted() {

@@ -27,6 +27,11 @@ public interface NodeCertificateBinding {
     return node;
   }
 
+  /// Whether a server may show a certificate with another's number, as a replacement does.
+  default boolean mayInheritCertificate(NodeId server) {
+    return false;
+  }
+
   /// Returns this node's proof that it owns a certificate, or an empty string if it has none.
   String proof(X509Certificate own);
 

@@ -88,6 +88,7 @@ final class World {
   final List<Run> running = new ArrayList<>();
   final List<Wire> wires = new ArrayList<>();
   boolean hasSoleReplicas;
+  boolean requiresInit;
   final List<List<NodeId>> groups = new ArrayList<>();
 
   World(int size, long seed) {
@@ -106,7 +107,7 @@ final class World {
             volume.joined,
             random.nextLong());
     volume.keep(memory);
-    var seat = new Gatekeeper.ConfiguredRole(id, founders, hasSoleReplicas, groups);
+    var seat = new Gatekeeper.ConfiguredRole(id, founders, hasSoleReplicas, groups, requiresInit);
     running.add(new Run(id, volume, new Gatekeeper(seat, memory, volume.noted, volume)));
     return running.getLast();
   }

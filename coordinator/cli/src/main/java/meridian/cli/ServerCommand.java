@@ -1,12 +1,14 @@
 package meridian.cli;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import meridian.config.BadConfig;
 import meridian.config.ConfigSources;
+import meridian.config.EnrollmentConfig;
 import meridian.config.FederatedConfig;
 import meridian.config.JoinOptions;
 import meridian.config.NodeConfig;
@@ -47,6 +49,8 @@ import picocli.CommandLine.Spec;
     },
     exitCodeOnInvalidInput = ExitCode.USAGE)
 public final class ServerCommand implements Callable<Integer> {
+  private static final Duration JOIN_RETRY = Duration.ofSeconds(2);
+
   @Spec private CommandSpec spec;
   @Mixin private NodeFlags flags;
 
@@ -74,6 +78,18 @@ public final class ServerCommand implements Callable<Integer> {
               + " in a unit file. With --cluster and --node, the server replaces itself if it must,"
               + " and always if it is named and --join has a server outside the cluster file.")
   private Optional<String> replaces = Optional.empty();
+
+  @Option(
+      names = "--advertise",
+      paramLabel = "HOST:PORT",
+      description =
+          "Where others reach this server, if not at --listen, which can then be 0.0.0.0.")
+  private Optional<String> advertise = Optional.empty();
+
+  @Option(
+      names = "--require-init",
+      description = "Never create a cluster without `meridian init`. Recommended for all servers.")
+  private boolean requiresInit;
 
   @Option(
       names = "--nodes-per-server",
@@ -118,27 +134,21 @@ public final class ServerCommand implements Callable<Integer> {
     try {
       ConfigSources told =
           flags.toOverlay(
-              Map.of(
-                  "node",
-                  node,
-                  "data",
-                  data,
-                  NodeCount.KEY,
-                  nodeCount,
-                  "clock-fault",
-                  clockFault,
-                  FederatedConfig.FIRST_CLUSTER,
-                  firstCluster,
-                  FederatedConfig.PEER_LISTEN,
-                  peerListen,
-                  FederatedConfig.FAULT,
-                  byzantineFault,
-                  JoinOptions.JOIN,
-                  join,
-                  JoinOptions.REGION,
-                  region,
-                  JoinOptions.REPLACES,
-                  replaces));
+              Map.ofEntries(
+                  Map.entry("node", node),
+                  Map.entry("data", data),
+                  Map.entry(NodeCount.KEY, nodeCount),
+                  Map.entry("clock-fault", clockFault),
+                  Map.entry(FederatedConfig.FIRST_CLUSTER, firstCluster),
+                  Map.entry(FederatedConfig.PEER_LISTEN, peerListen),
+                  Map.entry(FederatedConfig.FAULT, byzantineFault),
+                  Map.entry(JoinOptions.JOIN, join),
+                  Map.entry(JoinOptions.REGION, region),
+                  Map.entry(JoinOptions.REPLACES, replaces),
+                  Map.entry(EnrollmentConfig.ADVERTISE, advertise),
+                  Map.entry(
+                      EnrollmentConfig.REQUIRE_INIT,
+                      Optional.of("true").filter(_ -> requiresInit))));
       if (flags.printConfig() && ClusterJoin.isDue(told)) {
         throw new BadConfig(
             List.of(
@@ -159,10 +169,38 @@ public final class ServerCommand implements Callable<Integer> {
           .getOut()
           .printf("meridian: %s has lost its disk, and joins under a new number%n", config.title())
           .flush();
-      ClusterJoin.replaceFounder(told, config);
+      replace(told, config);
       return NodeLauncher.run(NodeConfig.server(told), false, spec);
     } catch (BadConfig | IOException | StoreUnusable | NodeRejectedException failure) {
       return ProcessFailure.report(failure, spec.commandLine().getErr());
+    }
+  }
+
+  /// Joins in place of the lost disk. With `--require-init` it keeps asking, so that the operator
+  /// can start it before or after a recovery.
+  private void replace(ConfigSources told, NodeConfig config)
+      throws BadConfig, IOException, InterruptedException {
+    String reported = "";
+    while (true) {
+      try {
+        ClusterJoin.replaceFounder(told, config);
+        return;
+      } catch (IOException refused) {
+        if (!config.enrollment().requiresInit()) {
+          throw refused;
+        }
+        String why = String.valueOf(refused.getMessage());
+        if (!why.equals(reported)) {
+          spec.commandLine()
+              .getErr()
+              .printf(
+                  "meridian: waiting to join (if a majority is lost, run `meridian admin recover`): %s%n",
+                  why)
+              .flush();
+        }
+        reported = why;
+        Thread.sleep(JOIN_RETRY);
+      }
     }
   }
 }

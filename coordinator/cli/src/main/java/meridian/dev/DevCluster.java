@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import meridian.config.ClusterFile;
+import meridian.config.EnrollmentConfig;
 import meridian.config.NodeConfig;
 import meridian.config.NodeCount;
 import meridian.config.RightsConfig;
@@ -162,6 +163,7 @@ public final class DevCluster implements AutoCloseable {
             Optional.empty(),
             Optional.empty(),
             NodeCount.ONE,
+            EnrollmentConfig.DEFAULT,
             "# Started by meridian dev, with this cluster file:\n" + plan.cluster().toYaml());
     List<Service> services = List.of(RemoteCommands.of(this));
     HostedNode node =

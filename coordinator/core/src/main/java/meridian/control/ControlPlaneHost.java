@@ -22,7 +22,7 @@ public interface ControlPlaneHost {
   /// This server; empty for a standalone coordinator.
   Optional<NodeId> self();
 
-  /// Where this server listens, unless that is a wildcard address.
+  /// Where others reach this server, unless it knows only a wildcard address.
   Optional<HostPort> address();
 
   /// The map that the cluster began with.

@@ -51,6 +51,8 @@ class ConfigurationPageTest {
       join | comma-separated addresses of running servers, for a new server
       replaces | lost server that an empty data directory replaces: `n3`, or `auto` to match by address
       listen | `HOST:PORT`, IPv6 as `[::1]:7101`; required for coordinators | from cluster file
+      advertise | `HOST:PORT` at which others reach a server that joins | `listen`
+      require-init | only `meridian init` may [create a cluster](../operate/deploy.md#start-the-servers)
       health | `HOST:PORT` for `/healthz` and `/metrics`; must differ from `listen`
       tls | certificates: `certs/node1`, or `{ca: FILE, cert: FILE, key: FILE}`
       health-tls | use TLS on the health address

@@ -109,6 +109,15 @@ public final class Routes {
           ClusterRequest.PinLeader.class,
           ResponseFormat.TEXT,
           "Pin leader");
+  public static final Route<Request.None, String> INIT =
+      add(
+          "POST",
+          "/init",
+          RouteAccess.ADMIN,
+          AUDITED,
+          Request.None.class,
+          ResponseFormat.TEXT,
+          "Create the cluster");
   public static final Route<Request.None, String> FINISH_UPGRADE =
       add(
           "POST",

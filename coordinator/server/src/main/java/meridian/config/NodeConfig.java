@@ -71,6 +71,7 @@ public record NodeConfig(
     Optional<GatewayConfig.Child> gateway,
     Optional<FederatedConfig> federation,
     NodeCount nodeCount,
+    EnrollmentConfig enrollment,
     String effective) {
   private static final System.Logger LOG = System.getLogger("meridian.cluster");
   private static final List<String> SHARED =
@@ -130,6 +131,8 @@ public record NodeConfig(
                 "data",
                 CLOCK_FAULT,
                 NodeCount.KEY,
+                EnrollmentConfig.ADVERTISE,
+                EnrollmentConfig.REQUIRE_INIT,
                 JoinOptions.JOIN,
                 JoinOptions.REGION,
                 JoinOptions.REPLACES)
@@ -215,6 +218,11 @@ public record NodeConfig(
           .add("health", health)
           .add(gateway.map(GatewayConfig.Child::ports));
       NodeCount nodeCount = isServer && federation.isEmpty() ? NodeCount.read(top) : NodeCount.ONE;
+      EnrollmentConfig enrollment =
+          isServer && federation.isEmpty()
+              ? EnrollmentConfig.read(
+                  top, self.filter(_ -> joined.isEmpty()).map(Cluster.Member::address))
+              : EnrollmentConfig.DEFAULT;
       ConfigSection pace = top.subsection("tuning");
       Tuning tuning = tuning(pace);
       CoordinatorLimits patience = patience(pace, tuning);
@@ -245,6 +253,7 @@ public record NodeConfig(
               gateway,
               federation,
               nodeCount,
+              enrollment,
               effective.toString()));
     }
 
@@ -500,6 +509,7 @@ public record NodeConfig(
         Optional.empty(),
         federation,
         nodeCount,
+        enrollment,
         effective);
   }
 

@@ -2,6 +2,7 @@ package meridian.config;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import meridian.model.NodeId;
 import meridian.storage.lmdb.DataDirectory;
 import meridian.tls.Certificates;
@@ -47,11 +48,19 @@ public record TlsConfig(Optional<Certificates> certificates, boolean health) {
         }
         return NONE;
       }
+      long own = node.orElse(NodeId.NONE).number();
+      long replaced =
+          data.flatMap(JoinRecord::of).map(joined -> joined.replaces().number()).orElse(own);
       Certificates certificates =
           Certificates.open(
               files,
               data.map(TlsConfig::savedIn).orElse(Revoked.NONE),
-              read -> complaint(read, cluster.get().name(), region.get(), node));
+              read ->
+                  complaint(
+                      read,
+                      cluster.get().name(),
+                      region.get(),
+                      named -> named == own || named == replaced));
       return new TlsConfig(Optional.of(certificates), health);
     } catch (IllegalArgumentException wrong) {
       top.addError(FILES, String.valueOf(wrong.getMessage()));
@@ -81,13 +90,12 @@ public record TlsConfig(Optional<Certificates> certificates, boolean health) {
   /// Returns why this process's certificate is unusable, if it is. Peers would reject it for the
   /// same reason, but report that only in their own logs.
   private static Optional<String> complaint(
-      Credentials read, String cluster, String region, Optional<NodeId> node) {
+      Credentials read, String cluster, String region, LongPredicate mayName) {
     if (read.own().isEmpty()) {
       return Optional.of("this process requires its own certificate: specify cert and key as well");
     }
     return new Membership(cluster)
-        .complaintAboutNode(
-            read.own().get().chain().getFirst(), region, node.orElse(NodeId.NONE).number())
+        .complaintAboutNode(read.own().get().chain().getFirst(), region, mayName)
         .or(read::complaintAboutOwn)
         .or(read::complaintAboutOwnAsServer)
         .map(what -> "the certificate " + what);

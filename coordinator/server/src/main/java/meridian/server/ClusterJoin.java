@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import meridian.config.BadConfig;
 import meridian.config.ConfigSection;
 import meridian.config.ConfigSources;
+import meridian.config.EnrollmentConfig;
 import meridian.config.JoinOptions;
 import meridian.config.JoinRecord;
 import meridian.config.NodeConfig;
@@ -57,6 +58,7 @@ public record ClusterJoin(
           "data",
           "listen",
           "health",
+          EnrollmentConfig.ADVERTISE,
           TlsConfig.FILES);
 
   /// Joins the cluster if `join` is configured and the server has not joined yet. A founder (a
@@ -85,10 +87,13 @@ public record ClusterJoin(
             .orElse(NodeId.NONE);
     Optional<String> region = top.required(JoinOptions.REGION, "a new server requires a region");
     Optional<HostPort> listen = top.address("listen");
+    Optional<HostPort> advertise = top.address(EnrollmentConfig.ADVERTISE);
     if (listen.isEmpty()) {
       top.addError("listen", "a new server requires a HOST:PORT that other servers can reach");
-    } else if (listen.get().isAnyAddress() || listen.get().port() == 0) {
-      top.addError("listen", "expected the address by which the others reach this server");
+    } else if ((listen.get().isAnyAddress() && advertise.isEmpty()) || listen.get().port() == 0) {
+      top.addError(
+          "listen",
+          "expected the address by which the others reach this server, or add --advertise");
     }
     TlsFiles files = TlsFiles.parse(top.joined(TlsConfig.FILES), top.folder(TlsConfig.FILES));
     if (!complaints.isEmpty()) {
@@ -102,7 +107,7 @@ public record ClusterJoin(
             servers,
             number,
             new RegionId(region.orElseThrow()),
-            listen.orElseThrow(),
+            advertise.orElseGet(listen::orElseThrow),
             replaces,
             data.orElseThrow(),
             files.isNone() ? Optional.empty() : Optional.of(Certificates.open(files).current()))
@@ -130,7 +135,8 @@ public record ClusterJoin(
     // With `--replaces auto`, an unlisted join address does not prove that the cluster exists. It
     // may be a load balancer that all initial servers are given at the first start.
     boolean mayBeFirstStart =
-        founders.size() > 1 && JoinOptions.replaces(top) instanceof Replaces.AtAddress;
+        (founders.size() > 1 || founder.enrollment().requiresInit())
+            && JoinOptions.replaces(top) instanceof Replaces.AtAddress;
     return !mayBeFirstStart
         && !founders.containsAll(JoinOptions.servers(top))
         && DataDirectory.isUnused(founder.data().orElseThrow());

@@ -158,7 +158,9 @@ public final class NodeRunner {
                 out.println(
                     "meridian: %d shards here, data in %s"
                         .formatted(replicaCount(node.group()) - hostsDirectory(node), data)));
-    if (node.view().replicas().stream().anyMatch(NodeView.Replica::isNewcomer)) {
+    if (config.enrollment().requiresInit() && !node.server().features().isConfirmed()) {
+      out.println("meridian: its disk is empty: it waits for its cluster, or for `meridian init`");
+    } else if (node.view().replicas().stream().anyMatch(NodeView.Replica::isNewcomer)) {
       out.println("meridian: its disk is new: it takes part once all other servers have answered");
     }
     for (String finding : node.logDamages()) {

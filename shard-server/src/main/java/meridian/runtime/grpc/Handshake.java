@@ -2,9 +2,11 @@ package meridian.runtime.grpc;
 
 import java.security.cert.X509Certificate;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import meridian.identity.Greeting;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
+import meridian.runtime.NodeAdmission;
 import meridian.runtime.NodeCertificateBinding;
 import meridian.tls.Certificates;
 
@@ -47,7 +49,11 @@ record Handshake(
   ///
   /// @param shown the peer's TLS certificate
   Optional<String> complaintAbout(PeerFrame.Hello them, Optional<X509Certificate> shown) {
-    return complaintAboutCertificate(claims.serverOf(them.node()), them.region(), shown)
+    NodeId server = claims.serverOf(them.node());
+    return complaintAboutCertificate(
+            named -> named == server.number() || claims.mayInheritCertificate(server),
+            them.region(),
+            shown)
         .map(what -> refusal(them.node().toString(), what))
         .or(() -> complaintAbout(them))
         .or(
@@ -61,8 +67,15 @@ record Handshake(
   ///
   /// @param number the requested node number, or `NodeId.NONE`
   Optional<String> complaintAboutJoining(
-      NodeId number, RegionId region, Optional<X509Certificate> shown) {
-    return complaintAboutCertificate(number, region, shown)
+      NodeId number, NodeAdmission.Request wanted, Optional<X509Certificate> shown) {
+    return complaintAboutCertificate(
+            named ->
+                named == number.number()
+                    || wanted
+                        .replaces()
+                        .equals(new NodeAdmission.Replaces.Server(new NodeId(named))),
+            wanted.region(),
+            shown)
         .map(what -> refusal(number.isServer() ? number.toString() : "the new server", what));
   }
 
@@ -71,11 +84,9 @@ record Handshake(
   }
 
   private Optional<String> complaintAboutCertificate(
-      NodeId node, RegionId region, Optional<X509Certificate> shown) {
+      LongPredicate mayName, RegionId region, Optional<X509Certificate> shown) {
     return certificates.flatMap(
-        ours ->
-            ours.membership()
-                .complaintAboutNode(shown.orElseThrow(), region.name(), node.number()));
+        ours -> ours.membership().complaintAboutNode(shown.orElseThrow(), region.name(), mayName));
   }
 
   private Optional<String> complaintAbout(PeerFrame.Hello them) {

@@ -72,7 +72,7 @@ final class PeerAcceptor {
         NodeId number = frame.hello().get().node();
         NodeAdmission.Request wanted = frame.join().get();
         handshake
-            .complaintAboutJoining(number, wanted.region(), stream.certificate())
+            .complaintAboutJoining(number, wanted, stream.certificate())
             .or(() -> peers.ask(gate -> gate.joinRefusal(frame.hello().get().greeting())))
             .ifPresentOrElse(this::refuse, () -> admit(wanted, number));
       } else if (isForAnother(frame.hello().get())) {

@@ -5,6 +5,7 @@ import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 
 /// Checks that a certificate is valid for its holder's role in a cluster. A trusted signature is
 /// not enough, because the same authority also signs for clients, and possibly for other clusters.
@@ -21,13 +22,21 @@ public final class Membership {
   ///
   /// @param number the server's number; for a coordinator, any number that no server has
   public Optional<String> complaintAboutNode(X509Certificate shown, String region, long number) {
+    return complaintAboutNode(shown, region, named -> named == number);
+  }
+
+  /// Validates the certificate of a server that may have inherited it from one that it replaces.
+  ///
+  /// @param mayName whether the certificate may name a server's number
+  public Optional<String> complaintAboutNode(
+      X509Certificate shown, String region, LongPredicate mayName) {
     return complaint(
         shown,
         identity ->
             switch (identity) {
               case Identity.OfNode of when !of.region().equals(region) ->
                   Optional.of("%s is not valid for region %s".formatted(of, region));
-              case Identity.OfNode of when of.number().filter(n -> n != number).isPresent() ->
+              case Identity.OfNode of when of.number().filter(n -> !mayName.test(n)).isPresent() ->
                   Optional.of(of + " belongs to another node");
               case Identity.OfNode of -> Optional.empty();
               case Identity.OfClient client ->

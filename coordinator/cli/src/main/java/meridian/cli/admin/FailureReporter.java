@@ -26,14 +26,20 @@ final class FailureReporter {
           spec.commandLine(), String.valueOf(invalid.getMessage()), invalid);
     } catch (AdminException failure) {
       String message = failure.getMessage();
-      boolean needsHint =
-          failure.reason() == ErrorReason.UNAUTHENTICATED
-              && !message.contains(HealthToken.VARIABLE);
+
       spec.commandLine()
           .getErr()
           .println(
-              "error: " + message + (needsHint ? " (MERIDIAN_USER and MERIDIAN_PASSWORD)" : ""));
+              "error: "
+                  + message
+                  + (needsLogin(failure) ? " (MERIDIAN_USER and MERIDIAN_PASSWORD)" : ""));
       return ExitCode.of(failure.reason());
     }
+  }
+
+  /// Whether a request lacked a user's login, rather than the health token.
+  static boolean needsLogin(AdminException failure) {
+    return failure.reason() == ErrorReason.UNAUTHENTICATED
+        && !failure.getMessage().contains(HealthToken.VARIABLE);
   }
 }

@@ -59,7 +59,12 @@ public final class NodeIdentitySetup {
     var groups =
         config.cluster().layout().shards().stream().map(shard -> shard.replicas()).toList();
     var seat =
-        new Gatekeeper.ConfiguredRole(self, founders(config), config.holdsSoleReplica(), groups);
+        new Gatekeeper.ConfiguredRole(
+            self,
+            founders(config),
+            config.holdsSoleReplica(),
+            groups,
+            config.enrollment().requiresInit());
     var gatekeeper = new Gatekeeper(seat, memory, data.features(), store);
     if (config.cluster().ledger()) {
       gatekeeper.request(Feature.LEDGER);

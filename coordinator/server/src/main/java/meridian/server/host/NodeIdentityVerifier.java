@@ -27,6 +27,14 @@ record NodeIdentityVerifier(Optional<NodeKey> key, Function<NodeId, Optional<Clu
     return rows.apply(node).map(ClusterMap.Node::server).orElse(node);
   }
 
+  /// A server that has joined proves its number with its own key, so the number in its certificate
+  /// adds nothing. A server of the cluster file has no such key.
+  @Override
+  public boolean mayInheritCertificate(NodeId server) {
+    return server.isServer()
+        && rows.apply(server).map(row -> NodeKey.isFingerprint(row.disk())).orElse(true);
+  }
+
   @Override
   public String proof(X509Certificate own) {
     return key.map(ours -> ours.prove(own)).orElse("");

@@ -124,7 +124,11 @@ final class ProcessControlPlaneHost implements ControlPlaneHost {
 
   @Override
   public Optional<HostPort> address() {
-    return Optional.of(config.listen()).filter(listen -> !listen.isAnyAddress());
+    return config
+        .enrollment()
+        .advertise()
+        .or(() -> Optional.of(config.listen()))
+        .filter(listen -> !listen.isAnyAddress());
   }
 
   @Override

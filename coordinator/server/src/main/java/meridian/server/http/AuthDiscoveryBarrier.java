@@ -32,7 +32,8 @@ record AuthDiscoveryBarrier(HostedNode node) {
   /// Whether the route must wait: changes and directory reads do. Other reads stay available, so
   /// that an operator can diagnose a node that finds no peer.
   static boolean mustPrecede(Route<?, ?> route) {
-    return route.isAudited() || DIRECTORY_READS.contains(route);
+    // Creating a cluster has no effect on one that exists, and so could have users.
+    return (route.isAudited() && !route.equals(Routes.INIT)) || DIRECTORY_READS.contains(route);
   }
 
   /// Waits a few seconds to learn whether there are users, and otherwise fails with an

@@ -7,9 +7,10 @@ import meridian.admin.HotKey;
 import meridian.admin.Routes;
 import meridian.config.MapFile;
 import meridian.directory.ChangeRefusedException;
+import meridian.identity.Gatekeeper;
 import meridian.server.host.HostedNode;
 
-/// Admin routes that work without the directory: hot keys, leader pins and upgrades.
+/// Admin routes that work without the directory: creation, hot keys, leader pins and upgrades.
 final class NodeRoutes {
   private NodeRoutes() {}
 
@@ -24,6 +25,17 @@ final class NodeRoutes {
         Routes.PIN_LEADER,
         (_, request) ->
             answer(pin(node, request).map(ChangeRefusedException::new), Handlers.ACCEPTED));
+    handlers.async(
+        Routes.INIT,
+        (_, _) -> {
+          String success =
+              node.server().features().isConfirmed()
+                  ? "the cluster exists"
+                  : "the cluster is created";
+          return node.server()
+              .askWithAll(Gatekeeper::initialize)
+              .compose(error -> answer(error.map(ChangeRefusedException::temporary), success));
+        });
     handlers.async(
         Routes.FINISH_UPGRADE,
         (_, _) ->

@@ -1,0 +1,78 @@
+package meridian.cli.admin;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import meridian.admin.AdminException;
+import meridian.admin.Routes;
+import meridian.admin.client.AdminClient;
+import meridian.exit.ExitCode;
+import meridian.terminal.DurationConverter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// `meridian init`: creates a cluster from servers that were started with `--require-init`.
+@Command(
+    name = "init",
+    description = {
+      "Creates a new, empty cluster from servers started with --require-init.",
+      "It waits for all servers of the cluster file, and changes nothing if one has data.",
+      "",
+      "  meridian init --at localhost:7101"
+    },
+    exitCodeListHeading = "%nEnds with%n",
+    exitCodeList = {
+      "0:the cluster exists",
+      ExitCode.HELP_USAGE,
+      "69:a server is unreachable",
+      ExitCode.HELP_NO_PERMISSION
+    },
+    mixinStandardHelpOptions = true,
+    exitCodeOnInvalidInput = ExitCode.USAGE)
+public final class InitClusterCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--at",
+      required = true,
+      paramLabel = "HOST:PORT",
+      description = "The health or client address of a server of the cluster file.")
+  private String at = "";
+
+  @Option(
+      names = "--tls",
+      paramLabel = "FILES",
+      description = "Certificates, as for admin; or MERIDIAN_TLS.",
+      defaultValue = "${env:MERIDIAN_TLS:-}")
+  private String tls = "";
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "DURATION",
+      converter = DurationConverter.Seconds.class,
+      description = "How long to wait for the servers (default: 2m).")
+  private Duration timeout = Duration.ofMinutes(2);
+
+  @Override
+  public Integer call() throws InterruptedException {
+    return FailureReporter.report(
+        spec,
+        () ->
+            spec.commandLine()
+                .getOut()
+                .println(new PatientRequest(spec, timeout).send(this::create)));
+  }
+
+  private String create() throws AdminException, InterruptedException {
+    // A new client for each attempt: only a running server shows whether its port uses TLS.
+    try (AdminClient client = AdminClient.of(at, tls)) {
+      return client.send(Routes.INIT);
+    } catch (AdminException failure) {
+      if (FailureReporter.needsLogin(failure)) {
+        return "the cluster exists, and has users";
+      }
+      throw failure;
+    }
+  }
+}

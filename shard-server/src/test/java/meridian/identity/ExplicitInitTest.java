@@ -1,0 +1,74 @@
+package meridian.identity;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.identity.World.Run;
+import meridian.storage.Feature;
+import org.junit.jupiter.api.Test;
+
+/// Servers that were started with `--require-init` (rule I7).
+class ExplicitInitTest {
+  private static World world(int size) {
+    var world = new World(size, 1);
+    world.requiresInit = true;
+    return world;
+  }
+
+  private static List<Run> create(World world) {
+    List<Run> all = world.found();
+    assertTrue(all.stream().noneMatch(run -> run.identity().isConfirmed()));
+    var _ = all.getLast().gate().initialize();
+    world.settle();
+    return all;
+  }
+
+  @Test
+  void emptyServersWaitForTheCommand() {
+    for (int size : List.of(1, 3, 5)) {
+      List<Run> all = create(world(size));
+      long cluster = all.getFirst().cluster();
+      for (Run run : all) {
+        assertEquals(Optional.empty(), run.gate().initialize());
+        assertEquals(cluster, run.cluster());
+      }
+    }
+  }
+
+  @Test
+  void theCommandCreatesNothingWhileAServerIsAbsent() {
+    World world = world(5);
+    List<Run> four = Stream.of(1, 2, 3, 4).map(world::startEmpty).toList();
+    world.meet(four);
+    assertEquals(Optional.of("it is waiting for [n5]"), four.getFirst().gate().initialize());
+    world.settle();
+    assertEquals(0, four.getFirst().cluster());
+  }
+
+  @Test
+  void anEmptyDiskDoesNotLockOutAnUnmountedOne() {
+    World world = world(3);
+    List<Run> all = create(world);
+    world.stop(all.get(2));
+    Run empty = world.startEmpty(3);
+    world.meet(all.get(0), all.get(1), empty);
+    assertEquals(Optional.of(NodeRejectedException.Reason.EMPTY_DISK), empty.dismissed());
+    world.stop(empty);
+    Run mounted = world.restart(all.get(2));
+    world.meet(all.get(0), mounted);
+    assertTrue(world.talk(all.get(0), mounted));
+  }
+
+  @Test
+  void anInterruptedCreationStillEnablesTheFeatures() {
+    World world = world(3);
+    List<Run> all = create(world);
+    world.stop(all.toArray(Run[]::new));
+    all.forEach(run -> run.volume().noted.removeIf(Feature::isAutomatic));
+    world.meet(all.stream().map(world::restart).toList());
+    assertTrue(all.getFirst().volume().noted.contains(Feature.AUTOMATION));
+  }
+}
