@@ -16,6 +16,7 @@ import meridian.cli.ServerCommand;
 import meridian.cli.admin.AdminCommand;
 import meridian.cli.admin.InitClusterCommand;
 import meridian.cli.admin.InitUsersCommand;
+import meridian.cli.admin.OfflineCommand;
 import meridian.cli.federation.FederationCommand;
 import meridian.cli.learner.LearnerCommand;
 import meridian.cli.ledger.LedgerCommand;
@@ -108,7 +109,11 @@ public final class Main implements Runnable {
             GatewayCommand.class,
             StartupCacheCommand.class),
         CommandGroup.of(
-            "Administer and secure", AdminCommand.class, CertCommand.class, InitUsersCommand.class),
+            "Administer and secure",
+            AdminCommand.class,
+            CertCommand.class,
+            InitUsersCommand.class,
+            OfflineCommand.class),
         CommandGroup.of(
             "Back up and move data",
             BackupCommand.class,

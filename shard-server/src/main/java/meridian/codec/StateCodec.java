@@ -6,8 +6,11 @@ import static meridian.wire.ModelCodec.unknownCase;
 import meridian.ledger.format.ChainExtent;
 import meridian.model.ShardId;
 import meridian.state.StateMessage;
+import meridian.state.StateMessage.Committed;
 import meridian.state.StateMessage.Cursor;
 import meridian.state.StateMessage.Holding;
+import meridian.state.StateMessage.Inspect;
+import meridian.state.StateMessage.Inspection;
 import meridian.state.StateMessage.OutcomeFetch;
 import meridian.state.StateMessage.OutcomeRepair;
 import meridian.state.StateMessage.RepairFetch;
@@ -35,6 +38,8 @@ final class StateCodec {
       case OutcomeFetch fetch -> out.message(34, fetch, StateCodec::outcomeFetch);
       case OutcomeRepair repair -> out.message(35, repair, StateCodec::outcomeRepair);
       case Holding holding -> out.message(38, holding, StateCodec::holding);
+      case Inspect inspect -> out.message(110, inspect, StateCodec::inspect);
+      case Inspection inspection -> out.message(111, inspection, StateCodec::inspection);
     }
   }
 
@@ -48,6 +53,8 @@ final class StateCodec {
       case 34 -> in.message(34, StateCodec::outcomeFetch);
       case 35 -> in.message(35, StateCodec::outcomeRepair);
       case 38 -> in.message(38, StateCodec::holding);
+      case 110 -> in.message(110, StateCodec::inspect);
+      case 111 -> in.message(111, StateCodec::inspection);
       default -> throw unknownCase(in);
     };
   }
@@ -214,5 +221,60 @@ final class StateCodec {
         ModelCodec.ts(in, 4),
         in.natural(5),
         in.optional(6, RecordCodec::configuration));
+  }
+
+  private static void inspect(WireWriter out, Inspect m) {
+    shard(out, 1, m.shard());
+    out.fixed(2, m.id());
+    out.optional(3, m.after(), ModelCodec::txnId);
+    out.list(4, m.wanted(), ModelCodec::txnId);
+  }
+
+  private static Inspect inspect(WireReader in) throws BadMessage {
+    return new Inspect(
+        shard(in, 1),
+        in.fixed(2),
+        in.optional(3, ModelCodec::txnId),
+        in.list(4, ModelCodec::txnId));
+  }
+
+  private static void inspection(WireWriter out, Inspection m) {
+    shard(out, 1, m.shard());
+    out.fixed(2, m.id());
+    ModelCodec.ts(out, 3, m.completeThrough());
+    out.message(4, m.keys(), ModelCodec::range);
+    out.number(5, m.migrations());
+    out.list(6, m.commits(), StateCodec::committed);
+    out.optional(7, m.next(), ModelCodec::txnId);
+    out.list(8, m.missing(), ModelCodec::txnId);
+    out.flag(9, m.isPartial());
+  }
+
+  private static Inspection inspection(WireReader in) throws BadMessage {
+    return new Inspection(
+        shard(in, 1),
+        in.fixed(2),
+        ModelCodec.ts(in, 3),
+        in.message(4, ModelCodec::range),
+        in.smallNatural(5),
+        in.list(6, StateCodec::committed),
+        in.optional(7, ModelCodec::txnId),
+        in.list(8, ModelCodec::txnId),
+        in.flag(9));
+  }
+
+  private static void committed(WireWriter out, Committed commit) {
+    out.message(1, commit.txn(), ModelCodec::txnId);
+    ModelCodec.ts(out, 2, commit.ts());
+    ModelCodec.shards(out, 3, commit.participants());
+    out.list(4, commit.writes(), ModelCodec::range);
+  }
+
+  private static Committed committed(WireReader in) throws BadMessage {
+    return new Committed(
+        in.message(1, ModelCodec::txnId),
+        ModelCodec.ts(in, 2),
+        ModelCodec.shards(in, 3),
+        in.list(4, ModelCodec::range));
   }
 }

@@ -68,6 +68,7 @@ public final class Gatekeeper {
   private final Store store;
   private final FeatureNegotiation features;
   private final LegacyCoordinatorGuard earlier = new LegacyCoordinatorGuard();
+  private final OldCopyDetector copies = new OldCopyDetector();
   private final Set<Feature> requested = EnumSet.noneOf(Feature.class);
   private GatekeeperState memory;
   private Greeting greeting;
@@ -110,8 +111,10 @@ public final class Gatekeeper {
 
   public Greeting greeting() {
     // Features are only ever added, so their number tells whether they have changed.
-    if (!greeting.identity().equals(own()) || greeting.inUse().size() != features.inUse().size()) {
-      greeting = Greeting.of(features.inUse(), isNew, own());
+    if (!greeting.identity().equals(own())
+        || !greeting.history().equals(copies.shown())
+        || greeting.inUse().size() != features.inUse().size()) {
+      greeting = Greeting.of(features.inUse(), isNew, own()).with(copies.shown());
     }
     return greeting;
   }
@@ -139,6 +142,14 @@ public final class Gatekeeper {
     return self.isServer() ? obstacle() : Optional.of("a coordinator cannot create a cluster");
   }
 
+  public OldCopyDetector copies() {
+    return copies;
+  }
+
+  public Epoch epoch() {
+    return own().epoch();
+  }
+
   private NodeIdentity own() {
     return memory.identity();
   }
@@ -164,6 +175,9 @@ public final class Gatekeeper {
       return new AdmissionVerdict.Wait(
           (own().isConfirmed() ? peer : self) + " is not confirmed yet");
     }
+    if (isOfOtherEpoch(theirs)) {
+      return new AdmissionVerdict.Wait(peer + " is not in the same epoch yet");
+    }
     return theirs.roster().cluster() == roster().cluster() || theirs.isLegacy()
         ? AdmissionVerdict.ADMIT
         : new AdmissionVerdict.Wait(peer + " has not taken the cluster's identity yet");
@@ -181,6 +195,10 @@ public final class Gatekeeper {
                   roster().name(),
                   identity.roster().name(),
                   identity.isLegacy() ? ", or upgrade " + peer + " if it is new" : ""));
+    } else if (isOfOtherEpoch(identity)) {
+      return epoch().refusalReason(self, peer, identity.epoch());
+    } else if (copies.isOldCopy(theirs)) {
+      return Optional.of(peer + " runs on an old copy of its data directory: stop it");
     } else if (roster().isRetired(peer) && identity.isConfirmed()) {
       return Optional.of(peer + " is retired: stop it");
     } else if (identity.isConfirmed()
@@ -189,6 +207,10 @@ public final class Gatekeeper {
       return Optional.of(peer + " runs on a disk that another one has replaced: stop it");
     }
     return features.refusalReason(peer, theirs).or(() -> earlier.refusalReason(peer, theirs));
+  }
+
+  private boolean isOfOtherEpoch(NodeIdentity theirs) {
+    return own().isConfirmed() && theirs.isConfirmed() && !theirs.epoch().equals(epoch());
   }
 
   /// Whether a peer belongs to another cluster, and so could overwrite this one's data (rule I4). A
@@ -215,6 +237,8 @@ public final class Gatekeeper {
       noteForeign(peer);
     } else {
       foreign.remove(peer);
+      followEpoch(theirs.identity());
+      compareHistories(peer, theirs);
       keep(memory.with(learned(peer, theirs.identity())));
       peers.put(peer, theirs);
     }
@@ -233,6 +257,47 @@ public final class Gatekeeper {
     if (isForeign(peer, theirs.identity())) {
       noteForeign(peer);
       dismissal = dismissal.or(this::dismissalOfMember);
+    }
+  }
+
+  /// Enters a peer's later epoch, or is fenced by it. The fence is durable, or two old servers
+  /// could serve clients again after each restart (rule I8).
+  private void followEpoch(NodeIdentity theirs) {
+    if (own().isConfirmed() && theirs.epoch().adopts(self, epoch())) {
+      enter(theirs.epoch());
+    } else if (own().isConfirmed() && theirs.epoch().fences(self, epoch())) {
+      keep(memory.fenced(true));
+    }
+  }
+
+  private void enter(Epoch next) {
+    List.of(Feature.CONFIGURATIONS, Feature.REBUILD_MARKS, Feature.EPOCHS).forEach(features::use);
+    keep(memory.with(own().in(next)));
+  }
+
+  /// Begins the next epoch, which fences all nodes but its survivors.
+  ///
+  /// @return the reason for a refusal, or empty on success
+  public Optional<String> beginEpoch(Epoch next) {
+    if (!next.adopts(self, epoch())) {
+      return Optional.of("another recovery has just begun");
+    }
+    enter(next);
+    retired(others().stream().filter(other -> !next.survivors().contains(other)).toList());
+    return Optional.empty();
+  }
+
+  /// Returns why the connected servers cannot take part in a recovery, or empty if they can.
+  public Optional<String> recoveryRefusal() {
+    return enableRefusal(Feature.EPOCHS, absent());
+  }
+
+  private void compareHistories(NodeId peer, Greeting theirs) {
+    if (!isOfOtherEpoch(theirs.identity())) {
+      copies.onGreeting(theirs);
+      if (copies.isExposedBy(theirs, own().disk())) {
+        dismissal = Optional.of(NodeRejectedException.oldCopy(self, peer));
+      }
     }
   }
 
@@ -257,8 +322,11 @@ public final class Gatekeeper {
     }
     if (own().isBlank()) {
       return !self.isServer() && theirs.isConfirmed()
-          ? new NodeIdentity(own().disk(), 0, true, theirs.roster())
+          ? new NodeIdentity(own().disk(), 0, true, theirs.roster(), theirs.epoch())
           : own();
+    }
+    if (!theirs.epoch().equals(epoch())) {
+      return own(); // Servers of another epoch may have retired this one.
     }
     Roster other = theirs.roster();
     if (!other.hasIdentity()) {
@@ -328,7 +396,9 @@ public final class Gatekeeper {
   }
 
   private Optional<NodeRejectedException> dismissalOfMember() {
-    if (roster().isRetired(self)) {
+    if (memory.isFenced()) {
+      return Optional.of(NodeRejectedException.fenced(self));
+    } else if (roster().isRetired(self)) {
       return Optional.of(
           new NodeRejectedException(
               NodeRejectedException.Reason.RETIRED,

@@ -14,7 +14,9 @@ import meridian.storage.StoreUnusable;
 /// What a [Gatekeeper] keeps across restarts: the content of a data directory's `ROSTER` file.
 ///
 /// @param known for each other server, the features that it knew when it was last admitted
-public record GatekeeperState(NodeIdentity identity, SortedMap<NodeId, SortedSet<String>> known) {
+/// @param isFenced whether this server has learned that its cluster was recovered without it
+public record GatekeeperState(
+    NodeIdentity identity, SortedMap<NodeId, SortedSet<String>> known, boolean isFenced) {
   private static final String FORMAT = "meridian-roster 1";
   private static final int HEX = 16;
 
@@ -23,7 +25,7 @@ public record GatekeeperState(NodeIdentity identity, SortedMap<NodeId, SortedSet
   }
 
   public GatekeeperState(NodeIdentity identity) {
-    this(identity, new TreeMap<>());
+    this(identity, new TreeMap<>(), false);
   }
 
   /// Returns a server's state at startup.
@@ -62,13 +64,17 @@ public record GatekeeperState(NodeIdentity identity, SortedMap<NodeId, SortedSet
   }
 
   GatekeeperState with(NodeIdentity other) {
-    return new GatekeeperState(other, known);
+    return new GatekeeperState(other, known, isFenced);
+  }
+
+  public GatekeeperState fenced(boolean fenced) {
+    return new GatekeeperState(identity, known, fenced);
   }
 
   GatekeeperState knowing(NodeId server, SortedSet<String> features) {
     SortedMap<NodeId, SortedSet<String>> more = new TreeMap<>(known);
     more.put(server, features);
-    return new GatekeeperState(identity, more);
+    return new GatekeeperState(identity, more, isFenced);
   }
 
   public String encode() {
@@ -90,6 +96,12 @@ public record GatekeeperState(NodeIdentity identity, SortedMap<NodeId, SortedSet
     known.forEach(
         (server, labels) ->
             text.append("knows " + server.number() + " " + Greeting.join(labels) + "\n"));
+    if (!identity.epoch().isFirst()) {
+      text.append("epoch " + identity.epoch().encode() + "\n");
+    }
+    if (isFenced) {
+      text.append("fenced\n");
+    }
     return text.append("end\n").toString();
   }
 
@@ -117,6 +129,7 @@ public record GatekeeperState(NodeIdentity identity, SortedMap<NodeId, SortedSet
   private static GatekeeperState parse(List<String[]> lines) {
     SortedMap<NodeId, Roster.Disk> disks = new TreeMap<>();
     SortedMap<NodeId, SortedSet<String>> known = new TreeMap<>();
+    Epoch epoch = Epoch.FIRST;
     for (String[] words : lines) {
       if (words[0].equals("server")) {
         disks.put(
@@ -125,6 +138,8 @@ public record GatekeeperState(NodeIdentity identity, SortedMap<NodeId, SortedSet
                 Integer.parseInt(words[2]), words[4].equals(word(true)), hex(words[3])));
       } else if (words[0].equals("knows")) {
         known.put(new NodeId(Long.parseLong(words[1])), Greeting.split(words[2]));
+      } else if (words[0].equals("epoch")) {
+        epoch = Epoch.decode(words[1]);
       }
     }
     return new GatekeeperState(
@@ -132,8 +147,10 @@ public record GatekeeperState(NodeIdentity identity, SortedMap<NodeId, SortedSet
             hex(lines.get(2)[1]),
             hex(lines.get(3)[1]),
             lines.get(2)[2].equals(word(true)),
-            new Roster(hex(lines.get(1)[1]), disks)),
-        known);
+            new Roster(hex(lines.get(1)[1]), disks),
+            epoch),
+        known,
+        lines.stream().anyMatch(words -> words[0].equals("fenced")));
   }
 
   private static long hex(String digits) {

@@ -15,7 +15,11 @@ import meridian.storage.Feature;
 /// @param inUse labels of the features that it uses
 /// @param isNew whether it took part in no cluster before this start
 public record Greeting(
-    SortedSet<String> known, SortedSet<String> inUse, boolean isNew, NodeIdentity identity) {
+    SortedSet<String> known,
+    SortedSet<String> inUse,
+    boolean isNew,
+    NodeIdentity identity,
+    DiskHistory history) {
   /// The labels of all features that this release supports.
   static final SortedSet<String> ALL =
       Collections.unmodifiableSortedSet(labels(EnumSet.allOf(Feature.class)));
@@ -43,6 +47,15 @@ public record Greeting(
   public Greeting {
     known = Collections.unmodifiableSortedSet(new TreeSet<>(known));
     inUse = Collections.unmodifiableSortedSet(new TreeSet<>(inUse));
+  }
+
+  public Greeting(
+      SortedSet<String> known, SortedSet<String> inUse, boolean isNew, NodeIdentity identity) {
+    this(known, inUse, isNew, identity, DiskHistory.NONE);
+  }
+
+  Greeting with(DiskHistory other) {
+    return new Greeting(known, inUse, isNew, identity, other);
   }
 
   /// Returns the greeting of a node of this release.
@@ -80,7 +93,7 @@ public record Greeting(
     labels(OPTIONAL_FOR_COORDINATORS).stream()
         .filter(optional -> !theirs.known().contains(optional))
         .forEach(rest::remove);
-    return new Greeting(known, rest, isNew, identity);
+    return new Greeting(known, rest, isNew, identity, history);
   }
 
   public boolean knows(Feature feature) {

@@ -8,9 +8,13 @@ import meridian.model.NodeId;
 /// @param disk the id of this node's disk, never 0; a coordinator picks a random one at each start
 /// @param vote the cluster identity that this server has voted for while founding a cluster, or 0
 /// @param isConfirmed whether the node may exchange messages with its cluster
-public record NodeIdentity(long disk, long vote, boolean isConfirmed, Roster roster) {
+public record NodeIdentity(long disk, long vote, boolean isConfirmed, Roster roster, Epoch epoch) {
   /// The placeholder for a node of a release without identities.
   public static final NodeIdentity LEGACY = new NodeIdentity(0, 0, true, Roster.NONE);
+
+  public NodeIdentity(long disk, long vote, boolean isConfirmed, Roster roster) {
+    this(disk, vote, isConfirmed, roster, Epoch.FIRST);
+  }
 
   /// Returns the identity of an empty disk, or of a coordinator that has not met a server.
   public static NodeIdentity blank(long disk) {
@@ -37,6 +41,10 @@ public record NodeIdentity(long disk, long vote, boolean isConfirmed, Roster ros
   }
 
   NodeIdentity with(Roster other) {
-    return new NodeIdentity(disk, vote, isConfirmed, other);
+    return new NodeIdentity(disk, vote, isConfirmed, other, epoch);
+  }
+
+  public NodeIdentity in(Epoch other) {
+    return new NodeIdentity(disk, vote, isConfirmed, roster, other);
   }
 }

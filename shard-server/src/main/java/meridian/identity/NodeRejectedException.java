@@ -1,6 +1,9 @@
 package meridian.identity;
 
+import meridian.model.NodeId;
+
 /// A node must stop because its cluster does not admit it. The message names the remedy.
+
 public final class NodeRejectedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -19,7 +22,13 @@ public final class NodeRejectedException extends RuntimeException {
 
     RETIRED,
 
-    /// A coordinator's cluster is gone, and its servers belong to a new one.
+    /// The cluster was recovered without this server.
+    FENCED,
+
+    /// A peer has seen a later state of this data directory.
+    OLD_COPY,
+
+    /// A coordinator's cluster is gone, and its servers belong to a new one, or to a new epoch.
     OTHER_CLUSTER
   }
 
@@ -32,5 +41,25 @@ public final class NodeRejectedException extends RuntimeException {
 
   public Reason reason() {
     return reason;
+  }
+
+  static NodeRejectedException fenced(NodeId self) {
+    return self.isServer()
+        ? new NodeRejectedException(
+            Reason.FENCED,
+            ("%s is fenced: the cluster was recovered without it. Its data directory may hold commits that the"
+                    + " recovery has lost, so move it away. Then start the server with an empty one and --replaces auto.")
+                .formatted(self))
+        : new NodeRejectedException(
+            Reason.OTHER_CLUSTER,
+            "This coordinator is fenced: the cluster was recovered since it started. Start it again.");
+  }
+
+  static NodeRejectedException oldCopy(NodeId self, NodeId witness) {
+    return new NodeRejectedException(
+        Reason.OLD_COPY,
+        ("The data directory of %s is an old copy: %s has seen a later state of it. Start the server with"
+                + " its current directory, or with an empty one and --replaces auto.")
+            .formatted(self, witness));
   }
 }

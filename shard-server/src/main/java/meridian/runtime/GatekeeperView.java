@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import meridian.identity.Epoch;
 import meridian.identity.Gatekeeper;
 import meridian.identity.Greeting;
 import meridian.model.NodeId;
@@ -33,6 +34,10 @@ public final class GatekeeperView {
 
   public Greeting greeting() {
     return greeting;
+  }
+
+  public Epoch epoch() {
+    return greeting.identity().epoch();
   }
 
   public boolean isConfirmed() {

@@ -1,6 +1,7 @@
 package meridian.runtime;
 
 import io.vertx.core.Future;
+import meridian.identity.Epoch;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 
@@ -34,7 +35,7 @@ public interface NodeAdmission {
   /// The reply to an admitted server.
   ///
   /// @param cluster the cluster's identity, or 0 if it has none yet
-  record Welcome(Granted granted, long cluster) {}
+  record Welcome(Granted granted, long cluster, Epoch epoch) {}
 
   /// Refuses every request; for a process that is not a server.
   NodeAdmission CLOSED =

@@ -463,6 +463,9 @@ public final class ShardNode implements Node {
       case PaxosMessage.Members m -> on(m, deliver.from(), now, out);
       case PaxosMessage.AskStanding m when m.isCensus() ->
           out.send(deliver.from(), censusReply(m.shard(), m.life()));
+      case StateMessage.Inspect m ->
+          replica(m.shard())
+              .ifPresent(held -> out.send(deliver.from(), new RecoveryEvidence(held).answer(m)));
       case PaxosMessage.PreVote m when left.containsKey(m.shard()) ->
           sendSuccessors(m.shard(), m.ballot().configuration(), deliver.from(), out);
       case PaxosMessage.AskStanding m when left.containsKey(m.shard()) ->

@@ -62,7 +62,8 @@ final class StateSynchronizer {
       case StateMessage.RepairFetch m ->
           runOrRepair(
               () -> repairer.onRepairFetch(m, from, owner.group().configuration(), out), now, out);
-      case StateMessage.Holding m -> {} // Meant for the control plane.
+      case StateMessage.Inspect m -> {} // The node answers it.
+      case StateMessage.Holding _, StateMessage.Inspection _ -> {} // Meant for the control plane.
       case StateMessage.RepairRow m -> onRepairRow(m, from, out);
       case StateMessage.OutcomeFetch m ->
           runOrRepair(

@@ -6,6 +6,7 @@ import meridian.entry.Ballot;
 import meridian.entry.Configuration;
 import meridian.ledger.format.ChainExtent;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Message;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -254,4 +255,36 @@ public sealed interface StateMessage extends Message {
       this(shard, txn, outcome, watermark, slot, Optional.empty());
     }
   }
+
+  /// Asks what a replica would contribute to a recovery (rule N27).
+  ///
+  /// @param after if present, requests a page of the multi-shard commits that follow this id
+  /// @param wanted transactions that other shards have committed
+  record Inspect(ShardId shard, long id, Optional<TxnId> after, List<TxnId> wanted)
+      implements StateMessage {}
+
+  /// Answers [Inspect] from the state and the whole log, which a rebuild keeps.
+  ///
+  /// @param completeThrough the replica has the vote of every commit up to this timestamp
+  /// @param keys the keys that it owns
+  /// @param migrations how many ended migrations it knows
+  /// @param next where the following page of commits begins, if there is one
+  /// @param missing the wanted transactions for which it has no YES
+  /// @param isPartial whether a damaged record has hidden some outcomes
+  record Inspection(
+      ShardId shard,
+      long id,
+      Timestamp completeThrough,
+      KeyRange keys,
+      int migrations,
+      List<Committed> commits,
+      Optional<TxnId> next,
+      List<TxnId> missing,
+      boolean isPartial)
+      implements StateMessage {}
+
+  /// A committed transaction of several shards.
+  ///
+  /// @param writes its first writes in the answering shard, if the log still has them
+  record Committed(TxnId txn, Timestamp ts, List<ShardId> participants, List<KeyRange> writes) {}
 }

@@ -91,6 +91,9 @@ public enum Feature {
   /// The ledger. An earlier release cannot read its log entries and messages.
   LEDGER("ledger", false),
 
+  /// The cluster has been recovered. An earlier release would admit servers from before that.
+  EPOCHS("epochs", false),
+
   /// Change feeds. An earlier release would collect the history that they protect.
   FEEDS("feeds", false),
 

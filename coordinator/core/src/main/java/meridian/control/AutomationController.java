@@ -12,6 +12,7 @@ import meridian.directory.ClusterMap;
 import meridian.directory.ClusterMeasurements;
 import meridian.directory.MapRecovery;
 import meridian.directory.MigrationThrottle;
+import meridian.directory.RecoveryState;
 import meridian.directory.ReplicaMover;
 import meridian.directory.ReplicaPlanner;
 import meridian.directory.ReportRows;
@@ -104,6 +105,12 @@ public final class AutomationController {
       return;
     }
     ClusterMap map = local.map();
+    if (RecoveryState.isRecovering(map, host.epoch())) {
+      return;
+    }
+    if (!RecoveryState.pruned(map, host.epoch()).equals(map)) {
+      local.change(before -> RecoveryState.pruned(before, host.epoch()));
+    }
     ClusterMeasurements reports = local.reports();
     long nowMillis = Duration.ofNanos(host.monotonicNanos()).toMillis();
     changeClocks(map, nowMillis);

@@ -20,6 +20,7 @@ import meridian.directory.ClusterMeasurements;
 import meridian.directory.MapRecovery;
 import meridian.directory.PendingMemberChanges;
 import meridian.directory.PolledDirectoryValue;
+import meridian.directory.RecoveryState;
 import meridian.directory.ReplicaPlanner;
 import meridian.directory.ServerReplacement;
 import meridian.directory.SiblingMapOperations;
@@ -116,6 +117,9 @@ public final class ClusterAdmin {
     // Wait for the servers' reports first: a rebuilt directory may have lost node numbers that are
     // in use.
     awaitMergedServers();
+    if (RecoveryState.isRecovering(local.map(), host.epoch())) {
+      throw ChangeRefusedException.temporary(RecoveryGate.MESSAGE);
+    }
     Set<NodeId> roster = host.roster();
     ClusterMap after = local.change(map -> joining.apply(MapRecovery.withNumbersUsed(map, roster)));
     Node node = after.ofDisk(disk).orElseThrow();
@@ -343,7 +347,7 @@ public final class ClusterAdmin {
   /// A server that this node's map does not list has joined later, and is presumed to have a newer
   /// map. If the map does not even list this server, all other running servers are presumed to have
   /// one. Servers that report having no map yet are exempt.
-  private void checkNoNewerMap(Map<NodeId, Holding> answers) throws ChangeRefusedException {
+  void checkNoNewerMap(Map<NodeId, Holding> answers) throws ChangeRefusedException {
     Optional<NodeId> unlistedSelf = host.self().filter(self -> !local.listsSelf());
     Stream<NodeId> others =
         unlistedSelf.isPresent()
@@ -389,6 +393,11 @@ public final class ClusterAdmin {
     SurvivingReplicas survivors = new ReplicaPlanner(map, host::isUp).survivors(id, census);
     Configuration next = survivors.rebuilt(local.servers());
     List<NodeId> lost = new ArrayList<>(survivors.lost());
+    if (RecoveryState.isRecovering(read, host.epoch())
+        && !new RecoverySurvey(host, local).absent().isEmpty()) {
+      throw ChangeRefusedException.temporary(
+          "a survivor of the recovery is down, and may have the best replica: start it, or run `meridian admin recover`");
+    }
     if (!id.equals(ShardId.DIRECTORY)) {
       if (!hasMajority(map.directory())) {
         throw new ChangeRefusedException(
@@ -464,7 +473,18 @@ public final class ClusterAdmin {
   public boolean lacksMigratedKeys(ClusterMap.Shard next) {
     KeyRange keys = next.shard().range();
     return !keys.isEmpty()
-        && replica(next.shard().id()).filter(own -> !own.range().covers(keys)).isPresent();
+        && replica(next.shard().id())
+            .filter(own -> !own.range().covers(keys) && !hasLogged(own, keys))
+            .isPresent();
+  }
+
+  /// Whether a replica's log gives it keys, which its state may not show after a restart.
+  private static boolean hasLogged(LocalReplica replica, KeyRange keys) {
+    return replica
+        .logged()
+        .flatMap(map -> map.find(replica.shard()))
+        .filter(shard -> shard.range().covers(keys))
+        .isPresent();
   }
 
   private Optional<LocalReplica> replica(ShardId id) {

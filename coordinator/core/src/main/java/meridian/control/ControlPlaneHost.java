@@ -8,9 +8,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Function;
 import meridian.client.Database;
 import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap;
+import meridian.identity.Epoch;
+import meridian.identity.Gatekeeper;
+import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.net.HostPort;
 import meridian.node.ClockBound;
@@ -58,6 +62,14 @@ public interface ControlPlaneHost {
 
   /// Sends a message to every server of the map, and to this one. It may be lost.
   void broadcast(PaxosMessage message);
+
+  /// Sends a message to one server. It may be lost.
+  void send(NodeId server, Message message);
+
+  Epoch epoch();
+
+  /// Calls the node's gatekeeper on its own thread, and waits for the result.
+  <T> T askGatekeeper(Function<Gatekeeper, T> call);
 
   /// Returns the [ReplicaCensus] that receives this node's incoming messages. The default instance
   /// receives none.

@@ -15,6 +15,7 @@ import meridian.directory.MapRecovery;
 import meridian.directory.MapRows;
 import meridian.directory.MapText;
 import meridian.directory.PolledDirectoryValue;
+import meridian.directory.RecoveryState;
 import meridian.directory.ReplicaPlanner;
 import meridian.directory.ReportRows;
 import meridian.directory.SplitPlanner;
@@ -194,7 +195,9 @@ public final class LocalClusterMap {
       String why, PolledDirectoryValue.Change<ClusterMap, ChangeRefusedException> change)
       throws ChangeRefusedException {
     Optional<Migrations.Plan> known = plan(map);
-    ClusterMap after = change(feeds.guard(before -> planned(before, change.apply(before))));
+    ClusterMap after =
+        change(
+            feeds.guard(before -> RecoveryState.inherited(planned(before, change.apply(before)))));
     plan(after)
         .filter(plan -> !known.equals(Optional.of(plan)))
         .ifPresent(plan -> recordEvent(why + ": " + MapText.migration(plan)));

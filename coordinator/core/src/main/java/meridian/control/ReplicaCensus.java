@@ -13,6 +13,7 @@ import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.paxos.PaxosMessage;
+import meridian.state.StateMessage;
 import meridian.state.StateMessage.Holding;
 
 /// Asks all servers for the state of their replicas of a shard, so that a rebuild does not miss the
@@ -27,11 +28,13 @@ public final class ReplicaCensus {
   private final Map<Long, SortedMap<NodeId, Holding>> open = new HashMap<>();
 
   private final DirectoryRebuilds directoryRebuilds = new DirectoryRebuilds();
+  private final InspectionRequests inspections = new InspectionRequests();
 
   /// Inspects an incoming message for census replies and directory rebuilds.
   public void observe(NodeId from, Message message) {
     switch (message) {
       case Holding holding -> add(from, holding);
+      case StateMessage.Inspection inspection -> inspections.add(inspection);
       case PaxosMessage.AskStanding m when m.isCensus() && isClaim(m.life()) ->
           directoryRebuilds.claimed(from);
       case PaxosMessage.Members m
@@ -45,6 +48,10 @@ public final class ReplicaCensus {
 
   private static boolean isClaim(long census) {
     return census % 2 != 0;
+  }
+
+  InspectionRequests inspections() {
+    return inspections;
   }
 
   DirectoryRebuilds directoryRebuilds() {

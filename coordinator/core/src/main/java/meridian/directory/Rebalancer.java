@@ -62,10 +62,15 @@ public final class Rebalancer {
     for (Cause cause : Cause.values()) {
       ReplicaPlanner planner =
           new ReplicaPlanner(
-              map, isUp, reports, (shard, node) -> avoided.contains(cause, shard, node));
+              map,
+              isUp,
+              reports,
+              (shard, node) ->
+                  avoided.contains(cause, shard, node)
+                      || (cause == Cause.BALANCE && RecoveryState.wantedReplicas(map, shard) > 0));
       Optional<Step> step =
           switch (cause) {
-            case REPLACEMENT -> replaced(map, planner, nowMillis);
+            case REPLACEMENT -> replaced(map, planner, nowMillis).or(() -> restored(map, planner));
             case DRAIN -> drained(map, planner);
             case POLICY -> conformed(map, planner);
             case BALANCE ->
@@ -96,6 +101,25 @@ public final class Rebalancer {
     return silentSince.entrySet().stream()
         .filter(silent -> !after.isZero() && nowMillis - silent.getValue() >= after.toMillis())
         .flatMap(silent -> relieved(map, planner, silent.getKey(), Cause.REPLACEMENT, why).stream())
+        .findFirst();
+  }
+
+  /// Gives a rebuilt shard its replicas back, or replaces a member whose join a recovery has lost.
+  private static Optional<Step> restored(ClusterMap map, ReplicaPlanner planner) {
+    if (!RecoveryState.hasRecovered(map)) {
+      return Optional.empty();
+    }
+    return map.shards().values().stream()
+        .flatMap(
+            shard ->
+                Stream.concat(
+                    planner
+                        .grow(shard, RecoveryState.wantedReplicas(map, shard.shard().id()))
+                        .stream(),
+                    shard.members().stream()
+                        .filter(member -> map.node(member).isEmpty())
+                        .flatMap(member -> planner.moveOff(shard, member).stream())))
+        .map(order -> new Step(order, Cause.REPLACEMENT, "a recovery has left too few replicas"))
         .findFirst();
   }
 

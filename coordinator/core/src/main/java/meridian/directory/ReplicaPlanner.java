@@ -230,6 +230,18 @@ public final class ReplicaPlanner {
     return members.equals(shard.members()) ? List.of() : List.of(checked(shard, members));
   }
 
+  /// Plans the growth of a shard to the largest odd size up to `count` that the servers allow.
+  Optional<MembershipOrder> grow(Shard shard, int count) {
+    List<NodeId> next = new ArrayList<>(shard.members());
+    for (int lacking = count - next.size(); lacking > 0; lacking--) {
+      best(map, next, allowed(shard)).ifPresent(next::add);
+    }
+    int size = next.size() % 2 == 0 ? next.size() - 1 : next.size();
+    return size > shard.members().size()
+        ? possible(shard, next.subList(0, size))
+        : Optional.empty();
+  }
+
   private static void checkCount(int count) throws ChangeRefusedException {
     if (count < 1 || count > REPLICAS_MAX || count % 2 == 0) {
       throw new ChangeRefusedException(

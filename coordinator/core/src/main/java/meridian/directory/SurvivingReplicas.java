@@ -127,6 +127,20 @@ public final class SurvivingReplicas {
     }
   }
 
+  /// The usable replica with the best log, from which an election or a rebuild would continue.
+  public Optional<NodeId> best() {
+    List<NodeId> eligible = candidates();
+    return (eligible.isEmpty() ? copies() : eligible).stream().max(byLog());
+  }
+
+  /// The replica that leads the newest configuration, if one does.
+  Optional<NodeId> leader() {
+    return answers.entrySet().stream()
+        .filter(one -> one.getValue().leads() && mayHaveNewestLog(one.getKey()))
+        .map(Map.Entry::getKey)
+        .findFirst();
+  }
+
   /// The servers that are down, and may have voted in the group.
   public List<NodeId> lost() {
     return Stream.concat(electors().stream(), recorded.members().stream())
@@ -144,7 +158,7 @@ public final class SurvivingReplicas {
   /// members. Until one of them has a log of the current configuration, it also takes a majority of
   /// the previous members, so that no chosen entry is lost (rule N2). Damaged replicas count as
   /// voters only while the shard has a leader that can repair them.
-  private boolean canElect() {
+  boolean canElect() {
     boolean isLed = answers.values().stream().anyMatch(Holding::leads);
     Predicate<NodeId> votes =
         isUp.and(node -> isLed || condition(node) != Condition.DAMAGED)

@@ -70,6 +70,11 @@ public record Users(
     return new Users(left, roles, removedMillis);
   }
 
+  /// Adds an administrator, or replaces the user of that name, whose tokens end.
+  public Users withAdministrator(User administrator) throws BadChange {
+    return changed(administrator);
+  }
+
   public Users withPassword(String name, String password) throws BadChange {
     return changed(known(name).withPassword(password));
   }

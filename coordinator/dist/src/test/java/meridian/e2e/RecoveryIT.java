@@ -78,7 +78,7 @@ class RecoveryIT {
     run(preparation.subList(0, preparation.size() - 1));
     write("in the backup");
     run(List.of(preparation.getLast()));
-    admin("auto", "--balance", "off");
+
     write("after the backup");
 
     lose("n3");
@@ -92,7 +92,18 @@ class RecoveryIT {
 
     lose("n3");
     processes.kill("n5");
-    run(page.takeSection("A majority is lost"));
+    List<String> recovery = page.takeSection("A majority is lost");
+    run(List.of(recovery.getLast())); // An empty server that starts too early waits.
+    String plan = runner.output(recovery.get(0));
+    assertTrue(plan.contains("To recover, add --apply"), plan);
+    String report = runner.output(recovery.get(1));
+    assertTrue(report.contains("The cluster serves again"), report);
+    assertValues("7101", "after the backup");
+    processes.start("n5", "server", "--data", "n5");
+    assertEquals(73, processes.exitCode("n5"));
+    assertTrue(processes.said("n5").contains("n5 is fenced"));
+    runner.output("./meridian offline unfence --data n5");
+    run(List.of(recovery.get(2)));
     awaitNodes("n4 .* retired", "n5 .* retired", "n6 .* up +3 ", "n7 .* up +3 ");
     List<String> restoration = page.takeSection("Everything is lost");
     run(List.of(restoration.getLast()));
@@ -112,8 +123,8 @@ class RecoveryIT {
     processes.awaitSaid("n5", "belong to different clusters", START_SECONDS);
     assertValues("7101", "in the new cluster");
     assertFalse(admin("nodes").contains("n5"));
-    page.skip("cert node", "this cluster has no TLS; SecureClusterIT replaces a disk with TLS");
-    page.skip("init-users", "this cluster has no users to lose; SecureClusterIT runs the command");
+    page.skip("reset-password", "this cluster has no users; ServersComeAndGoTest runs it");
+    page.skip("restore-stores", "no store is damaged; SetAsideStoresTest covers it");
     page.assertCovered();
   }
 

@@ -77,14 +77,15 @@ class SecureClusterIT {
     backUp(page("backup"));
     runner.run(page("upgrades").takeRest());
     setCommitMode(page("leaderless"));
-    replaceDisk(page("failures"));
+    replaceDisk();
+    page("rebuild").skip("offline unfence", "RecoveryIT runs it");
     revoke(page("certificates"));
     pages.values().forEach(Page::assertCovered);
   }
 
   private void deploy(Page page) throws Exception {
     runner.save("cluster.yaml", page.blocks("yaml").getFirst());
-    runner.run(page.takeThrough("--node 3"));
+    runner.run(page.takeThrough("meridian init"));
     for (int node = 1; node <= 3; node++) {
       processes.awaitSaid("n" + node, "with TLS as CN=node" + node);
     }
@@ -172,16 +173,10 @@ class SecureClusterIT {
     }
   }
 
-  private void replaceDisk(Page page) throws Exception {
+  private void replaceDisk() throws Exception {
     processes.kill("n3");
     Files.move(folder.resolve("n3"), folder.resolve("lost"));
-    runner.enter(
-        page.take("cert node")
-            .replace("REGION", "taiwan")
-            .replace("HOST", "127.0.0.1")
-            .replace("NAME", "replacement"));
-    String asBefore = new Page("operate/deploy.md").take("--node 3");
-    runner.enter(asBefore.replace("certs/node3", "certs/replacement") + " --replaces auto");
+    runner.enter(new Page("operate/deploy.md").take("--node 3"));
     awaitNode("n3 .* retired");
     assertEquals(
         "pear\n", runner.output("./meridian shell --connect 127.0.0.1:7103", "get order/1"));

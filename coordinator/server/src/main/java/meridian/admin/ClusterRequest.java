@@ -78,6 +78,15 @@ public sealed interface ClusterRequest extends Request {
       String shard, @QueryParameters.Flag boolean dry, @QueryParameters.Flag boolean forced)
       implements ClusterRequest {}
 
+  /// Plans a recovery, or takes its next step.
+  ///
+  /// @param absent the servers to fence, as the plan has listed them
+  record Recover(
+      List<String> absent,
+      @QueryParameters.Flag boolean acceptLostKeys,
+      @QueryParameters.Flag boolean dry)
+      implements ClusterRequest {}
+
   /// Splits a shard.
   ///
   /// @param at the first key of the new shard

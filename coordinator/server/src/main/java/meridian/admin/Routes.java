@@ -226,6 +226,15 @@ public final class Routes {
           ClusterRequest.Rebuild.class,
           ResponseFormat.compact(RebuildPlan.class),
           "Rebuild shard");
+  public static final Route<ClusterRequest.Recover, RecoveryReport> RECOVER =
+      add(
+          "POST",
+          "/map/recover",
+          RouteAccess.ADMIN,
+          AUDITED,
+          ClusterRequest.Recover.class,
+          ResponseFormat.compact(RecoveryReport.class),
+          "Plan a recovery, or take its next step");
   public static final Route<ClusterRequest.Split, MigrationPlan> SPLIT =
       add(
           "POST",

@@ -4,6 +4,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.Optional;
 import meridian.cert.NodeKey;
+import meridian.identity.Epoch;
 import meridian.identity.NodeIdentity;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -23,6 +24,7 @@ public record JoinRecord(
   private static final String FILE = "JOINED";
   private static final String DISK = "disk";
   private static final String IDENTITY = "identity";
+  private static final String EPOCH = "epoch";
   private static final String KEY = "key";
 
   /// Reads the record from a data directory; empty unless the server has completed a join.
@@ -39,7 +41,8 @@ public record JoinRecord(
             json.getString("host"),
             json.getInteger("port")),
         json.getString("cluster"),
-        NodeIdentity.member(node, json.getLong(DISK), json.getLong(IDENTITY, 0L)),
+        NodeIdentity.member(node, json.getLong(DISK), json.getLong(IDENTITY, 0L))
+            .in(Epoch.decode(json.getString(EPOCH, Epoch.FIRST.encode()))),
         new NodeId(json.getLong(JoinOptions.REPLACES, 0L)));
   }
 
@@ -83,6 +86,7 @@ public record JoinRecord(
             .put("host", address.host())
             .put("port", address.port())
             .put(IDENTITY, welcome.cluster())
+            .put(EPOCH, welcome.epoch().encode())
             .put("cluster", welcome.granted().clusterFile());
     if (replaces instanceof NodeAdmission.Replaces.Server(NodeId lost)) {
       json.put(JoinOptions.REPLACES, lost.number());

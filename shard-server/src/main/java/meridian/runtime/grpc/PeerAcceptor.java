@@ -8,6 +8,7 @@ import io.vertx.grpc.server.GrpcServerRequest;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.function.Predicate;
+import meridian.identity.Gatekeeper;
 import meridian.model.NodeId;
 import meridian.runtime.Meters;
 import meridian.runtime.NodeAdmission;
@@ -133,7 +134,9 @@ final class PeerAcceptor {
           .map(
               granted ->
                   new NodeAdmission.Welcome(
-                      granted, peers.ask(gate -> gate.joined(granted.node(), wanted.disk()))))
+                      granted,
+                      peers.ask(gate -> gate.joined(granted.node(), wanted.disk())),
+                      peers.ask(Gatekeeper::epoch)))
           .onSuccess(welcome -> stream.offer(PeerFrame.ofAdmitted(welcome)))
           .onFailure(
               why ->

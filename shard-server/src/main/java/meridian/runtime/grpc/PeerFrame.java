@@ -1,16 +1,13 @@
 package meridian.runtime.grpc;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.codec.MessageCodec;
+import meridian.identity.DiskHistory;
 import meridian.identity.Greeting;
 import meridian.identity.NodeIdentity;
-import meridian.identity.Roster;
 import meridian.model.Limits;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -174,11 +171,14 @@ record PeerFrame(
     ModelCodec.node(out, 1, welcome.granted().node());
     out.text(2, welcome.granted().clusterFile());
     out.fixed(3, welcome.cluster());
+    IdentityCodec.epoch(out, 4, welcome.epoch());
   }
 
   private static NodeAdmission.Welcome admitted(WireReader in) throws BadMessage {
     return new NodeAdmission.Welcome(
-        new NodeAdmission.Granted(ModelCodec.node(in, 1), in.text(2)), in.fixed(3));
+        new NodeAdmission.Granted(ModelCodec.node(in, 1), in.text(2)),
+        in.fixed(3),
+        IdentityCodec.epoch(in, 4));
   }
 
   static byte[] ofInUse(Greeting us) {
@@ -245,9 +245,12 @@ record PeerFrame(
     out.fixed(9, hello.life());
     ModelCodec.node(out, 10, hello.callee());
     if (!hello.greeting().identity().isLegacy()) {
-      out.message(11, hello.greeting().identity(), PeerFrame::identity);
+      out.message(11, hello.greeting().identity(), IdentityCodec::identity);
     }
     ModelCodec.node(out, 12, hello.siblingOf());
+    if (!hello.greeting().history().equals(DiskHistory.NONE)) {
+      out.message(13, hello.greeting().history(), IdentityCodec::history);
+    }
   }
 
   private static Hello hello(WireReader in) throws BadMessage {
@@ -261,45 +264,18 @@ record PeerFrame(
     String proof = in.text(8);
     long life = in.fixed(9);
     NodeId callee = ModelCodec.node(in, 10);
-    NodeIdentity identity = in.optional(11, PeerFrame::identity).orElse(NodeIdentity.LEGACY);
+    NodeIdentity identity = in.optional(11, IdentityCodec::identity).orElse(NodeIdentity.LEGACY);
     NodeId siblingOf = ModelCodec.node(in, 12);
     if (!Stream.concat(known.stream(), inUse.stream()).allMatch(LABEL.asMatchPredicate())) {
       throw new BadMessage("the label of a feature is not a word");
     }
-    var greeting = new Greeting(known, inUse, isNew, identity);
+    var greeting =
+        new Greeting(
+            known,
+            inUse,
+            isNew,
+            identity,
+            in.optional(13, IdentityCodec::history).orElse(DiskHistory.NONE));
     return new Hello(protocol, node, cluster, region, greeting, proof, life, callee, siblingOf);
-  }
-
-  private static void identity(WireWriter out, NodeIdentity identity) {
-    out.fixed(1, identity.disk());
-    out.fixed(2, identity.vote());
-    out.flag(3, identity.isConfirmed());
-    out.fixed(4, identity.roster().cluster());
-    identity.roster().disks().entrySet().forEach(disk -> out.message(5, disk, PeerFrame::disk));
-  }
-
-  private static NodeIdentity identity(WireReader in) throws BadMessage {
-    long disk = in.fixed(1);
-    long vote = in.fixed(2);
-    boolean isConfirmed = in.flag(3);
-    long cluster = in.fixed(4);
-    SortedMap<NodeId, Roster.Disk> disks = new TreeMap<>();
-    in.list(5, PeerFrame::disk).forEach(entry -> disks.put(entry.getKey(), entry.getValue()));
-    return new NodeIdentity(disk, vote, isConfirmed, new Roster(cluster, disks));
-  }
-
-  private static void disk(WireWriter out, Map.Entry<NodeId, Roster.Disk> entry) {
-    ModelCodec.node(out, 1, entry.getKey());
-    out.number(2, entry.getValue().generation());
-    out.flag(3, entry.getValue().isConfirmed());
-    out.fixed(4, entry.getValue().id());
-  }
-
-  private static Map.Entry<NodeId, Roster.Disk> disk(WireReader in) throws BadMessage {
-    NodeId server = ModelCodec.node(in, 1);
-    if (!server.isServer()) {
-      throw new BadMessage("a roster names " + server + ", which is not a server");
-    }
-    return Map.entry(server, new Roster.Disk(in.smallNatural(2), in.flag(3), in.fixed(4)));
   }
 }

@@ -28,7 +28,7 @@ public final class PreRebuildFilter {
       case StateMessage.SnapshotFetch m -> false;
       case StateMessage.RepairFetch m -> false;
       case StateMessage.OutcomeFetch m -> false;
-      case StateMessage.Holding m -> false;
+      case StateMessage.Holding _, StateMessage.Inspect _, StateMessage.Inspection _ -> false;
     };
   }
 

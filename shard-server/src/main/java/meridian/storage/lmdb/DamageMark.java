@@ -37,4 +37,8 @@ final class DamageMark {
       throw StoreUnusable.damaged(fault + " (recorded in " + file + ")");
     }
   }
+
+  void remove() throws IOException {
+    Files.deleteIfExists(file);
+  }
 }

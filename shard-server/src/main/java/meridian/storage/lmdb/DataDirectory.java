@@ -18,7 +18,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import meridian.files.FileTrees;
 import meridian.model.Invariant;
 import meridian.model.NodeId;
 import meridian.storage.Feature;
@@ -61,10 +64,14 @@ public final class DataDirectory implements AutoCloseable {
 
   private static final String ASIDE_REASON = "WHY";
 
+  /// The name of that folder while its stores are being put back.
+  private static final String RETURNING_FOLDER = "damaged.returning";
+
   /// The small files next to the stores: the node's join record, the last cluster map, the
-  /// identities of the cluster and its disks, the revoked certificates, and the ledger key.
+  /// identities of the cluster and its disks, the revoked certificates, the ledger key, the marks
+  /// that expose an old copy, and a pending password reset.
   private static final List<String> SMALL_FILES =
-      List.of("JOINED", "MAP", "ROSTER", "REVOKED", "LEDGER_KEY");
+      List.of("JOINED", "MAP", "ROSTER", "REVOKED", "LEDGER_KEY", "PROGRESS", "PASSWORD_RESET");
 
   /// The files that an interrupted first start may have left.
   private static final List<String> FIRST_FILES =
@@ -77,6 +84,8 @@ public final class DataDirectory implements AutoCloseable {
           "REVOKED" + UNFINISHED,
           "LEDGER_KEY",
           "LEDGER_KEY" + UNFINISHED,
+          "PROGRESS",
+          "PROGRESS" + UNFINISHED,
           LOCK_FILE,
           IDENTITY_FILE,
           IDENTITY_FILE + UNFINISHED,
@@ -128,6 +137,30 @@ public final class DataDirectory implements AutoCloseable {
               + failure
               + "). Check that its disk is mounted for writing and has free space, and that this user owns it.",
           failure);
+    }
+  }
+
+  /// Opens and locks the directory of a stopped server, whichever that is.
+  ///
+  /// @throws StoreUnusable if it is no data directory, or is in use
+  public static DataDirectory openExisting(Path where) {
+    Matcher owner =
+        Pattern.compile("cluster (.*)\nnode (\\d{1,9})\n")
+            .matcher(readFile(where, IDENTITY_FILE).orElse(""));
+    if (!owner.matches() || Files.notExists(where.resolve(FORMAT_FILE))) {
+      throw new StoreUnusable(where + " is not the data directory of a server.");
+    }
+    return open(where, new Identity(owner.group(1), new NodeId(Long.parseLong(owner.group(2)))));
+  }
+
+  /// Deletes a small file next to the stores, durably.
+  public static void deleteFile(Path where, String name) {
+    try {
+      Files.deleteIfExists(where.resolve(name));
+      sync(where);
+    } catch (IOException failure) {
+      throw new StoreUnusable(
+          where.resolve(name) + " cannot be deleted (" + failure + "). Check its disk.", failure);
     }
   }
 
@@ -326,6 +359,33 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
+  /// Replaces the stores with those that were set aside. The next [#open] completes this if it is
+  /// interrupted.
+  void takeBack() throws IOException {
+    if (!STORES.stream()
+        .allMatch(store -> Files.isDirectory(path.resolve(ASIDE_FOLDER).resolve(store)))) {
+      throw new StoreUnusable(path + " has no stores that were set aside.");
+    }
+    Files.move(
+        path.resolve(ASIDE_FOLDER), path.resolve(RETURNING_FOLDER), StandardCopyOption.ATOMIC_MOVE);
+    sync(path);
+    returnStores(path);
+  }
+
+  private static void returnStores(Path path) throws IOException {
+    for (String store : STORES) {
+      Path earlier = path.resolve(RETURNING_FOLDER).resolve(store);
+      if (Files.exists(earlier)) {
+        new DamageMark(earlier).remove();
+        FileTrees.delete(path.resolve(store));
+        Files.move(earlier, path.resolve(store), StandardCopyOption.ATOMIC_MOVE);
+        sync(path);
+      }
+    }
+    FileTrees.delete(path.resolve(RETURNING_FOLDER));
+    sync(path);
+  }
+
   /// Moves the remaining damaged stores aside, creates new ones, and records completion. After an
   /// interruption, the next start calls this again. An older release may have run in between and
   /// written to the new stores, in which case they are kept. None of them can be missing then,
@@ -408,6 +468,9 @@ public final class DataDirectory implements AutoCloseable {
       check(path, identity);
       if (Files.exists(path.resolve(ASIDE_FOLDER + UNFINISHED).resolve(ASIDE_REASON))) {
         replaceStores(path);
+      }
+      if (Files.exists(path.resolve(RETURNING_FOLDER))) {
+        returnStores(path);
       }
       return new DataDirectory(path, lock, features);
     } catch (IOException | RuntimeException refused) {

@@ -75,6 +75,20 @@ public final class LmdbStores {
     }
   }
 
+  /// Puts back the stores that were set aside, once their disk is readable again.
+  ///
+  /// @throws StoreUnusable if there are none, or if the new stores hold promises that they lack
+  public static void takeBack(DataDirectory directory) throws IOException {
+    try (LogStore log = openLog(directory, MapLimits.DEFAULT)) {
+      if (directory.isReplacement() && !log.recovered().isEmpty()) {
+        throw new StoreUnusable(
+            "The server has taken part in %s since its stores were set aside, so they are out of date. If a shard has no leader, run `meridian admin recover`."
+                .formatted(log.recovered().keySet()));
+      }
+    }
+    directory.takeBack();
+  }
+
   /// Opens the log. Only one thread may commit.
   ///
   /// @throws StoreUnusable if the log is missing, or has damage that peers cannot repair

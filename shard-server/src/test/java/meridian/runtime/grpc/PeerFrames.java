@@ -2,6 +2,7 @@ package meridian.runtime.grpc;
 
 import java.util.List;
 import java.util.Set;
+import meridian.identity.Epoch;
 import meridian.identity.Greeting;
 import meridian.identity.NodeIdentity;
 import meridian.model.Message;
@@ -38,7 +39,10 @@ public final class PeerFrames {
             new NodeAdmission.Request(
                 region, "host", 1, 2, new NodeAdmission.Replaces.Server(new NodeId(3)))),
         PeerFrame.ofAdmitted(
-            new NodeAdmission.Welcome(new NodeAdmission.Granted(hello.node(), "cluster: shop"), 5)),
+            new NodeAdmission.Welcome(
+                new NodeAdmission.Granted(hello.node(), "cluster: shop"),
+                5,
+                new Epoch(1, List.of(hello.node()), 3))),
         PeerFrame.ofPing(5));
   }
 

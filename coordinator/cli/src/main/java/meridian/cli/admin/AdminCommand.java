@@ -1,6 +1,7 @@
 package meridian.cli.admin;
 
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -10,6 +11,7 @@ import meridian.admin.ClusterRequest;
 import meridian.admin.Routes;
 import meridian.admin.client.AdminClient;
 import meridian.exit.ExitCode;
+import meridian.tls.TlsFiles;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -52,6 +54,7 @@ import picocli.CommandLine.Spec;
       ShardCommands.Merge.class,
       ShardCommands.Policies.class,
       ShardCommands.Settings.class,
+      RecoverCommand.class,
       ShardCommands.Rebuild.class
     },
     exitCodeOnInvalidInput = ExitCode.USAGE)
@@ -145,5 +148,9 @@ public final class AdminCommand implements Runnable {
 
   AdminClient client(String at) {
     return clients.computeIfAbsent(at, address -> AdminClient.of(address, tls));
+  }
+
+  TlsFiles tlsFiles() {
+    return TlsFiles.parse(tls, Path.of(""));
   }
 }

@@ -319,6 +319,7 @@ final class ShardCommands {
       description = {
         "Rebuilds a shard from its surviving replicas after the permanent loss of a majority.",
         "Without --force-data-loss it only shows what may be lost.",
+        "Prefer `admin recover`, which also fences the lost servers and SQL connections.",
         "",
         "  meridian admin rebuild s3 --force-data-loss --at localhost:8101"
       },
@@ -398,10 +399,11 @@ final class ShardCommands {
         }
       }
       if (answers.stream().anyMatch(RebuildPlan::lacksMigratedKeys)) {
-        warn(
+        throw new AdminException(
+            ErrorReason.INVALID_ARGUMENT,
             name
                 + " got keys in a split or merge that a survivor had not finished copying."
-                + " Any of those keys may be lost, however old");
+                + " Any of those keys may be lost, however old: use `meridian admin recover`");
       }
     }
 

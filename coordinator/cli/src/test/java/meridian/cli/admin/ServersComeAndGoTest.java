@@ -16,10 +16,12 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -27,20 +29,32 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import meridian.admin.AdminException;
+import meridian.admin.ClusterRequest;
+import meridian.admin.Routes;
+import meridian.admin.client.AdminClient;
 import meridian.client.Database;
+import meridian.client.Login;
 import meridian.client.Meridian;
+import meridian.client.ReadOptions;
 import meridian.config.BadConfig;
 import meridian.config.ConfigSources;
 import meridian.config.JoinRecord;
 import meridian.config.NodeConfig;
 import meridian.directory.ClusterMap;
+import meridian.directory.RecoveryFinding;
 import meridian.entry.Configuration;
+import meridian.exit.ExitCode;
 import meridian.identity.NodeRejectedException;
+import meridian.jdbc.MeridianDriver;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Value;
+import meridian.net.HostPort;
 import meridian.paxos.PaxosMessage;
 import meridian.runtime.Wan;
 import meridian.runtime.grpc.NodeServer;
@@ -49,6 +63,10 @@ import meridian.server.NodeStarter;
 import meridian.server.host.ControlPlaneService;
 import meridian.server.host.HostedNode;
 import meridian.server.host.NodeView;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.CatalogFence;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.SqlKeyLayout;
 import meridian.storage.Feature;
 import meridian.storage.StoreUnusable;
 import org.junit.jupiter.api.AfterEach;
@@ -370,16 +388,93 @@ class ServersComeAndGoTest {
     assertTrue(
         refusal.contains("\"No administrator can log in\" in docs/operate/recovery.md"), refusal);
 
+    Path password = Files.writeString(folder.resolve("password"), "second-secret");
+    String[] reset = {
+      "reset-password",
+      "--data=" + folder.resolve("n1"),
+      "--user=ada",
+      "--password-file=" + password
+    };
+    assertEquals(ExitCode.CANNOT_CREATE, new CommandLine(new OfflineCommand()).execute(reset));
     stop("n1");
-    Path format = folder.resolve("n1/FORMAT");
-    Files.writeString(format, Files.readString(format).replaceAll("users .*\n", ""));
-    HostedNode open = founder(1);
-    await(() -> !open.view().replicas().isEmpty());
-    Files.createFile(folder.resolve("n1/ALLOW_REBUILD"));
-    String rebuilt = run(new AdminCommand(), "rebuild s0 --force-data-loss --no-wait");
-    assertTrue(rebuilt.contains("on n1 alone"), rebuilt);
-    String closed = run(new InitUsersCommand(), "");
-    assertTrue(open.directory().store().areThereUsers(), closed);
+    assertEquals(ExitCode.OK, new CommandLine(new OfflineCommand()).execute(reset));
+    start("n1", "cluster: cluster.yaml, node: 1, rights: {audit: audit.log}");
+
+    var step = new ClusterRequest.Recover(List.of("n2", "n3"), false, false);
+    try (AdminClient stale = loggedIn("first-secret");
+        AdminClient ada = loggedIn("second-secret")) {
+      assertEquals(
+          ErrorReason.UNAUTHENTICATED,
+          assertThrows(AdminException.class, () -> stale.send(Routes.RECOVER, step)).reason());
+      var patiently =
+          new PatientRequest(
+              new CommandLine(new AdminCommand()).getCommandSpec(), Duration.ofMinutes(1));
+      while (patiently.send(() -> ada.send(Routes.RECOVER, step)).due()) {
+        assertTrue(node("n1").directory().store().areThereUsers());
+      }
+      await(() -> Files.notExists(folder.resolve("n1/PASSWORD_RESET")));
+      assertTrue(ada.send(Routes.EVENTS).toString().contains("ada was reset offline"));
+    }
+    try (Database db = Meridian.connect("meridian://ada:second-secret@" + address(1))) {
+      assertTrue(db.get(KEY).isPresent());
+    }
+    assertTrue(Files.readString(folder.resolve("audit.log")).contains("password-reset"));
+  }
+
+  private AdminClient loggedIn(String password) {
+    return new AdminClient(
+        HostPort.parse(address(1)),
+        Optional.empty(),
+        Optional.of(new Login("ada", password)),
+        Duration.ofSeconds(30));
+  }
+
+  @Test
+  void aServerJoinsUnderItsAdvertisedAddress() throws Exception {
+    found(1);
+    String advertised = "localhost:" + ports.get(1);
+    HostedNode joined = start("n2", joining(2) + ", advertise: '" + advertised + "'");
+    await(() -> joined.map().map().node(new NodeId(2)).isPresent());
+    assertEquals(
+        advertised, joined.map().map().node(new NodeId(2)).orElseThrow().address().toString());
+    assertThrows(
+        BadConfig.class,
+        () ->
+            NodeConfig.server(
+                told("n1", "cluster: cluster.yaml, node: 1, advertise: '" + advertised + "'")));
+  }
+
+  /// N28: the test undoes a reservation of sequence values, as a rebuild can.
+  @Test
+  void anOpenSqlConnectionDropsWhatItHasCachedBeforeARecovery() throws Exception {
+    found(1);
+    try (Database db = Meridian.connect("meridian://" + address(1));
+        var connection = MeridianDriver.connect(db);
+        var sql = connection.createStatement()) {
+      assertEquals(Map.of(), CatalogFence.raise(db, 1));
+      assertEquals(1, db.scan(KeyRange.ALL).stream().count());
+      sql.execute("create sequence s");
+      sql.execute("create table t(id serial primary key, n bigint default nextval('s'))");
+      sql.execute("insert into t(n) values (7000000)");
+      Catalog catalog = db.read(ReadOptions.STRICT, Catalog::read);
+      catalog
+          .all(Definition.Sequence.class)
+          .forEach(one -> db.delete(SqlKeyLayout.counter(one.number())));
+      db.put(SqlKeyLayout.stamp(9), Value.number(9));
+
+      assertEquals(Set.of("table number 9"), CatalogFence.raise(db, 1).keySet());
+      assertEquals(
+          List.of("advanced", "checked"),
+          new RecoveredTablesCheck(db, new PrintWriter(new StringWriter()))
+              .run().stream().map(RecoveryFinding::kind).toList());
+
+      sql.execute("insert into t default values");
+      try (var row = sql.executeQuery("select max(id), max(n) from t")) {
+        assertTrue(row.next());
+        assertTrue(row.getLong(1) > 1_000_000);
+        assertTrue(row.getLong(2) > 7_000_000);
+      }
+    }
   }
 
   /// Runs a command against the first server, and returns its output.

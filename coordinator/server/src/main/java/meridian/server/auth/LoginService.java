@@ -282,10 +282,12 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
     if (!store.areThereUsers()) {
       return Future.succeededFuture(Caller.of(User.UNRESTRICTED));
     }
-    if (store.users().isEmpty() || isStale()) {
+    Optional<Credentials> given = authorization.flatMap(LoginService::credentials);
+    boolean isReset = given.flatMap(said -> pendingReset(said.name())).isPresent();
+    if (!isReset && (store.users().isEmpty() || isStale())) {
       return Future.failedFuture(STALE);
     }
-    Optional<Credentials> given = authorization.flatMap(LoginService::credentials);
+
     if (given.isPresent()) {
       Credentials said = given.get();
       Optional<Caller> holder = byToken(said);
@@ -361,7 +363,11 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
   }
 
   private Optional<User> find(String name) {
-    return store.users().flatMap(users -> users.find(name));
+    return pendingReset(name).or(() -> store.users().flatMap(users -> users.find(name)));
+  }
+
+  private Optional<User> pendingReset(String name) {
+    return store.pendingReset().filter(user -> user.name().equals(name));
   }
 
   /// Returns the user if this password was recently verified from the same address. Without the

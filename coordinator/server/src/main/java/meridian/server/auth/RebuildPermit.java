@@ -6,8 +6,8 @@ import java.nio.file.Path;
 
 /// A file with which an operator authorizes a shard rebuild on a server that cannot determine
 /// whether the cluster has users, and so whether to require a login. The file grants no new power:
-/// anyone who can write to the data directory could also disable authentication. Trusting requests
-/// from loopback instead would be weaker, since any local user or proxy can send them.
+/// anyone who can write to the data directory could also reset a password. Trusting requests from
+/// loopback instead would be weaker, since any local user or proxy can send them.
 public final class RebuildPermit {
   public static final String FILE = "ALLOW_REBUILD";
 

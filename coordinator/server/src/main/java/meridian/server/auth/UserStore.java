@@ -9,6 +9,7 @@ import meridian.client.MeridianException;
 import meridian.control.PeriodicTask;
 import meridian.directory.CachedDirectoryValue;
 import meridian.directory.PolledDirectoryValue;
+import meridian.rights.User;
 import meridian.rights.Users;
 
 /// Stores the cluster's users in the directory, and caches them on this node. Every node polls
@@ -20,6 +21,7 @@ public final class UserStore {
   private final CachedDirectoryValue<Users> rows;
   private final Supplier<Database> directory;
   private final BooleanSupplier areThereUsers;
+  private volatile Optional<User> pendingReset = Optional.empty();
 
   /// @param directory connects to the directory's keys
   /// @param areThereUsers whether the cluster has any, as far as this node knows
@@ -73,5 +75,14 @@ public final class UserStore {
   /// Returns the connection to the directory.
   public Database database() {
     return directory.get();
+  }
+
+  /// The administrator of a [PasswordReset] that the directory does not have yet.
+  Optional<User> pendingReset() {
+    return pendingReset;
+  }
+
+  void setPendingReset(Optional<User> administrator) {
+    pendingReset = administrator;
   }
 }

@@ -2,6 +2,7 @@ package meridian.server.host;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import meridian.config.LiveClockSettings;
@@ -9,6 +10,7 @@ import meridian.config.NodeConfig;
 import meridian.control.AutomationController;
 import meridian.control.ClusterAdmin;
 import meridian.control.ClusterMapSync;
+import meridian.control.ClusterRecovery;
 import meridian.control.FeedAdmin;
 import meridian.control.FeedSync;
 import meridian.control.LocalClusterMap;
@@ -25,6 +27,7 @@ import meridian.directory.MapText;
 import meridian.directory.PolledDirectoryValue;
 import meridian.directory.ReplicaPlanner;
 import meridian.directory.SplitPlanner;
+import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.paxos.PaxosMessage;
 import meridian.runtime.GatekeeperView;
@@ -63,8 +66,9 @@ public final class ControlPlaneService implements AutoCloseable {
       NodeServer server,
       Supplier<List<NodeView.Replica>> view,
       Consumer<PaxosMessage> orders,
+      BiConsumer<NodeId, Message> sender,
       ReplicaCensus census) {
-    host.begin(server, view, orders, census);
+    host.begin(server, view, orders, sender, census);
     local.begin();
     sync.start();
   }
@@ -82,6 +86,10 @@ public final class ControlPlaneService implements AutoCloseable {
   /// Returns the executor of administrative operations.
   public ClusterAdmin admin() {
     return admin;
+  }
+
+  public ClusterRecovery recovery() {
+    return new ClusterRecovery(host, local);
   }
 
   public FeedAdmin feedAdmin() {

@@ -4,9 +4,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import meridian.config.RightsConfig;
 import meridian.control.FeedAdmin;
 import meridian.control.PolicyAdmin;
@@ -20,6 +20,7 @@ import meridian.runtime.grpc.NodeServer;
 import meridian.server.auth.AuditLog;
 import meridian.server.auth.GrantRequestHandler;
 import meridian.server.auth.LoginService;
+import meridian.server.auth.PasswordReset;
 import meridian.server.auth.RestartAuthCheck;
 import meridian.server.auth.RevocationCleanup;
 import meridian.server.auth.UserChanges;
@@ -59,7 +60,11 @@ public final class DirectoryServices implements AutoCloseable {
   private final RequestExecutor metadataRequests = new RequestExecutor("metadata", 4, this::send);
 
   DirectoryServices(
-      Vertx vertx, GatekeeperView features, RightsConfig config, LoginService.Backoff backoff) {
+      Vertx vertx,
+      GatekeeperView features,
+      RightsConfig config,
+      LoginService.Backoff backoff,
+      Optional<PasswordReset> reset) {
     this.store =
         new UserStore(() -> node.join().directory(), () -> features.isInUse(Feature.USERS));
     this.audit = new AuditLog(config.audit(), tasks);
@@ -68,14 +73,21 @@ public final class DirectoryServices implements AutoCloseable {
     this.logins = new LoginService(vertx, store, audit, config.staleAfter(), backoff, restart);
     this.chores =
         new PeriodicTaskRunner(
-            List.of(
-                store.chore(),
-                new RevocationCleanup(
-                        store,
-                        () -> node.join().reaper(),
-                        () -> map.join().map().shardMap(),
-                        this::leadsDirectory)
-                    .chore()),
+            Stream.concat(
+                    reset
+                        .map(
+                            pending ->
+                                pending.begin(store, audit, event -> map.join().recordEvent(event)))
+                        .stream(),
+                    Stream.of(
+                        store.chore(),
+                        new RevocationCleanup(
+                                store,
+                                () -> node.join().reaper(),
+                                () -> map.join().map().shardMap(),
+                                this::leadsDirectory)
+                            .chore()))
+                .toList(),
             tasks);
     this.procedures = new ProcedureHandler(store::database, features::isInUse);
     this.metadata =

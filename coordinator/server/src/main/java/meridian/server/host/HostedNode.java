@@ -84,7 +84,11 @@ public final class HostedNode {
         server, controlPlane, monitored, controlPlane.feedAdmin(), controlPlane.policies());
     this.controlPlane = controlPlane;
     controlPlane.begin(
-        server, () -> monitored.view().replicas(), this::broadcast, monitored.census());
+        server,
+        () -> monitored.view().replicas(),
+        this::broadcast,
+        monitored::enqueueSend,
+        monitored.census());
     if (config.node().isPresent()) {
       server.admission(new JoinRequestHandler(vertx, config.cluster(), controlPlane));
     }
@@ -100,7 +104,9 @@ public final class HostedNode {
                 new PeriodicTaskRunner(
                     Stream.concat(
                             controlPlane.controller(disk, monitored.traffic()).stream(),
-                            Stream.of(expiry))
+                            Stream.of(
+                                expiry,
+                                new ProgressRecorder(config.data().orElseThrow(), server).task()))
                         .toList(),
                     controlPlane.tasks()));
     taskRunner.ifPresent(PeriodicTaskRunner::start);

@@ -20,6 +20,7 @@ import meridian.assembly.ServerNode;
 import meridian.config.LeaderConfig;
 import meridian.config.NodeConfig;
 import meridian.config.RoundTripEstimates;
+import meridian.control.RecoveryGate;
 import meridian.coordinate.CoordinatorHost;
 import meridian.identity.UnconfirmedDiskGuard;
 import meridian.ledger.format.Signer;
@@ -40,6 +41,7 @@ import meridian.runtime.Prefetcher;
 import meridian.runtime.Wan;
 import meridian.runtime.grpc.Colocation;
 import meridian.runtime.grpc.NodeServer;
+import meridian.server.auth.PasswordReset;
 import meridian.server.auth.RebuildPermit;
 import meridian.server.telemetry.Telemetry;
 import meridian.shard.RecoveredStores;
@@ -116,7 +118,12 @@ final class HostedNodeFactory {
     group.inheritLogins(self, gatekeeper);
     Supplier<Signer> ledgerKey = LedgerKey.in(where);
     DirectoryServices directory =
-        new DirectoryServices(vertx, gatekeeper, config.rights(), group.backoff(vertx));
+        new DirectoryServices(
+            vertx,
+            gatekeeper,
+            config.rights(),
+            group.backoff(vertx),
+            config.data().flatMap(PasswordReset::pendingIn));
     ControlPlaneService controlPlane = new ControlPlaneService(config, gatekeeper);
 
     UnaryOperator<NodeId> serverOf = group.serverResolver(self, controlPlane, gatekeeper);
@@ -211,7 +218,12 @@ final class HostedNodeFactory {
     int servers = config.cluster().nodes().size();
     GatekeeperView gatekeeper = NodeIdentitySetup.ofCoordinator(config, self);
     DirectoryServices directory =
-        new DirectoryServices(vertx, gatekeeper, config.rights(), group.backoff(vertx));
+        new DirectoryServices(
+            vertx,
+            gatekeeper,
+            config.rights(),
+            group.backoff(vertx),
+            config.data().flatMap(PasswordReset::pendingIn));
     ControlPlaneService controlPlane = new ControlPlaneService(config, gatekeeper);
     CoordinatorNode node =
         assembly(
@@ -263,7 +275,7 @@ final class HostedNodeFactory {
             gatekeeper::isInUse,
             serverOf,
             () -> gatekeeper.greeting().identity().roster().cluster(),
-            directory.logins(),
+            new RecoveryGate(directory.logins(), gatekeeper::epoch, controlPlane::map),
             directory::answer));
   }
 

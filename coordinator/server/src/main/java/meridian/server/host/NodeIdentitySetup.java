@@ -66,6 +66,7 @@ public final class NodeIdentitySetup {
             groups,
             config.enrollment().requiresInit());
     var gatekeeper = new Gatekeeper(seat, memory, data.features(), store);
+    gatekeeper.copies().stored(ProgressRecorder.load(where, RANDOM.nextLong() | 1));
     if (config.cluster().ledger()) {
       gatekeeper.request(Feature.LEDGER);
     }
@@ -82,7 +83,11 @@ public final class NodeIdentitySetup {
   public static void enroll(Path data, NodeId server, long disk, HostedNode sponsor) {
     long cluster = sponsor.server().ask(gatekeeper -> gatekeeper.joined(server, disk)).await();
     DataDirectory.writeFile(
-        data, FILE, new GatekeeperState(NodeIdentity.member(server, disk, cluster)).encode());
+        data,
+        FILE,
+        new GatekeeperState(
+                NodeIdentity.member(server, disk, cluster).in(sponsor.server().features().epoch()))
+            .encode());
   }
 
   /// Adds a node to a server, and prepares its data directory. It can be repeated after a crash.
@@ -96,7 +101,14 @@ public final class NodeIdentitySetup {
         node.region(),
         node.address(),
         NodeAdmission.Replaces.NONE,
-        new NodeAdmission.Welcome(granted, cluster));
+        new NodeAdmission.Welcome(granted, cluster, first.server().features().epoch()));
+  }
+
+  /// Lets a stopped, fenced node start again in its own epoch, and returns whether it was fenced.
+  public static boolean unfence(Path data) {
+    Optional<GatekeeperState> fenced = kept(data).filter(GatekeeperState::isFenced);
+    fenced.ifPresent(memory -> DataDirectory.writeFile(data, FILE, memory.fenced(false).encode()));
+    return fenced.isPresent();
   }
 
   private static Optional<GatekeeperState> kept(Path data) {

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -27,7 +28,9 @@ import meridian.control.ReplicaCensus;
 import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap;
 import meridian.directory.SiblingMapOperations;
+import meridian.identity.Epoch;
 import meridian.identity.Gatekeeper;
+import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -57,6 +60,7 @@ final class ProcessControlPlaneHost implements ControlPlaneHost {
       NodeServer server,
       Supplier<List<NodeView.Replica>> view,
       Consumer<PaxosMessage> tellAll,
+      BiConsumer<NodeId, Message> tellOne,
       ReplicaCensus census) {}
 
   private final NodeConfig config;
@@ -90,8 +94,9 @@ final class ProcessControlPlaneHost implements ControlPlaneHost {
       NodeServer server,
       Supplier<List<NodeView.Replica>> view,
       Consumer<PaxosMessage> tellAll,
+      BiConsumer<NodeId, Message> tellOne,
       ReplicaCensus census) {
-    running.complete(new Running(server, view, tellAll, census));
+    running.complete(new Running(server, view, tellAll, tellOne, census));
   }
 
   NodeServer server() {
@@ -256,20 +261,31 @@ final class ProcessControlPlaneHost implements ControlPlaneHost {
 
   @Override
   public Set<NodeId> roster() {
-    return ask(gatekeeper -> gatekeeper.greeting().identity().roster().disks().keySet());
+    return askGatekeeper(gatekeeper -> gatekeeper.greeting().identity().roster().disks().keySet());
   }
 
   @Override
   public void retireInRoster(NodeId server) {
     var _ =
-        ask(
+        askGatekeeper(
             gatekeeper -> {
               gatekeeper.retired(List.of(server));
               return true;
             });
   }
 
-  private <T> T ask(Function<Gatekeeper, T> call) {
+  @Override
+  public void send(NodeId server, Message message) {
+    running.join().tellOne().accept(server, message);
+  }
+
+  @Override
+  public Epoch epoch() {
+    return features.epoch();
+  }
+
+  @Override
+  public <T> T askGatekeeper(Function<Gatekeeper, T> call) {
     return server().ask(call).toCompletionStage().toCompletableFuture().join();
   }
 

@@ -80,6 +80,7 @@ public final class ApiRouter {
     new MapRoutes(node.map()).register(handlers);
     new ReplicaRoutes(node.map()).register(handlers);
     new ShardRoutes(node).register(handlers);
+    new RecoveryRoute(node).register(handlers);
     new FeedRoutes(node.map().feedAdmin()).register(handlers);
     new UserRoutes(node.directory()).register(handlers);
 

@@ -24,6 +24,8 @@ record AuthDiscoveryBarrier(HostedNode node) {
   private static final List<Route<?, ?>> DIRECTORY_READS =
       List.of(Routes.USERS, Routes.ROLES, Routes.TOKENS, Routes.FEEDS, Routes.EVENTS);
 
+  private static final List<Route<?, ?>> REBUILDS = List.of(Routes.REBUILD, Routes.RECOVER);
+
   private static final String REBUILD_REMEDY =
       ". If they are lost, create the file "
           + RebuildPermit.FILE
@@ -49,8 +51,8 @@ record AuthDiscoveryBarrier(HostedNode node) {
   /// instead be connected to a majority of the servers, from which it learns whether the cluster
   /// has users. A rebuild that passes [#mayRebuildInIsolation] does not need that majority.
   private Future<Boolean> mayPrecedeDirectory(Route<?, ?> route, HttpServerRequest http) {
-    boolean isRebuild = route.equals(Routes.REBUILD);
-    if (isRebuild && mayRebuildInIsolation(http)) {
+    boolean isRebuild = REBUILDS.contains(route);
+    if (isRebuild && mayRebuildInIsolation(route, http)) {
       return Future.succeededFuture(true);
     }
     return isRebuild || route.equals(Routes.MEMBERS)
@@ -65,11 +67,14 @@ record AuthDiscoveryBarrier(HostedNode node) {
   /// A forced dry run counts as a change, because it may repeat the announcement of an earlier
   /// rebuild. Servers continue an announced rebuild so that one configuration number never gets two
   /// sets of members (rule N17).
-  private boolean mayRebuildInIsolation(HttpServerRequest http) {
+  private boolean mayRebuildInIsolation(Route<?, ?> route, HttpServerRequest http) {
     if (node.directory().store().areThereUsers()
         || node.config().rights().healthToken().isPresent()
         || node.group().first().config().data().filter(RebuildPermit::isIn).isPresent()) {
       return true;
+    }
+    if (route.equals(Routes.RECOVER)) {
+      return Routes.RECOVER.parse(http.path(), http.params(), "").dry();
     }
     ClusterRequest.Rebuild request = Routes.REBUILD.parse(http.path(), http.params(), "");
     return request.dry() && !request.forced();
@@ -79,7 +84,7 @@ record AuthDiscoveryBarrier(HostedNode node) {
     String why =
         "the directory cannot be reached since %s started: start the other servers, and try again"
                 .formatted(node.server().self())
-            + (route.equals(Routes.REBUILD) ? REBUILD_REMEDY : "");
+            + (REBUILDS.contains(route) ? REBUILD_REMEDY : "");
     return node.directory()
         .restartCheck()
         .await()

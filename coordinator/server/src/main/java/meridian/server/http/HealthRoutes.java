@@ -13,7 +13,9 @@ import meridian.admin.NodeShards;
 import meridian.admin.ReplicaStatus;
 import meridian.admin.Routes;
 import meridian.config.ShardDescriptions;
+import meridian.control.RecoveryGate;
 import meridian.directory.ClusterMap;
+import meridian.directory.RecoveryState;
 import meridian.directory.SiblingMapOperations;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
@@ -90,7 +92,7 @@ public final class HealthRoutes {
             ? reachesMajorities(node, peers)
             : replicas.stream().allMatch(each -> each.leaderReached() && each.lag() <= LAG_MAX);
     Optional<String> disk = diskTrouble(node, isStalled);
-    Optional<String> stale = loginTrouble(node.directory());
+    Optional<String> stale = loginTrouble(node);
     Optional<Certificates> certificates = node.config().tls().certificates();
     Optional<String> withdrawn =
         certificates.flatMap(ours -> ours.current().ownWithdrawal(Instant.now()));
@@ -132,9 +134,13 @@ public final class HealthRoutes {
                     .formatted(id));
   }
 
-  /// Returns the reason if this node currently refuses every login. This makes the node unhealthy,
+  /// Returns the reason if this node currently refuses every client. This makes the node unhealthy,
   /// so that a rolling restart does not stop the next server until clients can log in here.
-  private static Optional<String> loginTrouble(DirectoryServices directory) {
+  private static Optional<String> loginTrouble(HostedNode node) {
+    if (RecoveryState.isRecovering(node.map().map(), node.server().features().epoch())) {
+      return Optional.of(RecoveryGate.MESSAGE);
+    }
+    DirectoryServices directory = node.directory();
     if (directory.logins().isStale()) {
       return Optional.of("its list of users is stale");
     }

@@ -76,7 +76,7 @@ public final class Diagnosis {
           UNAVAILABLE,
           "No leader for " + String.join(", ", leaderless),
           "An election takes a few seconds. If this lasts, restart or reconnect a majority of the"
-              + " replicas. If their disks are lost, see docs/operate/recovery.md.");
+              + " replicas. If their disks are lost, run `meridian admin recover`; see docs/operate/recovery.md.");
     }
   }
 

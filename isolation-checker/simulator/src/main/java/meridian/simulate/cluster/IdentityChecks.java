@@ -35,7 +35,7 @@ public final class IdentityChecks implements Observer {
     this.cluster = cluster;
   }
 
-  /// Marks a volume as belonging to an earlier, lost cluster.
+  /// Marks a volume as belonging to a lost cluster, epoch or past, which no node may admit.
   public void markForeign(SimDataDirectory volume) {
     foreign.add(volume);
   }

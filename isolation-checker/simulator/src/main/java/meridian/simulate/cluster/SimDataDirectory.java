@@ -9,6 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import meridian.config.MapFile;
 import meridian.directory.ClusterMap;
+import meridian.identity.DiskHistory;
 import meridian.identity.Gatekeeper;
 import meridian.identity.GatekeeperState;
 import meridian.identity.NodeIdentity;
@@ -23,7 +24,7 @@ import meridian.simulate.kernel.SeededRandom;
 import meridian.storage.Feature;
 import meridian.storage.LogStore;
 
-/// A simulated data directory: the stores, and the files ROSTER, FORMAT, MAP and JOINED.
+/// A simulated data directory: the stores, and the files ROSTER, PROGRESS, FORMAT, MAP and JOINED.
 public final class SimDataDirectory implements Gatekeeper.Store {
   private static final long EARLIER_CLUSTER = 2;
 
@@ -32,6 +33,7 @@ public final class SimDataDirectory implements Gatekeeper.Store {
   private Optional<NodeIdentity> joined = Optional.empty();
   private boolean isOfEarlierRelease;
   private Optional<String> rosterFile = Optional.empty();
+  private Optional<String> progressFile = Optional.empty();
   private Optional<String> mapFile = Optional.empty();
   private Optional<NodeRejectedException> rejection = Optional.empty();
 
@@ -75,7 +77,28 @@ public final class SimDataDirectory implements Gatekeeper.Store {
         GatekeeperState.atStart(
             role.self(), memory(), features, hasTakenPart, joined, chance.nextLong() | 1);
     keep(memory);
-    return new Gatekeeper(role, memory, features, this);
+    var gatekeeper = new Gatekeeper(role, memory, features, this);
+    gatekeeper
+        .copies()
+        .stored(DiskHistory.atStart(progressFile, chance.split("run").nextLong() | 1));
+    return gatekeeper;
+  }
+
+  /// Stores the next mark by which peers recognize older copies of this directory, and returns it.
+  public DiskHistory recordProgress(Gatekeeper gatekeeper) {
+    DiskHistory next = gatekeeper.copies().next();
+    progressFile = Optional.of(next.encode());
+    gatekeeper.copies().stored(next);
+    return next;
+  }
+
+  /// Returns a copy of the files that a [Gatekeeper] reads.
+  public SimDataDirectory snapshot() {
+    var copy = new SimDataDirectory();
+    copy.features.addAll(features);
+    copy.rosterFile = rosterFile;
+    copy.progressFile = progressFile;
+    return copy;
   }
 
   public SimStores stores() {

@@ -11,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import meridian.assembly.CoordinatorNode;
 import meridian.assembly.NodeAssembly;
 import meridian.assembly.ServerNode;
@@ -26,6 +27,7 @@ import meridian.control.FeedAdmin;
 import meridian.control.LocalClusterMap;
 import meridian.control.LocalReplica;
 import meridian.control.PeriodicTask;
+import meridian.control.RecoveryGate;
 import meridian.control.ReplicaCensus;
 import meridian.control.ServerEnrollment;
 import meridian.control.ShardLoadSampler;
@@ -36,11 +38,13 @@ import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap;
 import meridian.directory.PolledDirectoryValue;
 import meridian.directory.ServerReplacement;
+import meridian.identity.Epoch;
 import meridian.identity.Gatekeeper;
 import meridian.identity.NodeIdentity;
 import meridian.identity.NodeRejectedException;
 import meridian.identity.UnconfirmedDiskGuard;
 import meridian.ledger.LedgerMessage;
+import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -191,7 +195,7 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
             this::isInUse,
             cluster::serverOf,
             () -> peer.identity().roster().cluster(),
-            RequestAuthorizer.OPEN,
+            new RecoveryGate(RequestAuthorizer.OPEN, this::epoch, local::map),
             this::answer));
   }
 
@@ -249,7 +253,7 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
 
   private SimDataDirectory joined(NodeId id, long disk) {
     long identity = peer.ask(gatekeeper -> gatekeeper.joined(id, disk));
-    return SimDataDirectory.joined(NodeIdentity.member(id, disk, identity));
+    return SimDataDirectory.joined(NodeIdentity.member(id, disk, identity).in(epoch()));
   }
 
   public LocalClusterMap local() {
@@ -501,6 +505,21 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
     local.servers().stream()
         .filter(cluster::exists)
         .forEach(server -> outbox.add(new Effects.Send(server, message)));
+  }
+
+  @Override
+  public void send(NodeId server, Message message) {
+    outbox.add(new Effects.Send(server, message));
+  }
+
+  @Override
+  public Epoch epoch() {
+    return peer.features().epoch();
+  }
+
+  @Override
+  public <T> T askGatekeeper(Function<Gatekeeper, T> call) {
+    return peer.ask(call);
   }
 
   @Override

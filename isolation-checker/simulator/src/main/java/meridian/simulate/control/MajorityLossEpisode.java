@@ -44,6 +44,11 @@ final class MajorityLossEpisode {
   }
 
   void play() {
+    play(chance.split("procedure").flip());
+  }
+
+  /// @param isPlanned whether the operator uses `admin recover`, rather than `admin rebuild`
+  void play(boolean isPlanned) {
     faults.stop();
     operator.change("no automation", map -> map.with(Automation.NONE));
     converge();
@@ -68,7 +73,11 @@ final class MajorityLossEpisode {
     // A split may have placed a new shard on the servers that are to be destroyed.
     if (leavesReplicas(lost)) {
       lose(lost);
-      recover(lost);
+      if (isPlanned) {
+        recoverByPlan(lost);
+      } else {
+        recover(lost);
+      }
     }
     cluster.servers().forEach(id -> cluster.machine(id).setWithheld(Optional.empty()));
     faults.stop(); // Makes MAP files writable again, even if the recovery was skipped.
@@ -172,6 +181,15 @@ final class MajorityLossEpisode {
     maybeRestart();
     cluster.servers().forEach(id -> cluster.machine(id).setMapFileBroken(false));
     operator.pause(2 * SECONDS);
+  }
+
+  private void recoverByPlan(List<NodeId> lost) {
+    var recovery = new RecoveryEpisode(cluster, operator, lost);
+    recovery.recover(this::maybeRestart);
+    operator.awaitService();
+    recovery.replaceLostServers(this::maybeRestart);
+    recovery.returnOldCopy();
+    cluster.count("lost majority");
   }
 
   private void recover(List<NodeId> lost) {

@@ -33,6 +33,11 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
     definitions = Collections.unmodifiableNavigableMap(new TreeMap<>(definitions));
   }
 
+  /// Whether a recovery lies between this version and another; see [CatalogFence].
+  public boolean isOfOtherEpoch(Catalog other) {
+    return version / CatalogFence.VERSION_STEP != other.version / CatalogFence.VERSION_STEP;
+  }
+
   /// The definitions of one kind, in the order in which they were made.
   public <T extends Definition> List<T> all(Class<T> kind) {
     return definitions.values().stream().filter(kind::isInstance).map(kind::cast).toList();

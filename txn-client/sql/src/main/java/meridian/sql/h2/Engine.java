@@ -188,6 +188,9 @@ public final class Engine implements AutoCloseable {
   public void install(Catalog definitions) throws SQLException {
     setRun(Optional.empty());
     sequences.clear();
+    if (definitions.isOfOtherEpoch(catalog)) {
+      sequences.discardReserved();
+    }
     KvSchema fresh = emptySchema();
     var order = (CancellableCollation) h2.database().getCompareMode();
     order.setEnabled(false); // ignore cancellation: a cancelled statement must restore its catalog

@@ -45,6 +45,9 @@ public final class Sequences {
   /// The values that the last statement used.
   private Map<Definition.Sequence, Block> drawn = Map.of();
 
+  /// How often the reserved values were discarded.
+  private int discards;
+
   /// Values of sequences that are reserved for this connection.
   public static final class ReservedValues {
     private final Map<Definition.Sequence, Block> blocks;
@@ -61,6 +64,12 @@ public final class Sequences {
   void clear() {
     left.putAll(remaining());
     known.clear();
+  }
+
+  /// Forgets the saved values, since a recovery may have lost their reservation.
+  void discardReserved() {
+    left.clear();
+    discards++;
   }
 
   private Map<Definition.Sequence, Block> remaining() {
@@ -204,6 +213,8 @@ public final class Sequences {
     /// The reserved values at the start of each run.
     private final Map<Definition.Sequence, Block> start = remaining();
 
+    private int discardsSeen = discards;
+
     private final Map<Definition.Sequence, Block> borrowed = new HashMap<>();
     private final Map<Definition.Sequence, Long> reserved = new HashMap<>();
 
@@ -285,6 +296,10 @@ public final class Sequences {
     }
 
     private void rewind(boolean keepsBorrowed) {
+      if (discardsSeen != discards) {
+        discardsSeen = discards;
+        start.clear();
+      }
       Set<Definition.Sequence> returned = keepsBorrowed ? Set.of() : Set.copyOf(borrowed.keySet());
       borrowed.keySet().removeAll(returned);
       left.keySet().removeAll(returned);

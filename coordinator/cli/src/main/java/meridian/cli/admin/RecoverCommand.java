@@ -1,0 +1,191 @@
+package meridian.cli.admin;
+
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.admin.AdminException;
+import meridian.admin.ClusterRequest;
+import meridian.admin.RecordJson;
+import meridian.admin.RecoveryReport;
+import meridian.admin.Routes;
+import meridian.backup.BackupException;
+import meridian.backup.cli.StorageOptions;
+import meridian.backup.format.Backup;
+import meridian.backup.format.ChangeLog;
+import meridian.backup.format.ChangeLogSegment;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.client.MeridianException;
+import meridian.client.Options;
+import meridian.directory.RecoveryFinding;
+import meridian.exit.ExitCode;
+import meridian.model.ErrorReason;
+import meridian.model.ShardId;
+import meridian.terminal.DurationConverter;
+import meridian.terminal.TableLayout;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `meridian admin recover`: plans and carries out the recovery from a lost majority.
+@Command(
+    name = "recover",
+    description = {
+      "Recovers a cluster that has permanently lost the majority of a shard.",
+      "Without --apply it only shows the plan. First start every server that still has its disk. The command can be interrupted and repeated.",
+      "",
+      "  meridian admin recover --backup ./backup --at localhost:7101",
+      "  meridian admin recover --apply --at localhost:7101"
+    },
+    exitCodeListHeading = "%nEnds with%n",
+    exitCodeList = {
+      "0:the plan is shown, or the cluster serves",
+      "1:after --apply, the report lists damage",
+      "64:invalid arguments, or a backup is the better choice",
+      "69:no progress within --timeout; repeat the command",
+      ExitCode.HELP_NO_PERMISSION
+    },
+    mixinStandardHelpOptions = true,
+    exitCodeOnInvalidInput = ExitCode.USAGE)
+final class RecoverCommand extends ClusterCommand {
+  @Option(
+      names = "--apply",
+      description =
+          "Fence the absent servers permanently, and give up the commits that only they had.")
+  private boolean applies;
+
+  @Option(
+      names = "--accept-lost-keys",
+      description = "Proceed even if a shard is lost or incomplete.")
+  private boolean acceptsLostKeys;
+
+  @Option(
+      names = "--backup",
+      paramLabel = "LOCATION",
+      description = "A backup to compare with the survivors. If it is newer, --apply is refused.")
+  private Optional<String> backup = Optional.empty();
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "DURATION",
+      converter = DurationConverter.Seconds.class,
+      description = "How long to wait for each step (default: 1m).")
+  private Duration timeout = Duration.ofMinutes(1);
+
+  @Mixin private StorageOptions storage = new StorageOptions();
+
+  private boolean hasDamage;
+
+  @Override
+  void run() throws AdminException, InterruptedException {
+    Optional<Instant> restorable = backup.map(this::restorableTime);
+    RecoveryReport plan = ask(new ClusterRequest.Recover(List.of(), false, true));
+    var advice = new RecoveryAdvice(plan, restorable);
+    if (!applies) {
+      print(advice.findings(), advice.text());
+      return;
+    }
+    if (plan.due()) {
+      TableLayout.print(table(advice.findings()), spec.commandLine().getErr());
+      spec.commandLine().getErr().flush();
+      if (advice.isBackupNewer()) {
+        throw new AdminException(
+            ErrorReason.INVALID_ARGUMENT, advice.text() + " To recover anyway, omit --backup.");
+      }
+    }
+    List<RecoveryFinding> findings = new ArrayList<>(plan.due() ? apply(plan) : plan.findings());
+    if (plan.due() || (plan.completeThroughMillis().isEmpty() && !findings.isEmpty())) {
+      findings.addAll(checkTables(plan.address()));
+    }
+    hasDamage = findings.stream().anyMatch(RecoveryFinding::isDamage);
+    print(
+        findings,
+        plan.due()
+            ? "The cluster serves again. Start servers with empty disks: shards regain their replicas as they join."
+            : advice.text());
+  }
+
+  @Override
+  int exitCode() {
+    return hasDamage ? ExitCode.FAILED : ExitCode.OK;
+  }
+
+  private List<RecoveryFinding> apply(RecoveryReport plan)
+      throws AdminException, InterruptedException {
+    var request = new ClusterRequest.Recover(plan.absent(), acceptsLostKeys, false);
+    RecoveryReport step;
+    do {
+      step = ask(request);
+      step.progress().ifPresent(spec.commandLine().getErr()::println);
+    } while (step.due());
+    // The directory could not record its own loss before it was rebuilt.
+    Stream<RecoveryFinding> ofDirectory =
+        plan.findings().stream().filter(one -> one.subject().equals(ShardId.DIRECTORY.toString()));
+    return Stream.concat(ofDirectory, step.findings().stream()).toList();
+  }
+
+  private RecoveryReport ask(ClusterRequest.Recover request)
+      throws AdminException, InterruptedException {
+    return new PatientRequest(spec, timeout)
+        .send(() -> admin.client(at).send(Routes.RECOVER, request));
+  }
+
+  private Instant restorableTime(String location) {
+    try {
+      Backup opened = Backup.open(storage.folder(location));
+      return Instant.ofEpochMilli(
+          new ChangeLog(opened.folder(), opened.manifest())
+              .last()
+              .map(ChangeLogSegment::through)
+              .orElse(opened.timestamp())
+              .millis());
+    } catch (IOException | BackupException unreadable) {
+      throw new IllegalArgumentException("--backup: " + unreadable.getMessage(), unreadable);
+    }
+  }
+
+  /// Checks the SQL tables through the server's own address, or else through `--at`, which may be a
+  /// forwarded port.
+  private List<RecoveryFinding> checkTables(String address) {
+    String endpoints =
+        Stream.of(address, at.replaceFirst("^https?://", ""))
+            .distinct()
+            .collect(Collectors.joining(","));
+    try (Database database =
+        Meridian.connect(endpoints, Options.defaults().withTls(admin.tlsFiles()))) {
+      return new RecoveredTablesCheck(database, spec.commandLine().getErr()).run();
+    } catch (MeridianException | SQLException | IllegalArgumentException failure) {
+      return List.of(
+          new RecoveryFinding(
+              "unchecked",
+              "SQL tables",
+              failure.getMessage() + "; repeat this command with a client address"));
+    }
+  }
+
+  private void print(List<RecoveryFinding> findings, String result) {
+    if (isJson() || isCsv() || !findings.isEmpty()) {
+      show(
+          RecordJson.pretty(new TreeMap<>(Map.of("findings", findings, "result", result))),
+          table(findings));
+    }
+    if (!isJson()) {
+      (isCsv() ? spec.commandLine().getErr() : spec.commandLine().getOut()).println(result);
+    }
+  }
+
+  private static List<List<String>> table(List<RecoveryFinding> findings) {
+    return Stream.concat(
+            Stream.of(List.of("finding", "subject", "detail")),
+            findings.stream().map(one -> List.of(one.kind(), one.subject(), one.detail())))
+        .toList();
+  }
+}

@@ -1,0 +1,115 @@
+package meridian.cli.admin;
+
+import java.io.PrintWriter;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import meridian.client.Database;
+import meridian.client.ReadOptions;
+import meridian.directory.RecoveryFinding;
+import meridian.jdbc.MeridianDriver;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.CatalogFence;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.ColumnDefinition.Filling;
+import meridian.sql.catalog.Ddl;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.TableDefinition;
+
+/// Advances sequences beyond the values in their columns, and runs `CHECK TABLE` on every table.
+final class RecoveredTablesCheck {
+  private final Database database;
+  private final PrintWriter progress;
+  private final List<RecoveryFinding> findings = new ArrayList<>();
+
+  RecoveredTablesCheck(Database database, PrintWriter progress) {
+    this.database = database;
+    this.progress = progress;
+  }
+
+  List<RecoveryFinding> run() throws SQLException {
+    Catalog catalog = database.read(ReadOptions.STRICT, Catalog::read);
+    List<TableDefinition> tables = catalog.all(TableDefinition.class);
+    if (tables.isEmpty()) {
+      return List.of();
+    }
+    try (Connection connection = MeridianDriver.connect(database);
+        Statement sql = connection.createStatement()) {
+      for (TableDefinition table : tables) {
+        progress.println("checking table " + table.name());
+        try {
+          advanceSequences(sql, catalog, table);
+          check(sql, table);
+        } catch (SQLException failure) {
+          findings.add(
+              new RecoveryFinding("unchecked", table.name(), String.valueOf(failure.getMessage())));
+        }
+      }
+    }
+    return findings;
+  }
+
+  private void advanceSequences(Statement sql, Catalog catalog, TableDefinition table)
+      throws SQLException {
+    for (ColumnDefinition column : table.columns()) {
+      for (Definition.Sequence sequence : catalog.all(Definition.Sequence.class)) {
+        if (fills(sequence, column)) {
+          advance(sql, sequence, table, column);
+        }
+      }
+    }
+  }
+
+  private static boolean fills(Definition.Sequence sequence, ColumnDefinition column) {
+    return switch (column.filling()) {
+      case Filling.Identity identity -> identity.sequence() == sequence.number();
+      case Filling.Default(String expression) ->
+          expression.matches(
+              "(?i)\\W*NEXT ?VAL(UE FOR)?\\W+(main\\W+)?"
+                  + Pattern.quote(sequence.name())
+                  + "\\W*");
+      case Filling.Nothing _, Filling.Generated _ -> false;
+    };
+  }
+
+  private void advance(
+      Statement sql, Definition.Sequence sequence, TableDefinition table, ColumnDefinition column)
+      throws SQLException {
+    String query =
+        "SELECT %s(%s) FROM %s"
+            .formatted(
+                sequence.step() > 0 ? "max" : "min",
+                Ddl.quoted(column.name()),
+                Ddl.quoted(table.name()));
+    try (ResultSet result = sql.executeQuery(query)) {
+      if (result.next()
+          && result.getObject(1) instanceof Number used
+          && used.longValue() >= sequence.least()
+          && used.longValue() <= sequence.most()
+          && CatalogFence.advancePast(database, sequence, used.longValue())) {
+        findings.add(
+            new RecoveryFinding(
+                "advanced",
+                table.name() + "." + column.name(),
+                "its sequence continues after " + used));
+      }
+    }
+  }
+
+  private void check(Statement sql, TableDefinition table) throws SQLException {
+    try (ResultSet result = sql.executeQuery("CHECK TABLE " + Ddl.quoted(table.name()))) {
+      while (result.next()) {
+        String finding = result.getString(2);
+        findings.add(
+            new RecoveryFinding(
+                finding.matches("\\d+ rows, all well") ? "checked" : "damaged",
+                result.getString(1),
+                finding));
+      }
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package meridian.control;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+import meridian.directory.ClusterMap;
+import meridian.directory.RecoveryState;
+import meridian.identity.Epoch;
+import meridian.model.Complaint;
+import meridian.model.ErrorReason;
+import meridian.model.NodeId;
+import meridian.rights.RequestAuthorizer;
+import meridian.txn.ClientMessage;
+
+/// Turns clients away during a recovery. They would otherwise act on rebuilt shards with cached SQL
+/// definitions and sequence values that the rebuild has lost (rule N28).
+public record RecoveryGate(
+    RequestAuthorizer rights, Supplier<Epoch> epoch, Supplier<ClusterMap> map)
+    implements RequestAuthorizer {
+  public static final String MESSAGE =
+      "the cluster is being recovered: try again. If `meridian admin recover --apply` was interrupted, repeat it";
+
+  @Override
+  public Optional<Complaint> refusal(NodeId client, ClientMessage.Request request) {
+    Epoch present = epoch.get();
+    boolean isClosed = !present.isFirst() && RecoveryState.isRecovering(map.get(), present);
+    return isClosed && !isExempt(client, request)
+        ? Optional.of(new Complaint(ErrorReason.UNAVAILABLE, MESSAGE))
+        : rights.refusal(client, request);
+  }
+
+  private static boolean isExempt(NodeId client, ClientMessage.Request request) {
+    return client.equals(NodeId.DIRECTORY_CLIENT)
+        || client.equals(NodeId.REAPER_CLIENT)
+        || request instanceof ClientMessage.Hello;
+  }
+
+  @Override
+  public boolean mayReadAll(NodeId client) {
+    return rights.mayReadAll(client);
+  }
+
+  @Override
+  public String userName(NodeId client) {
+    return rights.userName(client);
+  }
+}

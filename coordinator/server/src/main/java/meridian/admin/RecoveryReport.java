@@ -1,0 +1,21 @@
+package meridian.admin;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.directory.RecoveryFinding;
+
+/// The plan of a recovery, or the result of one step.
+///
+/// @param due whether a step remains
+/// @param absent the servers that a recovery would fence
+/// @param completeThroughMillis the shards to rebuild have all commits up to this time; 0 if keys
+///   of any age are lost, and empty if no keys are affected
+/// @param progress what the step has done
+/// @param address the answering server's client address
+public record RecoveryReport(
+    boolean due,
+    List<String> absent,
+    Optional<Long> completeThroughMillis,
+    Optional<String> progress,
+    String address,
+    List<RecoveryFinding> findings) {}

@@ -1,0 +1,97 @@
+package meridian.server.http;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import meridian.admin.ClusterRequest;
+import meridian.admin.RecoveryReport;
+import meridian.admin.Routes;
+import meridian.config.MapFile;
+import meridian.control.ClusterRecovery;
+import meridian.directory.ChangeRefusedException;
+import meridian.directory.RecoveryFinding;
+import meridian.model.NodeId;
+import meridian.server.host.HostedNode;
+import meridian.sql.catalog.CatalogFence;
+
+/// Serves `admin recover`.
+record RecoveryRoute(HostedNode node) {
+  void register(Handlers handlers) {
+    handlers.raw(
+        Routes.RECOVER,
+        (_, request, http) -> {
+          boolean hidesKeys = DataAccessGuard.refusal(http, ApiHost.of(node)).isPresent();
+          return VirtualThreads.call(
+              () -> request.dry() ? plan(hidesKeys) : step(request, hidesKeys));
+        });
+  }
+
+  private RecoveryReport plan(boolean hidesKeys) throws ChangeRefusedException {
+    ClusterRecovery recovery = node.map().recovery();
+    ClusterRecovery.Preview preview = recovery.preview();
+    Optional<Long> completeThrough =
+        preview.plan().with(fate -> fate.isRebuilt() || fate.losesKeys()).stream()
+            .map(shard -> shard.fate().losesKeys() ? 0 : shard.completeThrough().millis())
+            .min(Comparator.naturalOrder());
+    return new RecoveryReport(
+        preview.isDue(),
+        preview.absent().stream().map(NodeId::toString).toList(),
+        completeThrough,
+        Optional.empty(),
+        address(),
+        shown(
+            preview.isDue() || completeThrough.isPresent() ? preview.losses() : recovery.report(),
+            hidesKeys));
+  }
+
+  private RecoveryReport step(ClusterRequest.Recover request, boolean hidesKeys)
+      throws ChangeRefusedException {
+    ClusterRecovery recovery = node.map().recovery();
+    var consent =
+        new ClusterRecovery.Consent(
+            request.absent().stream().map(MapFile::node).sorted().toList(),
+            request.acceptLostKeys());
+    Optional<String> progress = recovery.step(consent, this::fenceSql);
+    return new RecoveryReport(
+        progress.isPresent(),
+        List.of(),
+        Optional.empty(),
+        progress,
+        address(),
+        progress.isPresent() ? List.of() : shown(recovery.report(), hidesKeys));
+  }
+
+  private List<RecoveryFinding> fenceSql() {
+    try {
+      return CatalogFence.raise(node.server().reaper(), node.server().features().epoch().number())
+          .entrySet()
+          .stream()
+          .map(table -> new RecoveryFinding("damaged", table.getKey(), table.getValue()))
+          .toList();
+    } catch (IllegalArgumentException unreadable) {
+      return List.of(
+          new RecoveryFinding(
+              "damaged", "SQL", "its definitions are unreadable: " + unreadable.getMessage()));
+    }
+  }
+
+  private String address() {
+    return node.map()
+        .map()
+        .node(node.server().self())
+        .map(node::addressOf)
+        .orElse(node.config().listen())
+        .toString();
+  }
+
+  private static List<RecoveryFinding> shown(List<RecoveryFinding> findings, boolean hidesKeys) {
+    return findings.stream()
+        .map(
+            one ->
+                hidesKeys && one.kind().equals(RecoveryFinding.TORN)
+                    ? new RecoveryFinding(
+                        one.kind(), one.subject(), "use the client port with --tls to see its keys")
+                    : one)
+        .toList();
+  }
+}

@@ -1,0 +1,157 @@
+package meridian.simulate.control;
+
+import static meridian.simulate.control.SimOperator.SECONDS;
+import static meridian.simulate.control.StalledChangeTest.play;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.client.Batch;
+import meridian.client.MeridianException;
+import meridian.control.ClusterRecovery;
+import meridian.directory.RecoveryFinding;
+import meridian.directory.RecoveryPlan;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Value;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// `admin recover` in the simulator (rules N26 to N28).
+@Tag("slow")
+class PlannedRecoveryTest {
+  private static final ShardId S1 = new ShardId(1);
+  private static final ShardId S2 = new ShardId(2);
+  private static final NodeId SURVIVOR = new NodeId(3);
+  private static final List<NodeId> LOST = List.of(new NodeId(1), new NodeId(2));
+  private static final Value ONE = Value.number(1);
+
+  @Test
+  void onlyTheTornTransactionIsReportedAndReplicasReturn() {
+    play(
+        (cluster, operator) -> {
+          var writer = new ScriptedClient(cluster, LOST.getFirst());
+          writer.call(operator, db -> db.execute(both("whole")));
+          lagIn(S2, cluster, operator);
+          writer.call(operator, db -> db.execute(both("torn")));
+          lose(cluster, operator);
+          Runnable restart = () -> operator.restart(List.of(SURVIVOR));
+          restart.run();
+          var recovery = new RecoveryEpisode(cluster, operator, LOST);
+
+          List<RecoveryFinding> damage =
+              recovery.recover(restart).stream().filter(RecoveryFinding::isDamage).toList();
+
+          assertEquals(1, damage.size(), damage::toString);
+          assertTrue(
+              damage.getFirst().subject().endsWith(" in s2")
+                  && damage.getFirst().detail().contains("a-torn"),
+              damage::toString);
+          recovery.replaceLostServers(() -> {});
+          operator
+              .map()
+              .shards()
+              .values()
+              .forEach(shard -> assertEquals(3, shard.members().size()));
+          recovery.returnOldCopy();
+        });
+  }
+
+  @Test
+  void nothingIsFencedWithoutNeedOrConsent() {
+    play(
+        (cluster, operator) -> {
+          cluster.world().machine(LOST.getFirst()).crash();
+          operator.pause(3 * SECONDS);
+          assertEquals(Optional.of(Optional.empty()), step(operator, LOST.subList(0, 1)));
+          cluster.world().machine(LOST.getLast()).crash();
+          operator.pause(3 * SECONDS);
+          assertEquals(Optional.empty(), step(operator, LOST.subList(0, 1)));
+          operator.restart(LOST);
+        });
+  }
+
+  @Test
+  void anUnfinishedCopyIsRefused() {
+    play(
+        (cluster, operator) -> {
+          lagIn(S2, cluster, operator);
+          operator.retryUntilDone(
+              "a merge",
+              server ->
+                  server.changeMap(
+                      "a test", map -> server.admin().splitPlanner(map).merge(S1, S2)));
+          operator.await("the merge", () -> operator.map().cuts().migrations().count() == 1);
+          operator.pause(SECONDS);
+          LOST.forEach(id -> cluster.world().machine(id).crash());
+          operator.pause(3 * SECONDS);
+          cluster.machine(SURVIVOR).setWithheld(Optional.empty());
+
+          RecoveryPlan plan =
+              operator
+                  .ask(SURVIVOR, server -> RecoveryEpisode.on(server).preview())
+                  .orElseThrow()
+                  .plan();
+
+          assertEquals(
+              List.of(S2),
+              plan.with(RecoveryPlan.Fate::losesKeys).stream()
+                  .map(RecoveryPlan.Shard::id)
+                  .toList());
+          assertEquals(Optional.empty(), step(operator, LOST));
+          operator.restart(LOST);
+        });
+  }
+
+  @Test
+  void clientsWaitUntilTheRecoveryHasFinished() {
+    play(
+        (cluster, operator) -> {
+          var client = new ScriptedClient(cluster, SURVIVOR);
+          lose(cluster, operator);
+          operator.await(
+              "the rebuilds",
+              () ->
+                  step(operator, LOST)
+                      .flatMap(done -> done)
+                      .filter(done -> done.contains("s2"))
+                      .isPresent());
+          operator.pause(3 * SECONDS);
+          client.call(
+              operator, db -> assertThrows(MeridianException.class, () -> db.get(Key.utf8("a"))));
+          operator.await(
+              "the end", () -> step(operator, List.of()).equals(Optional.of(Optional.empty())));
+          assertEquals(Optional.empty(), client.call(operator, db -> db.get(Key.utf8("a"))));
+          assertEquals(Optional.empty(), cluster.process(ControlCluster.COORDINATOR));
+          operator.restart(List.of(ControlCluster.COORDINATOR));
+        });
+  }
+
+  private static Batch both(String name) {
+    return new Batch().put(Key.utf8("a-" + name), ONE).put(Key.utf8("z-" + name), ONE);
+  }
+
+  private static void lagIn(ShardId shard, ControlCluster cluster, SimOperator operator) {
+    operator.pause(SECONDS);
+    cluster.machine(SURVIVOR).setWithheld(Optional.of(shard));
+    operator.pause(4 * SECONDS);
+  }
+
+  private static void lose(ControlCluster cluster, SimOperator operator) {
+    operator.pause(SECONDS);
+    LOST.forEach(cluster::remove);
+    operator.pause(2 * SECONDS);
+    cluster.machine(SURVIVOR).setWithheld(Optional.empty());
+  }
+
+  /// Returns the result of one step, or empty if it is refused.
+  private static Optional<Optional<String>> step(SimOperator operator, List<NodeId> absent) {
+    return operator.ask(
+        SURVIVOR,
+        server ->
+            RecoveryEpisode.on(server).step(new ClusterRecovery.Consent(absent, false), List::of));
+  }
+}

@@ -1,0 +1,114 @@
+package meridian.identity;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.identity.NodeRejectedException.Reason;
+import meridian.identity.World.Run;
+import meridian.storage.StoreUnusable;
+import org.junit.jupiter.api.Test;
+
+/// Nodes from before a recovery, and old copies of data directories (rules I8, I9).
+class FencingTest {
+  private final World world = new World(3, 1);
+  private final List<Run> all = world.found();
+
+  private static void recover(Run... survivors) {
+    assertEquals(
+        Optional.empty(),
+        survivors[0]
+            .gate()
+            .beginEpoch(new Epoch(1, Stream.of(survivors).map(Run::id).toList(), 3)));
+  }
+
+  @Test
+  void aServerThatNoSurvivorKnowsIsFencedForGood() {
+    world.stop(all.get(0));
+    Run unknown = world.join(4, all.get(1));
+    Run survivor = world.restart(all.get(0));
+    recover(survivor);
+    world.meet(survivor, unknown);
+    assertTrue(world.refusal(survivor, unknown).contains("n4 is fenced"));
+    assertEquals(Optional.of(Reason.FENCED), world.restart(unknown).dismissed());
+  }
+
+  @Test
+  void survivorsFollowAndCoordinatorsRestart() {
+    Run coordinator = world.startCoordinator();
+    world.meet(all.get(0), coordinator);
+    recover(all.get(0), all.get(1));
+    world.settle();
+    assertTrue(world.talk(all.get(0), all.get(1)));
+    assertEquals(Optional.of(Reason.OTHER_CLUSTER), coordinator.dismissed());
+    Run restarted = world.startCoordinator();
+    world.meet(all.get(1), restarted);
+    assertTrue(world.talk(all.get(1), restarted));
+  }
+
+  @Test
+  void separateRecoveriesNeitherMixNorStopEachOther() {
+    world.stop(all.toArray(Run[]::new));
+    List<Run> sides = all.stream().map(world::restart).toList();
+    sides.forEach(FencingTest::recover);
+    world.meet(sides);
+    assertTrue(world.refusal(sides.get(0), sides.get(1)).contains("recovered separately"));
+    sides.forEach(side -> assertEquals(Optional.empty(), side.dismissed()));
+  }
+
+  private Run restart(Run run, Optional<String> file) {
+    Run next = world.restart(run);
+    next.gate().copies().stored(DiskHistory.atStart(file, world.random.nextLong()));
+    return next;
+  }
+
+  private Optional<String> advance(Run run) {
+    DiskHistory next = run.gate().copies().next();
+    run.gate().copies().stored(next);
+    world.settle();
+    return Optional.of(next.encode());
+  }
+
+  @Test
+  void anOldCopyIsRefusedEvenAfterItHasRunAlone() {
+    Run original = restart(all.get(1), Optional.empty());
+    world.meet(all.get(0), original);
+    Optional<String> snapshot = advance(original);
+    Optional<String> current = advance(original);
+    Run witness = restart(all.get(0), advance(all.get(0)));
+    Run copy = restart(original, snapshot);
+    IntStream.range(0, 5).forEach(_ -> advance(copy));
+    world.meet(witness, copy);
+    assertEquals(Optional.of(Reason.OLD_COPY), copy.dismissed());
+    assertTrue(world.refusal(witness, copy).contains("old copy"));
+
+    Run back = restart(copy, current);
+    world.meet(witness, back);
+    assertTrue(world.talk(witness, back));
+  }
+
+  @Test
+  void neitherALateGreetingNorManyRestartsLookLikeACopy() {
+    Run server = restart(all.get(1), Optional.empty());
+    world.meet(all.get(0), server);
+    Greeting late = server.gate().greeting();
+    Optional<String> file = advance(server);
+    assertEquals(AdmissionVerdict.ADMIT, all.get(0).greetedBy(server.id(), late));
+    for (int start = 0; start < 40; start++) {
+      server = restart(server, file);
+      file = advance(server);
+    }
+    world.meet(all.get(0), server);
+    assertTrue(world.talk(all.get(0), server));
+  }
+
+  @Test
+  void aDamagedCountIsNotBelieved() {
+    Optional<String> damaged = advance(all.get(0)).map(text -> text.replace("own 0 1", "own 0 3"));
+    assertThrows(StoreUnusable.class, () -> DiskHistory.atStart(damaged, 1));
+  }
+}

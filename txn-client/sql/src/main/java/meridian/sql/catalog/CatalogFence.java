@@ -1,0 +1,126 @@
+package meridian.sql.catalog;
+
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.client.Database;
+import meridian.client.Transaction;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Value;
+
+/// Invalidates what SQL connections have cached before a recovery (rule N28). The recovery may have
+/// lost versions, table numbers and sequence values, which would otherwise be issued again with
+/// another meaning. Every table gets a new stamp, so each connection reloads at its next statement.
+public final class CatalogFence {
+  static final long VERSION_STEP = 1L << 32;
+
+  /// How many definition numbers are skipped. Grants and connections may still name lost ones.
+  private static final long NUMBER_STEP = 10_000;
+
+  /// How many values each sequence skips, unless that is over a hundredth of those that it has
+  /// left.
+  private static final long SEQUENCE_STEP = 1_000_000;
+
+  private CatalogFence() {}
+
+  /// Raises the fence. Repeating this only skips more numbers. A store without SQL keys is
+  /// unchanged.
+  ///
+  /// @param epoch the number of the recovery. A later one skips further, since it may lose this
+  ///   change
+  /// @return the tables whose rows and definitions disagree, each with a description
+  public static SortedMap<String, String> raise(Database kv, int epoch) {
+    return kv.transact(
+        tx -> {
+          Catalog stored = Catalog.read(tx);
+          SortedMap<String, String> damage = new TreeMap<>();
+          long numberLast = stored.numberLast();
+          for (Optional<Long> orphan = tableAfter(tx, numberLast);
+              orphan.isPresent();
+              orphan = tableAfter(tx, numberLast)) {
+            numberLast = orphan.get();
+            tx.delete(SqlKeyLayout.stamp(numberLast));
+            damage.put(
+                "table number " + numberLast,
+                "its definition is lost: restore the table from a backup");
+          }
+          if (numberLast > 0) {
+            compareStamps(tx, stored, damage);
+            skipValues(tx, stored);
+            restamped(
+                    stored,
+                    stored.version() + epoch * VERSION_STEP,
+                    numberLast + epoch * NUMBER_STEP)
+                .write(tx, stored);
+          }
+          return damage;
+        });
+  }
+
+  private static Optional<Long> tableAfter(Transaction tx, long number) {
+    KeyRange later =
+        KeyRange.of(
+            Key.wrap(SqlKeyLayout.table(number + 1)), Key.wrap(SqlKeyLayout.table(Long.MAX_VALUE)));
+    return tx.scan(later).limit(1).stream()
+        .findFirst()
+        .flatMap(row -> SqlKeyLayout.tableOf(row.key()));
+  }
+
+  private static void compareStamps(Transaction tx, Catalog stored, Map<String, String> damage) {
+    List<TableDefinition> tables = stored.all(TableDefinition.class);
+    Map<Key, Value> stamps =
+        tx.getAll(tables.stream().map(table -> SqlKeyLayout.stamp(table.number())).toList());
+    for (TableDefinition table : tables) {
+      if (!Value.number(table.stamp())
+          .equals(stamps.getOrDefault(SqlKeyLayout.stamp(table.number()), Value.number(0)))) {
+        damage.put(
+            table.name(), "part of a schema change is lost: restore the table from a backup");
+      }
+    }
+  }
+
+  private static void skipValues(Transaction tx, Catalog stored) {
+    List<Definition.Sequence> sequences = stored.all(Definition.Sequence.class);
+    Map<Key, Value> counters =
+        tx.getAll(sequences.stream().map(one -> SqlKeyLayout.counter(one.number())).toList());
+    for (Definition.Sequence sequence : sequences) {
+      Key counter = SqlKeyLayout.counter(sequence.number());
+      long taken = counters.getOrDefault(counter, Value.number(0)).asNumber().orElse(0);
+      long left = sequence.count().min(BigInteger.valueOf(Long.MAX_VALUE)).longValue() - taken;
+      tx.put(counter, Value.number(taken + Math.clamp(left / 100, 0, SEQUENCE_STEP)));
+    }
+  }
+
+  private static Catalog restamped(Catalog stored, long version, long numberLast) {
+    var definitions = new TreeMap<>(stored.definitions());
+    stored
+        .all(TableDefinition.class)
+        .forEach(table -> definitions.put(table.number(), table.stamped(version)));
+    return new Catalog(version, numberLast, definitions);
+  }
+
+  /// Advances a sequence beyond a value that is in use, and returns whether that was necessary.
+  public static boolean advancePast(Database kv, Definition.Sequence sequence, long used) {
+    long needed =
+        BigInteger.valueOf(used)
+            .subtract(BigInteger.valueOf(sequence.first()))
+            .divide(BigInteger.valueOf(sequence.step()))
+            .add(BigInteger.ONE)
+            .max(BigInteger.ZERO)
+            .min(BigInteger.valueOf(Long.MAX_VALUE))
+            .longValue();
+    Key counter = SqlKeyLayout.counter(sequence.number());
+    return kv.transact(
+        tx -> {
+          boolean isBehind = tx.get(counter).orElse(Value.number(0)).asNumber().orElse(0) < needed;
+          if (isBehind) {
+            tx.put(counter, Value.number(needed));
+          }
+          return isBehind;
+        });
+  }
+}
