@@ -1,5 +1,6 @@
 package meridian.backup;
 
+import meridian.exit.ExitCode;
 import java.time.Duration;
 
 /// The monotonic clock of a command. The simulator substitutes virtual time.
@@ -11,4 +12,10 @@ public interface Ticker {
   default void sleep(Duration time) throws InterruptedException {
     Thread.sleep(time);
   }
+
+
+/// Sleeps, and fails the command if it is interrupted.
+default void pause(Duration time) {
+ try { sleep(time); } catch (InterruptedException interrupted) { Thread.currentThread().interrupt(); throw new BackupException(ExitCode.UNAVAILABLE, "interrupted"); }
+}
 }

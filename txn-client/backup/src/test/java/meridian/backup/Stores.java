@@ -130,6 +130,6 @@ public final class Stores {
     Backup backup = Backup.open(folder);
     backup.verify(ProgressReporter.silent());
     var nobody = new PrintWriter(Writer.nullWriter());
-    return new RestoreRun(db, backup, Key.utf8(prefix), nobody).run();
+    return new RestoreRun(db, backup, KeyMapping.under(Key.utf8(prefix)), nobody).run();
   }
 }

@@ -1,5 +1,16 @@
 package meridian.backup.cli;
 
+import meridian.terminal.OutputFormat;
+import meridian.backup.KeyMapping;
+import meridian.backup.job.TableRestore;
+import meridian.backup.job.PinnedSnapshot;
+import meridian.backup.store.BackupLocation;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import meridian.backup.job.TableFinder;
+import meridian.terminal.FormatOption;
+import meridian.backup.RowIterator;
+import meridian.backup.format.BackupSeries;
+import meridian.model.KeyRange;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -29,7 +40,7 @@ import picocli.CommandLine.Spec;
 /// `meridian restore`: writes a backup into a cluster.
 @Command(
     name = "restore",
-    description = "Writes a backup into an empty cluster, or under an unused prefix.",
+    description = "Writes a backup into an empty cluster, or one table or prefix into a running one.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     exitCodeOnInvalidInput = ExitCode.USAGE,
@@ -51,7 +62,9 @@ import picocli.CommandLine.Spec;
       "  meridian restore --from /backups/monday --connect localhost:7101 --with all",
       "  meridian restore --from /backups/monday --connect localhost:7101 --under old/",
       "  meridian restore --from /backups/week --connect localhost:7101 --at 2026-12-22T04:00:00Z",
-      "  meridian restore --from /backups/monday --check"
+      "  meridian restore --from /backups/shop --connect localhost:7101 --table orders",
+"  meridian restore --from /backups/shop --connect localhost:7101 --prefix cart/ --as old-cart/",
+"  meridian restore --from /backups/shop --list", "  meridian restore --from /backups/monday --check"
     })
 public final class RestoreCommand implements Callable<Integer> {
   @Mixin private ClusterConnectionOptions connection = new ClusterConnectionOptions();
@@ -61,7 +74,7 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--from",
       paramLabel = "DIR",
       required = true,
-      description = "The directory of the backup, or s3://BUCKET/PREFIX.")
+      description = "The directory of a backup or of the backup service, or s3://BUCKET/PREFIX.")
   private String location = "";
 
   @Option(
@@ -71,7 +84,16 @@ public final class RestoreCommand implements Callable<Integer> {
           "Restore the state at this time, such as 2026-12-22T04:00:00Z. Without a continuous backup, the chain's latest backup up to that time.")
   private Optional<String> time = Optional.empty();
 
-  @Option(
+  @Option(names = "--table", paramLabel = "NAME", description = "Restore only this SQL table. Without --at, a dropped table returns as it was just before the drop.")
+private Optional<String> table = Optional.empty();
+
+@Option(names = "--prefix", paramLabel = "KEY", description = "Restore only the keys with this prefix.")
+private Optional<String> selected = Optional.empty();
+
+@Option(names = "--as", paramLabel = "NAME", description = "A new name for the --table, or a replacement for the --prefix.")
+private Optional<String> newName = Optional.empty();
+
+@Option(
       names = "--under",
       paramLabel = "PREFIX",
       description = "Add this prefix to each key; 0x and hexadecimal digits for bytes.",
@@ -96,6 +118,11 @@ public final class RestoreCommand implements Callable<Integer> {
           "Only verify the whole chain or, with --at, the files for that time; needs no cluster.")
   private boolean isCheck;
 
+@Option(names = "--list", description = "Only list the periods that can be restored; needs no cluster.")
+private boolean isList;
+
+@Mixin private FormatOption format = new FormatOption();
+
   @Spec private CommandSpec spec;
 
   /// The kinds of metadata in a backup.
@@ -112,23 +139,85 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private void run(PrintWriter out, PrintWriter err) throws IOException {
-    Key under = KeyUtils.prefix(prefix, err);
+  checkOptions();
+  BackupLocation from = storage.folder(location);
+  Optional<Timestamp> at = time.map(TimestampText::parse);
+  Key old = KeyUtils.prefix(selected.orElse(""), err);
+  if (isList) {
+    list(from);
+  } else if (table.isPresent()) {
+    restoreTable(new TableFinder(from, table.get(), err), at, out, err);
+  } else if (isCheck && at.isEmpty()) {
+    for (BackupLocation folder : BackupSeries.backupsAt(from)) { replay(Backup.open(folder), at, KeyMapping.under(Key.EMPTY), out, err); }
+  } else {
+    var mapping = new KeyMapping(old, newName.map(text -> KeyUtils.prefix(text, err)).orElseGet(() -> KeyUtils.join(KeyUtils.prefix(prefix, err), old)));
+    replay(BackupSeries.select(from, at).only(List.of(KeyRange.prefix(old))), at, mapping, out, err);
+  }
+}
+
+private void refuseTogether(String option, String... others) {
+  var given = spec.commandLine().getParseResult();
+  for (String other : others) {
+    if (given.hasMatchedOption(option) && given.hasMatchedOption(other)) { throw new BackupException(ExitCode.USAGE, option + " cannot be combined with " + other + ": see --help"); }
+  }
+}
+
+private void checkOptions() {
+  refuseTogether("--table", "--prefix", "--under", "--with", "--check");
+  refuseTogether("--prefix", "--with", "--check");
+  refuseTogether("--as", "--under");
+  refuseTogether("--list", "--table", "--prefix", "--under", "--with", "--check", "--at");
+  if (!isList && format.value() != OutputFormat.TABLE) { throw new BackupException(ExitCode.USAGE, "--format requires --list"); }
+  if (newName.filter(name -> name.matches("(0x)?") || (table.isEmpty() && selected.isEmpty())).isPresent()) {
+    throw new BackupException(ExitCode.USAGE, "--as requires a name, and --table or --prefix");
+  }
+  if (table.isPresent() && !newName.orElse("any").matches("[\\p{L}_][\\p{L}\\d_]{0,62}")) {
+    throw new BackupException(ExitCode.USAGE, "--as expects a table name of up to 63 letters, digits and underscores");
+  }
     if (skipsKeys && kinds.isEmpty()) {
       throw new BackupException(ExitCode.USAGE, "--no-keys leaves nothing to restore: add --with");
     }
-    if (!under.isEmpty() && !kinds.isEmpty()) {
+    if (!prefix.isEmpty() && !kinds.isEmpty()) {
       throw new BackupException(
           ExitCode.USAGE,
           "--under does not change the keys that rights and procedures name: restore those in a"
               + " second command, with --no-keys");
     }
-    Backup whole = Backup.open(storage.folder(location));
-    Optional<Timestamp> at = time.map(TimestampText::parse);
-    Backup base = at.isPresent() ? whole.baseFor(at.get()) : whole;
+    }
+
+private void list(BackupLocation from) throws IOException {
+  var rows = new ArrayList<>(List.of(List.of("from", "to", "keys", "bytes", "location")));
+Optional<BackupException> failure = Optional.empty(); var json = new ObjectMapper().createArrayNode();
+  for (BackupLocation folder : BackupSeries.backupsAt(from).reversed()) {
+    try {
+      Backup backup = Backup.open(folder);
+String end = TimestampText.text(backup.end()); rows.add(json.addObject().put("from", TimestampText.text(backup.timestamp())).put("to", end)
+        .put("keys", backup.manifest().rows()).put("bytes", backup.manifest().bytes()).put("location", folder.toString())
+        .properties().stream().map(field -> field.getValue().asText()).toList());
+    } catch (BackupException unreadable) {
+      failure = Optional.of(unreadable);
+    }
+  }
+  format.print(json.toPrettyString(), rows, spec);
+  if (failure.isPresent()) { throw failure.get(); }
+}
+
+private void restoreTable(TableFinder finder, Optional<Timestamp> at, PrintWriter out, PrintWriter err) throws IOException {
+  try (Database database = connection.open(err)) {
+    TableFinder.Found found = at.isPresent() ? finder.at(at.get()) : finder.newest(PinnedSnapshot.next(database));
+    String name = newName.orElse(found.sighting().table().name());
+    long rows = new TableRestore(database, name, err).run(found.backup(), found.sighting());
+    err.println("note: grants on the table, and views and foreign keys that refer to it, are not restored");
+    err.flush();
+    out.printf(Locale.ROOT, "table %s is restored as of %s: %,d rows%n", name, TimestampText.text(found.sighting().at()), rows);
+  }
+}
+
+private void replay(Backup base, Optional<Timestamp> at, KeyMapping mapping, PrintWriter out, PrintWriter err) throws IOException {
     var verified = new ProgressReporter(err, "verified");
     base.verify(verified);
     if (isCheck && at.isEmpty()) {
-      whole.verifyLogs(verified);
+      base.verifyLogs(verified);
     }
     try (var replay = new LogReplay(base, LogReplay.SORT_BYTES)) {
       Backup backup = replay.until(at, new ProgressReporter(err, "replayed"));
@@ -138,11 +227,18 @@ public final class RestoreCommand implements Callable<Integer> {
                 + TimestampText.text(backup.timestamp()));
         err.flush();
       }
-      restore(backup, under, out, err);
+      if (selected.isPresent()) { requireKeys(backup, mapping); }
+restore(backup, mapping, out, err);
     }
   }
 
-  private void restore(Backup backup, Key under, PrintWriter out, PrintWriter err)
+  private static void requireKeys(Backup backup, KeyMapping mapping) throws IOException {
+  try (RowIterator rows = mapping.apply(backup.rows(mapping.from()))) {
+    if (rows.next().isEmpty()) { throw new BackupException(ExitCode.USAGE, "the backup has no key with the prefix %s at %s: choose an earlier time with --at, or use --table for SQL".formatted(mapping.from(), TimestampText.text(backup.timestamp()))); }
+  }
+}
+
+private void restore(Backup backup, KeyMapping mapping, PrintWriter out, PrintWriter err)
       throws IOException {
     String what = "the backup of " + TimestampText.text(backup.timestamp());
     Optional<List<MetadataRow>> metadata = backup.metadata();
@@ -157,14 +253,14 @@ public final class RestoreCommand implements Callable<Integer> {
         var chosen =
             new MetadataRestore(database.metadata(), rows.stream().filter(this::isChosen).toList());
         if (!skipsKeys) {
-          long keys = new RestoreRun(database, backup, under, err).run();
+          long keys = new RestoreRun(database, backup, mapping, err).run();
           out.printf(Locale.ROOT, "%s is restored: %,d keys written%n", what, keys);
         }
         chosen.run(out);
       }
     }
     List<MetadataRow> left = rows.stream().filter(row -> !isChosen(row)).toList();
-    if (!left.isEmpty()) {
+    if (!left.isEmpty() && selected.isEmpty()) {
       out.printf("the backup also has %s; --with restores them%n", MetadataRestore.summary(left));
     }
   }

@@ -39,7 +39,10 @@ public final class Backup {
   /// the next in the list.
   private final List<Layer> newestFirst;
 
-  private Backup(List<Layer> newestFirst) {
+  /// The keys that may be read; see [#only].
+private final List<KeyRange> wanted;
+
+private Backup(List<Layer> newestFirst, List<KeyRange> wanted) { this.wanted = List.copyOf(wanted);
     this.newestFirst = List.copyOf(newestFirst);
   }
 
@@ -70,7 +73,7 @@ public final class Backup {
       layers.add(below);
       layer = below;
     }
-    return new Backup(layers);
+    return new Backup(layers, List.of(KeyRange.ALL));
   }
 
   private static Layer layer(BackupLocation folder) throws IOException {
@@ -89,10 +92,34 @@ public final class Backup {
   Backup plus(BackupLocation folder, Manifest changes) {
     var layers = new ArrayList<>(newestFirst);
     layers.addFirst(new Layer(folder, changes));
-    return new Backup(layers);
+    return new Backup(layers, wanted);
   }
 
-  public Manifest manifest() {
+  /// Returns a view that verifies and replays only what some ranges need. Other keys must not be
+/// read from it.
+public Backup only(List<KeyRange> ranges) {
+  var layers = new ArrayList<Layer>();
+  for (Layer layer : newestFirst) {
+    Manifest whole = layer.manifest();
+    List<Part> parts = whole.parts().stream().filter(part -> ranges.stream().anyMatch(KeyRange.of(part.first(), part.last().next())::overlaps)).toList();
+    layers.add(new Layer(layer.folder(), new Manifest(whole.head(), parts, whole.seal())));
+  }
+  return new Backup(layers, ranges);
+}
+
+boolean includes(Key key) {
+  for (KeyRange range : wanted) { if (range.contains(key)) { return true; } }
+  return false;
+}
+
+public boolean isContinuous() throws IOException { return ChangeLog.existsIn(folder()); }
+
+/// The newest time that this backup and its log can restore now.
+public Timestamp end() throws IOException {
+  return LogReplay.end(timestamp(), newestFirst.getFirst().log().last().map(ChangeLogSegment::through).orElse(timestamp()));
+}
+
+public Manifest manifest() {
     return newestFirst.getFirst().manifest();
   }
 
@@ -124,7 +151,7 @@ public final class Backup {
   Backup asOf(Timestamp moment) {
     for (int i = 0; i < newestFirst.size(); i++) {
       if (!newestFirst.get(i).manifest().head().moment().isAfter(moment)) {
-        return new Backup(newestFirst.subList(i, newestFirst.size()));
+        return new Backup(newestFirst.subList(i, newestFirst.size()), wanted);
       }
     }
     throw new BackupException(
@@ -144,7 +171,7 @@ public final class Backup {
     if (time.millis() > last.timestamp().millis() && layers.getFirst().log().length() == 0) {
       for (int i = 1; i < layers.size(); i++) {
         if (layers.get(i).log().reaches(time)) {
-          return new Backup(layers.subList(i, layers.size()));
+          return new Backup(layers.subList(i, layers.size()), wanted);
         }
       }
     }

@@ -28,7 +28,7 @@ import meridian.model.Timestamp;
 /// covers the manifest's checksum instead. This chain detects a file from another backup, or from a
 /// copy that has diverged.
 public final class ChangeLog {
-  private static final int SUM_BYTES = 32;
+  static final String FOLDER = "log"; private static final int SUM_BYTES = 32;
 
   /// The number of names that one S3 list request returns.
   private static final int PAGE_NAMES = 1_000;
@@ -54,7 +54,7 @@ public final class ChangeLog {
 
   public ChangeLog(BackupLocation backup, Manifest finished) throws IOException {
     this.backup = backup;
-    this.folder = backup.resolve("log");
+    this.folder = backup.resolve(FOLDER);
     this.codec = finished.head().codec();
     this.seal = HexFormat.of().parseHex(finished.seal().orElseThrow());
     this.lastSum = seal;
@@ -62,7 +62,10 @@ public final class ChangeLog {
     this.length = numbers().max().orElse(isMarked ? 1 : 0);
   }
 
-  private LongStream numbers() throws IOException {
+  static boolean existsIn(BackupLocation backup) throws IOException {
+ return backup.storage().exists(MARKER) || backup.storage().resolve(FOLDER).exists(name(1)); }
+
+private LongStream numbers() throws IOException {
     return folder.storage().list().stream()
         .filter(name -> name.matches("\\d{12}"))
         .mapToLong(Long::parseLong);

@@ -80,7 +80,7 @@ public final class LogReplay implements Closeable {
 
   /// Returns the default restore time: the end of the last millisecond that the log covers
   /// completely, so that `--at` can select the same state again.
-  private static Timestamp end(Timestamp start, Timestamp through) {
+  static Timestamp end(Timestamp start, Timestamp through) {
     return Timestamp.max(
         start, new Timestamp(Timestamp.ofMillis(through.next().millis()).packed() - 1));
   }
@@ -91,7 +91,7 @@ public final class LogReplay implements Closeable {
       if (version.at().isAfter(target)) {
         return;
       }
-      Row replaced = sorted.put(version.row().key(), version.row());
+      if (!result.includes(version.row().key())) { continue; } Row replaced = sorted.put(version.row().key(), version.row());
       heapBytes += replaced == null ? version.heapBytes() : version.row().size() - replaced.size();
       progress.add(1, version.row().size());
       if (heapBytes >= sortBytes) {

@@ -46,7 +46,7 @@ public final class ContinuousBackupRun implements FeedReader.Sink {
   private final ChangeLog log;
   private final List<ChangeLogSegment.Version> versions = new ArrayList<>();
   private long heapBytes;
-  private Timestamp synced = Timestamp.ZERO;
+  private volatile Timestamp synced = Timestamp.ZERO;
   private Timestamp sampleDue = Timestamp.ZERO;
   private Optional<List<MetadataRow>> loggedMetadata = Optional.empty();
 
@@ -72,7 +72,7 @@ public final class ContinuousBackupRun implements FeedReader.Sink {
     run("backup-" + base.seal().orElseThrow().substring(0, NAME_DIGITS), keep, Ticker.SYSTEM, out);
   }
 
-  void run(String feedName, Duration keep, Ticker ticker, PrintWriter out) throws IOException {
+  public void run(String feedName, Duration keep, Ticker ticker, PrintWriter out) throws IOException {
     Optional<ChangeLogSegment> last = log.last();
     Timestamp through = last.map(ChangeLogSegment::through).orElse(base.head().moment());
     From from = last.map(segment -> From.after(segment.token())).orElse(From.after(through));
@@ -101,7 +101,7 @@ public final class ContinuousBackupRun implements FeedReader.Sink {
   }
 
   /// The end of the last segment that this run has written; zero before the first.
-  Timestamp synced() {
+  public Timestamp synced() {
     return synced;
   }
 

@@ -1,5 +1,6 @@
 package meridian.backup.job;
 
+import meridian.backup.KeyMapping;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -10,7 +11,7 @@ import meridian.backup.BackupException;
 import meridian.backup.BatchWriter;
 import meridian.backup.ClusterRowScanner;
 import meridian.backup.KeyUtils;
-import meridian.backup.PrefixedRows;
+
 import meridian.backup.ProgressReporter;
 import meridian.backup.ReadThrottle;
 import meridian.backup.RequestRetrier;
@@ -50,27 +51,14 @@ public final class RestoreRun {
   private final Database database;
   private final Io io;
   private final Backup backup;
-  private final Key prefix;
+  private final KeyMapping mapping;
   private final KeyRange target;
   private final PrintWriter err;
 
-  /// @param prefix prepended to each key; may be empty
-  public RestoreRun(Database database, Backup backup, Key prefix, PrintWriter err) {
-    this(database, Io.threaded(database), backup, prefix, err);
-  }
+  public RestoreRun(Database database, Backup backup, KeyMapping mapping, PrintWriter err) { this(database, Io.threaded(database), backup, mapping, err); }
 
-  RestoreRun(Database database, Io io, Backup backup, Key prefix, PrintWriter err) {
-    this.database = database;
-    this.io = io;
-    this.backup = backup;
-    this.prefix = prefix;
-    this.err = err;
-    KeyRange keys = backup.keys();
-    this.target =
-        new KeyRange(
-            KeyUtils.join(prefix, keys.start()),
-            keys.end().map(end -> KeyUtils.join(prefix, end)).or(KeyRange.prefix(prefix)::end));
-  }
+RestoreRun(Database database, Io io, Backup backup, KeyMapping mapping, PrintWriter err) {
+this.database = database; this.io = io; this.backup = backup; this.mapping = mapping; this.err = err; this.target = mapping.apply(backup.keys()); }
 
   /// @return how many rows were written
   public long run() throws IOException {
@@ -136,7 +124,7 @@ public final class RestoreRun {
   }
 
   private void refuseLongKeys() {
-    int longest = prefix.size() + backup.longestKey();
+    int longest = mapping.to().size() - mapping.from().size() + backup.longestKey();
     if (longest > Limits.KEY_BYTES_MAX) {
       throw new BackupException(
           ExitCode.USAGE,
@@ -158,7 +146,7 @@ public final class RestoreRun {
       throw new BackupException(
           ExitCode.CANNOT_CREATE,
           ("the cluster has other data there, such as the key %s: restore into an empty"
-                  + " cluster, or --under an unused prefix")
+                  + " cluster, or --under an unused prefix, or only one --table")
               .formatted(change.key()));
     }
   }
@@ -166,6 +154,6 @@ public final class RestoreRun {
   /// Returns the differences between the cluster and the backup.
   private RowDiff changes(boolean readsCluster, ProgressReporter progress) throws IOException {
     RowIterator there = readsCluster ? io.reader().apply(target, progress) : RowIterator.none();
-    return new RowDiff(there, new PrefixedRows(prefix, backup.rows(Key.EMPTY)));
+    return new RowDiff(there, mapping.apply(backup.rows(mapping.from())));
   }
 }

@@ -1,5 +1,6 @@
 package meridian.backup.job;
 
+import meridian.backup.KeyMapping;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -124,8 +125,7 @@ public final class SimulatedBackup implements AutoCloseable {
               database,
               io,
               replay.until(Optional.empty(), ProgressReporter.silent()),
-              prefix,
-              silent)
+              KeyMapping.under(prefix), silent)
           .run();
     }
   }

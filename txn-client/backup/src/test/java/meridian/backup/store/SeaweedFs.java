@@ -29,7 +29,7 @@ public final class SeaweedFs implements AutoCloseable {
           "aws.disableEc2Metadata",
           "true");
 
-  private final Process process;
+  private final ProcessBuilder builder; private Process process;
   private final URI endpoint;
 
   public SeaweedFs(Path data) throws IOException {
@@ -76,7 +76,7 @@ public final class SeaweedFs implements AutoCloseable {
     for (ServerSocket socket : reserved) {
       socket.close();
     }
-    var builder = new ProcessBuilder(command).directory(data.toFile()).redirectErrorStream(true);
+    builder = new ProcessBuilder(command).directory(data.toFile()).redirectErrorStream(true);
     builder.environment().clear();
     process = builder.start();
     PROPERTIES.forEach(System::setProperty);
@@ -117,10 +117,12 @@ public final class SeaweedFs implements AutoCloseable {
     return endpoint;
   }
 
-  @Override
-  public void close() {
-    process.toHandle().destroyForcibly();
-    process.onExit().join();
+  public void kill() { process.toHandle().destroyForcibly(); process.onExit().join(); }
+
+/// Starts a killed server again, with its data and ports.
+public void start() throws IOException { process = builder.start(); awaitStart(); }
+
+@Override public void close() { kill();
     PROPERTIES.keySet().forEach(System::clearProperty);
   }
 }

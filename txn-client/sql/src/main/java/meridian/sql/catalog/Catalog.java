@@ -1,5 +1,7 @@
 package meridian.sql.catalog;
 
+import java.util.Map;
+import meridian.model.Key;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -86,17 +88,22 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
 
   /// Reads the catalog from the store.
   public static Catalog read(ReadTransaction tx) {
-    var definitions = new TreeMap<Long, Definition>();
-    var counts = new long[2];
-    for (Entry entry : tx.scan(SqlKeyLayout.definitions()).list()) {
-      if (entry.key().equals(SqlKeyLayout.VERSION)) {
-        counts = counts(entry.value());
-      } else {
-        long number = SqlKeyLayout.number(entry.key());
-        definitions.put(number, DefinitionCodec.decode(number, entry.value()));
-      }
+  var rows = new TreeMap<Key, Value>();
+  tx.scan(SqlKeyLayout.definitions()).list().forEach(row -> rows.put(row.key(), row.value()));
+  return decode(rows);
+}
+
+/// Decodes the rows of [SqlKeyLayout#definitions].
+public static Catalog decode(Map<Key, Value> rows) {
+  var definitions = new TreeMap<Long, Definition>();
+  var counts = new long[2];
+  for (var row : rows.entrySet()) {
+    if (row.getKey().equals(SqlKeyLayout.VERSION)) { counts = counts(row.getValue()); } else {
+      long number = SqlKeyLayout.number(row.getKey());
+      definitions.put(number, DefinitionCodec.decode(number, row.getValue()));
     }
-    return new Catalog(counts[0], counts[1], definitions);
+  }
+  return new Catalog(counts[0], counts[1], definitions);
   }
 
   /// The version of the definitions in the store.

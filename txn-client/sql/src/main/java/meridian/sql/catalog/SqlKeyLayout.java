@@ -106,7 +106,10 @@ public final class SqlKeyLayout {
     return new TupleReader(Arrays.copyOfRange(bytes, from, bytes.length)).integer();
   }
 
-  static KeyRange definitions() {
+  /// Returns the prefix of a table's rows, or of the entries of one of its indexes.
+public static Key index(long table, int index) { return Key.wrap(of(table).integer(index).toBytes()); }
+
+public static KeyRange definitions() {
     return under(of(0).toBytes());
   }
 

@@ -1,0 +1,133 @@
+package meridian.backup.format;
+
+import meridian.model.Timestamp;
+import meridian.backup.store.Storage;
+import meridian.backup.store.LocalStorage;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.nio.file.Files;
+import java.util.Locale;
+import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
+import meridian.backup.store.BackupLocation;
+import java.util.Set;
+import java.nio.file.Path;
+import meridian.exit.ExitCode;
+import java.util.Optional;
+import java.util.List;
+import java.util.HexFormat;
+import java.io.IOException;
+import meridian.backup.BackupException;
+/// The location of a backup service: numbered generations, each a full backup with its own change
+/// log. No generation depends on another, so deleting one breaks no chain.
+///
+/// @param id distinguishes this series' change feeds from those of others
+public record BackupSeries(BackupLocation root, String id) {
+  private static final String MARKER = "series";
+  private static final String HEADER = "meridian backup series 1 ";
+  private static final int ID_BYTES = 6;
+
+  /// One subdirectory of the series.
+  ///
+  /// @param feed the name of the change feed that its log reads
+  public record Generation(long number, BackupLocation folder, String feed) {
+    /// Whether its log has begun. Until then, restores ignore it.
+    public boolean isEstablished() throws IOException { return ChangeLog.existsIn(folder); }
+
+    @Override
+    public String toString() { return folder.toString(); }
+  }
+
+  /// @throws BackupException if the location has a series with another encryption key
+  public static Optional<BackupSeries> find(BackupLocation root) throws IOException {
+    if (!root.storage().list().contains(MARKER)) {
+      return Optional.empty();
+    }
+    String text = "";
+    InputStream file = root.read(MARKER);
+    try (file) {
+      text = new String(file.readNBytes(100), StandardCharsets.UTF_8).strip();
+    } catch (IOException undecryptable) {
+      // Reported below, like a file that is read without its key.
+    }
+    if (!text.matches(HEADER + "\\p{XDigit}+")) {
+      throw new BackupException(ExitCode.USAGE, "cannot read %s/%s: specify the --key-file that these backups were made with, if any".formatted(root, MARKER));
+    }
+    return Optional.of(new BackupSeries(root, text.substring(HEADER.length())));
+  }
+
+  /// @throws BackupException if the location has other files
+  public static BackupSeries findOrCreate(BackupLocation root) throws IOException {
+    // A directory may have the files of an interrupted Storage.create, or be a volume's root.
+    if (Set.of("lock", "incomplete", "lost+found").containsAll(root.storage().list())) {
+      var id = new byte[ID_BYTES];
+      new SecureRandom().nextBytes(id);
+      try {
+        root.create(MARKER, (HEADER + HexFormat.of().formatHex(id) + "\n").getBytes(StandardCharsets.UTF_8));
+      } catch (BackupException failure) {
+        return find(root).orElseThrow(() -> failure); // another instance may have been faster
+      }
+    }
+    return find(root).orElseThrow(() -> new BackupException(ExitCode.CANNOT_CREATE, root + " has other files in it: give the backup service a new or an empty directory"));
+  }
+
+  public Generation generation(long number) {
+    return new Generation(number, root.resolve(String.format(Locale.ROOT, "full-%06d", number)), "backup-" + id + "-" + number);
+  }
+
+  /// All generations, including unfinished ones, oldest first.
+  public List<Generation> all() throws IOException {
+    return root.storage().list().stream().filter(name -> name.matches("full-\\d{6,18}/?"))
+        .map(name -> Long.valueOf(name.replaceAll("\\D", ""))).sorted().map(this::generation).toList();
+  }
+
+  /// The generations that can be restored, oldest first.
+  public List<Generation> established() throws IOException {
+    var established = new ArrayList<Generation>();
+    for (Generation generation : all()) {
+      if (generation.isEstablished()) { established.add(generation); }
+    }
+    return established;
+  }
+
+  /// Deletes the snapshot before the log, so that an interruption leaves nothing that looks whole.
+  public void delete(Generation generation) throws IOException {
+    Storage files = generation.folder.storage();
+    for (Storage folder : List.of(files, files.resolve(ChangeLog.FOLDER))) {
+      for (String name : folder.list()) {
+        if (!name.matches(ChangeLog.FOLDER + "/?")) { folder.delete(name); }
+      }
+    }
+    if (files instanceof LocalStorage(Path directory)) {
+      files.delete(ChangeLog.FOLDER);
+      Files.deleteIfExists(directory);
+    }
+  }
+
+  /// The backups at a location, newest first: those of a series, or else the location itself.
+  public static List<BackupLocation> backupsAt(BackupLocation location) throws IOException {
+    Optional<BackupSeries> series = find(location);
+    if (series.isEmpty()) { return List.of(location); }
+    List<Generation> established = series.get().established();
+    if (established.isEmpty()) {
+      throw new BackupException(ExitCode.DATA, location + " has no finished backup yet: see the log of the backup service");
+    }
+    return established.reversed().stream().map(Generation::folder).toList();
+  }
+
+  /// Opens the backup from which to restore to a time, or else the newest one.
+  public static Backup select(BackupLocation location, Optional<Timestamp> time) throws IOException {
+    List<BackupLocation> folders = backupsAt(location);
+    if (time.isEmpty()) { return Backup.open(folders.getFirst()); }
+    for (BackupLocation folder : folders.subList(0, folders.size() - 1)) {
+      try {
+        Backup backup = Backup.open(folder);
+        if (!backup.timestamp().isAfter(time.get())) { return backup; }
+      } catch (BackupException failure) {
+        // Skipping a damaged backup is safe: an earlier one refuses a time beyond its log.
+        if (failure.exitCode() != ExitCode.DATA) { throw failure; }
+      }
+    }
+    return Backup.open(folders.getLast()).baseFor(time.get());
+  }
+}
