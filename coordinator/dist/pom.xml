@@ -250,6 +250,24 @@
   </build>
 
   <profiles>
+    <!-- The launcher builds without tests, and then there is no archive of them. -->
+    <profile>
+      <id>with-tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.meridian</groupId>
+          <artifactId>meridian-backup</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- The launcher's build leaves out the published libraries. -->
     <profile>
       <id>published</id>

@@ -151,3 +151,10 @@ groups:
         annotations:
           summary: The node's gateway is down or keeps restarting
           runbook_url: docs/operate/alerts.md#meridiangatewaydown
+      - alert: MeridianBackupStale
+        expr: time() - max by (job) (max_over_time(meridian_backup_restorable_timestamp_seconds[7d])) > 900
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: No backup has the writes of the last 15 minutes
+          runbook_url: docs/operate/alerts.md#meridianbackupstale

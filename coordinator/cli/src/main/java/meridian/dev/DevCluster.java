@@ -314,7 +314,7 @@ public final class DevCluster implements AutoCloseable {
   /// Stops all nodes and keeps their files.
   @Override
   public synchronized void close() {
-    running.values().forEach(HostedNode::crash);
+    running.values().forEach(HostedNode::stop);
     running.clear();
     vertx.close().toCompletionStage().toCompletableFuture().join();
   }

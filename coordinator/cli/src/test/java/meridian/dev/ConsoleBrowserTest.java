@@ -2,15 +2,26 @@ package meridian.dev;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import meridian.client.Database;
+import meridian.client.Endpoint;
 import meridian.client.Meridian;
+import meridian.config.GatewayConfig;
+import meridian.gateway.Gateway;
 import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
 import meridian.model.Value;
+import meridian.net.HostPort;
+import meridian.tls.TlsFiles;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -123,5 +134,79 @@ class ConsoleBrowserTest {
     browser.type("user", "ada");
     browser.type("secret", password);
     browser.press("Log in");
+  }
+
+  @Test
+  @Tag("extended")
+  void showsResourcesStatementsTablesBackupsAndACrash() throws Exception {
+    try (var browser = new Browser();
+        var cluster = DevCluster.start(plan("oregon,iowa,belgium"), _ -> {});
+        var console = new DevConsole(cluster, 0);
+        var gateway =
+            new Gateway(
+                GatewayConfig.embedded(TlsFiles.NONE, List.of()),
+                List.of(new Endpoint("127.0.0.1", cluster.members().get(1).port())),
+                "iowa",
+                _ -> {});
+        Database db = Meridian.connect(Banner.uri(cluster));
+        var psql =
+            new Socket(
+                "127.0.0.1", gateway.listenForPostgres(new HostPort("127.0.0.1", 0)).port())) {
+      sendAsAda(
+          psql,
+          "create table orders(id int primary key, city text, \"<img src=x>\" int)",
+          "create index by_city on orders(city)",
+          "insert into orders select n, 'Oslo', n from generate_series(1, 500) n",
+          "begin",
+          "select \"<img src=x>\" from orders where city = 'Oslo'");
+      browser.open(console.url());
+      browser.await("#resources", "n3 [\\d,.]+ .iB of .* \\d+% of \\d+ core.* s");
+      browser.await("#verdict", "^healthy");
+      browser.screenshot("resources");
+      browser.press("Statements");
+      browser.await(
+          "#sessions", "idle in transaction .* ada .*\"<img src=x>\" from orders where city = \\?");
+      browser.await("#statement-list", "500 0 ada insert into orders");
+      browser.screenshot("statements");
+      cluster.kill(new NodeId(3));
+      cluster.restart(new NodeId(3));
+      browser.press("Backups");
+      browser.await("#backup-list", "No continuous backup");
+      db.feeds().create("backup-0123456789ab-1", KeyRange.ALL, Duration.ofDays(1));
+      browser.await("#backup-list", "Z [\\d.]+ s .* backup-0123456789ab-1");
+      browser.screenshot("backups");
+      browser.press("Data");
+      browser.type("prefix", "sql");
+      browser.press("Browse");
+      browser.await("#result", "orders\\(id=1\\)");
+      browser.press("Tables");
+      browser.await("#table-list", "orders \\d+ KiB s\\d id, city, <img src=x> by_city");
+      browser.screenshot("tables");
+
+      browser.press("Events");
+      browser.await("#event-list", "n3 has restarted after a crash");
+      browser.screenshot("events");
+      browser.emulate(360, "dark");
+      for (String page : List.of("Statements", "Tables", "Backups")) {
+        browser.press(page);
+        browser.await("[data-page=" + page.toLowerCase(Locale.ROOT) + "] table", "\\S");
+        browser.awaitNoOverflow();
+        browser.screenshot("narrow-" + page);
+      }
+      assertEquals(List.of(), browser.errors());
+    }
+  }
+
+  /// Sends PostgreSQL's startup message and queries, and ignores the answers.
+  private static void sendAsAda(Socket socket, String... queries) throws IOException {
+    var out = new DataOutputStream(socket.getOutputStream());
+    String startup = "\0\3\0\0user\0ada\0\0";
+    out.writeInt(Integer.BYTES + startup.length());
+    out.writeBytes(startup);
+    for (String query : queries) {
+      out.write('Q');
+      out.writeInt(Integer.BYTES + query.length() + 1);
+      out.writeBytes(query + "\0");
+    }
   }
 }

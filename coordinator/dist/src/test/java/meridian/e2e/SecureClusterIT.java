@@ -157,6 +157,9 @@ class SecureClusterIT {
         "./meridian server --cluster spare.yaml --node 1 --data ./spare --tls certs/node1"
             + " --health 127.0.0.1:8201");
     awaitHealth(health -> health.getBoolean("fit"), 8201);
+    for (String option : List.of("--every", "--list", "--table")) {
+      page.skip(option, "it needs the backup service, which never ends; BackupServiceTest runs it");
+    }
     page.skip("--follow", "it never ends; ChangeCaptureTest runs it");
     page.skip("--from backups/week", "ChangeCaptureTest restores to a time");
     runner.save("orders.csv", "key,value\norder/1,pear\n");

@@ -8,6 +8,7 @@ import java.util.SortedMap;
 ///
 /// @param verdict the worst severity of the problems, or [#HEALTHY] if there are only notices
 /// @param problems worst first
+/// @param backups the newest first; absent if the node does not know them
 
 public record ClusterStatus(
     String cluster,
@@ -15,7 +16,8 @@ public record ClusterStatus(
     String verdict,
     List<Problem> problems,
     List<Server> servers,
-    List<Shard> shards) {
+    List<Shard> shards,
+    Optional<List<BackupStatus>> backups) {
   public static final String HEALTHY = "healthy";
 
   /// The severity of a condition that deserves attention but is not a cluster fault.

@@ -15,4 +15,17 @@ public record NodeReport(
     NodeStats stats,
     Optional<Sample> recent,
     List<Sample> history,
-    Optional<List<FailingTask>> failingTasks) {}
+    Optional<List<FailingTask>> failingTasks,
+    Optional<Resources> resources) {
+  /// What the node's process uses.
+  ///
+  /// @param cpuPercent its recent share of all `cores`
+  public record Resources(
+      Optional<Long> diskFreeBytes,
+      Optional<Long> diskBytes,
+      long cpuPercent,
+      int cores,
+      Optional<Long> residentBytes,
+      long heapBytes,
+      long heapBytesMax) {}
+}

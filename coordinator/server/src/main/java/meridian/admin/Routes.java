@@ -91,6 +91,24 @@ public final class Routes {
           SqlRequest.Cancel.class,
           ResponseFormat.compact(SqlActivity.class),
           "Cancel a statement");
+  public static final Route<SqlRequest.Tables, List<TableInfo>> SQL_TABLES =
+      add(
+          "POST",
+          "/sql/tables",
+          RouteAccess.PEER_ADMIN,
+          READ_ONLY,
+          SqlRequest.Tables.class,
+          ResponseFormat.list(TableInfo.class),
+          "SQL tables and their sizes");
+  public static final Route<SqlRequest.KeyNames, SortedMap<String, String>> SQL_KEY_NAMES =
+      add(
+          "POST",
+          "/sql/key-names",
+          RouteAccess.ADMIN,
+          READ_ONLY,
+          SqlRequest.KeyNames.class,
+          ResponseFormat.STRING_MAP,
+          "Readable forms of SQL keys");
   public static final Route<SqlRequest.Poll, SqlRequest.Next> SQL_POLL =
       add(
           "POST",

@@ -1,8 +1,9 @@
 package meridian.admin;
 
+import java.util.List;
 import java.util.Optional;
 
-/// Requests about [SqlActivity], as JSON bodies.
+/// Requests about SQL, as JSON bodies.
 ///
 /// Nothing connects to a gateway. Each gateway keeps a [Poll] open at one server, which replies
 /// with a [Question] when it has one; the next poll carries the answer.
@@ -16,6 +17,12 @@ public sealed interface SqlRequest extends Request {
   ///
   /// @param terminate whether to close the session too
   record Cancel(int pid, boolean terminate, boolean local) implements SqlRequest {}
+
+  /// @param local whether to measure only the shards that this node leads
+  record Tables(boolean local) implements SqlRequest {}
+
+  /// Asks for each text with its SQL keys in the form `orders(id=1)`.
+  record KeyNames(List<String> texts) implements SqlRequest {}
 
   /// @param id identifies the gateway's process
   /// @param answered the number of the question that `answer` belongs to

@@ -207,6 +207,6 @@ final class ServerNodes implements AutoCloseable {
   @Override
   public void close() {
     growth.ifPresent(PeriodicTaskRunner::close);
-    group.all().reversed().forEach(HostedNode::crash);
+    group.all().reversed().forEach(HostedNode::stop);
   }
 }

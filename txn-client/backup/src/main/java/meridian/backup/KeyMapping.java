@@ -1,22 +1,33 @@
 package meridian.backup;
 
-import java.util.Optional;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+
 /// Selects the keys that begin with one prefix, and replaces it with another. Both may be empty.
+
 public record KeyMapping(Key from, Key to) {
-  public static KeyMapping under(Key prefix) { return new KeyMapping(Key.EMPTY, prefix); }
+  public static KeyMapping under(Key prefix) {
+    return new KeyMapping(Key.EMPTY, prefix);
+  }
 
   private Key apply(Key key) {
-    return KeyUtils.join(to, Key.wrap(Arrays.copyOfRange(key.unsafeBytes(), from.size(), key.size())));
+    return KeyUtils.join(
+        to, Key.wrap(Arrays.copyOfRange(key.unsafeBytes(), from.size(), key.size())));
   }
 
   /// @param range must have keys with the prefix
   public KeyRange apply(KeyRange range) {
     KeyRange selected = range.intersect(KeyRange.prefix(from));
-    return new KeyRange(apply(selected.start()), selected.end().filter(end -> end.startsWith(from)).map(this::apply).or(KeyRange.prefix(to)::end));
+    return new KeyRange(
+        apply(selected.start()),
+        selected
+            .end()
+            .filter(end -> end.startsWith(from))
+            .map(this::apply)
+            .or(KeyRange.prefix(to)::end));
   }
 
   /// @param rows must not begin before the prefix
@@ -26,13 +37,18 @@ public record KeyMapping(Key from, Key to) {
 
       @Override
       public Optional<Row> next() throws IOException {
-        Optional<Row> row = isAtEnd ? Optional.empty() : rows.next().filter(one -> one.key().startsWith(from));
+        Optional<Row> row =
+            isAtEnd ? Optional.empty() : rows.next().filter(one -> one.key().startsWith(from));
         isAtEnd = row.isEmpty();
-        return from.equals(to) ? row : row.map(one -> new Row(apply(one.key()), one.value(), one.deadline()));
+        return from.equals(to)
+            ? row
+            : row.map(one -> new Row(apply(one.key()), one.value(), one.deadline()));
       }
 
       @Override
-      public void close() throws IOException { rows.close(); }
+      public void close() throws IOException {
+        rows.close();
+      }
     };
   }
 }

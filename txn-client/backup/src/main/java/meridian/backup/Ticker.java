@@ -1,7 +1,7 @@
 package meridian.backup;
 
-import meridian.exit.ExitCode;
 import java.time.Duration;
+import meridian.exit.ExitCode;
 
 /// The monotonic clock of a command. The simulator substitutes virtual time.
 public interface Ticker {
@@ -13,9 +13,13 @@ public interface Ticker {
     Thread.sleep(time);
   }
 
-
-/// Sleeps, and fails the command if it is interrupted.
-default void pause(Duration time) {
- try { sleep(time); } catch (InterruptedException interrupted) { Thread.currentThread().interrupt(); throw new BackupException(ExitCode.UNAVAILABLE, "interrupted"); }
-}
+  /// Sleeps, and fails the command if it is interrupted.
+  default void pause(Duration time) {
+    try {
+      sleep(time);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new BackupException(ExitCode.UNAVAILABLE, "interrupted");
+    }
+  }
 }

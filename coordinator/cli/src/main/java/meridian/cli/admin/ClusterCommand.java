@@ -94,6 +94,7 @@ abstract class ClusterCommand implements Callable<Integer> {
   ///
   /// @param table the result as rows, beginning with the column titles
   void show(String json, List<List<String>> table) {
-    format.print(json, table, spec);
+    format.print(
+        json, isJson() || isCsv() ? table : SqlKeyCells.named(table, () -> admin.client(at)), spec);
   }
 }

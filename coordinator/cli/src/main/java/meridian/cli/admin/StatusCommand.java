@@ -161,8 +161,17 @@ final class StatusCommand implements Callable<Integer> {
   private void print(SortedMap<Integer, Shard> shards) {
     List<List<String>> rows = new ArrayList<>(List.of(TITLES));
     shards.forEach((number, shard) -> rows.add(shard.row(number)));
-    format.print(status.map(RecordJson::pretty).orElse("{}"), rows, spec);
+    format.print(
+        status.map(RecordJson::pretty).orElse("{}"),
+        format.isJson() || format.isCsv()
+            ? rows
+            : SqlKeyCells.named(rows, () -> admin.client(addresses.getFirst())),
+        spec);
     // Standard output holds only the table, which scripts parse.
     status.ifPresent(known -> StatusTables.printVerdict(known, spec.commandLine().getErr()));
+    status
+        .flatMap(ClusterStatus::backups)
+        .ifPresent(
+            backups -> spec.commandLine().getErr().println(StatusTables.newestBackup(backups)));
   }
 }

@@ -1,6 +1,7 @@
 package meridian.cli.admin;
 
 import java.io.PrintWriter;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -8,6 +9,7 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.admin.BackupStatus;
 import meridian.admin.ClusterStatus;
 import meridian.admin.NodeReport;
 import meridian.admin.Sample;
@@ -25,6 +27,18 @@ final class StatusTables {
     for (ClusterStatus.Problem problem : status.problems()) {
       out.printf("  %s: %s%n    %s%n", problem.severity(), problem.summary(), problem.remedy());
     }
+  }
+
+  static String newestBackup(List<BackupStatus> backups) {
+    return backups.stream()
+        .findFirst()
+        .map(
+            newest ->
+                "newest restorable time: %s (%d s ago)"
+                    .formatted(
+                        Instant.ofEpochMilli(newest.restorableMillis()),
+                        newest.ageMillis() / 1_000))
+        .orElse("no continuous backup is running");
   }
 
   static List<List<String>> servers(ClusterStatus status) {

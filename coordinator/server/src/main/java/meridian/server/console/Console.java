@@ -91,9 +91,15 @@ public final class Console {
       case "status" -> router.serve(Routes.STATUS, http);
       case "map" -> router.serve(Routes.MAP, http);
       case "events" -> router.serve(Routes.EVENTS, http);
+      case "activity" -> router.serve(Routes.SQL_ACTIVITY, http);
+      case "tables" -> router.serve(Routes.SQL_TABLES, http);
+      case "key-names" -> router.serve(Routes.SQL_KEY_NAMES, http);
       case "keys" ->
           router.serve(
-              KEYS, http, keys -> read(() -> KeyBrowser.page(DataAccess.uri(node, http), keys)));
+              KEYS,
+              http,
+              keys ->
+                  read(() -> KeyBrowser.page(DataAccess.uri(node, http), keys, node.sqlSchema())));
       case "sql" ->
           router.serve(
               SQL,

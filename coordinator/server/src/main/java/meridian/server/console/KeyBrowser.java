@@ -11,6 +11,8 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.TupleParser;
 import meridian.model.TupleText;
+import meridian.server.monitor.SqlSchemaCache;
+import meridian.sql.catalog.SqlKeyLayout;
 import meridian.txn.Entry;
 
 /// Reads a page of keys.
@@ -19,7 +21,7 @@ final class KeyBrowser {
 
   private KeyBrowser() {}
 
-  static Rows page(String uri, ConsoleRequest.Keys request) {
+  static Rows page(String uri, ConsoleRequest.Keys request, SqlSchemaCache schema) {
     Key prefix = TupleParser.parse(request.prefix()).orElseGet(() -> Key.utf8(request.prefix()));
     Key start =
         request.after().map(hex -> Key.of(HexFormat.of().parseHex(hex)).next()).orElse(Key.EMPTY);
@@ -29,7 +31,7 @@ final class KeyBrowser {
       boolean hasMore = found.size() > PAGE_ROWS;
       return new Rows(
           List.of("Key", "Value"),
-          found.stream().limit(PAGE_ROWS).map(KeyBrowser::row).toList(),
+          found.stream().limit(PAGE_ROWS).map(entry -> row(entry, schema)).toList(),
           hasMore,
           hasMore
               ? Optional.of(HexFormat.of().formatHex(found.get(PAGE_ROWS - 1).key().toByteArray()))
@@ -37,9 +39,11 @@ final class KeyBrowser {
     }
   }
 
-  private static List<String> row(Entry entry) {
+  private static List<String> row(Entry entry, SqlSchemaCache schema) {
     String key = TupleText.of(entry.key()).orElseGet(() -> text(entry.key().toByteArray()));
-    return List.of(Rows.cell(key), Rows.cell(text(entry.value().toByteArray())));
+    return List.of(
+        Rows.cell(SqlKeyLayout.isReserved(entry.key()) ? schema.rewrite(key) : key),
+        Rows.cell(text(entry.value().toByteArray())));
   }
 
   /// Formats bytes as text, or in hexadecimal if the text would hide or reorder characters, or look

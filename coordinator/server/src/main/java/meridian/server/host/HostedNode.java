@@ -10,22 +10,28 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import meridian.admin.BackupStatus;
 import meridian.admin.FailingTask;
 import meridian.admin.GatewayStatus;
 import meridian.commit.ParticipantMessage;
 import meridian.config.LeaderConfig;
 import meridian.config.NodeConfig;
+import meridian.control.FeedSync;
 import meridian.control.PeriodicTask;
 import meridian.directory.ClusterMap;
 import meridian.directory.SiblingMapOperations;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.net.HostPort;
+import meridian.participant.group.ProtectedTimestamps;
 import meridian.paxos.PaxosMessage;
 import meridian.rights.Grant;
 import meridian.runtime.Cluster;
@@ -36,6 +42,7 @@ import meridian.runtime.Wan;
 import meridian.runtime.grpc.NodeServer;
 import meridian.server.monitor.PollingGateways;
 import meridian.server.monitor.SampleHistory;
+import meridian.server.monitor.SqlSchemaCache;
 import meridian.server.telemetry.Telemetry;
 import meridian.shard.ShardLayout;
 import meridian.storage.cells.ShardSizeScanner;
@@ -51,6 +58,7 @@ public final class HostedNode {
   private final DirectoryServices directory;
   private final ControlPlaneService controlPlane;
   private final Telemetry telemetry;
+  private final SqlSchemaCache sqlSchema;
   private final LeaseExpiryTask leaseExpiry;
   private final Optional<PeriodicTaskRunner> taskRunner;
   private final List<AutoCloseable> stores;
@@ -93,6 +101,7 @@ public final class HostedNode {
       server.admission(new JoinRequestHandler(vertx, config.cluster(), controlPlane));
     }
     this.stores = stores;
+    this.sqlSchema = new SqlSchemaCache(server::reaper);
     this.logDamages = logDamages;
     this.sizeScanner = sizeScanner;
     this.telemetry = new Telemetry(config, server, sources, this::shardBytes);
@@ -189,6 +198,10 @@ public final class HostedNode {
     return pollingGateways;
   }
 
+  public SqlSchemaCache sqlSchema() {
+    return sqlSchema;
+  }
+
   public boolean isStopped() {
     return isStopped;
   }
@@ -244,6 +257,26 @@ public final class HostedNode {
                     }));
   }
 
+  /// Measures the live keys of a range in the shards that this node leads, without the writes that
+  /// are not flushed yet. It scans while `hasTime` is true.
+  public SortedMap<String, Long> ledBytes(KeyRange keys, BooleanSupplier hasTime) {
+    var bytes = new TreeMap<String, Long>();
+    for (NodeView.Replica replica : ledReplicas()) {
+      if (!replica.shard().equals(ShardId.DIRECTORY) && replica.range().overlaps(keys)) {
+        bytes.put(
+            replica.shard().toString(),
+            sizeScanner
+                .orElseThrow()
+                .live(
+                    replica.shard(),
+                    replica.range().intersect(keys),
+                    () -> !isStopped && hasTime.getAsBoolean())
+                .bytes());
+      }
+    }
+    return bytes;
+  }
+
   private long shardBytes(ShardId shard, BooleanSupplier hasTime) {
     return storedSize(shard, hasTime).map(ShardSizeScanner.Amount::bytes).orElse(0L);
   }
@@ -258,6 +291,14 @@ public final class HostedNode {
     return Stream.of(controlPlane.tasks(), directory.tasks())
         .flatMap(tasks -> tasks.failing(System.nanoTime()).stream())
         .toList();
+  }
+
+  /// The continuous backups; empty on a coordinator, and until a server has read the feeds.
+  public Optional<List<BackupStatus>> backups() {
+    FeedSync feeds = controlPlane.feeds();
+    return config.node().isEmpty() || feeds.current().equals(ProtectedTimestamps.UNKNOWN)
+        ? Optional.empty()
+        : Optional.of(BackupStatus.of(feeds.all(), feeds.estimatedNow()));
   }
 
   public Telemetry telemetry() {
@@ -359,6 +400,15 @@ public final class HostedNode {
 
   public RegionId region() {
     return config.region();
+  }
+
+  /// Stops, so that the next start is not reported as following a crash.
+  public void stop() {
+    stores.stream()
+        .filter(RestartReporter.class::isInstance)
+        .map(RestartReporter.class::cast)
+        .forEach(RestartReporter::markOrderlyStop);
+    crash();
   }
 
   /// Stops at once, as a crash would, and closes the files.

@@ -154,6 +154,9 @@ final class HostedNodeFactory {
             ClockFault.newClock(config.clockFault()));
     connections.of = Optional.of(server);
     prefetcher.onReady(server.driver()::wakeUp);
+    if (!group.isSibling(self)) {
+      stores.add(new RestartReporter(data.state(), self, hasTakenPart, server::directory));
+    }
     return new HostedNode(
         vertx,
         config,

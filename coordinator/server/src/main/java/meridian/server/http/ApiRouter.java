@@ -76,6 +76,7 @@ public final class ApiRouter {
     new DiagnosticRoutes(node).register(handlers);
     new LedgerRoutes(node).register(handlers);
     new SqlRoutes(node).register(handlers);
+    new TableRoutes(node).register(handlers, vertx);
     new StatusRoutes(vertx, node).register(handlers);
     new MapRoutes(node.map()).register(handlers);
     new ReplicaRoutes(node.map()).register(handlers);

@@ -50,6 +50,10 @@ final class MetricsRoutes {
     scrape.add(MetricCatalog.TASKS_FAILING, node.failingTasks().size());
     damage(scrape, node);
     feeds(scrape, node);
+    node.backups()
+        .flatMap(all -> all.stream().findFirst())
+        .ifPresent(
+            newest -> scrape.add(MetricCatalog.BACKUP_RESTORABLE, newest.restorableMillis() / 1e3));
     node.gateway().ifPresent(gateway -> gateway(scrape, gateway));
     node.disk().ifPresent(disk -> disk(scrape, disk));
     node.config().tls().certificates().ifPresent(certificates -> expiry(scrape, certificates));

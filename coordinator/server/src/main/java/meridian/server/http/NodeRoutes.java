@@ -15,12 +15,17 @@ final class NodeRoutes {
   private NodeRoutes() {}
 
   static void register(Handlers handlers, HostedNode node) {
-    handlers.immediate(
+    handlers.async(
         Routes.HOT_KEYS,
         (_, _) ->
-            node.view().wanted().stream()
-                .map(hot -> new HotKey(hot.times(), hot.key().toString()))
-                .toList());
+            VirtualThreads.call(
+                () ->
+                    node.view().wanted().stream()
+                        .map(
+                            hot ->
+                                new HotKey(
+                                    hot.times(), node.sqlSchema().rewrite(hot.key().toString())))
+                        .toList()));
     handlers.async(
         Routes.PIN_LEADER,
         (_, request) ->

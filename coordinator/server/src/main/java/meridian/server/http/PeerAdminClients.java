@@ -102,4 +102,11 @@ final class PeerAdminClients {
         new Target(address, credentials),
         _ -> new AdminClient(address, credentials, Optional.empty(), timeout));
   }
+
+  Stream<NodeId> otherServers() {
+    return node.map().map().nodes().values().stream()
+        .filter(each -> each.state() != ClusterMap.State.RETIRED)
+        .map(ClusterMap.Node::id)
+        .filter(id -> !id.equals(node.server().self()));
+  }
 }

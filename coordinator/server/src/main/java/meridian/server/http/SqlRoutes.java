@@ -5,14 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import meridian.admin.AdminException;
 import meridian.admin.Route;
 import meridian.admin.Routes;
 import meridian.admin.SqlActivity;
 import meridian.admin.SqlRequest;
 import meridian.admin.SqlRequest.Question;
-import meridian.directory.ClusterMap;
 import meridian.model.ErrorReason;
 import meridian.model.NodeId;
 import meridian.runtime.PeerStatus;
@@ -68,7 +66,8 @@ final class SqlRoutes {
     return VirtualThreads.call(
         () -> {
           NodeId server =
-              otherServers()
+              peers
+                  .otherServers()
                   .filter(this::isConnected)
                   .findFirst()
                   .orElseThrow(
@@ -83,16 +82,10 @@ final class SqlRoutes {
         .isPresent();
   }
 
-  private Stream<NodeId> otherServers() {
-    return node.map().map().nodes().values().stream()
-        .filter(each -> each.state() != ClusterMap.State.RETIRED)
-        .map(ClusterMap.Node::id)
-        .filter(id -> !id.equals(node.server().self()));
-  }
-
   private <Q extends SqlRequest> List<Future<SqlActivity>> askPeers(
       Route<Q, SqlActivity> route, Q request, Map<String, String> headers) {
-    return otherServers()
+    return peers
+        .otherServers()
         .map(
             id ->
                 VirtualThreads.call(

@@ -38,7 +38,8 @@ public final class StatsRoutes {
             view.wanted().stream()
                 .collect(
                     Collectors.toMap(
-                        ContentionStats.ContendedKey::key, ContentionStats.ContendedKey::times)));
+                        ContentionStats.ContendedKey::key, ContentionStats.ContendedKey::times)),
+            key -> node.sqlSchema().rewrite(key.toString()));
   }
 
   /// Whether the caller has only the health token, which does not replace the login or certificate

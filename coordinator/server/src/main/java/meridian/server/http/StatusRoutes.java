@@ -36,6 +36,7 @@ import meridian.server.monitor.Diagnosis;
 import meridian.server.monitor.FeedLag;
 import meridian.server.monitor.SampleHistory;
 import meridian.server.monitor.ShardSummaries;
+import meridian.server.telemetry.ResourceGauge;
 
 /// Collects the reports of all servers into the status of the cluster.
 final class StatusRoutes {
@@ -80,7 +81,8 @@ final class StatusRoutes {
                 StatsRoutes.stats(node, user),
                 node.history().recent(),
                 node.history().select(request),
-                Optional.of(node.failingTasks())),
+                Optional.of(node.failingTasks()),
+                Optional.of(ResourceGauge.OF_PROCESS.read(node.config().data()))),
         false);
   }
 
@@ -154,7 +156,7 @@ final class StatusRoutes {
   }
 
   private ClusterStatus diagnose(ClusterMap map, List<ClusterStatus.Server> servers, User user) {
-    var summaries = new ShardSummaries(servers);
+    var summaries = new ShardSummaries(servers, node.sqlSchema()::rewrite);
     Map<String, MapView.Shard> views =
         new MapRoutes(node.map())
             .view(map).shards().stream()
@@ -171,7 +173,8 @@ final class StatusRoutes {
                         Objects.requireNonNull(views.get(shard.id().toString())),
                         isDirectory(shard)
                             ? "directory"
-                            : MapText.readable(HealthRoutes.keys(shard.range(), user)),
+                            : node.sqlSchema()
+                                .rewrite(MapText.readable(HealthRoutes.keys(shard.range(), user))),
                         user.isAdmin()))
             .toList();
     return Diagnosis.of(
@@ -179,7 +182,8 @@ final class StatusRoutes {
         System.currentTimeMillis(),
         servers,
         shards,
-        FeedLag.of(node.map().feeds()));
+        FeedLag.of(node.map().feeds()),
+        node.backups());
   }
 
   private static boolean isDirectory(ShardMap.Shard shard) {

@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import meridian.admin.BackupStatus;
 import meridian.admin.ClusterStatus;
 import meridian.admin.ClusterStatus.Problem;
 import meridian.admin.ClusterStatus.Server;
@@ -35,6 +37,7 @@ public final class Diagnosis {
   private static final long HOT_CONFLICTS = 20;
   private static final int HOT_KEYS_MAX = 3;
   private static final long FEED_LAG_MILLIS = 3_600_000;
+  private static final long BACKUP_AGE_MILLIS = 900_000;
 
   private final List<Problem> problems = new ArrayList<>();
   private final Map<String, Long> conflicts = new TreeMap<>();
@@ -49,12 +52,14 @@ public final class Diagnosis {
       long atMillis,
       List<Server> servers,
       List<Shard> shards,
-      List<FeedLag> feeds) {
+      List<FeedLag> feeds,
+      Optional<List<BackupStatus>> backups) {
     var diagnosis = new Diagnosis(servers);
     diagnosis.checkLeaders(shards);
     servers.forEach(diagnosis::checkServer);
     diagnosis.checkContention();
     feeds.forEach(diagnosis::checkFeed);
+    backups.flatMap(all -> all.stream().findFirst()).ifPresent(diagnosis::checkBackup);
     List<Problem> problems =
         diagnosis.problems.stream()
             .sorted(Comparator.comparingInt(problem -> WORST_FIRST.indexOf(problem.severity())))
@@ -65,7 +70,7 @@ public final class Diagnosis {
             .filter(severity -> !severity.equals(NOTICE))
             .findFirst()
             .orElse(HEALTHY);
-    return new ClusterStatus(cluster, atMillis, verdict, problems, servers, shards);
+    return new ClusterStatus(cluster, atMillis, verdict, problems, servers, shards, backups);
   }
 
   private void checkLeaders(List<Shard> shards) {
@@ -125,7 +130,7 @@ public final class Diagnosis {
       add(
           DEGRADED,
           node + " has replicas that are far behind or cannot reach a leader",
-          "This is expected after a restart or an election. If it lasts, check its network.");
+          "This is expected after a restart or an election. If it lasts, check its CPU and network.");
     }
     if (health.gateway().filter(gateway -> !gateway.running()).isPresent()) {
       add(
@@ -188,6 +193,15 @@ public final class Diagnosis {
     }
   }
 
+  private void checkBackup(BackupStatus newest) {
+    if (newest.ageMillis() > BACKUP_AGE_MILLIS) {
+      add(
+          NOTICE,
+          "No backup has the writes of the last %d minutes".formatted(newest.ageMillis() / 60_000),
+          "See the log of meridian backup, and restart it. Do not drop its feed.");
+    }
+  }
+
   private void checkFeed(FeedLag lag) {
     if (lag.millis() > lag.keepMillis()) {
       add(
@@ -214,7 +228,7 @@ public final class Diagnosis {
                     NOTICE,
                     "Hot key %s: %d recent conflicts".formatted(hot.getKey(), hot.getValue()),
                     "Update it with add or a program, which wait instead of retrying, or spread it over"
-                        + " several keys."));
+                        + " several keys. For an SQL row, find its writers with meridian admin statements."));
   }
 
   private void add(String severity, String summary, String remedy) {

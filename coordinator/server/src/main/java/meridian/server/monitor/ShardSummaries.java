@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import meridian.admin.ClusterStatus;
 import meridian.admin.MapView;
 import meridian.admin.NodeReport;
@@ -20,12 +21,14 @@ import meridian.directory.MapText;
 
 /// Combines what the members of each shard report about it.
 public final class ShardSummaries {
+  private final UnaryOperator<String> keyNames;
   private final Map<String, SortedMap<String, ReplicaStatus>> replicas = new HashMap<>();
   private final Map<String, Long> bytes = new HashMap<>();
   private final Map<String, Double> load = new HashMap<>();
   private final Set<String> up = new HashSet<>();
 
-  public ShardSummaries(List<ClusterStatus.Server> servers) {
+  public ShardSummaries(List<ClusterStatus.Server> servers, UnaryOperator<String> keyNames) {
+    this.keyNames = keyNames;
     for (ClusterStatus.Server server : servers) {
       if (server.up()) {
         up.add(server.node());
@@ -68,7 +71,11 @@ public final class ShardSummaries {
     shard
         .migration()
         .ifPresent(
-            text -> changes.add(showsAllKeys ? MapText.readable(text) : "splitting or merging"));
+            text ->
+                changes.add(
+                    showsAllKeys
+                        ? keyNames.apply(MapText.readable(text))
+                        : "splitting or merging"));
     return new ClusterStatus.Shard(
         shard.shard(),
         keys,

@@ -3,6 +3,7 @@ package meridian.server.telemetry;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.admin.NodeStats;
@@ -35,7 +36,8 @@ final class HotKeys {
   ///
   /// @param waits the coordinator's count of conflicts per key. Unlike the aborts counted here, it
   ///   includes programs that waited for a key instead of aborting.
-  List<NodeStats.KeyLoad> hottest(Predicate<Key> mayRead, Map<Key, Long> waits) {
+  List<NodeStats.KeyLoad> hottest(
+      Predicate<Key> mayRead, Map<Key, Long> waits, Function<Key, String> names) {
     Map<Key, Long> samples = accesses.counts();
     // A single sample says nothing about a key's frequency.
     samples.values().removeIf(count -> count == 1);
@@ -46,7 +48,7 @@ final class HotKeys {
         .map(
             key ->
                 new NodeStats.KeyLoad(
-                    key.toString(),
+                    names.apply(key),
                     SAMPLE_EVERY * samples.getOrDefault(key, 0L),
                     Math.max(aborts.getOrDefault(key, 0L), waits.getOrDefault(key, 0L))))
         .sorted(Comparator.comparingLong(load -> -load.accesses() - load.conflicts()))

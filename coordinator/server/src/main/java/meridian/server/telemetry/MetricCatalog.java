@@ -243,6 +243,12 @@ public final class MetricCatalog {
   public static final Metric BUFFERS =
       add("jvm_buffer_pool_used_bytes", Metric.Type.GAUGE, "pool", "Direct and mapped buffers");
 
+  public static final Metric BACKUP_RESTORABLE =
+      add(
+          "meridian_backup_restorable_timestamp_seconds",
+          Metric.Type.GAUGE,
+          "",
+          "Newest time that a continuous backup of all keys can restore");
   public static final Metric GATEWAY_READY =
       add("meridian_gateway_ready", Metric.Type.GAUGE, "", "On a gateway: 1 if `/readyz` succeeds");
   public static final Metric GATEWAY_SESSIONS =

@@ -66,7 +66,7 @@ public final class ProcessMetrics {
     }
   }
 
-  private static Optional<Long> resident() {
+  static Optional<Long> resident() {
     try {
       return Files.readAllLines(STATUS).stream()
           .filter(line -> line.startsWith(RESIDENT))

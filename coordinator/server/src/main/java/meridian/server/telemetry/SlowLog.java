@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -74,11 +75,12 @@ final class SlowLog {
     return List.copyOf(entries);
   }
 
-  List<NodeStats.SlowTransaction> recent(Predicate<Key> mayRead) {
-    return entries().stream().map(entry -> view(entry, mayRead)).toList();
+  List<NodeStats.SlowTransaction> recent(Predicate<Key> mayRead, Function<Key, String> names) {
+    return entries().stream().map(entry -> view(entry, mayRead, names)).toList();
   }
 
-  private static NodeStats.SlowTransaction view(Entry entry, Predicate<Key> mayRead) {
+  private static NodeStats.SlowTransaction view(
+      Entry entry, Predicate<Key> mayRead, Function<Key, String> names) {
     Span root = entry.spans.getFirst();
     return new NodeStats.SlowTransaction(
         Long.toString(entry.number),
@@ -86,7 +88,7 @@ final class SlowLog {
         Metric.labelValue(entry.outcome),
         entry.endedMillis - root.durationMicros() / 1_000,
         root.durationMicros(),
-        entry.keys.stream().filter(mayRead).map(Key::toString).toList(),
+        entry.keys.stream().filter(mayRead).map(names).toList(),
         entry.spans.stream()
             .skip(1)
             .map(

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import meridian.admin.NodeStats;
@@ -93,7 +94,11 @@ public final class Telemetry implements AutoCloseable {
 
   /// @param mayRead the keys that the caller may see
   /// @param waits how often keys caused a wait or a retry at the coordinator
-  public NodeStats stats(Predicate<Key> mayRead, CommitCounts committed, Map<Key, Long> waits) {
+  public NodeStats stats(
+      Predicate<Key> mayRead,
+      CommitCounts committed,
+      Map<Key, Long> waits,
+      Function<Key, String> names) {
     RequestCounts counts = recorder.counts();
     Meters meters = server.driver().meters();
     return new NodeStats(
@@ -114,8 +119,8 @@ public final class Telemetry implements AutoCloseable {
         view(meters.flushes()),
         peers(),
         shards(),
-        recorder.hotKeys().hottest(mayRead, waits),
-        recorder.slowLog().recent(mayRead));
+        recorder.hotKeys().hottest(mayRead, waits, names),
+        recorder.slowLog().recent(mayRead, names));
   }
 
   private static NodeStats.Histogram view(Histogram histogram) {

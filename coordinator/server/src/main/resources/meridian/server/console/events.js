@@ -1,19 +1,18 @@
 import { call } from "./api.js";
-import { byId, html, table, update } from "./dom.js";
+import { byId, table, update } from "./dom.js";
 import { bytes, number } from "./format.js";
+import { refusal, throttled } from "./panel.js";
 
 // Each request for events is a transaction on the directory shard.
 const EVENTS_POLL_MILLIS = 30_000;
 
-let eventsDue = 0;
-addEventListener("hashchange", () => (eventsDue = 0));
-
 /** @param {{at: string, by: string, what: string}[]} all */
-function eventTable(all) {
+async function eventTable(all) {
+  const named = await call("key-names", { texts: all.map(({ what }) => what) });
   const rows = all
     .toSorted((a, b) => Date.parse(b.at) - Date.parse(a.at))
-    .map(({ at, by, what }) => [new Date(at).toLocaleString("sv"), by, what]);
-  return table(["Time", "Server", "Event"], rows, "No events yet. Joins, moves, splits and merges appear here.");
+    .map(({ at, by, what }) => [new Date(at).toLocaleString("sv"), by, named[what]]);
+  return table(["Time", "Server", "Event"], rows, "No events yet. Restarts, joins, moves, splits and merges appear here.");
 }
 
 /** @param {{automation: Counts, settings: object, policies: {prefix: string, regions: string[]}[]}} map */
@@ -34,15 +33,11 @@ function settingTable({ automation, settings, policies }) {
   return table(["Setting", "Value"], rows);
 }
 
+const loadEvents = throttled(EVENTS_POLL_MILLIS, async () =>
+  update(byId("event-list"), await call("events").then(eventTable).catch(refusal)),
+);
+
 export async function events() {
-  /** @param {Error} error */
-  const refusal = (error) => html("p", "muted", error.message);
   update(byId("settings"), await call("map").then(settingTable, refusal));
-  if (performance.now() < eventsDue) return;
-  eventsDue = Infinity;
-  // Not awaited: an unavailable directory must not delay the status and its problems.
-  call("events")
-    .then(eventTable, refusal)
-    .then((list) => update(byId("event-list"), list))
-    .finally(() => (eventsDue = performance.now() + EVENTS_POLL_MILLIS));
+  loadEvents();
 }

@@ -12,3 +12,13 @@ export function bytes(count) {
   const power = Math.min(4, Math.floor(Math.log2(Math.max(1, count)) / 10));
   return `${number(count / 1024 ** power)}\u00a0${["B", "KiB", "MiB", "GiB", "TiB"][power]}`;
 }
+
+/** @param {number} millis since the epoch */
+export const instant = (millis) => new Date(millis).toISOString();
+
+/** @param {number} millis */
+export function age(millis) {
+  const units = Object.entries({ d: 86_400_000, h: 3_600_000, min: 60_000 });
+  const [name, size] = units.find(([, size]) => millis >= 2 * size) ?? ["s", 1000];
+  return `${number(millis / size)}\u00a0${name}`;
+}

@@ -1,6 +1,7 @@
 // Polls the status of the cluster, and shows the selected page.
 
 import { call, hasCredentials, setCredentials } from "./api.js";
+import { backups } from "./backups.js";
 import { refreshControls } from "./controls.js";
 import "./data.js";
 import { badge, byId, html, onSubmit, update } from "./dom.js";
@@ -8,10 +9,12 @@ import { events } from "./events.js";
 import { overview } from "./overview.js";
 import { SampleWindow } from "./samples.js";
 import { shards } from "./shards.js";
+import { statements } from "./statements.js";
+import { tables } from "./tables.js";
 import { transactions } from "./transactions.js";
 
 const POLL_MILLIS = 2000;
-const PAGES = new Map(Object.entries({ overview, shards, transactions, data: () => {}, events }));
+const PAGES = new Map(Object.entries({ overview, shards, transactions, statements, tables, backups, data: () => {}, events }));
 
 const main = document.getElementsByTagName("main")[0];
 const login = /** @type {HTMLFormElement} */ (byId("login"));

@@ -1,6 +1,6 @@
 import { chart } from "./chart.js";
 import { badge, byId, html, table, update } from "./dom.js";
-import { duration, number } from "./format.js";
+import { age, bytes, duration, number } from "./format.js";
 import { regionMap } from "./map.js";
 import { perSecond, quantile, sum } from "./samples.js";
 
@@ -59,12 +59,27 @@ function row(server, shards) {
   ];
 }
 
+/** @param {Server} server */
+function resourceRow({ node, report }) {
+  if (!report?.resources) return [node, "–", "–", "–", "–", "–"];
+  const { diskFreeBytes = 0, diskBytes, cpuPercent, cores, residentBytes, heapBytes, heapBytesMax } = report.resources;
+  return [
+    node,
+    diskBytes ? `${bytes(diskFreeBytes)} of ${bytes(diskBytes)}` : "–",
+    `${cpuPercent}% of ${cores} ${cores === 1 ? "core" : "cores"}`,
+    residentBytes ? bytes(residentBytes) : "–",
+    `${bytes(heapBytes)} of ${bytes(heapBytesMax)}`,
+    age(report.stats.uptimeMillis),
+  ];
+}
+
 /** @type {Page} */
 export function overview({ servers, shards }, intervals) {
   const rows = servers.map((server) => row(server, shards));
   update(byId("totals"), ...totals(servers));
   update(byId("map"), regionMap(servers));
   update(byId("servers"), table(["Server", "Region", "State", "Leads", "Commits/s", "Log sync", "Version"], rows));
+  update(byId("resources"), table(["Server", "Free disk", "CPU", "Memory", "Heap", "Uptime"], servers.map(resourceRow)));
   drawThroughput(intervals);
   drawLatency(intervals);
 }

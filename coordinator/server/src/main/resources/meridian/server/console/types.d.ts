@@ -33,6 +33,45 @@ interface SlowTransaction {
   timeline: Step[];
 }
 
+interface Resources {
+  diskFreeBytes?: number;
+  diskBytes?: number;
+  cpuPercent: number;
+  cores: number;
+  residentBytes?: number;
+  heapBytes: number;
+  heapBytesMax: number;
+}
+
+interface SqlSession {
+  pid: number;
+  stateMillis: number;
+  state: string;
+  user: string;
+  client: string;
+  gateway: string;
+  query: string;
+}
+
+interface SqlStatement {
+  user: string;
+  query: string;
+  calls: number;
+  errors: number;
+  rows: number;
+  totalMicros: number;
+  maxMicros: number;
+}
+
+interface TableInfo {
+  name: string;
+  columns: string[];
+  indexes: string[];
+  shards: string[];
+  bytes: Counts;
+  partial: boolean;
+}
+
 interface Server {
   node: string;
   region: string;
@@ -41,7 +80,8 @@ interface Server {
   report?: {
     version: string;
     health: { fit: boolean };
-    stats: { peers: Peer[]; hotKeys: KeyLoad[]; slowTransactions: SlowTransaction[] };
+    resources?: Resources;
+    stats: { uptimeMillis: number; peers: Peer[]; hotKeys: KeyLoad[]; slowTransactions: SlowTransaction[] };
     recent?: Sample;
     history: Sample[];
   };
@@ -66,6 +106,7 @@ interface Status {
   problems: Problem[];
   servers: Server[];
   shards: Shard[];
+  backups?: { feed: string; restorableMillis: number; ageMillis: number; expiresMillis: number }[];
 }
 
 /** The samples of all servers that end at one time. */

@@ -118,7 +118,8 @@ class HttpApiTest {
     expected.removeIf(name -> name.startsWith("meridian_peer_")); // see TelemetryTest
     // This server has no change feeds and no gateways, and is not in a federation.
     expected.removeIf(
-        name -> name.matches("meridian_(feed_(keep|lag)_seconds|gateway_.*|federation_.*)"));
+        name ->
+            name.matches("meridian_(feed_(keep|lag)_seconds|backup_.*|gateway_.*|federation_.*)"));
     long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
     String served;
     do {

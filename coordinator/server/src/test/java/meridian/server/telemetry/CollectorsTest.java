@@ -62,6 +62,6 @@ class CollectorsTest {
           () -> List.of(new Span(0, "commit write", "n1", "oregon", 0, 2_000_000)));
     }
     assertEquals(100, log.count());
-    assertEquals(5, log.recent(_ -> true).size());
+    assertEquals(5, log.recent(_ -> true, Object::toString).size());
   }
 }

@@ -1,7 +1,5 @@
 package meridian.backup.cli;
 
-import meridian.backup.service.BackupService;
-import meridian.backup.format.BackupSeries;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -14,10 +12,12 @@ import meridian.backup.KeyUtils;
 import meridian.backup.ProgressReporter;
 import meridian.backup.TimestampText;
 import meridian.backup.format.Backup;
+import meridian.backup.format.BackupSeries;
 import meridian.backup.format.CompressionCodec;
 import meridian.backup.format.Manifest;
 import meridian.backup.job.BackupRun;
 import meridian.backup.job.ContinuousBackupRun;
+import meridian.backup.service.BackupService;
 import meridian.backup.store.BackupLocation;
 import meridian.client.Database;
 import meridian.exit.ExitCode;
@@ -51,7 +51,8 @@ import picocli.CommandLine.Spec;
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  meridian backup --connect localhost:7101 --to s3://backups/shop --every 1d --retain 7d", "  meridian backup --connect localhost:7101 --to /backups/monday --codec zstd",
+      "  meridian backup --connect localhost:7101 --to s3://backups/shop --every 1d --retain 7d",
+      "  meridian backup --connect localhost:7101 --to /backups/monday --codec zstd",
       "  meridian backup --connect localhost:7101 --to s3://backups/monday --key-file backup.key",
       "  meridian backup --connect localhost:7101 --to /backups/week --follow",
       "  meridian backup --connect localhost:7101 --to /backups/tuesday --since /backups/monday"
@@ -63,7 +64,9 @@ public final class BackupCommand implements Callable<Integer> {
   /// threads that prefetch rows.
   private static final int WRITER_THREADS = 4;
 
-  private static final long BYTES_PER_MB = 1_000_000; private static final Duration INTERVAL_DEFAULT = Duration.ofSeconds(10); private static final Duration KEEP_DEFAULT = Duration.ofDays(1);
+  private static final long BYTES_PER_MB = 1_000_000;
+  private static final Duration INTERVAL_DEFAULT = Duration.ofSeconds(10);
+  private static final Duration KEEP_DEFAULT = Duration.ofDays(1);
 
   @Mixin private ClusterConnectionOptions connection = new ClusterConnectionOptions();
   @Mixin private StorageOptions storage = new StorageOptions();
@@ -76,13 +79,23 @@ public final class BackupCommand implements Callable<Integer> {
           "A new directory or s3://BUCKET/PREFIX, or that of an interrupted backup to resume.")
   private String location = "";
 
-  @Option(names = "--every", paramLabel = "TIME", converter = DurationConverter.class, description = "Run as a service: take a full backup this often, store all changes in between, verify and prune.")
-private Optional<Duration> every = Optional.empty();
+  @Option(
+      names = "--every",
+      paramLabel = "TIME",
+      converter = DurationConverter.class,
+      description =
+          "Run as a service: take a full backup this often, store all changes in between, verify and prune.")
+  private Optional<Duration> every = Optional.empty();
 
-@Option(names = "--retain", paramLabel = "TIME", converter = DurationConverter.class, description = "Required with --every: how far back restores must reach. Older backups are deleted.")
-private Optional<Duration> retain = Optional.empty();
+  @Option(
+      names = "--retain",
+      paramLabel = "TIME",
+      converter = DurationConverter.class,
+      description =
+          "Required with --every: how far back restores must reach. Older backups are deleted.")
+  private Optional<Duration> retain = Optional.empty();
 
-@Option(
+  @Option(
       names = "--since",
       paramLabel = "DIR",
       description = "Write only what has changed since the backup in this directory.")
@@ -135,7 +148,8 @@ private Optional<Duration> retain = Optional.empty();
       names = "--interval",
       paramLabel = "TIME",
       converter = DurationConverter.class,
-      description = "How often --follow or --every stores the changes, 100ms to 10m (default: 10s).")
+      description =
+          "How often --follow or --every stores the changes, 100ms to 10m (default: 10s).")
   private Optional<Duration> interval = Optional.empty();
 
   @Option(
@@ -173,7 +187,8 @@ private Optional<Duration> retain = Optional.empty();
         keep,
         Duration.ofHours(1),
         Duration.ofMillis(ChangeFeed.KEEP_MILLIS_MAX));
-    checkServiceOptions(); var keys = KeyRange.prefix(KeyUtils.prefix(prefix, err));
+    checkServiceOptions();
+    var keys = KeyRange.prefix(KeyUtils.prefix(prefix, err));
     BackupLocation folder = storage.folder(location);
     Optional<Backup> base =
         since.isPresent()
@@ -190,44 +205,53 @@ private Optional<Duration> retain = Optional.empty();
               PART_BYTES,
               WRITER_THREADS);
       boolean withMetadata = !skipsMetadata && keys.equals(KeyRange.ALL);
-if (every.isPresent()) {
- var settings = new BackupService.Settings(every.get(), retain.orElseThrow(), interval.orElse(INTERVAL_DEFAULT), keep.orElse(KEEP_DEFAULT), keys, withMetadata, effort);
- new BackupService(database, BackupSeries.findOrCreate(folder), settings, err).run();
- return;
-}
-var run = new BackupRun(database, folder, keys, base, effort, err);
+      if (every.isPresent()) {
+        var settings =
+            new BackupService.Settings(
+                every.get(),
+                retain.orElseThrow(),
+                interval.orElse(INTERVAL_DEFAULT),
+                keep.orElse(KEEP_DEFAULT),
+                keys,
+                withMetadata,
+                effort);
+        new BackupService(database, BackupSeries.findOrCreate(folder), settings, err).run();
+        return;
+      }
+      var run = new BackupRun(database, folder, keys, base, effort, err);
       Optional<Manifest> finished = follows ? run.finished() : Optional.empty();
-      Manifest written =
-          finished.isPresent()
-              ? finished.get()
-              : run.run(withMetadata);
+      Manifest written = finished.isPresent() ? finished.get() : run.run(withMetadata);
       report(folder, written, out);
       if (follows) {
         new ContinuousBackupRun(
-                database,
-                folder,
-                written,
-                interval.orElse(INTERVAL_DEFAULT),
-                compression,
-                err)
+                database, folder, written, interval.orElse(INTERVAL_DEFAULT), compression, err)
             .run(keep.orElse(KEEP_DEFAULT), out);
       }
     }
   }
 
   private void checkServiceOptions() {
- if (every.isPresent() != retain.isPresent() || (every.isPresent() && since.isPresent())) {
-   throw new BackupException(ExitCode.USAGE, "the backup service requires both --every and --retain, such as --every 1d --retain 7d, and takes no --since");
- }
- if (every.isPresent() && (every.get().toSeconds() < 1 || retain.orElseThrow().compareTo(every.get()) < 0 || retain.orElseThrow().toDays() > 3650)) {
-   throw new BackupException(ExitCode.USAGE, "--every must be at least 1s, and --retain from --every to 3650d; m means minutes");
- }
-}
+    if (every.isPresent() != retain.isPresent() || (every.isPresent() && since.isPresent())) {
+      throw new BackupException(
+          ExitCode.USAGE,
+          "the backup service requires both --every and --retain, such as --every 1d --retain 7d, and takes no --since");
+    }
+    if (every.isPresent()
+        && (every.get().toSeconds() < 1
+            || retain.orElseThrow().compareTo(every.get()) < 0
+            || retain.orElseThrow().toDays() > 3650)) {
+      throw new BackupException(
+          ExitCode.USAGE,
+          "--every must be at least 1s, and --retain from --every to 3650d; m means minutes");
+    }
+  }
 
-private void checkFollowOption(
+  private void checkFollowOption(
       String rule, Optional<Duration> given, Duration min, Duration max) {
     if (given
-        .filter(time -> (!follows && every.isEmpty()) || time.compareTo(min) < 0 || time.compareTo(max) > 0)
+        .filter(
+            time ->
+                (!follows && every.isEmpty()) || time.compareTo(min) < 0 || time.compareTo(max) > 0)
         .isPresent()) {
       throw new BackupException(ExitCode.USAGE, rule + ", and requires --follow or --every");
     }

@@ -1,16 +1,6 @@
 package meridian.backup.cli;
 
-import meridian.terminal.OutputFormat;
-import meridian.backup.KeyMapping;
-import meridian.backup.job.TableRestore;
-import meridian.backup.job.PinnedSnapshot;
-import meridian.backup.store.BackupLocation;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import meridian.backup.job.TableFinder;
-import meridian.terminal.FormatOption;
-import meridian.backup.RowIterator;
-import meridian.backup.format.BackupSeries;
-import meridian.model.KeyRange;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -19,17 +9,27 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import meridian.backup.BackupException;
+import meridian.backup.KeyMapping;
 import meridian.backup.KeyUtils;
 import meridian.backup.ProgressReporter;
+import meridian.backup.RowIterator;
 import meridian.backup.TimestampText;
 import meridian.backup.format.Backup;
+import meridian.backup.format.BackupSeries;
 import meridian.backup.format.LogReplay;
 import meridian.backup.job.MetadataRestore;
+import meridian.backup.job.PinnedSnapshot;
 import meridian.backup.job.RestoreRun;
+import meridian.backup.job.TableFinder;
+import meridian.backup.job.TableRestore;
+import meridian.backup.store.BackupLocation;
 import meridian.client.Database;
 import meridian.exit.ExitCode;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Timestamp;
+import meridian.terminal.FormatOption;
+import meridian.terminal.OutputFormat;
 import meridian.txn.MetadataRow;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,7 +40,8 @@ import picocli.CommandLine.Spec;
 /// `meridian restore`: writes a backup into a cluster.
 @Command(
     name = "restore",
-    description = "Writes a backup into an empty cluster, or one table or prefix into a running one.",
+    description =
+        "Writes a backup into an empty cluster, or one table or prefix into a running one.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     exitCodeOnInvalidInput = ExitCode.USAGE,
@@ -63,8 +64,9 @@ import picocli.CommandLine.Spec;
       "  meridian restore --from /backups/monday --connect localhost:7101 --under old/",
       "  meridian restore --from /backups/week --connect localhost:7101 --at 2026-12-22T04:00:00Z",
       "  meridian restore --from /backups/shop --connect localhost:7101 --table orders",
-"  meridian restore --from /backups/shop --connect localhost:7101 --prefix cart/ --as old-cart/",
-"  meridian restore --from /backups/shop --list", "  meridian restore --from /backups/monday --check"
+      "  meridian restore --from /backups/shop --connect localhost:7101 --prefix cart/ --as old-cart/",
+      "  meridian restore --from /backups/shop --list",
+      "  meridian restore --from /backups/monday --check"
     })
 public final class RestoreCommand implements Callable<Integer> {
   @Mixin private ClusterConnectionOptions connection = new ClusterConnectionOptions();
@@ -84,16 +86,26 @@ public final class RestoreCommand implements Callable<Integer> {
           "Restore the state at this time, such as 2026-12-22T04:00:00Z. Without a continuous backup, the chain's latest backup up to that time.")
   private Optional<String> time = Optional.empty();
 
-  @Option(names = "--table", paramLabel = "NAME", description = "Restore only this SQL table. Without --at, a dropped table returns as it was just before the drop.")
-private Optional<String> table = Optional.empty();
+  @Option(
+      names = "--table",
+      paramLabel = "NAME",
+      description =
+          "Restore only this SQL table. Without --at, a dropped table returns as it was just before the drop.")
+  private Optional<String> table = Optional.empty();
 
-@Option(names = "--prefix", paramLabel = "KEY", description = "Restore only the keys with this prefix.")
-private Optional<String> selected = Optional.empty();
+  @Option(
+      names = "--prefix",
+      paramLabel = "KEY",
+      description = "Restore only the keys with this prefix.")
+  private Optional<String> selected = Optional.empty();
 
-@Option(names = "--as", paramLabel = "NAME", description = "A new name for the --table, or a replacement for the --prefix.")
-private Optional<String> newName = Optional.empty();
+  @Option(
+      names = "--as",
+      paramLabel = "NAME",
+      description = "A new name for the --table, or a replacement for the --prefix.")
+  private Optional<String> newName = Optional.empty();
 
-@Option(
+  @Option(
       names = "--under",
       paramLabel = "PREFIX",
       description = "Add this prefix to each key; 0x and hexadecimal digits for bytes.",
@@ -118,10 +130,12 @@ private Optional<String> newName = Optional.empty();
           "Only verify the whole chain or, with --at, the files for that time; needs no cluster.")
   private boolean isCheck;
 
-@Option(names = "--list", description = "Only list the periods that can be restored; needs no cluster.")
-private boolean isList;
+  @Option(
+      names = "--list",
+      description = "Only list the periods that can be restored; needs no cluster.")
+  private boolean isList;
 
-@Mixin private FormatOption format = new FormatOption();
+  @Mixin private FormatOption format = new FormatOption();
 
   @Spec private CommandSpec spec;
 
@@ -139,41 +153,57 @@ private boolean isList;
   }
 
   private void run(PrintWriter out, PrintWriter err) throws IOException {
-  checkOptions();
-  BackupLocation from = storage.folder(location);
-  Optional<Timestamp> at = time.map(TimestampText::parse);
-  Key old = KeyUtils.prefix(selected.orElse(""), err);
-  if (isList) {
-    list(from);
-  } else if (table.isPresent()) {
-    restoreTable(new TableFinder(from, table.get(), err), at, out, err);
-  } else if (isCheck && at.isEmpty()) {
-    for (BackupLocation folder : BackupSeries.backupsAt(from)) { replay(Backup.open(folder), at, KeyMapping.under(Key.EMPTY), out, err); }
-  } else {
-    var mapping = new KeyMapping(old, newName.map(text -> KeyUtils.prefix(text, err)).orElseGet(() -> KeyUtils.join(KeyUtils.prefix(prefix, err), old)));
-    replay(BackupSeries.select(from, at).only(List.of(KeyRange.prefix(old))), at, mapping, out, err);
+    checkOptions();
+    BackupLocation from = storage.folder(location);
+    Optional<Timestamp> at = time.map(TimestampText::parse);
+    Key old = KeyUtils.prefix(selected.orElse(""), err);
+    if (isList) {
+      list(from);
+    } else if (table.isPresent()) {
+      restoreTable(new TableFinder(from, table.get(), err), at, out, err);
+    } else if (isCheck && at.isEmpty()) {
+      for (BackupLocation folder : BackupSeries.backupsAt(from)) {
+        replay(Backup.open(folder), at, KeyMapping.under(Key.EMPTY), out, err);
+      }
+    } else {
+      var mapping =
+          new KeyMapping(
+              old,
+              newName
+                  .map(text -> KeyUtils.prefix(text, err))
+                  .orElseGet(() -> KeyUtils.join(KeyUtils.prefix(prefix, err), old)));
+      replay(
+          BackupSeries.select(from, at).only(List.of(KeyRange.prefix(old))), at, mapping, out, err);
+    }
   }
-}
 
-private void refuseTogether(String option, String... others) {
-  var given = spec.commandLine().getParseResult();
-  for (String other : others) {
-    if (given.hasMatchedOption(option) && given.hasMatchedOption(other)) { throw new BackupException(ExitCode.USAGE, option + " cannot be combined with " + other + ": see --help"); }
+  private void refuseTogether(String option, String... others) {
+    var given = spec.commandLine().getParseResult();
+    for (String other : others) {
+      if (given.hasMatchedOption(option) && given.hasMatchedOption(other)) {
+        throw new BackupException(
+            ExitCode.USAGE, option + " cannot be combined with " + other + ": see --help");
+      }
+    }
   }
-}
 
-private void checkOptions() {
-  refuseTogether("--table", "--prefix", "--under", "--with", "--check");
-  refuseTogether("--prefix", "--with", "--check");
-  refuseTogether("--as", "--under");
-  refuseTogether("--list", "--table", "--prefix", "--under", "--with", "--check", "--at");
-  if (!isList && format.value() != OutputFormat.TABLE) { throw new BackupException(ExitCode.USAGE, "--format requires --list"); }
-  if (newName.filter(name -> name.matches("(0x)?") || (table.isEmpty() && selected.isEmpty())).isPresent()) {
-    throw new BackupException(ExitCode.USAGE, "--as requires a name, and --table or --prefix");
-  }
-  if (table.isPresent() && !newName.orElse("any").matches("[\\p{L}_][\\p{L}\\d_]{0,62}")) {
-    throw new BackupException(ExitCode.USAGE, "--as expects a table name of up to 63 letters, digits and underscores");
-  }
+  private void checkOptions() {
+    refuseTogether("--table", "--prefix", "--under", "--with", "--check");
+    refuseTogether("--prefix", "--with", "--check");
+    refuseTogether("--as", "--under");
+    refuseTogether("--list", "--table", "--prefix", "--under", "--with", "--check", "--at");
+    if (!isList && format.value() != OutputFormat.TABLE) {
+      throw new BackupException(ExitCode.USAGE, "--format requires --list");
+    }
+    if (newName
+        .filter(name -> name.matches("(0x)?") || (table.isEmpty() && selected.isEmpty()))
+        .isPresent()) {
+      throw new BackupException(ExitCode.USAGE, "--as requires a name, and --table or --prefix");
+    }
+    if (table.isPresent() && !newName.orElse("any").matches("[\\p{L}_][\\p{L}\\d_]{0,62}")) {
+      throw new BackupException(
+          ExitCode.USAGE, "--as expects a table name of up to 63 letters, digits and underscores");
+    }
     if (skipsKeys && kinds.isEmpty()) {
       throw new BackupException(ExitCode.USAGE, "--no-keys leaves nothing to restore: add --with");
     }
@@ -183,37 +213,61 @@ private void checkOptions() {
           "--under does not change the keys that rights and procedures name: restore those in a"
               + " second command, with --no-keys");
     }
-    }
+  }
 
-private void list(BackupLocation from) throws IOException {
-  var rows = new ArrayList<>(List.of(List.of("from", "to", "keys", "bytes", "location")));
-Optional<BackupException> failure = Optional.empty(); var json = new ObjectMapper().createArrayNode();
-  for (BackupLocation folder : BackupSeries.backupsAt(from).reversed()) {
-    try {
-      Backup backup = Backup.open(folder);
-String end = TimestampText.text(backup.end()); rows.add(json.addObject().put("from", TimestampText.text(backup.timestamp())).put("to", end)
-        .put("keys", backup.manifest().rows()).put("bytes", backup.manifest().bytes()).put("location", folder.toString())
-        .properties().stream().map(field -> field.getValue().asText()).toList());
-    } catch (BackupException unreadable) {
-      failure = Optional.of(unreadable);
+  private void list(BackupLocation from) throws IOException {
+    var rows = new ArrayList<>(List.of(List.of("from", "to", "keys", "bytes", "location")));
+    Optional<BackupException> failure = Optional.empty();
+    var json = new ObjectMapper().createArrayNode();
+    for (BackupLocation folder : BackupSeries.backupsAt(from).reversed()) {
+      try {
+        Backup backup = Backup.open(folder);
+        String end = TimestampText.text(backup.end());
+        rows.add(
+            json
+                .addObject()
+                .put("from", TimestampText.text(backup.timestamp()))
+                .put("to", end)
+                .put("keys", backup.manifest().rows())
+                .put("bytes", backup.manifest().bytes())
+                .put("location", folder.toString())
+                .properties()
+                .stream()
+                .map(field -> field.getValue().asText())
+                .toList());
+      } catch (BackupException unreadable) {
+        failure = Optional.of(unreadable);
+      }
+    }
+    format.print(json.toPrettyString(), rows, spec);
+    if (failure.isPresent()) {
+      throw failure.get();
     }
   }
-  format.print(json.toPrettyString(), rows, spec);
-  if (failure.isPresent()) { throw failure.get(); }
-}
 
-private void restoreTable(TableFinder finder, Optional<Timestamp> at, PrintWriter out, PrintWriter err) throws IOException {
-  try (Database database = connection.open(err)) {
-    TableFinder.Found found = at.isPresent() ? finder.at(at.get()) : finder.newest(PinnedSnapshot.next(database));
-    String name = newName.orElse(found.sighting().table().name());
-    long rows = new TableRestore(database, name, err).run(found.backup(), found.sighting());
-    err.println("note: grants on the table, and views and foreign keys that refer to it, are not restored");
-    err.flush();
-    out.printf(Locale.ROOT, "table %s is restored as of %s: %,d rows%n", name, TimestampText.text(found.sighting().at()), rows);
+  private void restoreTable(
+      TableFinder finder, Optional<Timestamp> at, PrintWriter out, PrintWriter err)
+      throws IOException {
+    try (Database database = connection.open(err)) {
+      TableFinder.Found found =
+          at.isPresent() ? finder.at(at.get()) : finder.newest(PinnedSnapshot.next(database));
+      String name = newName.orElse(found.sighting().table().name());
+      long rows = new TableRestore(database, name, err).run(found.backup(), found.sighting());
+      err.println(
+          "note: grants on the table, and views and foreign keys that refer to it, are not restored");
+      err.flush();
+      out.printf(
+          Locale.ROOT,
+          "table %s is restored as of %s: %,d rows%n",
+          name,
+          TimestampText.text(found.sighting().at()),
+          rows);
+    }
   }
-}
 
-private void replay(Backup base, Optional<Timestamp> at, KeyMapping mapping, PrintWriter out, PrintWriter err) throws IOException {
+  private void replay(
+      Backup base, Optional<Timestamp> at, KeyMapping mapping, PrintWriter out, PrintWriter err)
+      throws IOException {
     var verified = new ProgressReporter(err, "verified");
     base.verify(verified);
     if (isCheck && at.isEmpty()) {
@@ -227,18 +281,25 @@ private void replay(Backup base, Optional<Timestamp> at, KeyMapping mapping, Pri
                 + TimestampText.text(backup.timestamp()));
         err.flush();
       }
-      if (selected.isPresent()) { requireKeys(backup, mapping); }
-restore(backup, mapping, out, err);
+      if (selected.isPresent()) {
+        requireKeys(backup, mapping);
+      }
+      restore(backup, mapping, out, err);
     }
   }
 
   private static void requireKeys(Backup backup, KeyMapping mapping) throws IOException {
-  try (RowIterator rows = mapping.apply(backup.rows(mapping.from()))) {
-    if (rows.next().isEmpty()) { throw new BackupException(ExitCode.USAGE, "the backup has no key with the prefix %s at %s: choose an earlier time with --at, or use --table for SQL".formatted(mapping.from(), TimestampText.text(backup.timestamp()))); }
+    try (RowIterator rows = mapping.apply(backup.rows(mapping.from()))) {
+      if (rows.next().isEmpty()) {
+        throw new BackupException(
+            ExitCode.USAGE,
+            "the backup has no key with the prefix %s at %s: choose an earlier time with --at, or use --table for SQL"
+                .formatted(mapping.from(), TimestampText.text(backup.timestamp())));
+      }
+    }
   }
-}
 
-private void restore(Backup backup, KeyMapping mapping, PrintWriter out, PrintWriter err)
+  private void restore(Backup backup, KeyMapping mapping, PrintWriter out, PrintWriter err)
       throws IOException {
     String what = "the backup of " + TimestampText.text(backup.timestamp());
     Optional<List<MetadataRow>> metadata = backup.metadata();

@@ -40,9 +40,10 @@ public final class Backup {
   private final List<Layer> newestFirst;
 
   /// The keys that may be read; see [#only].
-private final List<KeyRange> wanted;
+  private final List<KeyRange> wanted;
 
-private Backup(List<Layer> newestFirst, List<KeyRange> wanted) { this.wanted = List.copyOf(wanted);
+  private Backup(List<Layer> newestFirst, List<KeyRange> wanted) {
+    this.wanted = List.copyOf(wanted);
     this.newestFirst = List.copyOf(newestFirst);
   }
 
@@ -96,30 +97,44 @@ private Backup(List<Layer> newestFirst, List<KeyRange> wanted) { this.wanted = L
   }
 
   /// Returns a view that verifies and replays only what some ranges need. Other keys must not be
-/// read from it.
-public Backup only(List<KeyRange> ranges) {
-  var layers = new ArrayList<Layer>();
-  for (Layer layer : newestFirst) {
-    Manifest whole = layer.manifest();
-    List<Part> parts = whole.parts().stream().filter(part -> ranges.stream().anyMatch(KeyRange.of(part.first(), part.last().next())::overlaps)).toList();
-    layers.add(new Layer(layer.folder(), new Manifest(whole.head(), parts, whole.seal())));
+  /// read from it.
+  public Backup only(List<KeyRange> ranges) {
+    var layers = new ArrayList<Layer>();
+    for (Layer layer : newestFirst) {
+      Manifest whole = layer.manifest();
+      List<Part> parts =
+          whole.parts().stream()
+              .filter(
+                  part ->
+                      ranges.stream()
+                          .anyMatch(KeyRange.of(part.first(), part.last().next())::overlaps))
+              .toList();
+      layers.add(new Layer(layer.folder(), new Manifest(whole.head(), parts, whole.seal())));
+    }
+    return new Backup(layers, ranges);
   }
-  return new Backup(layers, ranges);
-}
 
-boolean includes(Key key) {
-  for (KeyRange range : wanted) { if (range.contains(key)) { return true; } }
-  return false;
-}
+  boolean includes(Key key) {
+    for (KeyRange range : wanted) {
+      if (range.contains(key)) {
+        return true;
+      }
+    }
+    return false;
+  }
 
-public boolean isContinuous() throws IOException { return ChangeLog.existsIn(folder()); }
+  public boolean isContinuous() throws IOException {
+    return ChangeLog.existsIn(folder());
+  }
 
-/// The newest time that this backup and its log can restore now.
-public Timestamp end() throws IOException {
-  return LogReplay.end(timestamp(), newestFirst.getFirst().log().last().map(ChangeLogSegment::through).orElse(timestamp()));
-}
+  /// The newest time that this backup and its log can restore now.
+  public Timestamp end() throws IOException {
+    return LogReplay.end(
+        timestamp(),
+        newestFirst.getFirst().log().last().map(ChangeLogSegment::through).orElse(timestamp()));
+  }
 
-public Manifest manifest() {
+  public Manifest manifest() {
     return newestFirst.getFirst().manifest();
   }
 

@@ -1,23 +1,24 @@
 package meridian.backup.format;
 
-import meridian.model.Timestamp;
-import meridian.backup.store.Storage;
-import meridian.backup.store.LocalStorage;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.nio.file.Files;
-import java.util.Locale;
-import java.nio.charset.StandardCharsets;
-import java.io.InputStream;
-import meridian.backup.store.BackupLocation;
-import java.util.Set;
-import java.nio.file.Path;
-import meridian.exit.ExitCode;
-import java.util.Optional;
-import java.util.List;
 import java.util.HexFormat;
-import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
 import meridian.backup.BackupException;
+import meridian.backup.store.BackupLocation;
+import meridian.backup.store.LocalStorage;
+import meridian.backup.store.Storage;
+import meridian.exit.ExitCode;
+import meridian.model.Timestamp;
+
 /// The location of a backup service: numbered generations, each a full backup with its own change
 /// log. No generation depends on another, so deleting one breaks no chain.
 ///
@@ -32,10 +33,14 @@ public record BackupSeries(BackupLocation root, String id) {
   /// @param feed the name of the change feed that its log reads
   public record Generation(long number, BackupLocation folder, String feed) {
     /// Whether its log has begun. Until then, restores ignore it.
-    public boolean isEstablished() throws IOException { return ChangeLog.existsIn(folder); }
+    public boolean isEstablished() throws IOException {
+      return ChangeLog.existsIn(folder);
+    }
 
     @Override
-    public String toString() { return folder.toString(); }
+    public String toString() {
+      return folder.toString();
+    }
   }
 
   /// @throws BackupException if the location has a series with another encryption key
@@ -51,7 +56,10 @@ public record BackupSeries(BackupLocation root, String id) {
       // Reported below, like a file that is read without its key.
     }
     if (!text.matches(HEADER + "\\p{XDigit}+")) {
-      throw new BackupException(ExitCode.USAGE, "cannot read %s/%s: specify the --key-file that these backups were made with, if any".formatted(root, MARKER));
+      throw new BackupException(
+          ExitCode.USAGE,
+          "cannot read %s/%s: specify the --key-file that these backups were made with, if any"
+              .formatted(root, MARKER));
     }
     return Optional.of(new BackupSeries(root, text.substring(HEADER.length())));
   }
@@ -63,29 +71,46 @@ public record BackupSeries(BackupLocation root, String id) {
       var id = new byte[ID_BYTES];
       new SecureRandom().nextBytes(id);
       try {
-        root.create(MARKER, (HEADER + HexFormat.of().formatHex(id) + "\n").getBytes(StandardCharsets.UTF_8));
+        root.create(
+            MARKER,
+            (HEADER + HexFormat.of().formatHex(id) + "\n").getBytes(StandardCharsets.UTF_8));
       } catch (BackupException failure) {
         return find(root).orElseThrow(() -> failure); // another instance may have been faster
       }
     }
-    return find(root).orElseThrow(() -> new BackupException(ExitCode.CANNOT_CREATE, root + " has other files in it: give the backup service a new or an empty directory"));
+    return find(root)
+        .orElseThrow(
+            () ->
+                new BackupException(
+                    ExitCode.CANNOT_CREATE,
+                    root
+                        + " has other files in it: give the backup service a new or an empty directory"));
   }
 
   public Generation generation(long number) {
-    return new Generation(number, root.resolve(String.format(Locale.ROOT, "full-%06d", number)), "backup-" + id + "-" + number);
+    return new Generation(
+        number,
+        root.resolve(String.format(Locale.ROOT, "full-%06d", number)),
+        "backup-" + id + "-" + number);
   }
 
   /// All generations, including unfinished ones, oldest first.
   public List<Generation> all() throws IOException {
-    return root.storage().list().stream().filter(name -> name.matches("full-\\d{6,18}/?"))
-        .map(name -> Long.valueOf(name.replaceAll("\\D", ""))).sorted().map(this::generation).toList();
+    return root.storage().list().stream()
+        .filter(name -> name.matches("full-\\d{6,18}/?"))
+        .map(name -> Long.valueOf(name.replaceAll("\\D", "")))
+        .sorted()
+        .map(this::generation)
+        .toList();
   }
 
   /// The generations that can be restored, oldest first.
   public List<Generation> established() throws IOException {
     var established = new ArrayList<Generation>();
     for (Generation generation : all()) {
-      if (generation.isEstablished()) { established.add(generation); }
+      if (generation.isEstablished()) {
+        established.add(generation);
+      }
     }
     return established;
   }
@@ -95,7 +120,9 @@ public record BackupSeries(BackupLocation root, String id) {
     Storage files = generation.folder.storage();
     for (Storage folder : List.of(files, files.resolve(ChangeLog.FOLDER))) {
       for (String name : folder.list()) {
-        if (!name.matches(ChangeLog.FOLDER + "/?")) { folder.delete(name); }
+        if (!name.matches(ChangeLog.FOLDER + "/?")) {
+          folder.delete(name);
+        }
       }
     }
     if (files instanceof LocalStorage(Path directory)) {
@@ -107,25 +134,36 @@ public record BackupSeries(BackupLocation root, String id) {
   /// The backups at a location, newest first: those of a series, or else the location itself.
   public static List<BackupLocation> backupsAt(BackupLocation location) throws IOException {
     Optional<BackupSeries> series = find(location);
-    if (series.isEmpty()) { return List.of(location); }
+    if (series.isEmpty()) {
+      return List.of(location);
+    }
     List<Generation> established = series.get().established();
     if (established.isEmpty()) {
-      throw new BackupException(ExitCode.DATA, location + " has no finished backup yet: see the log of the backup service");
+      throw new BackupException(
+          ExitCode.DATA,
+          location + " has no finished backup yet: see the log of the backup service");
     }
     return established.reversed().stream().map(Generation::folder).toList();
   }
 
   /// Opens the backup from which to restore to a time, or else the newest one.
-  public static Backup select(BackupLocation location, Optional<Timestamp> time) throws IOException {
+  public static Backup select(BackupLocation location, Optional<Timestamp> time)
+      throws IOException {
     List<BackupLocation> folders = backupsAt(location);
-    if (time.isEmpty()) { return Backup.open(folders.getFirst()); }
+    if (time.isEmpty()) {
+      return Backup.open(folders.getFirst());
+    }
     for (BackupLocation folder : folders.subList(0, folders.size() - 1)) {
       try {
         Backup backup = Backup.open(folder);
-        if (!backup.timestamp().isAfter(time.get())) { return backup; }
+        if (!backup.timestamp().isAfter(time.get())) {
+          return backup;
+        }
       } catch (BackupException failure) {
         // Skipping a damaged backup is safe: an earlier one refuses a time beyond its log.
-        if (failure.exitCode() != ExitCode.DATA) { throw failure; }
+        if (failure.exitCode() != ExitCode.DATA) {
+          throw failure;
+        }
       }
     }
     return Backup.open(folders.getLast()).baseFor(time.get());

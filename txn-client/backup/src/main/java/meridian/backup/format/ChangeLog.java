@@ -28,7 +28,8 @@ import meridian.model.Timestamp;
 /// covers the manifest's checksum instead. This chain detects a file from another backup, or from a
 /// copy that has diverged.
 public final class ChangeLog {
-  static final String FOLDER = "log"; private static final int SUM_BYTES = 32;
+  static final String FOLDER = "log";
+  private static final int SUM_BYTES = 32;
 
   /// The number of names that one S3 list request returns.
   private static final int PAGE_NAMES = 1_000;
@@ -63,9 +64,10 @@ public final class ChangeLog {
   }
 
   static boolean existsIn(BackupLocation backup) throws IOException {
- return backup.storage().exists(MARKER) || backup.storage().resolve(FOLDER).exists(name(1)); }
+    return backup.storage().exists(MARKER) || backup.storage().resolve(FOLDER).exists(name(1));
+  }
 
-private LongStream numbers() throws IOException {
+  private LongStream numbers() throws IOException {
     return folder.storage().list().stream()
         .filter(name -> name.matches("\\d{12}"))
         .mapToLong(Long::parseLong);

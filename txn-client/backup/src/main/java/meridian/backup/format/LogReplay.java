@@ -91,7 +91,10 @@ public final class LogReplay implements Closeable {
       if (version.at().isAfter(target)) {
         return;
       }
-      if (!result.includes(version.row().key())) { continue; } Row replaced = sorted.put(version.row().key(), version.row());
+      if (!result.includes(version.row().key())) {
+        continue;
+      }
+      Row replaced = sorted.put(version.row().key(), version.row());
       heapBytes += replaced == null ? version.heapBytes() : version.row().size() - replaced.size();
       progress.add(1, version.row().size());
       if (heapBytes >= sortBytes) {

@@ -1,23 +1,23 @@
 package meridian.backup.format;
 
-import meridian.model.Timestamp;
-import java.util.TreeMap;
-import meridian.backup.store.ReadAhead;
-import java.util.Map;
-import meridian.backup.Row;
-import java.util.SortedSet;
-import meridian.sql.catalog.TableDefinition;
-import java.util.TreeSet;
-import meridian.sql.catalog.Catalog;
-import meridian.backup.ProgressReporter;
-import meridian.sql.catalog.SqlKeyLayout;
-import meridian.model.Key;
-import java.util.Optional;
-import java.util.List;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import meridian.backup.ProgressReporter;
+import meridian.backup.Row;
 import meridian.backup.RowIterator;
+import meridian.backup.store.ReadAhead;
+import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.TableDefinition;
 
 /// Follows the SQL schema through a backup and its log, to find when a table last existed.
 public final class TableHistory {
@@ -37,7 +37,11 @@ public final class TableHistory {
     Backup schema = backup.only(List.of(keys));
     schema.verify(ProgressReporter.silent());
     try (RowIterator rows = schema.rows(keys.start())) {
-      for (var row = rows.next(); row.isPresent() && keys.contains(row.get().key()); row = rows.next()) { apply(row.get()); }
+      for (var row = rows.next();
+          row.isPresent() && keys.contains(row.get().key());
+          row = rows.next()) {
+        apply(row.get());
+      }
     }
     var log = new ChangeLog(backup.folder(), backup.manifest());
     Timestamp changed = backup.timestamp();
@@ -61,22 +65,36 @@ public final class TableHistory {
   }
 
   private void apply(Row row) {
-    row.value().ifPresentOrElse(value -> definitions.put(row.key(), value), () -> definitions.remove(row.key()));
+    row.value()
+        .ifPresentOrElse(
+            value -> definitions.put(row.key(), value), () -> definitions.remove(row.key()));
   }
 
   private void look(Timestamp at) {
     Catalog catalog = Catalog.decode(definitions);
     catalog.all(TableDefinition.class).forEach(table -> names.add(table.name()));
-    Optional<Sighting> next = catalog.named(name).flatMap(named -> catalog.table(named.number())).map(table -> new Sighting(at, catalog, table));
-    if (next.isEmpty() && current.isPresent()) { beforeDrop = current; }
+    Optional<Sighting> next =
+        catalog
+            .named(name)
+            .flatMap(named -> catalog.table(named.number()))
+            .map(table -> new Sighting(at, catalog, table));
+    if (next.isEmpty() && current.isPresent()) {
+      beforeDrop = current;
+    }
     current = next;
   }
 
-  public Optional<Sighting> atEnd() { return current; }
+  public Optional<Sighting> atEnd() {
+    return current;
+  }
 
   /// The table just before it was last dropped or renamed.
-  public Optional<Sighting> beforeDrop() { return beforeDrop; }
+  public Optional<Sighting> beforeDrop() {
+    return beforeDrop;
+  }
 
   /// The names of all tables that existed at any time.
-  public SortedSet<String> names() { return names; }
+  public SortedSet<String> names() {
+    return names;
+  }
 }

@@ -72,7 +72,8 @@ public final class ContinuousBackupRun implements FeedReader.Sink {
     run("backup-" + base.seal().orElseThrow().substring(0, NAME_DIGITS), keep, Ticker.SYSTEM, out);
   }
 
-  public void run(String feedName, Duration keep, Ticker ticker, PrintWriter out) throws IOException {
+  public void run(String feedName, Duration keep, Ticker ticker, PrintWriter out)
+      throws IOException {
     Optional<ChangeLogSegment> last = log.last();
     Timestamp through = last.map(ChangeLogSegment::through).orElse(base.head().moment());
     From from = last.map(segment -> From.after(segment.token())).orElse(From.after(through));

@@ -1,6 +1,5 @@
 package meridian.backup.job;
 
-import meridian.backup.KeyMapping;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -10,8 +9,7 @@ import java.util.function.BiFunction;
 import meridian.backup.BackupException;
 import meridian.backup.BatchWriter;
 import meridian.backup.ClusterRowScanner;
-import meridian.backup.KeyUtils;
-
+import meridian.backup.KeyMapping;
 import meridian.backup.ProgressReporter;
 import meridian.backup.ReadThrottle;
 import meridian.backup.RequestRetrier;
@@ -55,10 +53,18 @@ public final class RestoreRun {
   private final KeyRange target;
   private final PrintWriter err;
 
-  public RestoreRun(Database database, Backup backup, KeyMapping mapping, PrintWriter err) { this(database, Io.threaded(database), backup, mapping, err); }
+  public RestoreRun(Database database, Backup backup, KeyMapping mapping, PrintWriter err) {
+    this(database, Io.threaded(database), backup, mapping, err);
+  }
 
-RestoreRun(Database database, Io io, Backup backup, KeyMapping mapping, PrintWriter err) {
-this.database = database; this.io = io; this.backup = backup; this.mapping = mapping; this.err = err; this.target = mapping.apply(backup.keys()); }
+  RestoreRun(Database database, Io io, Backup backup, KeyMapping mapping, PrintWriter err) {
+    this.database = database;
+    this.io = io;
+    this.backup = backup;
+    this.mapping = mapping;
+    this.err = err;
+    this.target = mapping.apply(backup.keys());
+  }
 
   /// @return how many rows were written
   public long run() throws IOException {

@@ -1,6 +1,5 @@
 package meridian.backup.job;
 
-import meridian.backup.KeyMapping;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.backup.BackupException;
 import meridian.backup.BatchWriter;
+import meridian.backup.KeyMapping;
 import meridian.backup.ProgressReporter;
 import meridian.backup.Row;
 import meridian.backup.RowIterator;
@@ -125,7 +125,8 @@ public final class SimulatedBackup implements AutoCloseable {
               database,
               io,
               replay.until(Optional.empty(), ProgressReporter.silent()),
-              KeyMapping.under(prefix), silent)
+              KeyMapping.under(prefix),
+              silent)
           .run();
     }
   }

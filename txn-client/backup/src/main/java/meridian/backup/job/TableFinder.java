@@ -1,22 +1,22 @@
 package meridian.backup.job;
 
-import java.io.PrintWriter;
-import meridian.model.Timestamp;
-import meridian.backup.format.Backup;
-import meridian.backup.store.BackupLocation;
-import meridian.backup.TimestampText;
-import java.util.TreeSet;
-import java.time.Duration;
-import meridian.sql.catalog.SqlKeyLayout;
-import meridian.exit.ExitCode;
-import java.util.Optional;
 import java.io.IOException;
-import meridian.backup.format.TableHistory;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.TreeSet;
 import meridian.backup.BackupException;
-import meridian.backup.format.BackupSeries;
-import meridian.model.KeyRange;
 import meridian.backup.Ticker;
+import meridian.backup.TimestampText;
+import meridian.backup.format.Backup;
+import meridian.backup.format.BackupSeries;
+import meridian.backup.format.TableHistory;
 import meridian.backup.format.TableHistory.Sighting;
+import meridian.backup.store.BackupLocation;
+import meridian.exit.ExitCode;
+import meridian.model.KeyRange;
+import meridian.model.Timestamp;
+import meridian.sql.catalog.SqlKeyLayout;
 
 /// Chooses the backup and the time from which a table is restored.
 public record TableFinder(BackupLocation location, String name, PrintWriter err) {
@@ -33,11 +33,22 @@ public record TableFinder(BackupLocation location, String name, PrintWriter err)
     Backup backup = BackupSeries.select(location, Optional.of(time));
     Timestamp end = backup.end();
     if (time.isAfter(end) && backup.isContinuous()) {
-      throw new BackupException(ExitCode.USAGE, "the backup covers %s to %s: choose a time that `restore --list` shows, or omit --at".formatted(TimestampText.text(backup.timestamp()), TimestampText.text(end)));
+      throw new BackupException(
+          ExitCode.USAGE,
+          "the backup covers %s to %s: choose a time that `restore --list` shows, or omit --at"
+              .formatted(TimestampText.text(backup.timestamp()), TimestampText.text(end)));
     }
     TableHistory history = history(backup, Timestamp.min(time, end));
-    return new Found(backup, history.atEnd().orElseThrow(() -> new BackupException(ExitCode.USAGE,
-        "there was no table %s at %s: omit --at for its last state before it was dropped".formatted(name, TimestampText.text(time)))));
+    return new Found(
+        backup,
+        history
+            .atEnd()
+            .orElseThrow(
+                () ->
+                    new BackupException(
+                        ExitCode.USAGE,
+                        "there was no table %s at %s: omit --at for its last state before it was dropped"
+                            .formatted(name, TimestampText.text(time)))));
   }
 
   /// Finds the newest state of the table; for a dropped one, that just before the drop.
@@ -51,15 +62,33 @@ public record TableFinder(BackupLocation location, String name, PrintWriter err)
       if (history.atEnd().isPresent()) {
         warnOfOtherStates(history, now);
       }
-      if (last.isPresent()) { return new Found(backup, last.get()); }
+      if (last.isPresent()) {
+        return new Found(backup, last.get());
+      }
       names.addAll(history.names());
     }
-    throw new BackupException(ExitCode.USAGE, "%s has no table %s; its tables include %s".formatted(location, name, names.stream().limit(NAMES_MAX).toList()));
+    throw new BackupException(
+        ExitCode.USAGE,
+        "%s has no table %s; its tables include %s"
+            .formatted(location, name, names.stream().limit(NAMES_MAX).toList()));
   }
 
   private void warnOfOtherStates(TableHistory history, Timestamp now) {
-    history.beforeDrop().ifPresent(earlier -> err.printf("warning: %s was dropped and created again: for the dropped table, use --at %s%n", name, TimestampText.text(earlier.at().minusMillis(1))));
-    history.atEnd().map(Sighting::at).filter(now::isAfter).ifPresent(end -> err.printf("warning: the backup has no changes after %s%n", TimestampText.text(end)));
+    history
+        .beforeDrop()
+        .ifPresent(
+            earlier ->
+                err.printf(
+                    "warning: %s was dropped and created again: for the dropped table, use --at %s%n",
+                    name, TimestampText.text(earlier.at().minusMillis(1))));
+    history
+        .atEnd()
+        .map(Sighting::at)
+        .filter(now::isAfter)
+        .ifPresent(
+            end ->
+                err.printf(
+                    "warning: the backup has no changes after %s%n", TimestampText.text(end)));
   }
 
   /// Right after a drop, the log does not have the table's last writes yet.
@@ -67,7 +96,11 @@ public record TableFinder(BackupLocation location, String name, PrintWriter err)
     for (int polls = 0; polls < POLLS_MAX; polls++) {
       Backup backup = BackupSeries.select(location, Optional.empty());
       Timestamp end = backup.end();
-      if (!backup.isContinuous() || !end.isBefore(now) || now.millis() - end.millis() > LIVE.toMillis()) { return; }
+      if (!backup.isContinuous()
+          || !end.isBefore(now)
+          || now.millis() - end.millis() > LIVE.toMillis()) {
+        return;
+      }
       if (polls == 0) {
         err.println("waiting up to 30 seconds for the backup to store the latest changes");
         err.flush();
@@ -79,7 +112,10 @@ public record TableFinder(BackupLocation location, String name, PrintWriter err)
   private TableHistory history(Backup backup, Timestamp end) throws IOException {
     KeyRange sql = KeyRange.prefix(SqlKeyLayout.root());
     if (!backup.keys().intersect(sql).equals(sql)) {
-      throw new BackupException(ExitCode.USAGE, backup.folder() + " was made with a --prefix that excludes SQL tables: use another backup");
+      throw new BackupException(
+          ExitCode.USAGE,
+          backup.folder()
+              + " was made with a --prefix that excludes SQL tables: use another backup");
     }
     return new TableHistory(backup, name, end);
   }

@@ -1,28 +1,28 @@
 package meridian.backup.service;
 
-import java.util.stream.LongStream;
+import java.io.IOException;
 import java.io.PrintWriter;
-import meridian.model.Timestamp;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import meridian.backup.BackupException;
+import meridian.backup.ProgressReporter;
+import meridian.backup.Ticker;
+import meridian.backup.TimestampText;
+import meridian.backup.format.BackupSeries;
+import meridian.backup.format.BackupSeries.Generation;
+import meridian.backup.format.Manifest;
+import meridian.backup.job.BackupRun;
+import meridian.client.Database;
 import meridian.client.RetriableException;
 import meridian.client.UnknownOutcomeException;
-import meridian.client.Database;
-import meridian.backup.job.BackupRun;
-import java.util.ArrayList;
-import java.util.Locale;
-import meridian.model.ChangeFeed;
-import meridian.backup.TimestampText;
-import meridian.backup.ProgressReporter;
-import java.time.Duration;
 import meridian.exit.ExitCode;
-import java.util.Optional;
-import java.util.List;
-import java.io.IOException;
-import meridian.backup.BackupException;
-import meridian.backup.format.BackupSeries;
+import meridian.model.ChangeFeed;
 import meridian.model.KeyRange;
-import meridian.backup.format.Manifest;
-import meridian.backup.Ticker;
-import meridian.backup.format.BackupSeries.Generation;
+import meridian.model.Timestamp;
 
 /// Keeps every moment of a retention period restorable. Its only state is the series and the change
 /// feeds, so it can be killed at any point.
@@ -34,7 +34,14 @@ public final class BackupService {
   /// @param every the time between full backups
   /// @param interval how often changes are stored
   /// @param keep how long the cluster retains changes while the service is down
-  public record Settings(Duration every, Duration retain, Duration interval, Duration keep, KeyRange keys, boolean withMetadata, BackupRun.WriteSettings writes) {}
+  public record Settings(
+      Duration every,
+      Duration retain,
+      Duration interval,
+      Duration keep,
+      KeyRange keys,
+      boolean withMetadata,
+      BackupRun.WriteSettings writes) {}
 
   private final Database database;
   private final BackupSeries series;
@@ -58,8 +65,15 @@ public final class BackupService {
   public void run() {
     while (true) {
       var waiting = new ProgressReporter(log, "");
-      try (var lease = OwnerLease.acquire(series.root().storage(), settings.interval(),
-          () -> waiting.warnOnce("another instance has been writing to " + series.root() + ": standing by until it stops"))) {
+      try (var lease =
+          OwnerLease.acquire(
+              series.root().storage(),
+              settings.interval(),
+              () ->
+                  waiting.warnOnce(
+                      "another instance has been writing to "
+                          + series.root()
+                          + ": standing by until it stops"))) {
         serve(lease);
       } catch (IOException | RetriableException outage) {
         log.println("warning: will retry: " + outage.getMessage());
@@ -70,14 +84,18 @@ public final class BackupService {
 
   private void serve(OwnerLease lease) throws IOException {
     try {
-      for (Generation generation : followed()) { followers.add(new LogFollower(database, generation, settings, log)); }
+      for (Generation generation : followed()) {
+        followers.add(new LogFollower(database, generation, settings, log));
+      }
       while (lease.isHeld()) {
         try {
           step();
         } catch (IOException | RetriableException | UnknownOutcomeException outage) {
           log.println("warning: will retry: " + outage.getMessage());
         } catch (BackupException failure) {
-          if (failure.exitCode() != ExitCode.GONE && lease.isHeld()) { throw failure; }
+          if (failure.exitCode() != ExitCode.GONE && lease.isHeld()) {
+            throw failure;
+          }
           log.println("warning: will retry: " + failure.getMessage());
         }
         Ticker.SYSTEM.pause(settings.interval());
@@ -88,20 +106,30 @@ public final class BackupService {
     }
   }
 
-  /// Returns the generations whose feeds exist. A feed is dropped only after a later generation
-  /// is established, so a cluster with none is not the one that was backed up. Backing it up
-  /// would hide, and later prune, the backups of a cluster that has just been lost.
+  /// Returns the generations whose feeds exist. A feed is dropped only after a later generation is
+  /// established, so a cluster with none is not the one that was backed up. Backing it up would
+  /// hide, and later prune, the backups of a cluster that has just been lost.
   private List<Generation> followed() throws IOException {
     List<Generation> established = series.established();
-    var followed = new ArrayList<Generation>(); for (Generation generation : series.all()) {
+    var followed = new ArrayList<Generation>();
+    for (Generation generation : series.all()) {
       Optional<ChangeFeed> feed = database.feeds().find(generation.feed());
       if (feed.filter(found -> !found.keys().equals(settings.keys())).isPresent()) {
-        throw new BackupException(ExitCode.CANNOT_CREATE, series.root() + " was begun with another --prefix: use the same, or a new location");
+        throw new BackupException(
+            ExitCode.CANNOT_CREATE,
+            series.root() + " was begun with another --prefix: use the same, or a new location");
       }
-      if (feed.isPresent()) { followed.add(generation); }
+      if (feed.isPresent()) {
+        followed.add(generation);
+      }
     }
-    if (followed.isEmpty() && !established.isEmpty() && !hasFeedOfLostGeneration(established.getLast())) {
-      throw new BackupException(ExitCode.CANNOT_CREATE, "%s has the backups of another cluster, or the feed %s was dropped: keep them for restores, and give --to a new location".formatted(series.root(), established.getLast().feed()));
+    if (followed.isEmpty()
+        && !established.isEmpty()
+        && !hasFeedOfLostGeneration(established.getLast())) {
+      throw new BackupException(
+          ExitCode.CANNOT_CREATE,
+          "%s has the backups of another cluster, or the feed %s was dropped: keep them for restores, and give --to a new location"
+              .formatted(series.root(), established.getLast().feed()));
     }
     return followed;
   }
@@ -115,13 +143,22 @@ public final class BackupService {
     if (!followers.isEmpty() && !followers.getLast().hasEnded()) {
       LogFollower newest = followers.getLast();
       Optional<Timestamp> start = newest.start().filter(newest::hasStored);
-      if (start.isEmpty()) { return; }
+      if (start.isEmpty()) {
+        return;
+      }
       retireFollowersBefore(start.get());
-      if (needsSweep) { sweep(newest); }
-      if (database.now().millis() - start.get().millis() < settings.every().toMillis()) { return; }
+      if (needsSweep) {
+        sweep(newest);
+      }
+      if (database.now().millis() - start.get().millis() < settings.every().toMillis()) {
+        return;
+      }
     }
     if (System.nanoTime() - attemptDueNanos >= 0) {
-      attemptDueNanos = System.nanoTime() + Math.min(settings.every().toNanos(), RETRY_INTERVALS * settings.interval().toNanos());
+      attemptDueNanos =
+          System.nanoTime()
+              + Math.min(
+                  settings.every().toNanos(), RETRY_INTERVALS * settings.interval().toNanos());
       takeFullBackup();
     }
   }
@@ -138,29 +175,52 @@ public final class BackupService {
   }
 
   private void takeFullBackup() throws IOException {
-    if (!BackupSeries.find(series.root()).equals(Optional.of(series))) { throw series.root().incomplete("the backups that this service was continuing"); }
+    if (!BackupSeries.find(series.root()).equals(Optional.of(series))) {
+      throw series.root().incomplete("the backups that this service was continuing");
+    }
     followed();
     List<Generation> all = series.all();
     Generation next = series.generation(all.isEmpty() ? 1 : all.getLast().number() + 1);
     while (database.feeds().find(next.feed()).isPresent()) { // its directory was deleted
       next = series.generation(next.number() + 1);
     }
-    for (int i = all.size() - 1; i >= 0 && !all.get(i).isEstablished(); i--) { series.delete(all.get(i)); }
-    Manifest written = new BackupRun(database, next.folder(), settings.keys(), Optional.empty(), settings.writes(), log).run(settings.withMetadata());
+    for (int i = all.size() - 1; i >= 0 && !all.get(i).isEstablished(); i--) {
+      series.delete(all.get(i));
+    }
+    Manifest written =
+        new BackupRun(
+                database, next.folder(), settings.keys(), Optional.empty(), settings.writes(), log)
+            .run(settings.withMetadata());
     followed(); // the cluster may have been replaced meanwhile
-    var _ = database.feeds().create(next.feed(), settings.keys(), settings.keep(), written.head().moment());
-    log.printf(Locale.ROOT, "%s has a backup of %s: %,d keys, %,d bytes%n", next, TimestampText.text(written.head().moment()), written.rows(), written.bytes());
+    var _ =
+        database
+            .feeds()
+            .create(next.feed(), settings.keys(), settings.keep(), written.head().moment());
+    log.printf(
+        Locale.ROOT,
+        "%s has a backup of %s: %,d keys, %,d bytes%n",
+        next,
+        TimestampText.text(written.head().moment()),
+        written.rows(),
+        written.bytes());
     followers.add(new LogFollower(database, next, settings, log));
     needsSweep = true;
   }
 
   private void sweep(LogFollower newest) throws IOException {
-    var sweep = RetentionSweep.of(series, database.now().minusMillis(settings.retain().toMillis()), log);
-    if (sweep.damaged().contains(newest.generation())) { newest.close(); }
+    var sweep =
+        RetentionSweep.of(series, database.now().minusMillis(settings.retain().toMillis()), log);
+    if (sweep.damaged().contains(newest.generation())) {
+      newest.close();
+    }
     // The feeds of generations whose directories are gone would hold back garbage collection.
-List<Generation> all = series.all();
-long last = newest.generation().number();
-LongStream.iterate(last - 1, number -> number > 0, number -> number - 1).limit(ChangeFeed.COUNT_MAX).mapToObj(series::generation).takeWhile(gone -> !all.contains(gone)).forEach(this::dropFeed);
+    List<Generation> all = series.all();
+    long last = newest.generation().number();
+    LongStream.iterate(last - 1, number -> number > 0, number -> number - 1)
+        .limit(ChangeFeed.COUNT_MAX)
+        .mapToObj(series::generation)
+        .takeWhile(gone -> !all.contains(gone))
+        .forEach(this::dropFeed);
     for (Generation old : sweep.obsolete()) {
       if (followers.stream().noneMatch(follower -> follower.generation().equals(old))) {
         dropFeed(old);

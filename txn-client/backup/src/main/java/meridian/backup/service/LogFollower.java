@@ -1,20 +1,20 @@
 package meridian.backup.service;
 
-import java.io.PrintWriter;
-import meridian.backup.job.ContinuousBackupRun;
-import meridian.model.Timestamp;
-import meridian.client.RetriableException;
-import meridian.client.UnknownOutcomeException;
-import meridian.client.Database;
-import meridian.backup.format.Backup;
-import meridian.exit.ExitCode;
-import meridian.client.PermanentException;
-import java.util.concurrent.CompletableFuture;
-import java.util.Optional;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import meridian.backup.BackupException;
 import meridian.backup.Ticker;
+import meridian.backup.format.Backup;
 import meridian.backup.format.BackupSeries.Generation;
+import meridian.backup.job.ContinuousBackupRun;
+import meridian.client.Database;
+import meridian.client.PermanentException;
+import meridian.client.RetriableException;
+import meridian.client.UnknownOutcomeException;
+import meridian.exit.ExitCode;
+import meridian.model.Timestamp;
 
 /// Extends the log of one generation on its own thread, and resumes it after outages.
 final class LogFollower implements AutoCloseable {
@@ -22,13 +22,15 @@ final class LogFollower implements AutoCloseable {
   private final Generation generation;
   private final BackupService.Settings settings;
   private final PrintWriter log;
-  private final Thread thread = Thread.ofPlatform().daemon().name("meridian-backup-log").unstarted(this::follow);
+  private final Thread thread =
+      Thread.ofPlatform().daemon().name("meridian-backup-log").unstarted(this::follow);
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private volatile Optional<ContinuousBackupRun> run = Optional.empty();
   private volatile Optional<Timestamp> start = Optional.empty();
   private volatile boolean isClosed;
 
-  LogFollower(Database database, Generation generation, BackupService.Settings settings, PrintWriter log) {
+  LogFollower(
+      Database database, Generation generation, BackupService.Settings settings, PrintWriter log) {
     this.database = database;
     this.generation = generation;
     this.settings = settings;
@@ -36,15 +38,23 @@ final class LogFollower implements AutoCloseable {
     thread.start();
   }
 
-  Generation generation() { return generation; }
+  Generation generation() {
+    return generation;
+  }
 
   /// The timestamp of the generation's snapshot, once its manifest has been read.
-  Optional<Timestamp> start() { return start; }
+  Optional<Timestamp> start() {
+    return start;
+  }
 
-  boolean hasStored(Timestamp time) { return run.filter(running -> !running.synced().isBefore(time)).isPresent(); }
+  boolean hasStored(Timestamp time) {
+    return run.filter(running -> !running.synced().isBefore(time)).isPresent();
+  }
 
   /// Whether the log cannot be continued.
-  boolean hasEnded() { return ended.isDone(); }
+  boolean hasEnded() {
+    return ended.isDone();
+  }
 
   private void follow() {
     try {
@@ -69,13 +79,22 @@ final class LogFollower implements AutoCloseable {
     }
     Backup base = Backup.open(generation.folder());
     start = Optional.of(base.timestamp());
-    var next = new ContinuousBackupRun(database, generation.folder(), base.manifest(), settings.interval(), settings.writes().compression(), log);
+    var next =
+        new ContinuousBackupRun(
+            database,
+            generation.folder(),
+            base.manifest(),
+            settings.interval(),
+            settings.writes().compression(),
+            log);
     run = Optional.of(next);
     next.run(generation.feed(), settings.keep(), Ticker.SYSTEM, log);
   }
 
   private void warn(String consequence, Exception cause) {
-    if (!isClosed) { log.printf("warning: the log of %s %s: %s%n", generation, consequence, cause.getMessage()); }
+    if (!isClosed) {
+      log.printf("warning: the log of %s %s: %s%n", generation, consequence, cause.getMessage());
+    }
   }
 
   @Override

@@ -1,31 +1,33 @@
 package meridian.backup.service;
 
-import java.io.IOException;
-import org.junit.jupiter.api.Test;
-import java.nio.file.Path;
-import meridian.backup.format.BackupSeries;
-import java.io.PrintWriter;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import meridian.model.Key;
-import meridian.backup.Stores;
-import meridian.backup.format.CompressionCodec;
-import java.util.Optional;
-import meridian.backup.store.BackupLocation;
-import meridian.backup.format.ChangeLog;
-import org.junit.jupiter.api.Tag;
-import java.nio.file.Files;
-import meridian.model.Timestamp;
-import meridian.client.Database;
-import java.util.List;
-import org.junit.jupiter.api.io.TempDir;
-import meridian.backup.format.ChangeLogSegment;
+
+import java.io.IOException;
+import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import meridian.backup.Stores;
+import meridian.backup.format.BackupSeries;
+import meridian.backup.format.ChangeLog;
+import meridian.backup.format.ChangeLogSegment;
+import meridian.backup.format.CompressionCodec;
+import meridian.backup.store.BackupLocation;
+import meridian.client.Database;
+import meridian.model.Key;
+import meridian.model.Timestamp;
 import meridian.model.Value;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class RetentionSweepTest {
   @Test
-  void onlyAnIntactBackupFromBeforeTheHorizonMakesEarlierOnesObsolete(@TempDir Path root) throws IOException {
+  void onlyAnIntactBackupFromBeforeTheHorizonMakesEarlierOnesObsolete(@TempDir Path root)
+      throws IOException {
     var series = BackupSeries.findOrCreate(BackupLocation.of(root));
     var log = new PrintWriter(Writer.nullWriter());
     Timestamp second = Timestamp.ZERO;
@@ -35,12 +37,15 @@ class RetentionSweepTest {
         BackupLocation folder = series.generation(number).folder();
         var manifest = Stores.backUp(db, folder, Optional.empty(), 1, CompressionCodec.gzip);
         second = manifest.head().moment();
-        new ChangeLog(folder, manifest).append(new ChangeLogSegment(second, "token", Optional.empty(), List.of()), 1);
+        new ChangeLog(folder, manifest)
+            .append(new ChangeLogSegment(second, "token", Optional.empty(), List.of()), 1);
       }
     }
     assertEquals(List.of(), RetentionSweep.of(series, second.minusMillis(1), log).obsolete());
     assertEquals(List.of(series.generation(1)), RetentionSweep.of(series, second, log).obsolete());
     Files.writeString(root.resolve("full-000002/log/000000000001"), "damaged");
-    assertEquals(new RetentionSweep(List.of(series.generation(2)), List.of()), RetentionSweep.of(series, second, log));
+    assertEquals(
+        new RetentionSweep(List.of(series.generation(2)), List.of()),
+        RetentionSweep.of(series, second, log));
   }
 }

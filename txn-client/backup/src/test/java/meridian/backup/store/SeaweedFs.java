@@ -29,7 +29,8 @@ public final class SeaweedFs implements AutoCloseable {
           "aws.disableEc2Metadata",
           "true");
 
-  private final ProcessBuilder builder; private Process process;
+  private final ProcessBuilder builder;
+  private Process process;
   private final URI endpoint;
 
   public SeaweedFs(Path data) throws IOException {
@@ -117,12 +118,20 @@ public final class SeaweedFs implements AutoCloseable {
     return endpoint;
   }
 
-  public void kill() { process.toHandle().destroyForcibly(); process.onExit().join(); }
+  public void kill() {
+    process.toHandle().destroyForcibly();
+    process.onExit().join();
+  }
 
-/// Starts a killed server again, with its data and ports.
-public void start() throws IOException { process = builder.start(); awaitStart(); }
+  /// Starts a killed server again, with its data and ports.
+  public void start() throws IOException {
+    process = builder.start();
+    awaitStart();
+  }
 
-@Override public void close() { kill();
+  @Override
+  public void close() {
+    kill();
     PROPERTIES.keySet().forEach(System::clearProperty);
   }
 }

@@ -1,11 +1,10 @@
 package meridian.sql.catalog;
 
-import java.util.Map;
-import meridian.model.Key;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -15,11 +14,11 @@ import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
+import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
-import meridian.txn.Entry;
 
 /// One immutable version of the SQL schema: the definitions of all tables, views and sequences.
 ///
@@ -88,22 +87,24 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
 
   /// Reads the catalog from the store.
   public static Catalog read(ReadTransaction tx) {
-  var rows = new TreeMap<Key, Value>();
-  tx.scan(SqlKeyLayout.definitions()).list().forEach(row -> rows.put(row.key(), row.value()));
-  return decode(rows);
-}
-
-/// Decodes the rows of [SqlKeyLayout#definitions].
-public static Catalog decode(Map<Key, Value> rows) {
-  var definitions = new TreeMap<Long, Definition>();
-  var counts = new long[2];
-  for (var row : rows.entrySet()) {
-    if (row.getKey().equals(SqlKeyLayout.VERSION)) { counts = counts(row.getValue()); } else {
-      long number = SqlKeyLayout.number(row.getKey());
-      definitions.put(number, DefinitionCodec.decode(number, row.getValue()));
-    }
+    var rows = new TreeMap<Key, Value>();
+    tx.scan(SqlKeyLayout.definitions()).list().forEach(row -> rows.put(row.key(), row.value()));
+    return decode(rows);
   }
-  return new Catalog(counts[0], counts[1], definitions);
+
+  /// Decodes the rows of [SqlKeyLayout#definitions].
+  public static Catalog decode(Map<Key, Value> rows) {
+    var definitions = new TreeMap<Long, Definition>();
+    var counts = new long[2];
+    for (var row : rows.entrySet()) {
+      if (row.getKey().equals(SqlKeyLayout.VERSION)) {
+        counts = counts(row.getValue());
+      } else {
+        long number = SqlKeyLayout.number(row.getKey());
+        definitions.put(number, DefinitionCodec.decode(number, row.getValue()));
+      }
+    }
+    return new Catalog(counts[0], counts[1], definitions);
   }
 
   /// The version of the definitions in the store.

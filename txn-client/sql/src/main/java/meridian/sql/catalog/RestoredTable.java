@@ -1,12 +1,12 @@
 package meridian.sql.catalog;
 
-import java.util.regex.Pattern;
-import java.util.HashMap;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
-import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
@@ -28,28 +28,58 @@ public final class RestoredTable {
     this.source = source;
     this.original = SchemaChangeGuards.without(stored, stored.unfinished());
     this.name = name;
-    TableDefinition alone = original.constrained(original.constraints().stream()
-        .filter(one -> !(one instanceof ForeignKey key && key.parent() != stored.number())).toList());
-    this.table = alone.with(alone.indexes().stream()
-        .filter(index -> index.number() == IndexDefinition.ROWS || !index.isOfConstraint() || alone.isUsedByConstraint(index)).toList());
-    this.sequences = source.all(Definition.Sequence.class).stream().filter(one -> isIdentity(one) || isInDefault(one)).toList();
+    TableDefinition alone =
+        original.constrained(
+            original.constraints().stream()
+                .filter(one -> !(one instanceof ForeignKey key && key.parent() != stored.number()))
+                .toList());
+    this.table =
+        alone.with(
+            alone.indexes().stream()
+                .filter(
+                    index ->
+                        index.number() == IndexDefinition.ROWS
+                            || !index.isOfConstraint()
+                            || alone.isUsedByConstraint(index))
+                .toList());
+    this.sequences =
+        source.all(Definition.Sequence.class).stream()
+            .filter(one -> isIdentity(one) || isInDefault(one))
+            .toList();
   }
 
   private boolean isIdentity(Definition.Sequence sequence) {
-    return table.columns().stream().anyMatch(column -> column.filling() instanceof Filling.Identity identity && identity.sequence() == sequence.number());
+    return table.columns().stream()
+        .anyMatch(
+            column ->
+                column.filling() instanceof Filling.Identity identity
+                    && identity.sequence() == sequence.number());
   }
 
   private boolean isInDefault(Definition.Sequence sequence) {
-    Pattern use = Pattern.compile("(?i)(NEXT VALUE FOR |NEXTVAL\"?\\()\\S*[\"'.]" + Pattern.quote(sequence.name()) + "[\"']");
-    return table.columns().stream().anyMatch(column -> column.filling() instanceof Filling.Default(String expression) && use.matcher(expression).find());
+    Pattern use =
+        Pattern.compile(
+            "(?i)(NEXT VALUE FOR |NEXTVAL\"?\\()\\S*[\"'.]"
+                + Pattern.quote(sequence.name())
+                + "[\"']");
+    return table.columns().stream()
+        .anyMatch(
+            column ->
+                column.filling() instanceof Filling.Default(String expression)
+                    && use.matcher(expression).find());
   }
 
   /// The sequences that the table uses, as in the source. They take the numbers after the table's.
-  public List<Definition.Sequence> sequences() { return sequences; }
+  public List<Definition.Sequence> sequences() {
+    return sequences;
+  }
 
   /// The numbers of the indexes to copy, beginning with that of the rows.
   public List<Integer> indexes() {
-    return Stream.concat(Stream.of(IndexDefinition.ROWS), table.indexes().stream().map(IndexDefinition::number)).distinct().toList();
+    return Stream.concat(
+            Stream.of(IndexDefinition.ROWS), table.indexes().stream().map(IndexDefinition::number))
+        .distinct()
+        .toList();
   }
 
   /// Returns the next version of a catalog, with the table. An identity column gets its own
@@ -62,14 +92,41 @@ public final class RestoredTable {
     var numbers = new ArrayList<>(List.of(table.number()));
     for (Definition.Sequence one : sequences) {
       if (isIdentity(one) || target.named(one.name()).isEmpty()) {
-        all.add(new Definition.Sequence(number + numbers.size(), isIdentity(one) ? names.apply(one.name()) : one.name(), one.first(), one.step(), one.least(), one.most(), isIdentity(one) && one.isOfColumn()));
+        all.add(
+            new Definition.Sequence(
+                number + numbers.size(),
+                isIdentity(one) ? names.apply(one.name()) : one.name(),
+                one.first(),
+                one.step(),
+                one.least(),
+                one.most(),
+                isIdentity(one) && one.isOfColumn()));
       }
       numbers.add(one.number());
     }
-    all.add(new TableDefinition(number, name, 0,
-        table.columns().stream().map(column -> renumbered(column, old -> number + numbers.indexOf(old))).toList(), table.placesUsed(),
-        table.indexes().stream().map(one -> new IndexDefinition(one.number(), names.apply(one.name()), one.kind(), one.places(), one.isOfConstraint(), one.isFilled())).toList(),
-        table.indexesUsed(), table.constraints().stream().map(one -> renamed(one, names, number)).toList(), table.comment()));
+    all.add(
+        new TableDefinition(
+            number,
+            name,
+            0,
+            table.columns().stream()
+                .map(column -> renumbered(column, old -> number + numbers.indexOf(old)))
+                .toList(),
+            table.placesUsed(),
+            table.indexes().stream()
+                .map(
+                    one ->
+                        new IndexDefinition(
+                            one.number(),
+                            names.apply(one.name()),
+                            one.kind(),
+                            one.places(),
+                            one.isOfConstraint(),
+                            one.isFilled()))
+                .toList(),
+            table.indexesUsed(),
+            table.constraints().stream().map(one -> renamed(one, names, number)).toList(),
+            table.comment()));
     return target.nextVersion(all, Math.max(target.numberLast(), number + sequences.size()));
   }
 
@@ -82,25 +139,50 @@ public final class RestoredTable {
       other.constraints().forEach(constraint -> taken.add(constraint.name()));
     }
     var chosen = new HashMap<String, String>();
-    return wanted -> chosen.computeIfAbsent(wanted, base -> {
-      String free = base;
-      for (int suffix = 1; !taken.add(free); suffix++) { free = base + suffix; }
-      return free;
-    });
+    return wanted ->
+        chosen.computeIfAbsent(
+            wanted,
+            base -> {
+              String free = base;
+              for (int suffix = 1; !taken.add(free); suffix++) {
+                free = base + suffix;
+              }
+              return free;
+            });
   }
 
   private static ColumnDefinition renumbered(ColumnDefinition column, LongUnaryOperator numbers) {
     return column.filling() instanceof Filling.Identity(long sequence, boolean isAlways)
-        ? new ColumnDefinition(column.name(), column.place(), column.type(), column.isNullable(), new Filling.Identity(numbers.applyAsLong(sequence), isAlways), column.onUpdate(), column.comment(), column.added())
+        ? new ColumnDefinition(
+            column.name(),
+            column.place(),
+            column.type(),
+            column.isNullable(),
+            new Filling.Identity(numbers.applyAsLong(sequence), isAlways),
+            column.onUpdate(),
+            column.comment(),
+            column.added())
         : column;
   }
 
-  private static ConstraintDefinition renamed(ConstraintDefinition constraint, UnaryOperator<String> names, long table) {
+  private static ConstraintDefinition renamed(
+      ConstraintDefinition constraint, UnaryOperator<String> names, long table) {
     String free = names.apply(constraint.name());
     return switch (constraint) {
-      case ConstraintDefinition.Check check -> new ConstraintDefinition.Check(free, check.expression());
-      case ConstraintDefinition.Unique key -> new ConstraintDefinition.Unique(free, key.places(), key.index(), key.isPrimary());
-      case ForeignKey key -> new ForeignKey(free, key.places(), key.index(), table, key.parentPlaces(), names.apply(key.key()), key.onDelete(), key.onUpdate());
+      case ConstraintDefinition.Check check ->
+          new ConstraintDefinition.Check(free, check.expression());
+      case ConstraintDefinition.Unique key ->
+          new ConstraintDefinition.Unique(free, key.places(), key.index(), key.isPrimary());
+      case ForeignKey key ->
+          new ForeignKey(
+              free,
+              key.places(),
+              key.index(),
+              table,
+              key.parentPlaces(),
+              names.apply(key.key()),
+              key.onDelete(),
+              key.onUpdate());
     };
   }
 
@@ -111,9 +193,16 @@ public final class RestoredTable {
     for (ConstraintDefinition constraint : original.constraints()) {
       if (constraint instanceof ForeignKey key && key.parent() != table.number()) {
         TableDefinition parent = source.table(key.parent()).orElseThrow();
-        statements.add("ALTER TABLE %s ADD CONSTRAINT %s FOREIGN KEY (%s) REFERENCES %s (%s) ON DELETE %s ON UPDATE %s".formatted(
-            Ddl.quoted(name), Ddl.quoted(names.apply(key.name())), columns(table, key.places()), Ddl.quoted(parent.name()), columns(parent, key.parentPlaces()),
-            key.onDelete().name().replace('_', ' '), key.onUpdate().name().replace('_', ' ')));
+        statements.add(
+            "ALTER TABLE %s ADD CONSTRAINT %s FOREIGN KEY (%s) REFERENCES %s (%s) ON DELETE %s ON UPDATE %s"
+                .formatted(
+                    Ddl.quoted(name),
+                    Ddl.quoted(names.apply(key.name())),
+                    columns(table, key.places()),
+                    Ddl.quoted(parent.name()),
+                    columns(parent, key.parentPlaces()),
+                    key.onDelete().name().replace('_', ' '),
+                    key.onUpdate().name().replace('_', ' ')));
       }
     }
     return statements;

@@ -107,9 +107,11 @@ public final class SqlKeyLayout {
   }
 
   /// Returns the prefix of a table's rows, or of the entries of one of its indexes.
-public static Key index(long table, int index) { return Key.wrap(of(table).integer(index).toBytes()); }
+  public static Key index(long table, int index) {
+    return Key.wrap(of(table).integer(index).toBytes());
+  }
 
-public static KeyRange definitions() {
+  public static KeyRange definitions() {
     return under(of(0).toBytes());
   }
 

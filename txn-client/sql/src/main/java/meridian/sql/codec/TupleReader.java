@@ -15,6 +15,11 @@ public final class TupleReader {
     this.in = in;
   }
 
+  /// The bytes that have not been read.
+  public byte[] rest() {
+    return Arrays.copyOfRange(in, at, in.length);
+  }
+
   public boolean isAtEnd() {
     return at >= in.length;
   }

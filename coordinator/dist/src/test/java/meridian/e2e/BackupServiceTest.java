@@ -1,0 +1,282 @@
+package meridian.e2e;
+
+import static meridian.e2e.InProcessCommand.run;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLIntegrityConstraintViolationException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import meridian.backup.TimestampText;
+import meridian.backup.cli.BackupCommand;
+import meridian.backup.cli.RestoreCommand;
+import meridian.backup.store.SeaweedFs;
+import meridian.cli.admin.AdminCommand;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.exit.ExitCode;
+import meridian.harness.cluster.LocalCluster;
+import meridian.jdbc.MeridianDriver;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Value;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The backup service and selective restores, by the commands.
+@Tag("slow")
+class BackupServiceTest {
+  private static final Key COUNTER = Key.utf8("count/n");
+
+  @TempDir private Path folder;
+  private LocalCluster cluster;
+  private Database db;
+  private String location;
+  private final List<Object> options = new ArrayList<>();
+
+  @BeforeEach
+  void start() throws Exception {
+    cluster = LocalCluster.start(folder.resolve("cluster"), 1);
+    db = Meridian.connect(cluster.endpoints());
+    location = folder.resolve("backups").toString();
+  }
+
+  @AfterEach
+  void stop() {
+    db.close();
+    cluster.close();
+  }
+
+  private InProcessCommand start(Object command, List<Object> first, Object... more) {
+    return new InProcessCommand(
+        command,
+        Stream.of(List.of("-c", cluster.endpoints()), options, first, List.of(more))
+            .flatMap(List::stream)
+            .toArray());
+  }
+
+  private InProcessCommand service(String every, String retain) {
+    return start(
+        new BackupCommand(),
+        List.of("--to", location, "--every", every, "--retain", retain, "--interval=200ms"));
+  }
+
+  private String restore(int exitCode, Object... arguments) {
+    return start(new RestoreCommand(), List.of("--from", location), arguments).awaitExit(exitCode);
+  }
+
+  /// Returns the cells of the last statement's result.
+  private String sql(String... statements) throws SQLException {
+    try (var connection = MeridianDriver.connect(db);
+        var statement = connection.createStatement()) {
+      var cells = new StringJoiner("|");
+      for (String text : statements) {
+        if (statement.execute(text)) {
+          for (ResultSet rows = statement.getResultSet(); rows.next(); ) {
+            for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+              cells.add(rows.getString(i));
+            }
+          }
+        }
+      }
+      return cells.toString();
+    }
+  }
+
+  private static void assertHas(String part, String text) {
+    assertTrue(text.contains(part), text);
+  }
+
+  /// Writes the next number, and records a time at which it was current.
+  private void count(List<String> times) throws InterruptedException {
+    times.add(TimestampText.text(db.put(COUNTER, Value.number(times.size()))));
+    Thread.sleep(200);
+  }
+
+  private void assertRestorable(List<String> times, int number) {
+    restore(0, "--prefix=count/", "--as=" + number + "/", "--at", times.get(number));
+    assertEquals(Optional.of(Value.number(number)), db.get(Key.utf8(number + "/n")));
+    assertEquals(1, db.scan(KeyRange.prefix(Key.utf8(number + "/"))).list().size());
+  }
+
+  private void awaitStored(String time) throws Exception {
+    var shown = Pattern.compile("newest restorable time: (\\S+)");
+    Look.await(
+        "the status shows " + time,
+        () -> {
+          Thread.sleep(300);
+          return shown
+              .matcher(run(0, new AdminCommand(), "status", "--at", cluster.endpoints()))
+              .results()
+              .anyMatch(found -> Instant.parse(found.group(1)).isAfter(Instant.parse(time)));
+        });
+  }
+
+  @Test
+  void aTableDroppedAMomentAgoComesBackWhole() throws Exception {
+    sql(
+        "create table city(name text primary key)",
+        "insert into city values ('Oslo')",
+        "create sequence ticket",
+        "create table orders(id serial primary key, code text unique, city text references city, parent int references orders, total int check (total > 0), n bigint default nextval('ticket'))",
+        "insert into orders(code, city, total) values ('a', 'Oslo', 1)",
+        "create table heap(n int)",
+        "insert into heap values (1)");
+    try (var service = service("1d", "7d")) {
+      service.awaitMatch("(following)");
+      sql("alter table orders add note text default 'old'");
+      String early = TimestampText.text(db.put(COUNTER, Value.EMPTY));
+      String rows =
+          sql(
+              "insert into orders(code, parent, total) values ('b', 1, 2)",
+              "select * from orders",
+              "drop table orders",
+              "drop sequence ticket");
+      String late = TimestampText.text(db.put(COUNTER, Value.EMPTY));
+      assertHas("2 rows", restore(0, "--table=orders"));
+      assertEquals(rows, sql("select * from orders"));
+      assertHas("omit --at", restore(ExitCode.USAGE, "--table=orders", "--at", late));
+      assertHas("--as", restore(ExitCode.CANNOT_CREATE, "--table=orders", "--at", early));
+      assertHas("--table", restore(ExitCode.CANNOT_CREATE));
+      assertHas("no key", restore(ExitCode.USAGE, "--prefix=orders"));
+      assertHas("FOREIGN KEY", restore(0, "--table=ORDERS", "--as=earlier", "--at", early));
+      restore(0, "--table=heap", "--as=pile", "--at", early);
+    }
+    assertEquals("2", sql("insert into pile values (1)", "select count(*) from pile"));
+    assertThrows(SQLIntegrityConstraintViolationException.class, () -> sql("delete from city"));
+    for (String table : List.of("orders", "earlier")) {
+      for (String bad :
+          List.of("(code) values ('a')", "(parent) values (-1)", "(total) values (0)")) {
+        assertThrows(
+            SQLIntegrityConstraintViolationException.class,
+            () -> sql("insert into " + table + bad));
+      }
+      sql("insert into " + table + "(code) values ('c')");
+    }
+    assertEquals("3", sql("select count(distinct n) from orders"));
+    assertEquals(
+        "a|old|c|old",
+        sql("drop table orders", "select code, note from earlier where code >= 'a' order by code"));
+    assertEquals(sql("check table pile").replace("pile", "earlier"), sql("check table earlier"));
+  }
+
+  @Test
+  @Tag("extended")
+  void aStandbyTakesOverAndPruningLeavesNoGap() throws Exception {
+    var times = new ArrayList<String>();
+    try (var first = service("2s", "5s")) {
+      first.awaitMatch("(following)");
+      try (var second = service("2s", "5s")) {
+        second.awaitMatch("(standing by)");
+        first.awaitMatch("(full-000002 has)");
+        assertFalse(second.hasSaid("following"));
+        stop(first);
+        Look.await(
+            "pruning",
+            () -> {
+              count(times);
+              return second.hasSaid("pruned " + location + "/full-000002");
+            });
+      }
+    }
+    assertFalse(Files.exists(Path.of(location, "full-000001")));
+    try (var _ = service("1d", "7d")) {
+      awaitStored(times.getLast());
+    }
+    assertEquals(
+        2, run(0, new AdminCommand(), "feed", "list", "--at", cluster.endpoints()).lines().count());
+    Instant horizon = Instant.parse(times.getLast()).minusMillis(4_500);
+    for (int i = times.size() - 1; i >= 0 && Instant.parse(times.get(i)).isAfter(horizon); i--) {
+      assertRestorable(times, i);
+    }
+    restore(0, "--check");
+  }
+
+  private static void stop(InProcessCommand command) {
+    command.close();
+  }
+
+  @Test
+  @Tag("extended")
+  void damageCausesANewBackupAndANewClusterIsRefused() throws Exception {
+    db.put(COUNTER, Value.EMPTY);
+    try (var service = service("1d", "7d")) {
+      service.awaitMatch("(verified)");
+    }
+    Files.writeString(Path.of(location, "full-000001", "000001.gz"), "damaged");
+    try (var service = service("1d", "7d")) {
+      service.awaitMatch("(verified \\S+full-000002)");
+    }
+    restore(ExitCode.DATA, "--check");
+    String periods = restore(0, "--list");
+    stop();
+    cluster = LocalCluster.start(folder.resolve("replacement"), 1);
+    db = Meridian.connect(cluster.endpoints());
+    assertHas("another cluster", service("1s", "1s").awaitExit(ExitCode.CANNOT_CREATE));
+    assertEquals(periods, restore(0, "--list"));
+    assertHas("1 keys written", restore(0));
+  }
+
+  @Test
+  @Tag("extended")
+  void anOutageOfS3ForAMinuteLosesNothing(@TempDir Path data) throws Exception {
+    var times = new ArrayList<String>();
+    try (var s3 = new SeaweedFs(data)) {
+      location = "s3://backups/shop";
+      options.addAll(
+          List.of(
+              "--s3-endpoint=" + s3.endpoint(),
+              "--s3-region=us-east-1",
+              "--key-file=" + Files.writeString(folder.resolve("key"), "ab".repeat(32))));
+      sql("create table orders(id int primary key)");
+      try (var first = service("30s", "1h")) {
+        first.awaitMatch("(verified)");
+        try (var second = service("30s", "1h")) {
+          second.awaitMatch("(standing by)");
+          s3.kill();
+          sql("insert into orders values (7)", "drop table orders");
+          for (long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+              System.nanoTime() < end; ) {
+            count(times);
+          }
+          assertTrue(
+              cluster.control().nodes().getFirst().backups().orElseThrow().getFirst().ageMillis()
+                  >= 60_000);
+          s3.start();
+          awaitStored(times.getLast());
+          Look.await(
+              "the overdue backup",
+              () ->
+                  Stream.of(first, second)
+                      .anyMatch(one -> one.hasSaid("verified " + location + "/full-000002")));
+          restore(0, "--table=orders");
+        }
+      }
+      assertEquals("7", sql("select * from orders"));
+      for (int number : List.of(0, times.size() / 2, times.size() - 1)) {
+        assertRestorable(times, number);
+      }
+      try (var next = service("1s", "1s")) {
+        next.awaitMatch("(pruned \\S+full-000001)");
+      }
+      assertFalse(restore(0, "--list").contains("full-000001"));
+      options.removeLast();
+      assertHas("--key-file", service("1s", "1s").awaitExit(ExitCode.USAGE));
+    }
+  }
+}
