@@ -35,8 +35,8 @@ public final class LeaderlessParticipant implements LeaderTask {
     void resume(ParticipantMessage request, NodeId from, Now now, Effects out);
   }
 
-  /// Reports up to this size are not rate-limited, since even a tiny pause would last until the
-  /// node's next step.
+  /// After a report of leaderless votes, the next is delayed in proportion to its size. Reports up to
+ /// this size cause no delay, because even the shortest lasts until the node's next event.
   private static final long SMALL_REPORT_BYTES = 1024;
 
   private final Settings settings;

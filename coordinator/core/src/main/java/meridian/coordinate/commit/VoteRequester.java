@@ -64,8 +64,8 @@ public final class VoteRequester {
         millis = Math.max(millis, ahead.millis(shard, router.oneWayMicros(router.leader(shard))));
       }
     }
-    // Ignore the machine's clock if there are no participants, since no shard would reject a wrong
-    // reading.
+    // Apply the clock-based minimum only if there are participants. They reject the timestamp if
+ // this clock is far ahead; without them, nothing would detect that error.
     Timestamp floor = participants.isEmpty() ? Timestamp.ZERO : machineClock.floor(now);
     return Timestamp.max(hlc.tick(now.wallMicros()), floor).plusMillis(millis);
   }
