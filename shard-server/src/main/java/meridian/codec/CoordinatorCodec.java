@@ -26,6 +26,7 @@ import meridian.model.ShardId;
 import meridian.model.TxnId;
 import meridian.wire.BadMessage;
 import meridian.wire.ModelCodec;
+import meridian.wire.TurnCodec;
 import meridian.wire.WireReader;
 import meridian.wire.WireWriter;
 
@@ -46,6 +47,7 @@ final class CoordinatorCodec {
       case ReadAtVote read -> out.message(57, read, CoordinatorCodec::readAtVote);
       case CoordinatorMessage.ChangesReply m -> out.message(72, m, ChangesCodec::reply);
       case CoordinatorMessage.ChangesRefused m -> out.message(73, m, ChangesCodec::refused);
+      case CoordinatorMessage.ReadQueued m -> out.message(76, m, CoordinatorCodec::readQueued);
       case ReadTooOld tooOld -> out.message(56, tooOld, CoordinatorCodec::readTooOld);
       case PromisedTo promised -> out.message(58, promised, CoordinatorCodec::promisedTo);
     }
@@ -66,6 +68,7 @@ final class CoordinatorCodec {
       case 58 -> in.message(58, CoordinatorCodec::promisedTo);
       case 72 -> in.message(72, ChangesCodec::reply);
       case 73 -> in.message(73, ChangesCodec::refused);
+      case 76 -> in.message(76, CoordinatorCodec::readQueued);
       default -> throw unknownCase(in);
     };
   }
@@ -122,6 +125,7 @@ final class CoordinatorCodec {
     out.flag(4, reply.strong());
     out.message(5, reply.ballot(), RecordCodec::ballot);
     ts(out, 6, reply.deletion());
+    TurnCodec.answer(out, 7, reply.turns());
   }
 
   static ReadReply readReply(WireReader in) throws BadMessage {
@@ -131,7 +135,19 @@ final class CoordinatorCodec {
         in.list(3, ModelCodec::page),
         in.flag(4),
         in.message(5, RecordCodec::ballot),
-        ts(in, 6));
+        ts(in, 6),
+        TurnCodec.answer(in, 7));
+  }
+
+  private static void readQueued(WireWriter out, CoordinatorMessage.ReadQueued queued) {
+    shard(out, 1, queued.shard());
+    out.number(2, queued.id());
+    out.message(3, queued.waiting(), TurnCodec::queued);
+  }
+
+  private static CoordinatorMessage.ReadQueued readQueued(WireReader in) throws BadMessage {
+    return new CoordinatorMessage.ReadQueued(
+        shard(in, 1), in.number(2), in.message(3, TurnCodec::queued));
   }
 
   private static void promisedTo(WireWriter out, PromisedTo promised) {

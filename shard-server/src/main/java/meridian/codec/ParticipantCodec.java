@@ -33,6 +33,7 @@ import meridian.model.TxnId;
 import meridian.wire.BadMessage;
 import meridian.wire.ModelCodec;
 import meridian.wire.ProgramCodec;
+import meridian.wire.TurnCodec;
 import meridian.wire.WireReader;
 import meridian.wire.WireWriter;
 
@@ -55,6 +56,7 @@ final class ParticipantCodec {
       case ParticipantMessage.ChangesRequest m -> out.message(70, m, ChangesCodec::request);
       case ParticipantMessage.CloseWanted m -> out.message(71, m, ChangesCodec::closeWanted);
       case KeepPast keep -> out.message(46, keep, ParticipantCodec::keepPast);
+      case ParticipantMessage.RenewTurns m -> out.message(75, m, ParticipantCodec::renewTurns);
       case CopyKeys copy -> out.message(47, copy, MigrationCodec::copyKeys);
       case KeysMigrated ceded -> out.message(48, ceded, MigrationCodec::keysMigrated);
       case TargetReply reply -> out.message(49, reply, MigrationCodec::targetReply);
@@ -79,6 +81,7 @@ final class ParticipantCodec {
       case 49 -> in.message(49, MigrationCodec::targetReply);
       case 70 -> in.message(70, ChangesCodec::request);
       case 71 -> in.message(71, ChangesCodec::closeWanted);
+      case 75 -> in.message(75, ParticipantCodec::renewTurns);
       default -> throw unknownCase(in);
     };
   }
@@ -111,6 +114,7 @@ final class ParticipantCodec {
     ModelCodec.mode(out, 5, request.mode());
     ts(out, 6, request.at());
     out.flag(7, request.witnessed());
+    out.optional(8, request.claim(), TurnCodec::claim);
   }
 
   private static ReadRequest readRequest(WireReader in) throws BadMessage {
@@ -121,7 +125,17 @@ final class ParticipantCodec {
         in.list(4, ModelCodec::readRange),
         ModelCodec.mode(in, 5),
         ts(in, 6),
-        in.flag(7));
+        in.flag(7),
+        in.optional(8, TurnCodec::claim));
+  }
+
+  private static void renewTurns(WireWriter out, ParticipantMessage.RenewTurns renew) {
+    shard(out, 1, renew.shard());
+    out.message(2, renew.renewal(), TurnCodec::renewal);
+  }
+
+  private static ParticipantMessage.RenewTurns renewTurns(WireReader in) throws BadMessage {
+    return new ParticipantMessage.RenewTurns(shard(in, 1), in.message(2, TurnCodec::renewal));
   }
 
   private static void keepPast(WireWriter out, KeepPast keep) {

@@ -12,6 +12,7 @@ import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.txn.Reading;
+import meridian.txn.Turns;
 
 /// The messages that the replicas of a shard send to a coordinator.
 public sealed interface CoordinatorMessage extends Message {
@@ -30,6 +31,7 @@ public sealed interface CoordinatorMessage extends Message {
       case Busy m -> false;
       case ReadReply m -> false;
       case ReadRefused m -> false;
+      case ReadQueued m -> false;
       case ReadAtVote m -> false;
       case ReadTooOld m -> false;
       case ChangesReply m -> false;
@@ -119,10 +121,22 @@ public sealed interface CoordinatorMessage extends Message {
       List<Reading.Page> pages,
       boolean strong,
       Ballot ballot,
-      Timestamp deletion)
+      Timestamp deletion,
+      Turns.Answer turns)
       implements CoordinatorMessage {
     public ReadReply {
       pages = List.copyOf(pages);
+    }
+
+    /// Creates the reply to a request without a claim.
+    public ReadReply(
+        ShardId shard,
+        long id,
+        List<Reading.Page> pages,
+        boolean strong,
+        Ballot ballot,
+        Timestamp deletion) {
+      this(shard, id, pages, strong, ballot, deletion, Turns.Answer.NONE);
     }
 
     /// Creates a reply that needs no confirmation from followers.
@@ -145,6 +159,9 @@ public sealed interface CoordinatorMessage extends Message {
 
   /// Reports that this replica cannot serve a read now. Another replica may be able to.
   record ReadRefused(ShardId shard, long id, String why) implements CoordinatorMessage {}
+
+  /// Reports that a read waits for a turn, so that the coordinator need not resend it.
+  record ReadQueued(ShardId shard, long id, Turns.Wait waiting) implements CoordinatorMessage {}
 
   /// The rows that a leader has read with its vote, as of the vote's slot (rule S7). They may
   /// reflect unchosen entries, so they are valid only once the vote is chosen in this ballot and

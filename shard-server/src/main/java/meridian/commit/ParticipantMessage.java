@@ -9,6 +9,7 @@ import meridian.entry.Ballot;
 import meridian.entry.Command;
 import meridian.entry.Decision;
 import meridian.model.ChangeCursor;
+import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Message;
 import meridian.model.Migrations;
@@ -20,6 +21,7 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.WatchSpec;
 import meridian.txn.Reading;
+import meridian.txn.Turns;
 
 /// The messages that a coordinator, or another participant, sends to a shard.
 public sealed interface ParticipantMessage extends Message {
@@ -39,6 +41,7 @@ public sealed interface ParticipantMessage extends Message {
       case PinLeader m -> false;
       case WhoLeads m -> false;
       case KeepPast m -> false;
+      case RenewTurns m -> false;
       case ChangesRequest m -> false;
       case CloseWanted m -> false;
       case Resolved m -> false;
@@ -120,10 +123,28 @@ public sealed interface ParticipantMessage extends Message {
       List<Reading.Range> ranges,
       Reading.Mode mode,
       Timestamp at,
-      boolean witnessed)
+      boolean witnessed,
+      Optional<Turns.Claim> claim)
       implements ParticipantMessage {
     public ReadRequest {
       ranges = List.copyOf(ranges);
+    }
+
+    /// Creates a request without a claim.
+    public ReadRequest(
+        ShardId shard,
+        int generation,
+        long id,
+        List<Reading.Range> ranges,
+        Reading.Mode mode,
+        Timestamp at,
+        boolean witnessed) {
+      this(shard, generation, id, ranges, mode, at, witnessed, Optional.empty());
+    }
+
+    /// Returns the keys whose turns are claimed.
+    public List<Key> claimedKeys() {
+      return claim.map(Turns.Claim::keys).orElse(List.of());
     }
 
     /// Creates a request for the newest applied state.
@@ -163,6 +184,10 @@ public sealed interface ParticipantMessage extends Message {
   ///
   /// @param shard always the directory, which represents all shards here
   record KeepPast(ShardId shard, Timestamp at) implements ParticipantMessage {}
+
+  /// Renews or releases turns. It is sent to every replica, so that it reaches a new leader at
+  /// once.
+  record RenewTurns(ShardId shard, Turns.Renewal renewal) implements ParticipantMessage {}
 
   /// Asks any replica for the changes after a cursor.
   ///

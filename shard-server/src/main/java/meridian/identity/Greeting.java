@@ -32,6 +32,7 @@ public record Greeting(
           Feature.REBUILD_MARKS,
           Feature.STATE_BLOCKS,
           Feature.COMPLETE_SWEEPS,
+          Feature.TURNS,
           Feature.FEEDS,
           Feature.LEADERLESS,
           Feature.LEADER_GATHERING,

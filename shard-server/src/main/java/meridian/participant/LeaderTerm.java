@@ -15,6 +15,7 @@ import meridian.participant.maintenance.KeyExpirer;
 import meridian.participant.maintenance.LedgerChainStarter;
 import meridian.participant.maintenance.OutcomeCleanup;
 import meridian.participant.migration.Resharding;
+import meridian.participant.turn.TurnMaintenance;
 import meridian.participant.vote.Leadership;
 import meridian.participant.vote.Voter;
 import meridian.participant.vote.Votes;
@@ -26,6 +27,7 @@ final class LeaderTerm {
   private final Voter voter;
   private final KeyExpirer expirer;
   private final Resharding resharding;
+  private final TurnMaintenance turns;
 
   /// The tasks, in the order in which they run.
   private final List<LeaderTask> tasks;
@@ -44,8 +46,10 @@ final class LeaderTerm {
     this.voter = new Voter(settings, group, shardState, electorate);
     this.expirer = new KeyExpirer(settings, group, shardState, voter, leadership, random);
     this.resharding = new Resharding(group, shardState, voter, random);
+    this.turns = new TurnMaintenance(voter.turns(), group, group.log().slotLast() <= 1);
     this.tasks =
         List.of(
+            turns,
             expirer,
             leaderless,
             outcomeCleanup,
@@ -56,6 +60,10 @@ final class LeaderTerm {
 
   Voter voter() {
     return voter;
+  }
+
+  TurnMaintenance turns() {
+    return turns;
   }
 
   KeyExpirer expirer() {

@@ -11,6 +11,7 @@ import meridian.entry.Command;
 import meridian.entry.Electorate;
 import meridian.entry.LogEntry;
 import meridian.ledger.format.SignerHandover;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -186,7 +187,18 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
       case ParticipantMessage.Decided m -> decisions.on(m, from, clock, out);
       case ParticipantMessage.QueryOrFence m -> recovery.on(m, from, out);
       case ParticipantMessage.StatusReport m -> recovery.on(m, out);
-      case ParticipantMessage.ReadRequest m -> reads.on(m, from, sentAt, owned, clock, now, out);
+      case ParticipantMessage.ReadRequest m -> {
+        if (m.claim().isPresent()) {
+          leadership.term().ifPresent(term -> term.turns().followKeys(now, out));
+        }
+        reads.on(m, from, sentAt, owned, clock, now, out);
+      }
+      case ParticipantMessage.RenewTurns m -> {
+        if (Loops.any(m.renewal().held(), key -> !owned.range().contains(key))) {
+          group.sendMap(from, out);
+        }
+        leadership.voter().ifPresent(leading -> leading.turns().renew(m.renewal(), now));
+      }
       // The shard replica handles leader placement.
       case ParticipantMessage.LoadReport m -> {}
       case ParticipantMessage.PinLeader m -> {}
@@ -392,11 +404,11 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
   }
 
   public void follow(Effects out) {
+    reads.follow(out);
     leadership.follow();
     leaderless.follow();
     watchCloser.clear();
     recovery.follow();
-    reads.follow(out);
   }
 
   public void confirmed(long probe) {

@@ -597,6 +597,7 @@ public final class ShardNode implements Node {
       case ParticipantMessage.Resolved m -> {}
       case ParticipantMessage.WhoLeads m -> {}
       case ParticipantMessage.KeepPast m -> {}
+      case ParticipantMessage.RenewTurns m -> layout.sendMap(from, out);
       case ParticipantMessage.LoadReport m -> {}
       case ParticipantMessage.PinLeader m -> {}
       case ParticipantMessage.MapRequest m -> {}

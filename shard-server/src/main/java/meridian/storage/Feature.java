@@ -87,6 +87,8 @@ public enum Feature {
   /// Range tombstones that are dropped as soon as per-key deletions have replaced them. An earlier
   /// release would keep them.
   COMPLETE_SWEEPS("complete-sweeps", true),
+  /// Queues on contended keys. They store nothing, but an earlier release rejects their messages.
+  TURNS("turns", true),
 
   /// The ledger. An earlier release cannot read its log entries and messages.
   LEDGER("ledger", false),

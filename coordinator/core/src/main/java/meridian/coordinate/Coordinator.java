@@ -13,6 +13,7 @@ import meridian.coordinate.commit.CommitCounts;
 import meridian.coordinate.commit.CommitHandler;
 import meridian.coordinate.commit.ContentionStats;
 import meridian.coordinate.commit.Failover;
+import meridian.coordinate.commit.LoadShedder;
 import meridian.coordinate.commit.RangeDeletionChecks;
 import meridian.coordinate.commit.VoteCollector;
 import meridian.coordinate.commit.VoteRequester;
@@ -20,6 +21,8 @@ import meridian.coordinate.program.ProgramHandler;
 import meridian.coordinate.read.IdleDetector;
 import meridian.coordinate.read.ReadHandler;
 import meridian.coordinate.read.SnapshotKeepAlive;
+import meridian.coordinate.read.TurnRouter;
+import meridian.coordinate.read.TurnStats;
 import meridian.coordinate.routing.CoordinatorLimits;
 import meridian.coordinate.routing.DirectorySearch;
 import meridian.coordinate.routing.LoadReporter;
@@ -57,9 +60,11 @@ public final class Coordinator implements Node {
   private final Failover failover;
   private final VoteCollector collector;
   private final ContentionStats contention = new ContentionStats();
+  private final LoadShedder shedder = new LoadShedder();
   private final CommitHandler commits;
   private final ProgramHandler programs;
   private final ReadHandler fetches;
+  private final TurnRouter turns;
   private final Watches watches;
   private final LoadReporter load;
   private final CommitWait commitWait;
@@ -92,6 +97,7 @@ public final class Coordinator implements Node {
     this.hlc = hlc;
     this.router = router;
     this.load = new LoadReporter(self, router);
+    this.turns = new TurnRouter(router, isInUse);
     this.keeper = new SnapshotKeepAlive(router);
     this.search = new DirectorySearch(self, router);
     this.clockQuorum = new ClockQuorum(self, router, search);
@@ -179,6 +185,15 @@ public final class Coordinator implements Node {
     return inFlight() == 0 && collector.isIdle();
   }
 
+  /// Returns the number of commits and programs that were refused because of overload.
+  public long shed() {
+    return shedder.shed();
+  }
+
+  public TurnStats turnStats() {
+    return fetches.turnStats(gate::userName);
+  }
+
   public CommitCounts committed() {
     return commits.committed();
   }
@@ -190,6 +205,14 @@ public final class Coordinator implements Node {
 
   @Override
   public void step(Input input, Now now, Effects out) {
+    int first = out.sends().size();
+    handle(input, now, out);
+    for (int i = first; i < out.sends().size(); i++) {
+      shedder.sent(out.sends().get(i), now);
+    }
+  }
+
+  private void handle(Input input, Now now, Effects out) {
     commitWait.release(now, out);
     switch (input) {
       case Input.Deliver deliver -> {
@@ -201,6 +224,7 @@ public final class Coordinator implements Node {
         commits.tick(now, out);
         programs.tick(now, out);
         contention.tick(now);
+        shedder.tick(now);
         collector.tick(now, out);
         fetches.tick(now, out);
         watches.tick(now, out);
@@ -311,15 +335,27 @@ public final class Coordinator implements Node {
                   gate.userName(client),
                   false,
                   hints.map(source -> source.hints(router.map(), gate.mayReadAll(client))),
-                  gate.organization()));
+                  gate.organization(),
+                  gate.organization() == 0
+                      && !client.equals(NodeId.DIRECTORY_CLIENT)
+                      && !client.equals(NodeId.REAPER_CLIENT)));
       case ClientMessage.Read m -> {
         if (client.equals(NodeId.DIRECTORY_CLIENT)) {
           search.began(now);
         }
-        fetches.on(m, client, now, out);
+        fetches.on(turns.route(m, client), client, now, out);
       }
-      case ClientMessage.Commit m -> commits.on(m, client, now, out);
-      case ClientMessage.Execute m -> programs.on(m, client, now, out);
+      case ClientMessage.KeepTurns m -> turns.renew(m.renewal(), client, out);
+      case ClientMessage.Commit m -> {
+        if (admits(m, m.timeoutMicros(), client, now, out)) {
+          commits.on(m, client, now, out);
+        }
+      }
+      case ClientMessage.Execute m -> {
+        if (admits(m, m.timeoutMicros(), client, now, out)) {
+          programs.on(m, client, now, out);
+        }
+      }
       case ClientMessage.Resolve m -> {
         if (programs.knows(m.token().txn())) {
           programs.on(m, client, now, out);
@@ -342,6 +378,15 @@ public final class Coordinator implements Node {
             Complaint.invalid(
                 "keys can expire only once the cluster's upgrade is finished: see `meridian admin upgrade finish`"))
         : Optional.empty();
+  }
+
+  private boolean admits(
+      ClientMessage.Request request, long timeoutMicros, NodeId client, Now now, Effects out) {
+    Optional<ClientMessage.Refused> refusal = shedder.admit(request, timeoutMicros, client, now);
+    if (refusal.isPresent()) {
+      out.send(client, refusal.get());
+    }
+    return refusal.isEmpty();
   }
 
   private static boolean needsExpiry(ClientMessage.Request request) {
@@ -391,6 +436,7 @@ public final class Coordinator implements Node {
         collector.on(m, now, out);
         fetches.on(m, now, out);
       }
+      case CoordinatorMessage.ReadQueued m -> fetches.on(m, now, out);
       case CoordinatorMessage.ReadTooOld m -> fetches.on(m, now, out);
       case CoordinatorMessage.ChangesReply m -> watches.on(m, from, now, out);
       case CoordinatorMessage.ChangesRefused m -> watches.on(m, from, now, out);

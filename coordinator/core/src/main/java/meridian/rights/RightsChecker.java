@@ -16,6 +16,7 @@ import meridian.model.Write;
 import meridian.program.Footprint;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
+import meridian.txn.Turns;
 
 /// Checks a client's request against its user's rights. The switch over request types is
 /// exhaustive, so a new type does not compile without an authorization rule.
@@ -39,7 +40,17 @@ public final class RightsChecker {
     }
     return switch (request) {
       case ClientMessage.Hello hello -> Optional.empty();
-      case ClientMessage.Read m -> complaint(user, Right.READ, m.ranges(), Reading.Range::keys);
+      case ClientMessage.Read m ->
+          complaint(user, Right.READ, m.ranges(), Reading.Range::keys)
+              .or(
+                  () ->
+                      m.claim()
+                          .flatMap(
+                              claim ->
+                                  complaint(user, Right.WRITE, claim.keys(), KeyRange::point)));
+      case ClientMessage.KeepTurns(_, Turns.Renewal renewal) ->
+          complaint(user, Right.WRITE, renewal.held(), KeyRange::point)
+              .or(() -> complaint(user, Right.WRITE, renewal.others(), KeyRange::point));
       case ClientMessage.Poll m -> complaint(user, Right.READ, List.of(m.spec()), WatchSpec::range);
       case ClientMessage.Commit m ->
           complaint(user, Right.READ, m.reads(), read -> read.observed().range())

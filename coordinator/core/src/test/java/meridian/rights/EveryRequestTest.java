@@ -28,6 +28,7 @@ import meridian.program.ProgramCall;
 import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.Request;
 import meridian.txn.Reading;
+import meridian.txn.Turns;
 import org.junit.jupiter.api.Test;
 
 /// Tests that every type of client request is subject to authorization. Each is tried as an unknown
@@ -58,6 +59,8 @@ class EveryRequestTest {
               1),
           new ClientMessage.Resolve(1, new Outcome.Token(TXN, List.of(), KEY), 1),
           new ClientMessage.KeepSnapshot(1, Timestamp.ZERO),
+          new ClientMessage.KeepTurns(
+              1, new Turns.Renewal(TXN, 1, List.of(KEY), List.of(), true, List.of())),
           new ClientMessage.FindProcedure(1, "f", 0),
           new ClientMessage.ListProcedures(1),
           new ClientMessage.ChangeAccess(1, "eve", List.of(AccessChange.atLeast(KEY, Access.READ))),

@@ -54,7 +54,7 @@ public final class LearnerReads {
         }
         yield Optional.empty();
       }
-      case ClientMessage.Commit _, ClientMessage.Execute _ ->
+      case ClientMessage.Commit _, ClientMessage.Execute _, ClientMessage.KeepTurns _ ->
           Optional.of(
               refuse(
                   request,

@@ -35,8 +35,8 @@ public final class LeaderlessParticipant implements LeaderTask {
     void resume(ParticipantMessage request, NodeId from, Now now, Effects out);
   }
 
-  /// After a report of leaderless votes, the next is delayed in proportion to its size. Reports up to
- /// this size cause no delay, because even the shortest lasts until the node's next event.
+  /// After a report of leaderless votes, the next is delayed in proportion to its size. Reports up
+  /// to this size cause no delay, because even the shortest lasts until the node's next event.
   private static final long SMALL_REPORT_BYTES = 1024;
 
   private final Settings settings;

@@ -12,10 +12,10 @@ import meridian.model.ShardMap;
 public final class UnconfirmedMigrationDetector {
   private UnconfirmedMigrationDetector() {}
 
-  /// Returns whether a replica's state may contain such an unconfirmed entry. It may if a rebuild
-  /// created the current configuration. It also may in a later configuration, if a restart or a
-  /// state transfer has left the state behind that configuration: the entry that corrects the
-  /// migration's outcome may not be applied yet.
+  /// Returns whether a replica's state may contain such an unconfirmed entry. That is possible in
+  /// two cases. Either a rebuild created the current configuration. Or a rebuild came earlier, and
+  /// the replica has applied no entry of the current configuration yet, as after a restart. It may
+  /// then lack the later entry that records the migration's real outcome.
   ///
   /// @param applied the last barrier in the state
   public static boolean isPossible(Configuration present, Ballot applied) {

@@ -18,12 +18,14 @@ import meridian.node.Now;
 import meridian.participant.group.Group;
 import meridian.participant.group.RebuiltShardReadGuard;
 import meridian.participant.group.Settings;
+import meridian.participant.turn.TurnQueues;
 import meridian.participant.vote.Leadership;
 import meridian.participant.vote.Voter;
 import meridian.state.RangeMaxima;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
 import meridian.txn.Reading;
+import meridian.txn.Turns;
 import meridian.validation.LatestReadResult;
 import meridian.validation.SnapshotReads;
 
@@ -37,6 +39,10 @@ public final class ReadHandler {
   /// The longest wait of a strict read of several keys, which are reserved meanwhile so that
   /// writers cannot starve it (rule L6).
   private static final long RESERVED_WAIT_MICROS = 1_000_000;
+
+  /// The longest wait of a read with a claim for undecided transactions. It outlasts their
+  /// recovery, because an outdated answer would waste the turn.
+  private static final long CLAIMED_WAIT_MICROS = 3_000_000;
 
   /// A read is refused if no majority confirms the leader within this time.
   private static final long MAJORITY_WAIT_MICROS = 5_000_000;
@@ -70,6 +76,8 @@ public final class ReadHandler {
     /// commit. The client must then validate the answer (rule O12).
     boolean isLeaderless;
 
+    Turns.Answer turns = Turns.Answer.NONE;
+
     Waiting(
         ParticipantMessage.ReadRequest request,
         NodeId from,
@@ -89,6 +97,14 @@ public final class ReadHandler {
 
     List<KeyRange> ranges() {
       return Loops.map(request.ranges(), Reading.Range::keys);
+    }
+
+    /// Returns how long the read waits for undecided transactions.
+    long waitMicrosMax() {
+      if (request.claim().isPresent()) {
+        return CLAIMED_WAIT_MICROS;
+      }
+      return isStrongOfSeveral() ? RESERVED_WAIT_MICROS : UNDECIDED_WAIT_MICROS;
     }
 
     boolean isStrong() {
@@ -165,18 +181,19 @@ public final class ReadHandler {
       return;
     }
     if (request.mode() == Reading.Mode.NEAREST) {
-      serve(request, from, false, true, out);
+      serve(request, from, Turns.Answer.NONE, false, true, out);
       return;
     }
     if (group.leading().isEmpty()) {
-      out.send(
-          from,
-          new CoordinatorMessage.NotLeader(
-              shard, group.promised(), Optional.empty(), request.id()));
+      redirect(request, from, out);
       return;
     }
     if (waiting.size() >= settings.waitersMax()) {
       refuse(request, from, "too many reads are waiting at the leader", out);
+      return;
+    }
+    if (request.claim().isPresent() && request.mode() == Reading.Mode.LEADER) {
+      leadership.voter().orElseThrow().turns().claim(request, from, now);
       return;
     }
     boolean asksMajority = request.mode() == Reading.Mode.STRICT && !request.witnessed();
@@ -224,13 +241,21 @@ public final class ReadHandler {
     if (isBlank || !shardState.isComplete()) {
       return Optional.of(NOT_WHOLE);
     }
-    boolean outside = Loops.any(request.ranges(), range -> !owned.owns(range.keys()));
+    boolean outside =
+        Loops.any(request.ranges(), range -> !owned.owns(range.keys()))
+            || Loops.any(request.claimedKeys(), key -> !owned.range().contains(key));
     return outside ? Optional.of("the shard does not own all of these keys") : Optional.empty();
   }
 
   private void refuse(
       ParticipantMessage.ReadRequest request, NodeId from, String why, Effects out) {
     out.send(from, new CoordinatorMessage.ReadRefused(shard, request.id(), why));
+  }
+
+  private void redirect(ParticipantMessage.ReadRequest request, NodeId from, Effects out) {
+    out.send(
+        from,
+        new CoordinatorMessage.NotLeader(shard, group.promised(), Optional.empty(), request.id()));
   }
 
   public void confirmed(long probe) {
@@ -251,18 +276,25 @@ public final class ReadHandler {
 
   /// Redirects all waiting reads, because this replica no longer leads.
   public void follow(Effects out) {
-    for (Waiting read : waiting) {
-      out.send(
-          read.from,
-          new CoordinatorMessage.NotLeader(
-              shard, group.promised(), Optional.empty(), read.request.id()));
-    }
+    waiting.forEach(read -> redirect(read.request, read.from, out));
+    leadership
+        .voter()
+        .ifPresent(
+            last ->
+                last.turns().takeAll().forEach(read -> redirect(read.request(), read.from(), out)));
     waiting.clear();
     probeConfirmed = 0;
   }
 
   /// Serves the waiting reads that are no longer blocked.
   public void serveWaiting(Voter voter, Timestamp clock, Now now, Effects out) {
+    for (TurnQueues.Ready read : voter.turns().takeReady()) {
+      waiting.add(
+          new Waiting(
+              read.request(), read.from(), 0, group.log().slotLast(), Timestamp.ZERO, clock, now));
+      waiting.getLast().turns = read.answer();
+      dirty = true;
+    }
     if (!dirty || waiting.isEmpty() || !group.barrierChosen()) {
       return;
     }
@@ -296,12 +328,12 @@ public final class ReadHandler {
     boolean confirmed = !read.isStrong() || read.probe <= probeConfirmed;
     boolean isClear = isUnblocked(read, voter) && !read.begin.isAfter(shardState.closedTimestamp());
     long waitedMicros = now.monotonicMicros() - read.sinceMicros;
-    boolean isTired =
-        waitedMicros > (read.isStrongOfSeveral() ? RESERVED_WAIT_MICROS : UNDECIDED_WAIT_MICROS);
+    boolean isTired = waitedMicros > read.waitMicrosMax();
     // Recheck that the state is complete: since the read arrived, a repair may have installed data
     // from later slots (rule M5).
     if (confirmed && (isClear || isTired) && shardState.isComplete()) {
-      read.limit = serve(read.request, read.from, read.isStrong() && isClear, isTired, out);
+      read.limit =
+          serve(read.request, read.from, read.turns, read.isStrong() && isClear, isTired, out);
       awaitedClosedTimestamp = Timestamp.max(awaitedClosedTimestamp, read.limit);
       return read.limit.equals(Timestamp.ZERO);
     }
@@ -327,7 +359,10 @@ public final class ReadHandler {
     if (voter.isSettled(ranges)) {
       return true;
     }
-    long slotLast = isOfOneKey(read.request) ? read.slotLast : Long.MAX_VALUE;
+    long slotLast =
+        isOfOneKey(read.request) || read.request.claim().isPresent()
+            ? read.slotLast
+            : Long.MAX_VALUE;
     return shardState.slot() >= read.slotLast
         && shardState.prepared().values().stream()
             .filter(prepared -> prepared.slot() <= slotLast || !prepared.ts().isAfter(read.begin))
@@ -348,6 +383,7 @@ public final class ReadHandler {
   private Timestamp serve(
       ParticipantMessage.ReadRequest request,
       NodeId from,
+      Turns.Answer turns,
       boolean strong,
       boolean atOnce,
       Effects out) {
@@ -370,7 +406,13 @@ public final class ReadHandler {
     out.send(
         from,
         new CoordinatorMessage.ReadReply(
-            shard, request.id(), found.pages(), strong && covered, unconfirmed, found.deletion()));
+            shard,
+            request.id(),
+            found.pages(),
+            strong && covered,
+            unconfirmed,
+            found.deletion(),
+            turns));
     return Timestamp.ZERO;
   }
 

@@ -62,7 +62,7 @@ final class KeyReservations {
     }
     TxnPart part =
         TxnPart.of(
-            reservationId(whom),
+            whom.firstAttempt(),
             shard,
             clock,
             clock.plusMillis(millis),
@@ -87,18 +87,13 @@ final class KeyReservations {
   ///
   /// @return the released reservation
   Optional<TxnPart> release(TxnId whom) {
-    Optional<TxnPart> kept = table.part(reservationId(whom));
-    table.remove(reservationId(whom));
+    Optional<TxnPart> kept = table.part(whom.firstAttempt());
+    table.remove(whom.firstAttempt());
     return kept;
   }
 
   boolean isEmpty() {
     return table.isEmpty();
-  }
-
-  /// Returns the id of a transaction's reservation, which all its attempts share.
-  private static TxnId reservationId(TxnId whom) {
-    return new TxnId(whom.begin(), whom.incarnation(), whom.sequence(), 0);
   }
 
   /// Returns the older transactions whose unexpired reservations conflict with a part, each with a

@@ -13,6 +13,8 @@ import meridian.model.AbortReason;
 import meridian.model.BatchedProgram;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.LeaseSpace;
+import meridian.model.Lifetime;
 import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -23,6 +25,7 @@ import meridian.node.Effects;
 import meridian.participant.group.Group;
 import meridian.participant.group.RebuiltShardReadGuard;
 import meridian.participant.group.Settings;
+import meridian.participant.turn.TurnQueues;
 import meridian.program.Inputs;
 import meridian.state.ProgramEffects;
 import meridian.state.ReadTimestampFloors;
@@ -67,6 +70,7 @@ public final class Voter {
   private final LockTable waiting = new LockTable();
 
   private final KeyReservations reservations;
+  private final TurnQueues turns = new TurnQueues();
   private final IncrementalValidations validations;
 
   /// The waiting transactions that may be unblocked.
@@ -113,6 +117,10 @@ public final class Voter {
 
   public LeaderlessClaims claims() {
     return claims;
+  }
+
+  public TurnQueues turns() {
+    return turns;
   }
 
   public boolean hasReservations() {
@@ -220,6 +228,15 @@ public final class Voter {
       attemptAborted(part, reads.complaint().get(), clock);
       return refuse(part, reads.complaint().get(), out);
     }
+    for (Key key : turns.writesOutOfTurn(part)) {
+      if (!isLeased(key)) {
+        return refuse(
+            part,
+            AbortReason.at(
+                AbortReason.Kind.LOCK_CONFLICT, key, "another transaction has locked it"),
+            out);
+      }
+    }
     NavigableMap<TxnId, Key> obstacles = tail.locks().conflicts(part);
     waiting
         .conflicts(part)
@@ -271,6 +288,14 @@ public final class Voter {
       group.markSentToElectors(slot);
     }
     return Answer.VOTED;
+  }
+
+  /// Returns whether a key belongs to a lease, whose end no turn may delay.
+  private boolean isLeased(Key key) {
+    return LeaseSpace.contains(key)
+        || tail.latest(key)
+            .filter(version -> version.lifetime() instanceof Lifetime.Leased)
+            .isPresent();
   }
 
   /// Returns whether the YES that is about to be logged also counts on the fast path (rule L3). A
@@ -440,6 +465,7 @@ public final class Voter {
   }
 
   private void committed(TxnPart part, Timestamp ts) {
+    turns.committed(part.txn());
     validations.committed(part);
     for (KeyRange range : part.deletedRanges()) {
       floors.raise(range, ts);

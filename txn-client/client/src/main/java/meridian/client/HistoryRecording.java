@@ -87,7 +87,7 @@ final class HistoryRecording {
   /// The recorded operations of one attempt.
   final class AttemptJournal {
     private final int session;
-    private final String level;
+    private String level;
     private final long invokedMicros = Recorder.nowMicros();
     private final List<Op> ops = new ArrayList<>();
     private final SortedSet<Key> expiring = new TreeSet<>();
@@ -112,6 +112,16 @@ final class HistoryRecording {
 
     int size() {
       return ops.size();
+    }
+
+    /// Discards the operations of a statement that runs again.
+    void truncate(int size) {
+      ops.subList(size, ops.size()).clear();
+    }
+
+    /// Notes that the commit does not validate all reads.
+    void weakenToReadCommitted() {
+      level = Isolation.READ_COMMITTED.label();
     }
 
     /// Discards the writes that were rolled back, and the reads of those writes.

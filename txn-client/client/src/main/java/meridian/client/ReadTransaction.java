@@ -76,7 +76,11 @@ public abstract sealed class ReadTransaction permits Transaction {
   /// Returns the values of the given keys in the order given, omitting absent keys. The keys are
   /// read in a single round of requests.
   public Map<Key, Value> getAll(List<Key> keys) {
-    List<Optional<Entry>> entries = driver.await(then -> attempt.getAll(keys, then));
+    return values(keys, driver.await(then -> attempt.getAll(keys, then)));
+  }
+
+  /// Records the reads of keys, and returns the values that exist.
+  Map<Key, Value> values(List<Key> keys, List<Optional<Entry>> entries) {
     var values = new LinkedHashMap<Key, Value>();
     for (int i = 0; i < keys.size(); i++) {
       recordRead(keys.get(i), entries.get(i));
@@ -125,6 +129,11 @@ public abstract sealed class ReadTransaction permits Transaction {
   /// Internal: returns this transaction's own writes in a range, as if the store were empty.
   public List<Entry> own(KeyRange range, boolean reverse) {
     return driver.query(session -> attempt.buffer().own(range, reverse));
+  }
+
+  /// Internal: begins an SQL statement.
+  public StatementScope beginStatement() {
+    return new StatementScope(driver, driver.query(session -> attempt.beginStatement()), journal);
   }
 
   /// Internal: returns whether the entire range was read and found empty, ignoring later writes.

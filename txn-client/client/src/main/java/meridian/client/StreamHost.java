@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import meridian.model.Span;
+import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.Reply;
 import meridian.txn.Session;
 import meridian.txn.SessionOutput;
@@ -115,7 +116,7 @@ final class StreamHost implements SessionHost, Transport.Events {
 
   private void onReply(int endpoint, Reply reply) {
     Optional<ClientTrace> trace = traces.of(reply.id());
-    if (trace.isEmpty()) {
+    if (trace.isEmpty() || reply instanceof ClientMessage.Queued) {
       session.onReply(endpoint, reply);
     } else {
       trace.get().answered(reply.id());

@@ -2,6 +2,7 @@ package meridian.client;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import meridian.history.Op;
 import meridian.model.ErrorReason;
@@ -32,6 +33,26 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
   Transaction(
       BlockingSession driver, Attempt attempt, Optional<HistoryRecording.AttemptJournal> journal) {
     super(driver, attempt, journal);
+  }
+
+  /// Locks a key until this transaction ends, and then returns its value. Use it for a contended
+  /// key that the transaction will write: transactions then wait in line, instead of running again.
+  ///
+  /// The lock costs a round trip to the key's leader. It does not stop plain reads, programs, or
+  /// writes of transactions that have not read the key. The commit is validated as usual.
+  ///
+  /// @throws PermanentException if the user may not write the key, or the isolation level is below
+  ///   `SERIALIZABLE`
+  /// @throws RetriableException at the timeout, or if this transaction is the youngest in a
+  ///   deadlock
+  public Optional<Value> getForUpdate(Key key) {
+    return Optional.ofNullable(getAllForUpdate(List.of(key)).get(key));
+  }
+
+  /// Locks and reads several keys, like [#getForUpdate] and [#getAll]. Transactions that lock all
+  /// their keys with one call cannot deadlock.
+  public Map<Key, Value> getAllForUpdate(List<Key> keys) {
+    return values(keys, driver().await(then -> attempt().getAllForUpdate(keys, then)));
   }
 
   /// Sets the value of a key, and removes its deadline or lease.

@@ -23,6 +23,11 @@ public record TxnId(Timestamp begin, long incarnation, long sequence, int attemp
     return new TxnId(begin, incarnation, sequence, attempt + 1);
   }
 
+  /// Returns the identifier of the first attempt, which also identifies the transaction as a whole.
+  public TxnId firstAttempt() {
+    return attempt == 0 ? this : new TxnId(begin, incarnation, sequence, 0);
+  }
+
   /// Returns whether at least [#OFTEN] attempts will have failed if this one fails.
   public boolean hasTriedOften() {
     return attempt + 1 >= OFTEN;

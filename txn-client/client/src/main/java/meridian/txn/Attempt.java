@@ -39,7 +39,8 @@ public final class Attempt {
   /// The reads in flight.
   private final List<Fetch> fetching = new ArrayList<>();
 
-  /// Reads that wait until the first reply has set the read timestamp.
+  /// Reads that wait until the first reply has set the read timestamp, or until a claim is
+  /// answered.
   private List<Runnable> deferredReads = new ArrayList<>();
 
   private final RetryPrefetch expected;
@@ -66,6 +67,11 @@ public final class Attempt {
 
   private final boolean isOnLearner;
   private boolean hasReadFromLearner;
+
+  private Optional<AttemptLocks> locks = Optional.empty();
+
+  /// The running SQL statement, which may redirect reads and add claims to them.
+  private Optional<StatementReads> statement = Optional.empty();
 
   Attempt(TxnRetryLoop run, TxnId txn, Reading.Mode mode, Timestamp at, RetryPrefetch expected) {
     this.expected = expected;
@@ -112,6 +118,84 @@ public final class Attempt {
   public void getAll(List<Key> keys, Consumer<CallbackResult<List<Optional<Entry>>>> then) {
     requireRunning();
     fetchMissing(() -> missing(keys), () -> Loops.map(keys, buffer::get), then);
+  }
+
+  /// Waits for the turns of keys, and then reads the keys. The youngest transaction of a deadlock
+  /// is aborted, and its next attempt claims all its keys at once.
+  public void getAllForUpdate(
+      List<Key> keys, Consumer<CallbackResult<List<Optional<Entry>>>> then) {
+    requireRunning();
+    requireValidatedReads("a read for update");
+    keys.forEach(buffer::missing); // rejects an invalid key
+    locks()
+        .lockForUpdate(
+            keys,
+            () -> fetchMissing(() -> missing(keys), () -> Loops.map(keys, buffer::get), then),
+            why -> then.accept(failed(why)));
+  }
+
+  /// Begins a statement, and ends the previous one.
+  public StatementReads beginStatement() {
+    requireRunning();
+    statement = Optional.of(new StatementReads(this, run));
+    return statement.get();
+  }
+
+  AttemptLocks locks() {
+    if (locks.isEmpty()) {
+      locks = Optional.of(new AttemptLocks(this, run));
+    }
+    return locks.get();
+  }
+
+  /// Whether the body manages locks itself.
+  boolean hasLocks() {
+    return locks.isPresent() || statement.isPresent();
+  }
+
+  /// Whether reads return the latest versions, and not those of a snapshot.
+  boolean readsLatest() {
+    return mode != Reading.Mode.NOW && at.equals(Timestamp.ZERO);
+  }
+
+  /// Removes the reads since the read set had the given size, and returns them.
+  TxnReadSet forgetReads(int size) {
+    expected.discard();
+    TxnReadSet removed = buffer.forgetReads(size);
+    heldBytes =
+        Math.max(0, heldBytes - Loops.sum(removed.pages(KeyRange.ALL), Reading.Page::heapBytes));
+    return removed;
+  }
+
+  /// Creates a request to the leaders whose pages go to `sink` instead of the read set.
+  Fetch fetchAside(
+      List<Reading.Range> ranges,
+      Timestamp asOf,
+      Consumer<Reading.Page> sink,
+      Runnable whenDone,
+      Consumer<RuntimeException> whenFailed) {
+    var fetch = new Fetch(ranges, whenDone, whenFailed);
+    fetch.redirect(asOf);
+    fetch.sink = Optional.of(sink);
+    return fetch;
+  }
+
+  /// Runs an action once no claim is pending.
+  void afterClaim(Runnable action, Consumer<RuntimeException> whenFailed) {
+    if (isOver || doom.isPresent()) {
+      whenFailed.accept(
+          isOver ? new InvalidRequest(TOO_LATE) : new AttemptAbortedException(doom.get()));
+    } else if (run.isClaiming()) {
+      deferredReads.add(() -> afterClaim(action, whenFailed));
+    } else {
+      action.run();
+    }
+  }
+
+  /// Makes the attempt abort, and returns the error for its body.
+  AttemptAbortedException abort(AbortReason reason) {
+    doom = Optional.of(doom.orElse(reason));
+    return new AttemptAbortedException(doom.get());
   }
 
   /// Reads keys until all are buffered, or the attempt has read more than `bytesMax`. Reports
@@ -353,13 +437,15 @@ public final class Attempt {
     try {
       List<Reading.Range> ranges = missingAfterPrefetch(missing);
       boolean isUndated = mode == Reading.Mode.NOW && reads == 0 && !fetching.isEmpty();
-      if (!ranges.isEmpty() && doom.isEmpty() && isUndated) {
+      if (!ranges.isEmpty() && doom.isEmpty() && (isUndated || run.isClaiming())) {
         deferredReads.add(() -> fetchMissing(missing, found, then));
         return;
       }
       if (!ranges.isEmpty() && doom.isEmpty()) {
-        new Fetch(ranges, () -> fetchMissing(missing, found, then), why -> then.accept(failed(why)))
-            .start();
+        start(
+            new Fetch(
+                ranges, () -> fetchMissing(missing, found, then), why -> then.accept(failed(why))),
+            ranges);
         return;
       }
       answer =
@@ -370,6 +456,13 @@ public final class Attempt {
       answer = failed(wrong);
     }
     then.accept(answer);
+  }
+
+  private void start(Fetch fetch, List<Reading.Range> ranges) {
+    statement.flatMap(StatementReads::redirection).ifPresent(fetch::redirect);
+    fetch.start(
+        run.takeRetryClaim().or(() -> statement.flatMap(running -> running.claimFor(ranges))),
+        Long.MAX_VALUE);
   }
 
   /// Moves matching prefetched pages into the buffer, and returns the ranges that are still
@@ -416,13 +509,21 @@ public final class Attempt {
   }
 
   /// One read request for ranges that are not in the buffer.
-  private final class Fetch implements RetryingRequest.RequestCallbacks {
+  final class Fetch implements RetryingRequest.RequestCallbacks {
     /// The missing ranges, followed by those to prefetch.
     private final List<Reading.Range> ranges = new ArrayList<>();
 
     private final int missing;
     private final long askedMicros = run.nowMicros();
-    private final Reading.Mode how;
+    private Reading.Mode how;
+
+    /// The timestamp of a read at the leaders that does not follow the attempt's mode; zero for the
+    /// latest versions.
+    private Optional<Timestamp> redirection = Optional.empty();
+
+    private Optional<Consumer<Reading.Page>> sink = Optional.empty();
+    private Optional<ClaimingRequest> claiming = Optional.empty();
+    private Optional<Turns.Wait> lastWait = Optional.empty();
     private final Runnable whenDone;
     private final Consumer<RuntimeException> whenFailed;
     private Optional<RetryingRequest> exchange = Optional.empty();
@@ -439,18 +540,54 @@ public final class Attempt {
       this.whenFailed = whenFailed;
     }
 
-    void start() {
+    private void redirect(Timestamp asOf) {
+      how = Reading.Mode.LEADER;
+      redirection = Optional.of(asOf);
+      if (!asOf.equals(at)) {
+        ranges
+            .subList(missing, ranges.size())
+            .clear(); // Prefetched pages must match the attempt's timestamp.
+      }
+    }
+
+    /// @param untilMicros when to stop waiting for the claim's turns
+    void start(Optional<Turns.Claim> claim, long untilMicros) {
       fetching.add(this);
-      exchange = Optional.of(run.ask(this));
+      claiming = claim.map(keys -> new ClaimingRequest(run, keys, this));
+      if (claiming.isPresent()) {
+        claiming.get().send(untilMicros);
+      } else {
+        exchange = Optional.of(run.ask(this));
+      }
+    }
+
+    LockResult.End claimEnd() {
+      return claiming.map(ClaimingRequest::end).orElse(LockResult.End.ANSWERED);
+    }
+
+    @Override
+    public void onQueued(Turns.Wait wait) {
+      lastWait = Optional.of(wait);
     }
 
     void abandon() {
+      claiming.ifPresent(ClaimingRequest::close);
       exchange.ifPresent(RetryingRequest::close);
       fail(new InvalidRequest(TOO_LATE));
     }
 
     @Override
     public ClientMessage.Request request(long number, long timeoutMicros) {
+      if (redirection.isPresent()) {
+        return new ClientMessage.Read(
+            number,
+            ranges,
+            how,
+            timeoutMicros,
+            redirection.get(),
+            isOnLearner,
+            Optional.of(run.turns().emptyClaim()));
+      }
       Timestamp asOf = how == Reading.Mode.NOW ? run.seen() : at;
       return new ClientMessage.Read(number, ranges, how, timeoutMicros, asOf, isOnLearner);
     }
@@ -480,7 +617,7 @@ public final class Attempt {
         exchange = Optional.of(run.askLater(this));
         return;
       }
-      if (!admit(pages)) {
+      if (sink.isEmpty() && !admit(pages)) {
         return;
       }
       at = how == Reading.Mode.NOW ? done.at() : at;
@@ -489,8 +626,9 @@ public final class Attempt {
       mayLackLifetimes |= !run.knowsExpiry(endpoint);
       hasReadFromLearner |= run.isLearner(endpoint);
       run.onRead(endpoint, done);
+      statement.ifPresent(running -> running.saw(done.revealed()));
       try {
-        pages(done, 0, missing).forEach(Attempt.this::learn);
+        pages(done, 0, missing).forEach(sink.orElse(Attempt.this::learn));
         pages(done, missing, done.results().size())
             .forEach(page -> expected.add(page, askedMicros, run.nowMicros()));
       } catch (InvalidRequest tooLarge) {
@@ -539,7 +677,18 @@ public final class Attempt {
 
     @Override
     public void onExpired(boolean inDoubt) {
-      doom(AbortReason.of(AbortReason.Kind.DEADLINE, "no coordinator answered a read in time"));
+      doom(
+          lastWait
+              .map(
+                  wait ->
+                      new AbortReason(
+                          AbortReason.Kind.DEADLINE,
+                          Optional.of(wait.key()),
+                          wait.blockers().stream().findFirst(),
+                          "timed out while waiting for its lock"))
+              .orElse(
+                  AbortReason.of(
+                      AbortReason.Kind.DEADLINE, "no coordinator answered a read in time")));
     }
 
     /// Charges the pages to the budget. If it is exhausted, fails the read and leaves the attempt
@@ -560,8 +709,7 @@ public final class Attempt {
     }
 
     private void doom(AbortReason reason) {
-      doom = Optional.of(doom.orElse(reason));
-      fail(new AttemptAbortedException(doom.get()));
+      fail(abort(reason));
     }
 
     private void fail(RuntimeException why) {
@@ -578,6 +726,13 @@ public final class Attempt {
       pages.addAll(done.results().get(i).pages());
     }
     return pages;
+  }
+
+  /// Adds a page to the read set, and charges it to the budget.
+  void keep(Reading.Page page) {
+    run.budget().hold(heldBytes + page.heapBytes());
+    heldBytes += page.heapBytes();
+    learn(page);
   }
 
   private void learn(Reading.Page page) {

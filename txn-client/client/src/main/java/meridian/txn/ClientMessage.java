@@ -61,10 +61,21 @@ public sealed interface ClientMessage extends Message {
       Reading.Mode mode,
       long timeoutMicros,
       Timestamp at,
-      boolean allowsStale)
+      boolean allowsStale,
+      Optional<Turns.Claim> claim)
       implements Request {
     public Read {
       ranges = List.copyOf(ranges);
+    }
+
+    public Read(
+        long id,
+        List<Reading.Range> ranges,
+        Reading.Mode mode,
+        long timeoutMicros,
+        Timestamp at,
+        boolean allowsStale) {
+      this(id, ranges, mode, timeoutMicros, at, allowsStale, Optional.empty());
     }
 
     public Read(
@@ -77,7 +88,13 @@ public sealed interface ClientMessage extends Message {
       this(id, ranges, mode, timeoutMicros, Timestamp.ZERO);
     }
 
-    /// Returns a copy with the given mode and read timestamp.
+    /// Returns a copy that reads the latest versions at the leaders.
+    public Read atLeaders() {
+      return new Read(
+          id, ranges, Reading.Mode.LEADER, timeoutMicros, Timestamp.ZERO, allowsStale, claim);
+    }
+
+    /// Returns a copy with the given mode and read timestamp, and without a claim.
     public Read in(Reading.Mode other, Timestamp otherAt) {
       return new Read(id, ranges, other, timeoutMicros, otherAt, allowsStale);
     }
@@ -145,6 +162,13 @@ public sealed interface ClientMessage extends Message {
   /// Asks servers to retain the client's oldest open snapshot for a limited time. It has no reply,
   /// and is repeated every few seconds.
   record KeepSnapshot(long id, Timestamp at) implements Request {}
+
+  /// Renews or releases turns. It has no reply, and requires a coordinator whose [Welcome]
+  /// announces support.
+  record KeepTurns(long id, Turns.Renewal renewal) implements Request {}
+
+  /// Reports that a Read waits for a turn. Its final reply follows.
+  record Queued(long id, Turns.Wait waiting) implements Reply {}
 
   /// Requests the changes of a range after a cursor. Requires a coordinator whose [Welcome]
   /// announces support.
@@ -327,10 +351,47 @@ public sealed interface ClientMessage extends Message {
       String user,
       boolean isLearner,
       Optional<LeaderHints> hints,
-      int organization)
+      int organization,
+      boolean knowsTurns)
       implements Reply {
     /// The region that a learner reports.
     public static final RegionId LEARNER_REGION = new RegionId("(learner)");
+
+    /// Creates the reply of a coordinator without support for turns.
+    public Welcome(
+        long id,
+        Timestamp clock,
+        RegionId region,
+        long mapEpoch,
+        boolean runsPrograms,
+        boolean knowsProcedures,
+        boolean knowsAccess,
+        boolean knowsMetadata,
+        boolean knowsTuples,
+        boolean knowsWatches,
+        boolean knowsExpiry,
+        String user,
+        boolean isLearner,
+        Optional<LeaderHints> hints,
+        int organization) {
+      this(
+          id,
+          clock,
+          region,
+          mapEpoch,
+          runsPrograms,
+          knowsProcedures,
+          knowsAccess,
+          knowsMetadata,
+          knowsTuples,
+          knowsWatches,
+          knowsExpiry,
+          user,
+          isLearner,
+          hints,
+          organization,
+          false);
+    }
 
     /// Creates a reply without leader hints.
     public Welcome(
@@ -480,10 +541,23 @@ public sealed interface ClientMessage extends Message {
       Timestamp clock,
       Timestamp at,
       Timestamp revealed,
-      boolean isQuiet)
+      boolean isQuiet,
+      Turns.Answer turns)
       implements Reply {
     public ReadDone {
       results = List.copyOf(results);
+    }
+
+    /// Creates the reply to a read without a claim.
+    public ReadDone(
+        long id,
+        List<RangeResult> results,
+        boolean strong,
+        Timestamp clock,
+        Timestamp at,
+        Timestamp revealed,
+        boolean isQuiet) {
+      this(id, results, strong, clock, at, revealed, isQuiet, Turns.Answer.NONE);
     }
 
     /// Creates the reply of a server that may be busy.

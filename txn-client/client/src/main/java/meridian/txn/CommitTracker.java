@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.model.AbortReason;
 import meridian.model.AbortReason.Kind;
+import meridian.model.ErrorReason;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.Outcome;
@@ -272,6 +273,14 @@ final class CommitTracker {
         case UNAVAILABLE, DEADLINE_EXCEEDED -> abort(Kind.DEADLINE, refused.message());
         case TOO_OLD -> abort(Kind.TOO_OLD, refused.message());
       }
+    }
+
+    @Override
+    public void onShed() {
+      String why =
+          "the cluster is overloaded, so the commit was not sent and had no effect: reduce the load, or allow more time";
+      listener.onRejected(
+          new TxnEnd.Aborted(AbortReason.of(Kind.DEADLINE, why), ErrorReason.RESOURCE_EXHAUSTED));
     }
 
     @Override

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import meridian.model.Digest;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.Write;
@@ -58,6 +60,7 @@ final class EndpointSelector {
     private boolean knowsTuples;
     private boolean knowsExpiry;
     private boolean knowsWatches;
+    private boolean knowsTurns;
     private boolean isLearner;
     private Optional<LeaderHints> hints = Optional.empty();
 
@@ -153,6 +156,7 @@ final class EndpointSelector {
     endpoint.knowsTuples = welcome.knowsTuples();
     endpoint.knowsExpiry = welcome.knowsExpiry();
     endpoint.knowsWatches = welcome.knowsWatches();
+    endpoint.knowsTurns = welcome.knowsTurns();
     endpoint.isLearner = welcome.isLearner();
     endpoint.hints = welcome.hints();
     hasMetServer |= !welcome.isLearner();
@@ -337,6 +341,7 @@ final class EndpointSelector {
                   && Write.deletedRanges(commit.writes()).isEmpty());
       case ClientMessage.Resolve resolve -> true;
       case ClientMessage.KeepSnapshot keep -> true;
+      case ClientMessage.KeepTurns keep -> endpoints.get(index).knowsTurns;
     };
   }
 
@@ -350,6 +355,20 @@ final class EndpointSelector {
   /// release closes the stream on an instruction that it does not know (rule Q16).
   private boolean canRead(int index, Program program) {
     return endpoints.get(index).knowsTuples || !program.computesTuples();
+  }
+
+  /// Whether any coordinator has announced turns. The others ignore a claim.
+  boolean knowTurns() {
+    return Loops.any(endpoints, endpoint -> endpoint.knowsTurns);
+  }
+
+  /// Returns the connected endpoints that support turns, the preferred one first.
+  int[] forTurns(long nowMicros) {
+    return IntStream.concat(choose(nowMicros).stream(), IntStream.range(0, endpoints.size()))
+        .filter(
+            index -> endpoints.get(index).phase == Phase.READY && endpoints.get(index).knowsTurns)
+        .distinct()
+        .toArray();
   }
 
   boolean isLearner(int index) {

@@ -21,6 +21,7 @@ final class RequestRegistry {
   private final EndpointSelector endpoints;
   private final LeaderRouting routing;
   private final SendWindow window = new SendWindow();
+  private final CommitWindow commits;
   private final Consumer<SessionOutput> outputs;
 
   /// The pending requests by number. Numbers are never reused.
@@ -39,6 +40,7 @@ final class RequestRegistry {
     this.chance = chance;
     this.numberLast = chance.nextInt(NUMBER_BEFORE_FIRST_MAX);
     this.timers = timers;
+    this.commits = new CommitWindow(timers);
     this.outputs = outputs;
     this.endpoints = new EndpointSelector(config, outputs);
     this.routing = new LeaderRouting(endpoints, this::nextNumber, outputs);
@@ -97,6 +99,10 @@ final class RequestRegistry {
 
   SendWindow window() {
     return window;
+  }
+
+  CommitWindow commits() {
+    return commits;
   }
 
   long nextNumber() {

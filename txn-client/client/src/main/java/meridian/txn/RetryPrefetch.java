@@ -3,7 +3,6 @@ package meridian.txn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import meridian.model.KeyRange;
 
 /// Prefetches the ranges that the previous attempt read. They are added to a retry's first request,
 /// so that its reads take one round trip in total. Only the ranges that the retry actually reads
@@ -51,17 +50,12 @@ final class RetryPrefetch {
         missing.reverse()
             ? answers.below(missing.keys().end())
             : answers.at(missing.keys().start());
-    return known.map(found -> page(found, missing.keys()));
+    return known.map(found -> found.page(missing.keys()));
   }
 
-  private static Reading.Page page(TxnReadSet.ReadInterval known, KeyRange within) {
-    KeyRange covered = known.range().intersect(within);
-    return new Reading.Page(
-        known.read().shard(),
-        known.read().generation(),
-        known.read().observed().slot(),
-        covered,
-        known.rows().values().stream().filter(row -> covered.contains(row.key())).toList(),
-        Optional.empty());
+  /// Discards the prefetched pages, and the ranges that are not requested yet.
+  void discard() {
+    ranges = List.of();
+    untilMicros = Long.MIN_VALUE;
   }
 }

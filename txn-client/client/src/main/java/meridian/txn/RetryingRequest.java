@@ -43,6 +43,14 @@ final class RetryingRequest {
     /// @param inDoubt whether it may have been executed, or may still be
     void onExpired(boolean inDoubt);
 
+    /// Called when a commit has waited too long in the [CommitWindow]. It has had no effect.
+    default void onShed() {
+      onExpired(false);
+    }
+
+    /// Called with each report that the request waits for a turn.
+    default void onQueued(Turns.Wait wait) {}
+
     /// How long a healthy coordinator may deliberately delay its reply, as in a long poll.
     default long waitMicros() {
       return 0;
@@ -153,6 +161,14 @@ final class RetryingRequest {
           timers.at(deadlineMicros, this::send); // expires the request if it is still queued
       return;
     }
+    if (!pending
+        && !SendWindow.isLarge(bytes)
+        && CommitWindow.isSheddable(request)
+        && !requests.commits().enter(this)) {
+      // Half of the remaining time is left for the commit itself.
+      retryTimer = timers.after((deadlineMicros - nowMicros) / 2, this::shed);
+      return;
+    }
     route(request, nowMicros);
     inDoubt |= pending;
     pending = true;
@@ -184,6 +200,11 @@ final class RetryingRequest {
     requests.send(sentTo.orElseThrow(), new ClientMessage.Hello(requests.nextNumber()));
   }
 
+  private void shed() {
+    close();
+    asker.onShed();
+  }
+
   private void awaitAnswer() {
     askedMicros = requests.timers().nowMicros();
     retryTimer = requests.timers().after(replyTimeoutMicros, this::onSilence);
@@ -210,7 +231,15 @@ final class RetryingRequest {
   void onReply(int endpoint, Reply reply) {
     if (reply instanceof Refused refused) {
       onRefused(endpoint, refused);
+    } else if (reply instanceof ClientMessage.Queued queued) {
+      if (isSentTo(endpoint)) {
+        requests.timers().cancel(retryTimer);
+        awaitAnswer();
+        askedMicros++; // Only a later reply shows that the endpoint is still alive.
+      }
+      asker.onQueued(queued.waiting());
     } else {
+      requests.commits().answered(this, deadlineMicros - madeMicros);
       close();
       asker.onReply(endpoint, reply);
     }
@@ -223,6 +252,7 @@ final class RetryingRequest {
     requests.timers().cancel(expiry);
     requests.unregister(number);
     requests.window().leave(this);
+    requests.commits().leave(this);
   }
 
   void digest(Digest into) {
@@ -263,6 +293,7 @@ final class RetryingRequest {
       requests.unregister(number);
       number = requests.register(this);
       requests.window().leave(this);
+      requests.commits().leave(this);
     }
     if (!inDoubt && requests.timers().nowMicros() + waitMicros >= deadlineMicros) {
       close();
@@ -283,6 +314,7 @@ final class RetryingRequest {
       retryTimer = timers.at(leftMicros + replyTimeoutMicros, this::onSilence);
       return;
     }
+    requests.commits().leave(this);
     workUntilMicros = Math.min(workUntilMicros, leftMicros + workMicros);
     if (!requests.endpoints().wasHeardSince(endpoint, askedMicros)) {
       requests.endpoints().onSilence(endpoint, nowMicros);

@@ -54,6 +54,8 @@ public final class Session {
   private final SnapshotRetention keeping;
   private final RecentOwnWrites recent = new RecentOwnWrites();
   private final StoredProcedures procedures;
+  private final RecentConflicts conflicts = new RecentConflicts();
+  private final Set<HeldTurns> turnHolders = new LinkedHashSet<>();
   private final LeaseRenewer keepAlives = new LeaseRenewer(this, timers);
   private final ExpiredLeaseRevoker expiredLeases = new ExpiredLeaseRevoker(this);
   private String user = "";
@@ -157,6 +159,7 @@ public final class Session {
       case ClientMessage.Ended ended -> learn(ended, ended.clock());
       case ClientMessage.Refused refused -> learn(refused, refused.clock());
       case ClientMessage.Changes changes -> learn(changes, changes.clock());
+      case ClientMessage.Queued queued -> {}
       case ClientMessage.ProcedureFound found -> {}
       case ClientMessage.ProceduresListed listed -> {}
       case ClientMessage.AccessChanged changed -> {}
@@ -454,6 +457,7 @@ public final class Session {
   public void letGoOfAll() {
     keeping.endAll();
     keepAlives.endAll();
+    List.copyOf(turnHolders).forEach(HeldTurns::close);
     List.copyOf(watchers).forEach(Watcher::abandon);
   }
 
@@ -511,6 +515,15 @@ public final class Session {
 
   RecentOwnWrites recent() {
     return recent;
+  }
+
+  RecentConflicts conflicts() {
+    return conflicts;
+  }
+
+  /// Returns the transactions that renew turns.
+  Set<HeldTurns> turnHolders() {
+    return turnHolders;
   }
 
   Set<Watcher> watchers() {

@@ -2,6 +2,7 @@ package meridian.txn;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -13,8 +14,10 @@ import meridian.model.Digest;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.LeaseSpace;
 import meridian.model.Lifetime;
 import meridian.model.Limits;
+import meridian.model.Observed;
 import meridian.model.ReservedKeys;
 import meridian.model.Value;
 import meridian.model.Write;
@@ -34,6 +37,10 @@ public final class TxnBuffer {
   private static final long COMMIT_BYTES_MAX = Limits.MESSAGE_BYTES_MAX - 64 * 1024;
 
   private final TxnReadSet coverage = new TxnReadSet();
+
+  /// Reads of single keys of which only the existence matters. They are validated like all others,
+  /// but they answer no later read, and [CommitRetry] accepts a changed value.
+  private final NavigableMap<Key, Reading.Page> existenceChecks = new TreeMap<>();
 
   /// The latest write of each key.
   private final NavigableMap<Key, Write> writes = new TreeMap<>();
@@ -259,7 +266,66 @@ public final class TxnBuffer {
 
   /// Returns the read set for a commit, in key order.
   public List<ClientMessage.ShardRead> reads() {
-    return coverage.reads();
+    List<ClientMessage.ShardRead> reads = coverage.reads();
+    if (!existenceChecks.isEmpty()) {
+      existenceChecks.forEach(
+          (key, check) -> {
+            // A later read that agrees makes the check redundant.
+            if (coverage
+                .at(key)
+                .filter(later -> later.rows().containsKey(key) != check.rows().isEmpty())
+                .isEmpty()) {
+              reads.add(
+                  new ClientMessage.ShardRead(
+                      check.shard(),
+                      check.generation(),
+                      new Observed(check.covered(), check.slot())));
+            }
+          });
+      reads.sort(Comparator.comparing(read -> read.observed().range().start()));
+    }
+    return reads;
+  }
+
+  NavigableMap<Key, Reading.Page> existenceChecks() {
+    return existenceChecks;
+  }
+
+  boolean hasReads() {
+    return coverage.size() > 0 || !existenceChecks.isEmpty();
+  }
+
+  /// Whether the commit validates or writes a key, so that the key's shard takes part in it.
+  boolean touches(Key key) {
+    return writes.containsKey(key) || coverage.at(key).isPresent();
+  }
+
+  /// Removes the reads since the read set had the given size.
+  ///
+  /// @return the removed reads
+  TxnReadSet forgetReads(int size) {
+    var removed = new TxnReadSet();
+    for (TxnReadSet.ReadInterval read : coverage.since(size)) {
+      bytesRead -= removed.add(read.page(KeyRange.ALL));
+      bytesOfBounds -= boundsBytes(read.range());
+    }
+    coverage.truncate(size);
+    return removed;
+  }
+
+  /// Returns the keys that were both read and written, except for those of leases, which have no
+  /// turns.
+  List<Key> readAndWritten() {
+    return writes.keySet().stream()
+        .filter(key -> !LeaseSpace.contains(key) && coverage.at(key).isPresent())
+        .filter(
+            key ->
+                coverage
+                    .at(key)
+                    .map(read -> read.rows().get(key))
+                    .filter(row -> row.lifetime() instanceof Lifetime.Leased)
+                    .isEmpty())
+        .toList();
   }
 
   /// Returns the ranges that a retry should prefetch, or none if they exceed one page.
@@ -404,7 +470,10 @@ public final class TxnBuffer {
   }
 
   private long keysTouched() {
-    return (long) coverage.size() + writes.size() + deleted.ranges().size();
+    return (long) coverage.size()
+        + existenceChecks.size()
+        + writes.size()
+        + deleted.ranges().size();
   }
 
   private static void require(Optional<Complaint> complaint) {

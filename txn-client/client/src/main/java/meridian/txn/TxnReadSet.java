@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
+import meridian.model.Loops;
 import meridian.model.Observed;
 import meridian.txn.Reading.Page;
 import meridian.txn.Reading.Row;
@@ -27,6 +28,25 @@ final class TxnReadSet {
       return read.observed().range();
     }
 
+    /// Returns the part of this interval that lies in a range, as a page.
+    Page page(KeyRange within) {
+      KeyRange covered = range().intersect(within);
+      List<Row> found = new ArrayList<>();
+      for (Row row : rows.tailMap(covered.start(), true).values()) {
+        if (!covered.contains(row.key())) {
+          break;
+        }
+        found.add(row);
+      }
+      return new Page(
+          read.shard(),
+          read.generation(),
+          read.observed().slot(),
+          covered,
+          found,
+          Optional.empty());
+    }
+
     private boolean isSmall() {
       return rows.size() <= SMALL_ROWS_MAX
           && rows.values().stream().mapToLong(row -> row.value().size()).sum() <= SMALL_BYTES_MAX;
@@ -35,6 +55,9 @@ final class TxnReadSet {
 
   /// The intervals by start key. Invariant: no two overlap and none is empty.
   private final NavigableMap<Key, ReadInterval> byStart = new TreeMap<>();
+
+  /// The intervals in the order in which they were read.
+  private final List<ReadInterval> inOrder = new ArrayList<>();
 
   /// The interval that a key lies in.
   Optional<ReadInterval> at(Key key) {
@@ -128,6 +151,59 @@ final class TxnReadSet {
     return seen;
   }
 
+  /// Returns the intervals that were added since the set had the given size.
+  List<ReadInterval> since(int size) {
+    return List.copyOf(inOrder.subList(size, inOrder.size()));
+  }
+
+  /// Removes the intervals that were added since the set had the given size.
+  void truncate(int size) {
+    while (inOrder.size() > size) {
+      byStart.remove(inOrder.removeLast().range().start());
+    }
+  }
+
+  /// Returns what was read of a range, in key order.
+  List<Page> pages(KeyRange range) {
+    List<Page> pages = new ArrayList<>();
+    Key from = at(range.start()).map(known -> known.range().start()).orElse(range.start());
+    for (ReadInterval known : byStart.tailMap(from, true).values()) {
+      if (!known.range().overlaps(range)) {
+        break;
+      }
+      pages.add(known.page(range));
+    }
+    return pages;
+  }
+
+  /// Returns a range without its leading keys that were read; empty if all were read.
+  Optional<KeyRange> unread(KeyRange range) {
+    KeyRange left = range;
+    while (!left.isEmpty() && at(left.start()).isPresent()) {
+      left =
+          at(left.start())
+              .get()
+              .range()
+              .end()
+              .map(end -> new KeyRange(end, range.end()))
+              .orElse(KeyRange.NONE);
+    }
+    return left.isEmpty() ? Optional.empty() : Optional.of(left);
+  }
+
+  /// Whether a page, in ascending order, contradicts what was read of its keys.
+  boolean differsFrom(Page page) {
+    return Loops.any(
+        pages(page.covered()),
+        known ->
+            !known
+                .rows()
+                .equals(
+                    page.rows().stream()
+                        .filter(row -> known.covered().contains(row.key()))
+                        .toList()));
+  }
+
   /// Returns the number of intervals.
   int size() {
     return byStart.size();
@@ -144,7 +220,8 @@ final class TxnReadSet {
     }
     var observed = new Observed(piece, page.slot());
     var read = new ClientMessage.ShardRead(page.shard(), page.generation(), observed);
-    byStart.put(piece.start(), new ReadInterval(read, rows));
+    inOrder.add(new ReadInterval(read, rows));
+    byStart.put(piece.start(), inOrder.getLast());
     return bytes;
   }
 

@@ -1,5 +1,6 @@
 package meridian.txn;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -7,6 +8,7 @@ import java.util.function.Consumer;
 import meridian.model.AbortReason;
 import meridian.model.AbortReason.Kind;
 import meridian.model.Isolation;
+import meridian.model.Key;
 import meridian.model.Loops;
 import meridian.model.Outcome;
 import meridian.model.RegionId;
@@ -81,6 +83,13 @@ final class TxnRetryLoop implements OperationHandle {
 
   private boolean isOver;
 
+  private Optional<HeldTurns> turns = Optional.empty();
+
+  /// The keys that the current attempt claims with its first read.
+  private List<Key> retryKeys = List.of();
+
+  private int commitRetries;
+
   /// @param memory the caller's session state
   TxnRetryLoop(
       Session session,
@@ -129,6 +138,35 @@ final class TxnRetryLoop implements OperationHandle {
   RetryingRequest ask(RetryingRequest.RequestCallbacks asker) {
     long dueMicros = dueMicros();
     return requests.ask(asker, dueMicros, dueMicros);
+  }
+
+  /// Sends a request that may wait in a queue for as long as the transaction lasts.
+  RetryingRequest askUntilDeadline(RetryingRequest.RequestCallbacks asker) {
+    return requests.ask(asker, deadlineMicros, deadlineMicros);
+  }
+
+  HeldTurns turns() {
+    if (turns.isEmpty()) {
+      turns = Optional.of(new HeldTurns(session, txn, deadlineMicros, options.operationMicros()));
+    }
+    return turns.get();
+  }
+
+  boolean isClaiming() {
+    return turns.isPresent() && turns.get().isClaiming();
+  }
+
+  /// Returns the claim with which a retry joins the queues of its keys. Later calls return empty.
+  Optional<Turns.Claim> takeRetryClaim() {
+    List<Key> keys = retryKeys;
+    retryKeys = List.of();
+    return keys.isEmpty()
+        ? Optional.empty()
+        : turns().nextClaim(keys, turns().isFirm() ? Turns.Terms.FIRM : Turns.Terms.IMPLICIT);
+  }
+
+  Timestamp clock() {
+    return session.now();
   }
 
   RetryingRequest askLater(RetryingRequest.RequestCallbacks asker) {
@@ -298,8 +336,8 @@ final class TxnRetryLoop implements OperationHandle {
     }
     boolean readsAreTrue =
         switch (reads) {
-          case VALIDATED -> !attempt.hasRead();
-          case STRICT -> attempt.isStrong();
+          case VALIDATED -> !attempt.buffer().hasReads();
+          case STRICT -> attempt.isStrong() || !attempt.buffer().hasReads();
           case NOW -> attempt.isStrong() || attempt.snapshot().isAfter(Timestamp.ZERO);
           case NEAREST, SNAPSHOT -> true;
         };
@@ -368,6 +406,13 @@ final class TxnRetryLoop implements OperationHandle {
         Outcome outcome, List<ShardId> participants, Optional<RegionId> answeredIn) {
       shards.addAll(participants);
       answeredIn.ifPresent(regions::add);
+      if (outcome instanceof Outcome.Aborted(AbortReason reason) && retriesCommit(reason)) {
+        return;
+      }
+      if (outcome instanceof Outcome.Committed) {
+        turns.ifPresent(
+            own -> own.forget(own.held().stream().filter(attempt.buffer()::touches).toList()));
+      }
       end(
           attempt,
           switch (outcome) {
@@ -383,6 +428,40 @@ final class TxnRetryLoop implements OperationHandle {
           });
     }
 
+    /// Starts a [CommitRetry] if one may help.
+    private boolean retriesCommit(AbortReason reason) {
+      if (!attempt.hasLocks()
+          || commitRetries == CommitRetry.RETRIES_MAX
+          || !CommitRetry.mayHelp(attempt, reason, turns())) {
+        return false;
+      }
+      SessionConfig config = session.config();
+      long waitMicros =
+          requests.jittered(
+              SessionConfig.doubled(
+                  config.retryMicros(), commitRetries++, config.retryMicrosMax()));
+      step = () -> cancel(attempt);
+      requests
+          .timers()
+          .after(
+              waitMicros,
+              () ->
+                  CommitRetry.refreshReads(
+                      attempt,
+                      reason,
+                      turns(),
+                      isSame -> {
+                        if (isSame) {
+                          txn = txn.nextAttempt();
+                          attempt.remint(txn);
+                          commitOrEnd(attempt, writes, error);
+                        } else if (!isOver) {
+                          end(attempt, new TxnEnd.Aborted(reason));
+                        }
+                      }));
+      return true;
+    }
+
     @Override
     public void onRejected(TxnEnd.Aborted aborted) {
       end(attempt, aborted);
@@ -392,6 +471,7 @@ final class TxnRetryLoop implements OperationHandle {
     public void onSkew() {
       skews++;
       txn = session.mintAgain(txn);
+      turns.ifPresent(own -> own.transferTo(txn));
       attempt.remint(txn);
       step = () -> cancel(attempt);
       // Delay the resend: two coordinators whose clocks disagree could keep refusing each other's
@@ -410,7 +490,15 @@ final class TxnRetryLoop implements OperationHandle {
     body.ended(attempt, end);
     if (end instanceof TxnEnd.Aborted(AbortReason reason, var unused)
         && reason.kind().isRetriable()) {
-      long waitMicros = requests.jittered(backOffMicros(reason));
+      if (isConflictOnKey(reason)) {
+        session.conflicts().add(reason.key().get(), nowMicros());
+      }
+      boolean hasClaimed = turns.isPresent() && attempts > 1;
+      retryKeys = keysToClaim(attempt, reason);
+      turns.ifPresent(own -> own.release(own.held()));
+      // The queue replaces the backoff, unless a claim has already failed to help.
+      long waitMicros =
+          retryKeys.isEmpty() || hasClaimed ? requests.jittered(backOffMicros(reason)) : 0;
       if (attempts < options.attemptsMax() && nowMicros() + waitMicros < retryUntil(reason)) {
         expected = new RetryPrefetch(attempt.buffer().toReadAgain(), prefetchStaysValid());
         txn = txn.nextAttempt();
@@ -430,6 +518,25 @@ final class TxnRetryLoop implements OperationHandle {
           case STRICT, NOW, SNAPSHOT -> true;
           case VALIDATED, NEAREST -> false;
         };
+  }
+
+  /// Returns the keys that the next attempt claims: those that this attempt has read for update, or
+  /// has read and written. Returns none if they did not cause the abort, since a turn would not
+  /// help.
+  private List<Key> keysToClaim(Attempt attempt, AbortReason reason) {
+    if (!isConflictOnKey(reason)
+        || reads != TxnOptions.Reads.VALIDATED
+        || !requests.endpoints().knowTurns()) {
+      return List.of();
+    }
+    List<Key> keys = new ArrayList<>(attempt.buffer().readAndWritten());
+    keys.addAll(attempt.locks().forUpdate());
+    return keys.contains(reason.key().get()) || turns.isPresent() ? keys : List.of();
+  }
+
+  private static boolean isConflictOnKey(AbortReason reason) {
+    return (reason.kind() == Kind.READ_CONFLICT || reason.kind() == Kind.LOCK_CONFLICT)
+        && reason.key().isPresent();
   }
 
   private long retryUntil(AbortReason reason) {
@@ -458,6 +565,7 @@ final class TxnRetryLoop implements OperationHandle {
       return; // the caller has already abandoned the wait
     }
     isOver = true;
+    turns.ifPresent(HeldTurns::close);
     done.accept(new TxnResult(end, txn, attempts, List.copyOf(shards), List.copyOf(regions)));
   }
 

@@ -72,6 +72,8 @@ public final class ClientCodec {
       case ClientMessage.FeedReply feed -> out.message(41, feed, FeedCodec::reply);
       case ClientMessage.Poll poll -> out.message(30, poll, WatchCodec::poll);
       case ClientMessage.Changes changes -> out.message(31, changes, WatchCodec::changes);
+      case ClientMessage.KeepTurns keep -> out.message(32, keep, ClientCodec::keepTurns);
+      case ClientMessage.Queued queued -> out.message(33, queued, ClientCodec::queued);
       case Welcome welcome -> out.message(5, welcome, ClientCodec::welcome);
       case ReadDone done -> out.message(6, done, ClientCodec::readDone);
       case Ended ended -> out.message(7, ended, ClientCodec::ended);
@@ -107,6 +109,8 @@ public final class ClientCodec {
       case 41 -> in.message(41, FeedCodec::reply);
       case 30 -> in.message(30, WatchCodec::poll);
       case 31 -> in.message(31, WatchCodec::changes);
+      case 32 -> in.message(32, ClientCodec::keepTurns);
+      case 33 -> in.message(33, ClientCodec::queued);
       default -> throw ModelCodec.unknownCase(in);
     };
   }
@@ -126,6 +130,7 @@ public final class ClientCodec {
     out.number(4, read.timeoutMicros());
     ModelCodec.ts(out, 5, read.at());
     out.flag(6, read.allowsStale());
+    out.optional(7, read.claim(), TurnCodec::claim);
   }
 
   private static Read readRequest(WireReader in) throws BadMessage {
@@ -135,7 +140,26 @@ public final class ClientCodec {
         ModelCodec.mode(in, 3),
         in.number(4),
         ModelCodec.ts(in, 5),
-        in.flag(6));
+        in.flag(6),
+        in.optional(7, TurnCodec::claim));
+  }
+
+  private static void keepTurns(WireWriter out, ClientMessage.KeepTurns keep) {
+    out.number(1, keep.id());
+    out.message(2, keep.renewal(), TurnCodec::renewal);
+  }
+
+  private static ClientMessage.KeepTurns keepTurns(WireReader in) throws BadMessage {
+    return new ClientMessage.KeepTurns(in.number(1), in.message(2, TurnCodec::renewal));
+  }
+
+  private static void queued(WireWriter out, ClientMessage.Queued queued) {
+    out.number(1, queued.id());
+    out.message(2, queued.waiting(), TurnCodec::queued);
+  }
+
+  private static ClientMessage.Queued queued(WireReader in) throws BadMessage {
+    return new ClientMessage.Queued(in.number(1), in.message(2, TurnCodec::queued));
   }
 
   private static void commit(WireWriter out, Commit commit) {
@@ -224,6 +248,7 @@ public final class ClientCodec {
     out.flag(15, welcome.isLearner());
     out.optional(20, welcome.hints(), HintsCodec::write);
     out.number(21, welcome.organization());
+    out.flag(30, welcome.knowsTurns());
   }
 
   private static Welcome welcome(WireReader in) throws BadMessage {
@@ -242,7 +267,8 @@ public final class ClientCodec {
         in.text(14),
         in.flag(15),
         in.optional(20, HintsCodec::read),
-        in.smallNatural(21));
+        in.smallNatural(21),
+        in.flag(30));
   }
 
   private static void readDone(WireWriter out, ReadDone done) {
@@ -253,6 +279,7 @@ public final class ClientCodec {
     ModelCodec.ts(out, 5, done.at());
     ModelCodec.ts(out, 6, done.revealed());
     out.flag(7, done.isQuiet());
+    TurnCodec.answer(out, 8, done.turns());
   }
 
   private static ReadDone readDone(WireReader in) throws BadMessage {
@@ -263,7 +290,8 @@ public final class ClientCodec {
         ModelCodec.ts(in, 4),
         ModelCodec.ts(in, 5),
         ModelCodec.ts(in, 6),
-        in.flag(7));
+        in.flag(7),
+        TurnCodec.answer(in, 8));
   }
 
   private static void rangeResult(WireWriter out, RangeResult result) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import meridian.entry.Decision;
+import meridian.model.AbortReason;
 import meridian.model.Key;
 import meridian.node.Now;
 
@@ -67,7 +68,9 @@ public final class ContentionStats {
   /// Counts the conflicting key if a transaction was aborted by contention.
   public void decided(Decision decision, Now now) {
     if (decision instanceof Decision.Abort(var reason)
-        && (reason.kind().isOvertaken() || reason.holder().isPresent())) {
+        && (reason.kind().isOvertaken()
+            || reason.holder().isPresent()
+            || reason.kind() == AbortReason.Kind.LOCK_CONFLICT)) {
       reason.key().ifPresent(key -> wanted(key, now));
     }
   }

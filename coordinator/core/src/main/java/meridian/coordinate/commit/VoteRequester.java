@@ -65,7 +65,7 @@ public final class VoteRequester {
       }
     }
     // Apply the clock-based minimum only if there are participants. They reject the timestamp if
- // this clock is far ahead; without them, nothing would detect that error.
+    // this clock is far ahead; without them, nothing would detect that error.
     Timestamp floor = participants.isEmpty() ? Timestamp.ZERO : machineClock.floor(now);
     return Timestamp.max(hlc.tick(now.wallMicros()), floor).plusMillis(millis);
   }

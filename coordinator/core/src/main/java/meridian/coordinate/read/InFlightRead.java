@@ -1,13 +1,18 @@
 package meridian.coordinate.read;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import meridian.commit.CoordinatorMessage;
 import meridian.coordinate.clock.CommitWait;
 import meridian.coordinate.routing.ReadReplyLimits;
+import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Loops;
 import meridian.model.NodeId;
@@ -16,6 +21,7 @@ import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
+import meridian.txn.Turns;
 
 /// A client's read in flight: its ranges, and the progress of each across the shards that it spans.
 final class InFlightRead {
@@ -86,20 +92,35 @@ final class InFlightRead {
   /// (rule S9).
   boolean isByClock;
 
+  /// The claimed keys for which no shard has answered yet.
+  private final Set<Key> unclaimed;
+
+  private Turns.Answer turns = Turns.Answer.NONE;
+
   InFlightRead(NodeId client, ClientMessage.Read request, long dueMicros) {
     this.client = client;
     this.request = request;
     this.dueMicros = dueMicros;
+    this.unclaimed =
+        request.claim().isPresent()
+            ? new LinkedHashSet<>(request.claim().get().keys())
+            : Collections.emptySet();
     request.ranges().forEach(range -> ranges.add(new Progress(range)));
   }
 
   /// A request to one shard for the next page of some ranges. `places` are their indexes in the
   /// client's request.
-  record ShardReadRequest(ShardMap.Shard shard, List<Integer> places, List<Reading.Range> ranges) {
+  record ShardReadRequest(
+      ShardMap.Shard shard, List<Integer> places, List<Reading.Range> ranges, List<Key> claimed) {
+    ShardReadRequest(ShardMap.Shard shard) {
+      this(shard, new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    }
+
     /// Whether the shard still has the keys.
     boolean fits(ShardMap map) {
       return map.find(shard.id())
           .filter(now -> ranges.stream().allMatch(range -> now.owns(range.keys())))
+          .filter(now -> claimed.stream().allMatch(now.range()::contains))
           .isPresent();
     }
   }
@@ -117,16 +138,33 @@ final class InFlightRead {
         List<ShardMap.Shard> shards = map.overlapping(progress.rest.orElseThrow());
         ShardMap.Shard shard = progress.asked.reverse() ? shards.getLast() : shards.getFirst();
         ShardReadRequest question =
-            questions.computeIfAbsent(
-                shard.id(),
-                id -> new ShardReadRequest(shard, new ArrayList<>(), new ArrayList<>()));
+            questions.computeIfAbsent(shard.id(), id -> new ShardReadRequest(shard));
         question.places().add(place);
         question.ranges().add(progress.next(shard.range()));
       }
     }
+    if (!unclaimed.isEmpty()) {
+      addClaims(questions, map);
+    }
     outstanding = questions.size();
     asked += outstanding;
     return List.copyOf(questions.values());
+  }
+
+  /// Adds the claimed keys to their shards' requests. A claim that waits visits one shard at a
+  /// time, in key order, so that two such claims cannot deadlock (rule L14).
+  private void addClaims(Map<ShardId, ShardReadRequest> questions, ShardMap map) {
+    for (Key key : unclaimed) {
+      ShardMap.Shard shard = map.owner(key);
+      questions.computeIfAbsent(shard.id(), id -> new ShardReadRequest(shard)).claimed().add(key);
+    }
+    if (request.claim().orElseThrow().terms().waits()) {
+      questions.keySet().retainAll(List.of(map.owner(Collections.min(unclaimed)).id()));
+    }
+  }
+
+  Turns.Answer turns() {
+    return turns;
   }
 
   /// Cancels a shard request, so that its ranges are routed again.
@@ -140,6 +178,13 @@ final class InFlightRead {
     List<Reading.Page> pages = reply.pages();
     outstanding--;
     strong &= reply.strong();
+    if (!question.claimed().isEmpty()) {
+      turns = turns.plus(reply.turns());
+      question.claimed().forEach(unclaimed::remove);
+      if (!reply.turns().busy().isEmpty() && request.claim().orElseThrow().terms().waits()) {
+        unclaimed.clear(); // The wait was withdrawn, or has reached its limit.
+      }
+    }
     revealed = Timestamp.max(revealed, CommitWait.newest(pages, reply.deletion()));
     for (int i = 0; i < pages.size(); i++) {
       ranges.get(question.places().get(i)).take(pages.get(i));
@@ -150,7 +195,7 @@ final class InFlightRead {
   boolean isDone() {
     return outstanding == 0
         && (bytes >= ReadReplyLimits.PAGES_BYTES_MAX
-            || !Loops.any(ranges, range -> !range.isDone()));
+            || (unclaimed.isEmpty() && !Loops.any(ranges, range -> !range.isDone())));
   }
 
   /// Whether the result is strictly serializable without validation: it came from a single shard

@@ -8,6 +8,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.LeaderlessMessage;
@@ -35,11 +36,13 @@ import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
+import meridian.txn.Turns;
 
 /// Executes clients' reads shard by shard, at the nearest replica or at the leader.
 public final class ReadHandler {
   private static final long TICK_MICROS = 20_000;
   private static final int DOUBLINGS_MAX = 4;
+  private static final int WAITERS_SHOWN_MAX = 20;
 
   /// Reduces the first request id to 31 bits, so that ids encode compactly.
   private static final int ID_SHIFT = 33;
@@ -76,6 +79,9 @@ public final class ReadHandler {
     /// The leader's reply, held until the followers in `witnesses` confirm its ballot.
     Optional<CoordinatorMessage.ReadReply> unconfirmed = Optional.empty();
 
+    /// The leader's last report, if the request waits for a turn.
+    Optional<Turns.Wait> queued = Optional.empty();
+
     boolean isSnapshot() {
       return fetch.request.at().isAfter(Timestamp.ZERO);
     }
@@ -105,6 +111,8 @@ public final class ReadHandler {
   private long lastId;
 
   private long tickedMicros;
+  private long turnWaits;
+  private long turnWaitedMicros;
   private final MultiShardStrictReads lockPoints;
   private final QuorumReads quorumReads;
 
@@ -271,7 +279,8 @@ public final class ReadHandler {
               hlc.peek(now.wallMicros()),
               fetch.request.at(),
               fetch.revealed(),
-              activity.isQuiet(now)),
+              activity.isQuiet(now),
+              fetch.turns()),
           fetch.revealed(),
           now,
           out);
@@ -299,7 +308,7 @@ public final class ReadHandler {
     }
     asked.put(id, ask);
     ask.beganMicros = ask.tries == 0 ? now.monotonicMicros() : ask.beganMicros;
-    ask.nextMicros = now.monotonicMicros() + lateness.micros();
+    ask.nextMicros = resendMicros(ask, now);
     ask.to = target(ask, now);
     ask.tries++;
     ask.awaitsLeader = false;
@@ -318,7 +327,47 @@ public final class ReadHandler {
             q.ranges(),
             ask.fetch.request.mode(),
             ask.fetch.request.at(),
-            !ask.witnesses.isEmpty()));
+            !ask.witnesses.isEmpty(),
+            ask.fetch.request.claim().map(claim -> claim.withKeys(q.claimed()))));
+  }
+
+  /// Returns when an unanswered request is resent. A leader reports a queued claim only
+  /// periodically.
+  private long resendMicros(PendingShardRead ask, Now now) {
+    return now.monotonicMicros()
+        + lateness.micros()
+        + (ask.question.claimed().isEmpty() ? 0 : Turns.RENEWAL_MICROS);
+  }
+
+  /// Postpones the resend of a read that waits for a turn, here and at its client.
+  public void on(CoordinatorMessage.ReadQueued m, Now now, Effects out) {
+    PendingShardRead ask = asked.get(m.id());
+    if (ask != null && !ask.question.claimed().isEmpty()) {
+      ask.queued = Optional.of(m.waiting());
+      ask.nextMicros = resendMicros(ask, now);
+      out.send(ask.fetch.client, new ClientMessage.Queued(ask.fetch.request.id(), m.waiting()));
+    }
+  }
+
+  /// @param users gives the user of a client
+  public TurnStats turnStats(Function<NodeId, String> users) {
+    List<TurnStats.Waiter> waiters = new ArrayList<>();
+    for (PendingShardRead ask : asked.values()) {
+      ask.queued.ifPresent(
+          wait ->
+              waiters.add(
+                  new TurnStats.Waiter(
+                      ask.fetch.request.claim().orElseThrow().txn(),
+                      users.apply(ask.fetch.client),
+                      wait.key(),
+                      wait.blockers().stream().findFirst(),
+                      tickedMicros - ask.beganMicros)));
+    }
+    return new TurnStats(
+        turnWaits,
+        turnWaitedMicros,
+        waiters.size(),
+        waiters.stream().limit(WAITERS_SHOWN_MAX).toList());
   }
 
   /// On the first try of a strict read at a distant leader, asks the nearest followers for their
@@ -405,7 +454,10 @@ public final class ReadHandler {
   private void take(
       PendingShardRead ask, CoordinatorMessage.ReadReply reply, Now now, Effects out) {
     asked.remove(reply.id());
-    if (!ask.isSnapshot()) {
+    if (reply.turns().waitedMicros() > 0) {
+      turnWaits++;
+      turnWaitedMicros += reply.turns().waitedMicros();
+    } else if (!ask.isSnapshot() && ask.queued.isEmpty()) {
       // Snapshot reads are not sampled: even at a fast shard they may wait for
       // their timestamp to close.
       lateness.recordLatency(now.monotonicMicros() - ask.beganMicros);

@@ -74,6 +74,7 @@ final class ClientPolicy implements RequestAuthorizer {
       case ClientMessage.Hello _,
           ClientMessage.Read _,
           ClientMessage.KeepSnapshot _,
+          ClientMessage.KeepTurns _,
           ClientMessage.FindProcedure _,
           ClientMessage.ListProcedures _,
           ClientMessage.OfMetadata _ ->

@@ -43,6 +43,7 @@ public final class Releases {
       case SEGMENT_LOG -> "servers move their logs from LMDB to segment files";
       case EXPIRY -> "keys can have a time to live or a lease";
       case RANGE_DELETION -> "one write can delete a range of keys";
+      case TURNS -> "transactions queue for contended keys, and SQL locks rows";
       case COMPLETE_SWEEPS -> "range deletions count towards their limit only until they are swept";
       case LEADERLESS -> "shards can commit without their leader";
       case FEEDS -> "feeds retain changes for continuous backups";

@@ -139,6 +139,7 @@ final class NodeMessageObserver implements MessageObserver {
   public List<TraceNote> sending(Effects.Send send) {
     NodeId to = send.to();
     return switch (send.message()) {
+      case ClientMessage.Queued _ -> List.of();
       case ClientMessage.Reply reply ->
           requests
               .replying(to, reply)

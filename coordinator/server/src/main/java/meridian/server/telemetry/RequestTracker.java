@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.model.BatchedProgram;
 import meridian.model.Key;
@@ -144,6 +145,9 @@ final class RequestTracker {
   }
 
   void answered(NodeId replica, ShardId shard, Message message, List<TraceNote> notes) {
+    if (message instanceof CoordinatorMessage.ReadQueued queued) {
+      queued(replica, queued);
+    }
     TracedOperation.answeredBy(
         message,
         (subject, answer) -> {
@@ -157,6 +161,22 @@ final class RequestTracker {
                     spansOf(subject, notes));
           }
         });
+  }
+
+  /// Adds a lock's holder to the timeline. The key goes first among the request's keys instead,
+  /// which are shown only to users who may read them.
+  private void queued(NodeId leader, CoordinatorMessage.ReadQueued report) {
+    var target =
+        new Timeline.Target(new TracedOperation.Read(report.id()), Optional.of(report.shard()));
+    for (TrackedRequest request : servedBy(target.subject())) {
+      report.waiting().blockers().stream()
+          .findFirst()
+          .ifPresent(holder -> request.timeline().queued(target, leader, holder));
+      if (!request.keys().remove(report.waiting().key()) && !request.keys().isEmpty()) {
+        request.keys().removeLast();
+      }
+      request.keys().addFirst(report.waiting().key());
+    }
   }
 
   private static List<Span> spansOf(TracedOperation subject, List<TraceNote> notes) {

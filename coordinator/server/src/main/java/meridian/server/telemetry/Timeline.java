@@ -7,6 +7,7 @@ import java.util.function.Function;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Span;
+import meridian.model.TxnId;
 
 /// Records which servers a coordinator asked on behalf of one request, and when they answered.
 final class Timeline {
@@ -35,6 +36,7 @@ final class Timeline {
     long endMicros = UNANSWERED;
     String answer = "no answer yet";
     List<Span> remote = List.of();
+    Optional<TxnId> lockHolder = Optional.empty();
 
     Call(Target target, NodeId node, long startMicros) {
       this.target = target;
@@ -61,6 +63,10 @@ final class Timeline {
     call.endMicros = elapsedMicros();
     call.answer = answer;
     call.remote = remote;
+  }
+
+  void queued(Target target, NodeId node, TxnId holder) {
+    unanswered(target, node).ifPresent(call -> call.lockHolder = Optional.of(holder));
   }
 
   private Optional<Call> unanswered(Target target, NodeId node) {
@@ -103,7 +109,10 @@ final class Timeline {
       spans.addAll(
           new Span(
                   1,
-                  call.target.title() + ": " + call.answer,
+                  call.target.title()
+                      + ": "
+                      + call.answer
+                      + call.lockHolder.map(txn -> ", behind " + txn).orElse(""),
                   call.node.toString(),
                   regions.apply(call.node),
                   call.startMicros,

@@ -38,7 +38,12 @@ sealed interface TracedOperation {
     switch (message) {
       case CoordinatorMessage.Voted m ->
           m.votes().forEach(vote -> answer.accept(new Txn(vote.txn()), describe(vote.choice())));
-      case CoordinatorMessage.ReadReply m -> answer.accept(new Read(m.id()), "ok");
+      case CoordinatorMessage.ReadReply m ->
+          answer.accept(
+              new Read(m.id()),
+              m.turns().waitedMicros() == 0
+                  ? "ok"
+                  : "waited " + m.turns().waitedMicros() / 1_000 + " ms for a lock");
       case CoordinatorMessage.PromisedTo m -> answer.accept(new Read(m.id()), "leader check");
       case CoordinatorMessage.ReadRefused m -> answer.accept(new Read(m.id()), "refused");
       case CoordinatorMessage.ReadTooOld m -> answer.accept(new Read(m.id()), "too old");

@@ -138,6 +138,9 @@ public final class CoveragePointDetector implements Observer {
                   ? CoveragePoint.STALE_VOTE_REPORTED
                   : CoveragePoint.ORPHAN_QUERIED);
       case CoordinatorMessage.ReadTooOld _ -> Optional.of(CoveragePoint.READ_TOO_OLD);
+      case CoordinatorMessage.ReadReply m when !m.turns().granted().isEmpty() ->
+          Optional.of(CoveragePoint.TURN_GRANTED);
+      case CoordinatorMessage.ReadQueued _ -> Optional.of(CoveragePoint.TURN_AWAITED);
       case PaxosMessage.Promise _ -> Optional.of(CoveragePoint.PROMISE_GIVEN);
       case PaxosMessage.LogSuffix _ -> Optional.of(CoveragePoint.LOG_FETCHED);
       case PaxosMessage.TakeOver _ -> Optional.of(CoveragePoint.LEADERSHIP_HANDED_OVER);

@@ -52,7 +52,9 @@ public enum DisruptionKind {
   /// Servers take page faults, so messages that name keys wait for the prefetcher.
   COLD_CACHES(25),
   /// Each link carries 2 to 20 Mbit/s, so large messages delay the following ones.
-  NARROW_LINKS(30);
+  NARROW_LINKS(30),
+  /// Turns are dropped, duplicated and granted wrongly, which only validation can make up for.
+  WRONG_TURNS(40);
 
   private final int percent;
 

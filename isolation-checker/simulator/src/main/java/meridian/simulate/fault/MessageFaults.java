@@ -37,6 +37,7 @@ public final class MessageFaults implements SimNetwork.Tampering {
   private final World world;
   private final FaultTargets plan;
   private final SeededRandom chance;
+  private final TurnFaults turns;
   private final List<Hold> holds = new ArrayList<>();
   private final long requestCopyPpm;
   private final long copyPpm;
@@ -61,6 +62,7 @@ public final class MessageFaults implements SimNetwork.Tampering {
   public MessageFaults(World world, FaultTargets plan) {
     this.world = world;
     this.plan = plan;
+    this.turns = new TurnFaults(world);
     this.chance = world.chance("interference");
     boolean isLate = plan.has(DisruptionKind.LATE_MESSAGES);
     this.requestCopyPpm = isLate ? chance.pick(List.of(20_000L, 300_000L)) : 0;
@@ -192,6 +194,9 @@ public final class MessageFaults implements SimNetwork.Tampering {
 
   private List<Long> drawDelays(NodeId from, NodeId to, Message message) {
     if (message instanceof CoordinatorMessage.MapReply && withholdsMapsFrom(to)) {
+      return List.of();
+    }
+    if (plan.has(DisruptionKind.WRONG_TURNS) && turns.replaces(from, to, message)) {
       return List.of();
     }
     if (plan.has(DisruptionKind.LATE_MESSAGES)) {

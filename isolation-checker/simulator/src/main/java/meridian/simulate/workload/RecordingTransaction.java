@@ -21,8 +21,20 @@ public final class RecordingTransaction {
   private final Attempt attempt;
   private final List<Op> ops = new ArrayList<>();
 
+  private final boolean locks;
+
+  /// Runs the commit, at once or later.
+  private final Consumer<Runnable> committer;
+
   public RecordingTransaction(Attempt attempt) {
+    this(attempt, false, Runnable::run);
+  }
+
+  /// @param locks whether single keys are read for update
+  RecordingTransaction(Attempt attempt, boolean locks, Consumer<Runnable> committer) {
     this.attempt = attempt;
+    this.locks = locks;
+    this.committer = committer;
   }
 
   /// Returns the underlying attempt, for operations that are not recorded in the history.
@@ -36,16 +48,13 @@ public final class RecordingTransaction {
 
   /// Reads a register.
   public void read(Key key, Consumer<Optional<String>> then) {
-    attempt.get(
+    get(
         key,
-        answer ->
-            whenOk(
-                answer,
-                entry -> {
-                  Optional<String> value = entry.map(e -> e.value().toUtf8());
-                  ops.add(new Op.Read(key, value));
-                  then.accept(value);
-                }));
+        entry -> {
+          Optional<String> value = entry.map(e -> e.value().toUtf8());
+          ops.add(new Op.Read(key, value));
+          then.accept(value);
+        });
   }
 
   /// Reads registers, all in one request.
@@ -81,16 +90,13 @@ public final class RecordingTransaction {
 
   /// Reads a list.
   void readList(Key key, Consumer<List<Long>> then) {
-    attempt.get(
+    get(
         key,
-        answer ->
-            whenOk(
-                answer,
-                entry -> {
-                  List<Long> elements = elements(entry.map(Entry::value));
-                  ops.add(new Op.ReadList(key, elements));
-                  then.accept(elements);
-                }));
+        entry -> {
+          List<Long> elements = elements(entry.map(Entry::value));
+          ops.add(new Op.ReadList(key, elements));
+          then.accept(elements);
+        });
   }
 
   /// Reads a list and puts an element at its end.
@@ -146,7 +152,15 @@ public final class RecordingTransaction {
   }
 
   public void readAllUnrecorded(List<Key> keys, Consumer<List<Optional<Entry>>> then) {
-    attempt.getAll(keys, answer -> whenOk(answer, then));
+    if (locks) {
+      attempt.getAllForUpdate(keys, answer -> whenOk(answer, then));
+    } else {
+      attempt.getAll(keys, answer -> whenOk(answer, then));
+    }
+  }
+
+  private void get(Key key, Consumer<Optional<Entry>> then) {
+    readAllUnrecorded(List.of(key), entries -> then.accept(entries.getFirst()));
   }
 
   public void putUnrecorded(Key key, Value value) {
@@ -166,7 +180,7 @@ public final class RecordingTransaction {
   }
 
   public void commit() {
-    attempt.commit();
+    committer.accept(attempt::commit);
   }
 
   void rollback() {

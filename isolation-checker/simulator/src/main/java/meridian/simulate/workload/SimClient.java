@@ -76,6 +76,7 @@ public final class SimClient implements Node {
   private static final long LAST_READS_MICROS = 60_000_000;
 
   private static final long AGE_MICROS_MAX = 5_000_000;
+  private static final long STALL_MICROS_MAX = 3_000_000;
 
   private static final long SHORT_TIMEOUT_MICROS_MAX = 600_000;
 
@@ -95,6 +96,13 @@ public final class SimClient implements Node {
   private final SeededRandom keeping;
 
   private Optional<Timestamp> kept = Optional.empty();
+
+  /// Decides which attempts read for update, and which of those stall before their commit.
+  private final SeededRandom locking;
+
+  private final int lockPercent;
+  private Optional<Runnable> stalledCommit = Optional.empty();
+  private long stalledUntilMicros;
 
   /// The client's id in the history, which changes at each restart.
   private final long name;
@@ -154,6 +162,8 @@ public final class SimClient implements Node {
     this.chance = chance;
     this.runsErrands = runsErrands;
     this.keeping = chance.split("keeping");
+    this.locking = chance.split("locking");
+    this.lockPercent = locking.pick(List.of(0, 20, 80));
   }
 
   public void add(ClientTask task) {
@@ -261,7 +271,17 @@ public final class SimClient implements Node {
     openProgram = Optional.empty();
   }
 
+  private void stall(Runnable commit) {
+    stalledCommit = Optional.of(commit);
+    stalledUntilMicros = nowMicros + locking.skewed(STALL_MICROS_MAX);
+  }
+
   private void work() {
+    if (stalledCommit.isPresent() && nowMicros >= stalledUntilMicros) {
+      Runnable commit = stalledCommit.get();
+      stalledCommit = Optional.empty();
+      commit.run();
+    }
     if (busy && nowMicros >= interruptMicros) {
       interruptMicros = Long.MAX_VALUE;
       underway.abandon();
@@ -497,7 +517,18 @@ public final class SimClient implements Node {
     @Override
     public void run(Attempt attempt) {
       scriptIds.putIfAbsent(attempt.txn(), sentIds);
-      RecordingTransaction tx = new RecordingTransaction(attempt);
+      boolean locks =
+          context.stage().phase() == WorkloadPhases.Phase.WORK
+              && options.reads() == TxnOptions.Reads.VALIDATED
+              && !script.isReadOnly()
+              && locking.percent(lockPercent);
+      RecordingTransaction tx =
+          new RecordingTransaction(
+              attempt,
+              locks,
+              locks && context.isImpatient() && locking.percent(10)
+                  ? SimClient.this::stall
+                  : Runnable::run);
       open = Optional.of(new Trial(attempt, tx, options, context.trueMicros().getAsLong()));
       boolean isOfSession =
           options.reads() == TxnOptions.Reads.SNAPSHOT

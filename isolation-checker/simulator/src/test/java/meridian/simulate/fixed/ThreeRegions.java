@@ -33,7 +33,9 @@ import meridian.simulate.kernel.SimDisk;
 import meridian.simulate.kernel.SimNetwork;
 import meridian.simulate.kernel.Trace;
 import meridian.simulate.kernel.World;
+import meridian.txn.CallbackResult;
 import meridian.txn.ClientMessage;
+import meridian.txn.Entry;
 import meridian.txn.ProgramResult;
 import meridian.txn.Session;
 import meridian.txn.SessionConfig;
@@ -55,7 +57,7 @@ public final class ThreeRegions {
 
   static final Key Z = Key.utf8("z");
 
-  private static final List<NodeId> CLIENTS = List.of(new NodeId(80_000), new NodeId(80_001));
+  static final List<NodeId> CLIENTS = List.of(new NodeId(80_000), new NodeId(80_001));
   private static final long[][] ONE_WAY_MICROS = {
     {100, 40_000, 60_000}, {40_000, 100, 50_000}, {60_000, 50_000, 100}
   };
@@ -178,6 +180,28 @@ public final class ThreeRegions {
   public void transact(int place, TxnOptions options, TxnBody body, Consumer<TxnResult> done) {
     session(place).transact(options, body, done);
     world.machine(CLIENTS.get(place)).arrive(new Input.Tick());
+  }
+
+  /// Returns the sum of all values, which must be numbers.
+  long sum() {
+    long[] sum = {-1};
+    transact(
+        0,
+        TxnOptions.within(3 * SECONDS),
+        tx ->
+            tx.rows(
+                tx.scan(KeyRange.ALL, 0, false),
+                rows -> {
+                  sum[0] =
+                      ((CallbackResult.Ok<List<Entry>>) rows)
+                          .value().stream()
+                              .mapToLong(row -> row.value().asNumber().orElseThrow())
+                              .sum();
+                  tx.commit();
+                }),
+        _ -> {});
+    run(3 * SECONDS);
+    return sum[0];
   }
 
   /// Begins a program on a client, and passes its result to `done`.

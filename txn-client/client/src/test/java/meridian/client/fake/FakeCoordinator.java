@@ -103,6 +103,7 @@ public final class FakeCoordinator {
               false);
       case Read read -> read(read, clock);
       case ClientMessage.Poll poll -> throw new AssertionError("watches were not announced");
+      case ClientMessage.KeepTurns keep -> throw new AssertionError("turns were not announced");
       case KeepSnapshot keep -> new Welcome(keep.id(), clock, region, store.map().epoch());
       case Commit commit -> commit(commit, clock);
       case Execute execute -> store.execute(execute, clock);

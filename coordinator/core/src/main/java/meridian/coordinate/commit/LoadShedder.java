@@ -1,0 +1,122 @@
+package meridian.coordinate.commit;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+/// Refuses new commits and programs while the cluster has a standing queue of them (rule C21). A
+/// refused request has certainly had no effect, whereas one that times out in a queue has an
+// unknown
+/// outcome, and its recovery adds to the load.
+import java.util.OptionalLong;
+import java.util.SequencedMap;
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.txn.ClientMessage;
+import meridian.txn.CommitWindow;
+import meridian.txn.QueueingDelay;
+
+public final class LoadShedder {
+  /// With no more requests in flight than this, none is refused.
+  static final int LIGHT_LOAD = 256;
+
+  /// A queueing delay above this shows overload.
+  private static final long CONGESTED_MICROS = 20_000;
+
+  /// How long overload is assumed to last after it was observed, so that the queue does not refill
+  /// as soon as it has drained.
+  private static final long MEMORY_MICROS = 2_000_000;
+
+  /// Beyond this queueing delay, each client gets only an equal share of the capacity.
+  private static final long SHARED_MICROS = 100_000;
+
+  /// An older request is assumed to wait for an unavailable shard or a lock, and no longer counts.
+  private static final long AGE_MICROS_MAX = 5_000_000;
+
+  private record Id(NodeId client, long request) {}
+
+  /// The arrival times of the requests in flight, oldest first.
+  private final SequencedMap<Id, Long> inFlight = new LinkedHashMap<>();
+
+  private final Map<NodeId, Integer> perClient = new LinkedHashMap<>();
+  private final QueueingDelay delay = new QueueingDelay();
+  private long congestedUntilMicros = Long.MIN_VALUE;
+  private long shed;
+
+  /// Returns the refusal for a request, or else counts it as in flight.
+  public Optional<ClientMessage.Refused> admit(
+      ClientMessage.Request request, long timeoutMicros, NodeId client, Now now) {
+    var id = new Id(client, request.id());
+    if (client.equals(NodeId.DIRECTORY_CLIENT)
+        || client.equals(NodeId.REAPER_CLIENT)
+        || !CommitWindow.isSheddable(request)
+        || inFlight.containsKey(id)) {
+      return Optional.empty();
+    }
+    if (inFlight.size() >= LIGHT_LOAD
+        && now.monotonicMicros() < congestedUntilMicros
+        && isExcess(client, timeoutMicros)) {
+      shed++;
+      String why =
+          "the cluster is overloaded, with %d transactions in progress at this coordinator: reduce the load, or allow more time"
+              .formatted(inFlight.size());
+      return Optional.of(
+          new ClientMessage.Refused(
+              request.id(),
+              ClientMessage.Code.RESOURCE_EXHAUSTED,
+              why,
+              SHARED_MICROS,
+              Timestamp.ZERO));
+    }
+    inFlight.put(id, now.monotonicMicros());
+    perClient.merge(client, 1, Integer::sum);
+    return Optional.empty();
+  }
+
+  private boolean isExcess(NodeId client, long timeoutMicros) {
+    boolean wouldTimeOut = inFlight.size() > delay.capacity(timeoutMicros / 2);
+    long capacity = delay.capacity(SHARED_MICROS);
+    boolean exceedsShare =
+        inFlight.size() > capacity
+            && perClient.getOrDefault(client, 0) > capacity / perClient.size();
+    return wouldTimeOut || exceedsShare;
+  }
+
+  /// Observes a message that the coordinator sends.
+  public void sent(Effects.Send send, Now now) {
+    if (send.message() instanceof ClientMessage.Refused refused) {
+      remove(new Id(send.to(), refused.id()));
+    } else if (send.message() instanceof ClientMessage.Ended ended) {
+      OptionalLong arrived = remove(new Id(send.to(), ended.id()));
+      long nowMicros = now.monotonicMicros();
+      if (arrived.isPresent()
+          && arrived.getAsLong() < nowMicros
+          && delay.add(nowMicros - arrived.getAsLong(), inFlight.size() < LIGHT_LOAD, nowMicros)
+          && delay.micros() > CONGESTED_MICROS) {
+        congestedUntilMicros = nowMicros + MEMORY_MICROS;
+      }
+    }
+  }
+
+  public void tick(Now now) {
+    while (!inFlight.isEmpty()
+        && now.monotonicMicros() - inFlight.firstEntry().getValue() > AGE_MICROS_MAX) {
+      remove(inFlight.firstEntry().getKey());
+    }
+  }
+
+  /// Returns the number of refused requests.
+  public long shed() {
+    return shed;
+  }
+
+  private OptionalLong remove(Id id) {
+    Long arrivedMicros = inFlight.remove(id);
+    if (arrivedMicros == null) {
+      return OptionalLong.empty();
+    }
+    perClient.computeIfPresent(id.client(), (_, count) -> count == 1 ? null : count - 1);
+    return OptionalLong.of(arrivedMicros);
+  }
+}

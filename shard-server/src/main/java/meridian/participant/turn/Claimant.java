@@ -1,0 +1,31 @@
+package meridian.participant.turn;
+
+import java.util.List;
+import java.util.Optional;
+/// What a leader knows of a transaction that has, awaits or recently had turns.
+import java.util.TreeSet;
+import meridian.model.Key;
+import meridian.model.TxnId;
+
+final class Claimant {
+  final TxnId txn;
+  final TreeSet<Key> held = new TreeSet<>();
+
+  /// The number of its latest claim or release. Messages with a lower one are late.
+  int step;
+
+  long heardMicros;
+  boolean isFirm;
+
+  /// Whether a waiter has taken one of its turns over. The first of the two to commit then wins.
+  boolean isDisplaced;
+
+  /// The transactions that it waits for, in any shard, as its client has reported them.
+  List<TxnId> blockers = List.of();
+
+  Optional<PendingClaim> pending = Optional.empty();
+
+  Claimant(TxnId txn) {
+    this.txn = txn;
+  }
+}

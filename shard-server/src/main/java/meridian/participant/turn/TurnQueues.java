@@ -1,0 +1,354 @@
+package meridian.participant.turn;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage;
+/// A leader's turns, and the claims that wait for them (rules L10 to L14).
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.Observed;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.model.Write;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.txn.Turns;
+
+public final class TurnQueues {
+  /// The memory limit. Beyond it, claims are answered without a turn.
+  static final long BYTES_MAX = 8 << 20;
+
+  /// How long a leader grants no turn after it has taken keys over. Meanwhile the holders restore
+  /// their turns with their next renewal (rule L12).
+  static final long RESTORATION_MICROS = Turns.RENEWAL_MICROS + 100_000;
+
+  private static final long CLAIMANT_BYTES = 256;
+  private static final long BLOCKER_BYTES = 64;
+  private static final long REVIEW_MICROS = 20_000;
+
+  /// A read whose claim has been decided.
+  public record Ready(ParticipantMessage.ReadRequest request, NodeId from, Turns.Answer answer) {}
+
+  /// The holder of a key, and its waiters by age.
+  private static final class Turn {
+    final TreeMap<TxnId, Claimant> queue = new TreeMap<>();
+    Claimant holder;
+    long sinceMicros;
+
+    Turn(Claimant holder) {
+      this.holder = holder;
+    }
+  }
+
+  /// The claimants, in the order in which their leases expire.
+  private final SequencedMap<TxnId, Claimant> claimants = new LinkedHashMap<>();
+
+  private final TreeMap<TxnId, Claimant> waiters = new TreeMap<>();
+  private final Map<Key, Turn> turns = new TreeMap<>();
+  private List<Ready> ready = new ArrayList<>();
+  private long bytes;
+  private long nowMicros;
+  private long reviewedMicros;
+  private OptionalLong restorationEndMicros = OptionalLong.empty();
+
+  /// Suspends grants, because another leader may have granted turns on this leader's keys.
+  public void awaitRestoration(Now now) {
+    restorationEndMicros = OptionalLong.of(now.monotonicMicros() + RESTORATION_MICROS);
+  }
+
+  /// Accepts a read with a claim. It appears in [#takeReady] once the claim is decided.
+  public void claim(ParticipantMessage.ReadRequest request, NodeId from, Now now) {
+    nowMicros = now.monotonicMicros();
+    Turns.Claim claim = request.claim().orElseThrow();
+    Claimant known = claimants.get(claim.txn());
+    if (claim.keys().isEmpty()
+        || (known != null && claim.step() < known.step)
+        || !hasRoomFor(PendingClaim.sizeBytes(request))) {
+      ready.add(new Ready(request, from, Turns.Answer.NONE));
+      return;
+    }
+    if (known != null && known.pending.filter(same -> same.claim.equals(claim)).isPresent()) {
+      // A copy does not renew the lease: a coordinator also resends the read of a dead client.
+      addRead(known.pending.get(), request, from);
+      return;
+    }
+    Claimant claimant = heard(claim.txn());
+    giveUp(claimant);
+    claimant.step = claim.step();
+    claimant.isFirm |= claim.terms().isFirm();
+    claimant.pending = Optional.of(new PendingClaim(claim, nowMicros));
+    addRead(claimant.pending.get(), request, from);
+    waiters.put(claimant.txn, claimant);
+    proceed(claimant);
+  }
+
+  private void addRead(PendingClaim pending, ParticipantMessage.ReadRequest request, NodeId from) {
+    bytes -= pending.sizeBytes();
+    pending.add(new PendingClaim.Read(request, from));
+    bytes += pending.sizeBytes();
+  }
+
+  /// Renews a transaction's lease, releases the turns that it no longer lists, and restores the
+  /// listed ones that are free.
+  public void renew(Turns.Renewal renewal, Now now) {
+    nowMicros = now.monotonicMicros();
+    Claimant known = claimants.get(renewal.txn());
+    if (known == null ? !hasRoomFor(0) : renewal.step() < known.step) {
+      return;
+    }
+    Claimant claimant = heard(renewal.txn());
+    if (renewal.step() > claimant.step) {
+      claimant.step = renewal.step();
+      releaseAllBut(claimant, new TreeSet<>(renewal.held()));
+    }
+    claimant.isFirm |= renewal.isFirm();
+    setBlockers(claimant, hasRoomFor(0) ? renewal.blockers() : List.of());
+    for (Key key : renewal.held()) {
+      if (!turns.containsKey(key) && hasRoomFor(Turns.sizeBytes(key))) {
+        grant(key, claimant);
+      }
+    }
+  }
+
+  /// Ends the turns of a transaction whose commit is in the log.
+  public void committed(TxnId txn) {
+    Claimant claimant = claimants.isEmpty() ? null : claimants.get(txn.firstAttempt());
+    if (claimant != null) {
+      claimant.step = Integer.MAX_VALUE; // A late renewal must not restore them.
+      releaseAllBut(claimant, Collections.emptySortedSet());
+    }
+  }
+
+  /// Returns the keys that a part has read and would write during another transaction's turn (rule
+  /// L11).
+  public List<Key> writesOutOfTurn(TxnPart part) {
+    if (turns.isEmpty() || part.reads().isEmpty() || part.hasPrograms()) {
+      return List.of();
+    }
+    Claimant own = claimants.get(part.txn().firstAttempt());
+    // A client of an earlier release never claims, and would starve beside those that do.
+    if (own == null ? part.txn().hasTriedOften() : own.isDisplaced) {
+      return List.of();
+    }
+    var taken = new TreeSet<Key>();
+    for (Write write : Write.ofSingleKeys(part.writes())) {
+      Turn turn = turns.get(write.key());
+      if (turn != null && !turn.holder.txn.isSameTransaction(part.txn())) {
+        taken.add(write.key());
+      }
+    }
+    return part.reads().stream()
+        .map(Observed::range)
+        .flatMap(read -> Stream.ofNullable(taken.ceiling(read.start())).filter(read::contains))
+        .toList();
+  }
+
+  /// Returns and clears the reads that no longer wait for a turn.
+  public List<Ready> takeReady() {
+    if (ready.isEmpty()) {
+      return List.of();
+    }
+    List<Ready> taken = ready;
+    ready = new ArrayList<>();
+    return taken;
+  }
+
+  /// Removes and returns all reads, so that they can be redirected.
+  public List<Ready> takeAll() {
+    List.copyOf(waiters.values()).forEach(this::giveUp);
+    return takeReady();
+  }
+
+  /// Ends expired leases and bounded waits, and tells waiters whom they wait for.
+  public void tick(Now now, Effects out) {
+    nowMicros = now.monotonicMicros();
+    if (nowMicros - reviewedMicros < REVIEW_MICROS) {
+      return;
+    }
+    reviewedMicros = nowMicros;
+    expireLeases();
+    if (restorationEndMicros.isPresent() && nowMicros >= restorationEndMicros.getAsLong()) {
+      restorationEndMicros = OptionalLong.empty();
+      List.copyOf(waiters.values()).forEach(this::proceed);
+    }
+    for (Claimant waiter : List.copyOf(waiters.values())) {
+      waiter.pending.ifPresent(pending -> review(waiter, pending, out));
+    }
+  }
+
+  private void expireLeases() {
+    while (!claimants.isEmpty()) {
+      Claimant oldest = claimants.firstEntry().getValue();
+      if (nowMicros - oldest.heardMicros < Turns.LEASE_MICROS) {
+        return;
+      }
+      releaseAllBut(oldest, Collections.emptySortedSet());
+      claimants.remove(oldest.txn);
+      bytes -= CLAIMANT_BYTES;
+    }
+  }
+
+  private void review(Claimant waiter, PendingClaim pending, Effects out) {
+    Turn turn = turns.get(pending.nextKey());
+    if (turn == null || restorationEndMicros.isPresent()) {
+      report(pending, List.of(), false, out);
+      return;
+    }
+    long blockedMicros = nowMicros - Math.max(turn.sinceMicros, pending.queuedMicros);
+    long patienceMicros = pending.claim.terms().patienceMicros();
+    if (patienceMicros == 0 || blockedMicros < patienceMicros) {
+      boolean mayDeadlock = pending.claim.holdsTurns() && blockedMicros >= REVIEW_MICROS;
+      report(pending, blockers(turn.holder), mayDeadlock, out);
+    } else if (waiter.isFirm || turn.holder.isFirm) {
+      giveUp(waiter);
+    } else {
+      turn.holder.isDisplaced = true;
+      grant(pending.nextKey(), waiter);
+      proceed(waiter);
+    }
+  }
+
+  private static List<TxnId> blockers(Claimant holder) {
+    return holder.blockers.isEmpty()
+        ? List.of(holder.txn)
+        : Stream.concat(Stream.of(holder.txn), holder.blockers.stream())
+            .distinct()
+            .limit(Turns.CHAIN_MAX)
+            .toList();
+  }
+
+  /// Reports a wait periodically.
+  ///
+  /// @param isUrgent whether to report changed blockers at once
+  private void report(PendingClaim pending, List<TxnId> blockers, boolean isUrgent, Effects out) {
+    if (nowMicros - pending.reportedMicros >= Turns.RENEWAL_MICROS
+        || (isUrgent && !blockers.equals(pending.reportedBlockers))) {
+      pending.reportedMicros = nowMicros;
+      pending.reportedBlockers = blockers;
+      var wait = new Turns.Wait(pending.nextKey(), blockers);
+      for (PendingClaim.Read read : pending.reads) {
+        out.send(
+            read.from(),
+            new CoordinatorMessage.ReadQueued(read.request().shard(), read.request().id(), wait));
+      }
+    }
+  }
+
+  /// Takes a claim's keys in order, until it must wait or is complete.
+  private void proceed(Claimant claimant) {
+    if (restorationEndMicros.isPresent()) {
+      return;
+    }
+    PendingClaim pending = claimant.pending.orElseThrow();
+    while (!pending.isComplete()) {
+      Key key = pending.nextKey();
+      Turn turn = turns.get(key);
+      if (turn == null || claimant.held.contains(key)) {
+        grant(key, claimant);
+        pending.granted.add(key);
+      } else if (pending.claim.terms().waits()) {
+        turn.queue.put(claimant.txn, claimant);
+        pending.queuedMicros = nowMicros;
+        return;
+      } else {
+        pending.busy.add(key);
+      }
+    }
+    answer(claimant, pending);
+  }
+
+  private void grant(Key key, Claimant to) {
+    Turn turn = turns.get(key);
+    if (turn == null) {
+      turn = new Turn(to);
+      turns.put(key, turn);
+      bytes += Turns.sizeBytes(key);
+    }
+    turn.queue.remove(to.txn);
+    turn.holder.held.remove(key);
+    turn.holder = to;
+    turn.sinceMicros = nowMicros;
+    to.held.add(key);
+  }
+
+  /// Answers a claimant's queued claim, if it has one, without the remaining keys.
+  private void giveUp(Claimant claimant) {
+    if (claimant.pending.isPresent()) {
+      PendingClaim pending = claimant.pending.get();
+      Key key = pending.nextKey();
+      Optional.ofNullable(turns.get(key)).ifPresent(turn -> turn.queue.remove(claimant.txn));
+      pending.busy.add(key);
+      answer(claimant, pending);
+    }
+  }
+
+  private void answer(Claimant claimant, PendingClaim pending) {
+    claimant.pending = Optional.empty();
+    setBlockers(claimant, List.of());
+    waiters.remove(claimant.txn);
+    bytes -= pending.sizeBytes();
+    var answer = new Turns.Answer(pending.granted, pending.busy, nowMicros - pending.beganMicros);
+    pending.reads.forEach(read -> ready.add(new Ready(read.request(), read.from(), answer)));
+  }
+
+  private void releaseAllBut(Claimant claimant, Set<Key> kept) {
+    claimant.pending.ifPresent(PendingClaim::revokeGrants);
+    giveUp(claimant);
+    setBlockers(claimant, List.of());
+    for (Key key : List.copyOf(claimant.held)) {
+      if (!kept.contains(key)) {
+        handOver(key);
+      }
+    }
+  }
+
+  /// Passes a turn to its oldest waiter, or ends it (rule L13).
+  private void handOver(Key key) {
+    Turn turn = Objects.requireNonNull(turns.get(key));
+    if (turn.queue.isEmpty()) {
+      turn.holder.held.remove(key);
+      turns.remove(key);
+      bytes -= Turns.sizeBytes(key);
+    } else {
+      Claimant next = turn.queue.firstEntry().getValue();
+      grant(key, next);
+      proceed(next);
+    }
+  }
+
+  private Claimant heard(TxnId txn) {
+    Claimant claimant = claimants.get(txn);
+    if (claimant == null) {
+      claimant = new Claimant(txn);
+      bytes += CLAIMANT_BYTES;
+    }
+    claimant.heardMicros = nowMicros;
+    claimants.putLast(txn, claimant);
+    return claimant;
+  }
+
+  private void setBlockers(Claimant claimant, List<TxnId> blockers) {
+    bytes += BLOCKER_BYTES * (blockers.size() - claimant.blockers.size());
+    claimant.blockers = blockers;
+  }
+
+  private boolean hasRoomFor(long more) {
+    return bytes + CLAIMANT_BYTES + more <= BYTES_MAX;
+  }
+
+  long sizeBytes() {
+    return bytes;
+  }
+}

@@ -1,0 +1,153 @@
+package meridian.txn;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import meridian.model.AbortReason;
+import meridian.model.Key;
+import meridian.model.Limits;
+import meridian.model.Loops;
+import meridian.model.Timestamp;
+
+/// Claims turns at the request of an attempt's body, and compares the locked keys with what the
+/// attempt has read.
+
+final class AttemptLocks {
+  private final Attempt attempt;
+  private final TxnRetryLoop run;
+
+  /// The keys that were read for update, which the next attempt claims at its start.
+  private final List<Key> forUpdate = new ArrayList<>();
+
+  AttemptLocks(Attempt attempt, TxnRetryLoop run) {
+    this.attempt = attempt;
+    this.run = run;
+  }
+
+  List<Key> forUpdate() {
+    return forUpdate;
+  }
+
+  void lockForUpdate(List<Key> keys, Runnable whenDone, Consumer<RuntimeException> whenFailed) {
+    forUpdate.addAll(keys);
+    lock(
+        keys,
+        Turns.Terms.FIRM,
+        Long.MAX_VALUE,
+        result -> {
+          if (result.end() == LockResult.End.DEADLOCK) {
+            run.turns().release(run.turns().held());
+            whenFailed.accept(
+                attempt.abort(
+                    AbortReason.at(
+                        AbortReason.Kind.LOCK_CONFLICT,
+                        keys.getFirst(),
+                        "deadlock: lock keys in the same order, or with one getAllForUpdate")));
+          } else {
+            whenDone.run();
+          }
+        },
+        whenFailed);
+  }
+
+  /// Claims keys, and adds those that were not read before to the read set.
+  ///
+  /// @param untilMicros when to stop waiting
+  void lock(
+      List<Key> keys,
+      Turns.Terms terms,
+      long untilMicros,
+      Consumer<LockResult> whenDone,
+      Consumer<RuntimeException> whenFailed) {
+    new Locking(
+            terms.waits() ? List.copyOf(new TreeSet<>(keys)) : keys,
+            terms,
+            untilMicros,
+            whenDone,
+            whenFailed)
+        .next();
+  }
+
+  /// Claims a list of keys, one request's worth at a time.
+  private final class Locking {
+    private final Turns.Terms terms;
+    private final long untilMicros;
+    private final Consumer<LockResult> whenDone;
+    private final Consumer<RuntimeException> whenFailed;
+    private final List<Key> changed = new ArrayList<>();
+    private List<Key> left;
+    private Optional<Attempt.Fetch> fetch = Optional.empty();
+
+    Locking(
+        List<Key> keys,
+        Turns.Terms terms,
+        long untilMicros,
+        Consumer<LockResult> whenDone,
+        Consumer<RuntimeException> whenFailed) {
+      this.left = keys;
+      this.terms = terms;
+      this.untilMicros = untilMicros;
+      this.whenDone = whenDone;
+      this.whenFailed = whenFailed;
+    }
+
+    void next() {
+      LockResult.End end = fetch.map(Attempt.Fetch::claimEnd).orElse(LockResult.End.ANSWERED);
+      if (left.isEmpty() || end != LockResult.End.ANSWERED) {
+        whenDone.accept(new LockResult(end, List.copyOf(changed)));
+      } else {
+        attempt.afterClaim(this::send, whenFailed);
+      }
+    }
+
+    private void send() {
+      List<Key> keys = left.subList(0, Math.min(left.size(), Limits.PAGE_ROWS_MAX));
+      List<Key> claimed = new ArrayList<>(keys);
+      if (terms.waits()) {
+        run.takeRetryClaim().ifPresent(earlier -> claimed.addAll(earlier.keys()));
+      }
+      Optional<Turns.Claim> claim = run.turns().nextClaim(claimed, terms);
+      if (claim.isEmpty()) {
+        left = left.subList(keys.size(), left.size());
+        next();
+        return;
+      }
+      // A key that a full reply leaves out counts as changed.
+      var unconfirmed = new TreeSet<>(keys);
+      fetch =
+          Optional.of(
+              attempt.fetchAside(
+                  Loops.map(keys, Reading.Range::point),
+                  Timestamp.ZERO,
+                  page -> take(page, unconfirmed),
+                  () -> answered(keys, unconfirmed),
+                  whenFailed));
+      fetch.get().start(claim, untilMicros);
+    }
+
+    private void take(Reading.Page page, Set<Key> unconfirmed) {
+      Key key = page.covered().start();
+      TxnReadSet read = attempt.buffer().coverage();
+      if (!read.differsFrom(page)) {
+        unconfirmed.remove(key);
+      }
+      if (attempt.readsLatest() && read.at(key).isEmpty() && run.turns().held().contains(key)) {
+        attempt.keep(page);
+      }
+    }
+
+    private void answered(List<Key> keys, Set<Key> unconfirmed) {
+      changed.addAll(unconfirmed);
+      // An unbounded wait ends without its key only if this client has missed its renewals.
+      boolean mustRepeat =
+          terms.waits()
+              && terms.patienceMicros() == 0
+              && Loops.any(keys, run.turns().busy()::contains);
+      left = mustRepeat ? left : left.subList(keys.size(), left.size());
+      next();
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package meridian.txn;
+
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import meridian.model.AbortReason;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Loops;
+import meridian.model.Timestamp;
+
+/// Saves an attempt that has locked its keys from an abort that its locks cannot prevent: a short
+/// commit lock of another transaction, a migration, or a new value in a key whose existence it has
+/// checked. It reads everything again. If the body would see no difference, the same writes can be
+/// committed under a new ID without running the body (rule L15).
+
+final class CommitRetry {
+  static final int RETRIES_MAX = 10;
+
+  /// How long to wait for the holder of a key that was only checked. A holder that takes longer is
+  /// unlikely to commit at the same instant, and may be waiting for this transaction.
+  private static final long PATIENCE_MICROS = 200_000;
+
+  private CommitRetry() {}
+
+  static boolean mayHelp(Attempt attempt, AbortReason reason, HeldTurns turns) {
+    boolean mayBeUnchanged =
+        reason
+            .key()
+            .filter(
+                key ->
+                    turns.held().contains(key)
+                        || attempt.buffer().existenceChecks().containsKey(key))
+            .isPresent();
+    return attempt.readsLatest()
+        && !turns.held().isEmpty()
+        && (reason.kind() == AbortReason.Kind.LOCK_CONFLICT
+            || reason.kind() == AbortReason.Kind.TOO_OLD
+            || (reason.kind() == AbortReason.Kind.READ_CONFLICT && mayBeUnchanged));
+  }
+
+  /// Replaces the attempt's reads with current ones if they are equivalent, and reports whether
+  /// they are.
+  static void refreshReads(
+      Attempt attempt, AbortReason reason, HeldTurns turns, Consumer<Boolean> then) {
+    TxnBuffer buffer = attempt.buffer();
+    NavigableMap<Key, Reading.Page> checks = buffer.existenceChecks();
+    List<KeyRange> exact = Loops.map(buffer.coverage().since(0), TxnReadSet.ReadInterval::range);
+    List<KeyRange> all =
+        Stream.concat(exact.stream(), checks.keySet().stream().map(KeyRange::point)).toList();
+    Optional<Turns.Claim> claim =
+        turns.nextClaim(
+            reason.key().filter(checks::containsKey).stream().toList(),
+            Turns.Terms.FIRM.withPatience(PATIENCE_MICROS));
+    new Rereading(attempt, Timestamp.ZERO, buffer.coverage()::differsFrom)
+        .read(
+            all,
+            claim,
+            current -> then.accept(current.isPresent() && adopt(current.get(), exact, attempt)),
+            failure -> then.accept(false));
+  }
+
+  private static boolean adopt(TxnReadSet current, List<KeyRange> exact, Attempt attempt) {
+    NavigableMap<Key, Reading.Page> checks = attempt.buffer().existenceChecks();
+    if (Loops.anyValue(
+        checks,
+        check -> current.pages(check.covered()).getFirst().rows().size() != check.rows().size())) {
+      return false;
+    }
+    checks.replaceAll((key, check) -> current.pages(check.covered()).getFirst());
+    attempt.forgetReads(0);
+    try {
+      exact.forEach(range -> current.pages(range).forEach(attempt::keep));
+      return true;
+    } catch (InvalidRequest tooLarge) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package meridian.txn;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedSet;
+import meridian.model.LeaseSpace;
+/// Limits the number of a session's commits in flight, and queues the others. A commit that times
+// out
+/// in this queue has certainly had no effect, unlike one in a server's queue (rule C20). The limit
+/// grows until commits begin to queue in the cluster, so it suits any round-trip time.
+import meridian.model.Loops;
+
+public final class CommitWindow {
+  static final int LIMIT_MIN = 128;
+  private static final int LIMIT_MAX = 16_384;
+  private static final long DELAY_MICROS_MAX = 50_000;
+
+  /// The acceptable queueing delay is at most the commits' timeout divided by this.
+  private static final int TIMEOUT_DIVISOR = 8;
+
+  private final Timers timers;
+  private final QueueingDelay delay = new QueueingDelay();
+
+  /// When each commit in flight was sent.
+  private final Map<RetryingRequest, Long> sent = new LinkedHashMap<>();
+
+  private final SequencedSet<RetryingRequest> waiting = new LinkedHashSet<>();
+  private int limit = 2 * LIMIT_MIN;
+  private boolean isSending;
+
+  CommitWindow(Timers timers) {
+    this.timers = timers;
+  }
+
+  /// Whether a request may be delayed or refused under overload. Lease renewals may not: their
+  /// failure would end locks and elections, and so add to the load.
+  public static boolean isSheddable(ClientMessage.Request request) {
+    if (request instanceof ClientMessage.Commit commit) {
+      return commit.writes().isEmpty()
+          || Loops.any(commit.writes(), write -> !LeaseSpace.contains(write.key()));
+    }
+    return request instanceof ClientMessage.Execute;
+  }
+
+  /// Whether a commit may be sent now. If not, [RetryingRequest#send] is called when it may.
+  boolean enter(RetryingRequest commit) {
+    if (sent.containsKey(commit)) {
+      return true;
+    }
+    if (waiting.isEmpty() && sent.size() < limit) {
+      sent.put(commit, timers.nowMicros());
+      return true;
+    }
+    waiting.add(commit);
+    return false;
+  }
+
+  /// Adapts the limit to the latency of a commit that has been answered.
+  void answered(RetryingRequest commit, long timeoutMicros) {
+    Long sentMicros = sent.get(commit);
+    long nowMicros = timers.nowMicros();
+    if (sentMicros == null
+        || !delay.add(nowMicros - sentMicros, sent.size() <= LIMIT_MIN, nowMicros)) {
+      return;
+    }
+    long targetMicros = Math.min(DELAY_MICROS_MAX, timeoutMicros / TIMEOUT_DIVISOR);
+    if (delay.micros() > targetMicros) {
+      limit = Math.max(LIMIT_MIN, Math.min(limit, sent.size()) * 3 / 4);
+    } else if (!waiting.isEmpty()) {
+      limit = Math.min(LIMIT_MAX, limit + (delay.micros() < targetMicros / 4 ? limit : limit / 8));
+    }
+  }
+
+  /// Frees the place of a commit that has ended or was refused. An overdue commit leaves too, so
+  /// that one unavailable shard does not block the others.
+  void leave(RetryingRequest commit) {
+    waiting.remove(commit);
+    if (sent.remove(commit) == null || isSending) {
+      return;
+    }
+    isSending = true; // A commit that fails in `send` calls this method again.
+    try {
+      while (!waiting.isEmpty() && sent.size() < limit) {
+        RetryingRequest next = waiting.removeFirst();
+        sent.put(next, timers.nowMicros());
+        next.send();
+      }
+    } finally {
+      isSending = false;
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package meridian.txn;
+
+/// Estimates how long commits spend in queues. It compares the fastest commit of each interval with
+/// the fastest under light load. Distant shards and lock waits slow down only some commits, while a
+/// standing queue slows down all (Nichols and Jacobson, "Controlling Queue Delay", ACM Queue 2012).
+public final class QueueingDelay {
+  private static final long INTERVAL_MICROS_MIN = 50_000;
+
+  private boolean hasBegun;
+  private long beganMicros;
+  private long fastestMicros = Long.MAX_VALUE;
+  private long samples;
+  private boolean wasAlwaysLight = true;
+  private long baseMicros = Long.MAX_VALUE;
+  private long delayMicros;
+  private double perMicro;
+
+  /// Records a finished commit, and returns whether the estimates have changed.
+  ///
+  /// @param isLoadLight whether so few commits are in flight that their latency is the baseline
+  public boolean add(long latencyMicros, boolean isLoadLight, long nowMicros) {
+    if (!hasBegun) {
+      hasBegun = true;
+      beganMicros = nowMicros;
+    }
+    fastestMicros = Math.min(fastestMicros, latencyMicros);
+    samples++;
+    wasAlwaysLight &= isLoadLight;
+    long elapsedMicros = nowMicros - beganMicros;
+    if (elapsedMicros < Math.max(INTERVAL_MICROS_MIN, fastestMicros)) {
+      return false;
+    }
+    baseMicros = wasAlwaysLight ? fastestMicros : Math.min(baseMicros, fastestMicros);
+    delayMicros = fastestMicros - baseMicros;
+    perMicro = (double) samples / elapsedMicros;
+    beganMicros = nowMicros;
+    fastestMicros = Long.MAX_VALUE;
+    samples = 0;
+    wasAlwaysLight = true;
+    return true;
+  }
+
+  public long micros() {
+    return delayMicros;
+  }
+
+  /// Returns how many commits can be in flight, at the recent throughput, before each is queued for
+  /// the given time (Little's law).
+  public long capacity(long queuedMicros) {
+    return (long) (perMicro * ((double) baseMicros + queuedMicros));
+  }
+}

@@ -1,0 +1,211 @@
+package meridian.txn;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Limits;
+import meridian.model.Loops;
+import meridian.model.Timestamp;
+/// Controls the reads and locks of one SQL statement within an attempt. Until the application has
+/// seen a statement's result, its reads can be discarded and repeated. Callers need exclusive
+// access
+/// to the session.
+import meridian.model.Value;
+
+public final class StatementReads {
+  /// A snapshot of this age is closed already, and is still retained.
+  private static final long SETTLED_MILLIS = Moment.SETTLED_MICROS / 1_000;
+
+  private final Attempt attempt;
+  private final TxnRetryLoop run;
+
+  /// The size of the read set when the statement began.
+  private int start;
+
+  private Optional<Timestamp> redirection = Optional.empty();
+
+  /// The timestamp of the newest version or deletion that the statement has seen.
+  private Timestamp newest = Timestamp.ZERO;
+
+  private Predicate<Key> claimsWithRead = key -> false;
+  private Turns.Terms terms = Turns.Terms.IMPLICIT;
+
+  /// The keys that the statement has claimed, and that the transaction did not hold before.
+  private final TreeSet<Key> claimed = new TreeSet<>();
+
+  StatementReads(Attempt attempt, TxnRetryLoop run) {
+    this.attempt = attempt;
+    this.run = run;
+    this.start = attempt.buffer().coverage().size();
+    run.turns().busy().clear();
+  }
+
+  /// Sends further reads to the leaders, unless the transaction reads a snapshot.
+  public void readAtLeaders() {
+    if (attempt.readsLatest()) {
+      redirection = Optional.of(Timestamp.ZERO);
+    }
+  }
+
+  /// Makes further reads use a new snapshot, which includes everything that the statement has seen.
+  public void readNewSnapshot() {
+    redirection = Optional.of(Timestamp.max(run.seen(), run.clock()));
+  }
+
+  /// Makes reads of the selected single keys take their turns if they are free, which costs no
+  /// round trip.
+  public void claimWithReads(Predicate<Key> selected, Turns.Terms how) {
+    claimsWithRead = selected;
+    terms = how;
+  }
+
+  /// Claims keys.
+  ///
+  /// @param timeoutMicros the limit for the wait; 0 for none
+  public void lock(
+      List<Key> keys,
+      Turns.Terms how,
+      long timeoutMicros,
+      Consumer<CallbackResult<LockResult>> then) {
+    keys.stream().filter(key -> !holds(key)).forEach(claimed::add);
+    attempt
+        .locks()
+        .lock(
+            keys,
+            how,
+            timeoutMicros == 0 ? Long.MAX_VALUE : run.nowMicros() + timeoutMicros,
+            result -> then.accept(new CallbackResult.Ok<>(result)),
+            why -> then.accept(new CallbackResult.Failed<>(why)));
+  }
+
+  /// Ends a wait for a lock, as if it had timed out.
+  public void stopWaiting() {
+    run.turns().stop(LockResult.End.TIMED_OUT);
+  }
+
+  public boolean holds(Key key) {
+    return run.turns().held().contains(key);
+  }
+
+  /// Whether the statement's last claim of a key has found it locked by another transaction.
+  public boolean isBusy(Key key) {
+    return run.turns().busy().contains(key);
+  }
+
+  /// Returns the keys that this statement has locked.
+  public List<Key> locked() {
+    return claimed.stream().filter(this::holds).toList();
+  }
+
+  public void release(Collection<Key> keys) {
+    run.turns().release(keys);
+  }
+
+  /// Reports whether the statement's reads show a single point in time. Reads that one shard has
+  /// served from one log position do. Others are compared with a snapshot.
+  public void checkConsistency(Consumer<CallbackResult<Boolean>> then) {
+    TxnReadSet read = attempt.buffer().coverage();
+    List<TxnReadSet.ReadInterval> own = read.since(start);
+    if (!Loops.any(own, one -> !isSameState(one.read(), own.getFirst().read()))) {
+      then.accept(new CallbackResult.Ok<>(true));
+      return;
+    }
+    Timestamp asOf = Timestamp.max(newest, run.clock().minusMillis(SETTLED_MILLIS));
+    new Rereading(attempt, asOf, read::differsFrom)
+        .read(
+            Loops.map(own, TxnReadSet.ReadInterval::range),
+            Optional.empty(),
+            same -> then.accept(new CallbackResult.Ok<>(same.isPresent())),
+            why -> then.accept(new CallbackResult.Failed<>(why)));
+  }
+
+  private static boolean isSameState(ClientMessage.ShardRead one, ClientMessage.ShardRead other) {
+    return one.shard().equals(other.shard()) && one.observed().slot() == other.observed().slot();
+  }
+
+  /// Removes the statement's reads of the selected ranges from the read set, so that the commit
+  /// does not validate them and later statements repeat them.
+  ///
+  /// @param kept the keys that remain in any case
+  /// @param checked the keys whose existence or absence the commit must still confirm
+  public void forget(
+      Predicate<KeyRange> selected, Collection<KeyRange> kept, Collection<Key> checked) {
+    TxnReadSet own = attempt.forgetReads(start);
+    own.pages(KeyRange.ALL).stream()
+        .filter(page -> !selected.test(page.covered()))
+        .forEach(attempt::keep);
+    kept.forEach(range -> own.pages(range).forEach(attempt::keep));
+    Map<Key, Reading.Page> checks = attempt.buffer().existenceChecks();
+    for (Key key : checked) {
+      for (Reading.Page page : own.pages(KeyRange.point(key))) {
+        Reading.Page earlier = checks.get(key);
+        if (earlier == null || earlier.rows().size() == page.rows().size()) {
+          checks.put(key, withoutValues(page));
+        } else {
+          // The transaction has relied on both answers. Validating both makes its commit fail.
+          attempt.keep(page);
+        }
+      }
+    }
+  }
+
+  private static Reading.Page withoutValues(Reading.Page page) {
+    return new Reading.Page(
+        page.shard(),
+        page.generation(),
+        page.slot(),
+        page.covered(),
+        Loops.map(page.rows(), row -> new Reading.Row(row.key(), Value.EMPTY, row.version())),
+        Optional.empty());
+  }
+
+  /// Removes the reads of all statements if the transaction has written nothing, so that its commit
+  /// needs no request.
+  public void forgetAllIfReadOnly() {
+    if (attempt.buffer().isReadOnly()) {
+      start = 0;
+      attempt.forgetReads(0);
+      attempt.buffer().existenceChecks().clear();
+    }
+  }
+
+  /// Ends the statement. Reads between statements claim nothing, and use no statement's snapshot.
+  public void end() {
+    claimsWithRead = key -> false;
+    redirection = redirection.map(any -> Timestamp.ZERO);
+  }
+
+  /// Returns the timestamp at which the leaders serve the statement's reads, or zero for the latest
+  /// versions. Returns empty if its reads are like all others of the attempt.
+  Optional<Timestamp> redirection() {
+    return redirection;
+  }
+
+  Optional<Turns.Claim> claimFor(List<Reading.Range> ranges) {
+    List<Key> keys =
+        ranges.stream()
+            .limit(Limits.PAGE_ROWS_MAX)
+            .map(Reading.Range::keys)
+            .filter(KeyRange::isPoint)
+            .map(KeyRange::start)
+            .filter(key -> claimsWithRead.test(key) && !holds(key))
+            .toList();
+    if (keys.isEmpty()
+        || !attempt.readsLatest()
+        || redirection.filter(Timestamp.ZERO::isBefore).isPresent()) {
+      return Optional.empty();
+    }
+    claimed.addAll(keys);
+    return run.turns().nextClaim(keys, terms.takingFree(keys.size()));
+  }
+
+  void saw(Timestamp revealed) {
+    newest = Timestamp.max(newest, revealed);
+  }
+}
