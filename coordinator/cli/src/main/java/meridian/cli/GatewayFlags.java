@@ -41,7 +41,16 @@ final class GatewayFlags {
       description = "Log SQL statements that take this long, without their values (default: 1s).")
   private Optional<Duration> slowStatement = Optional.empty();
 
+  @Option(
+      names = "--read-committed",
+      description =
+          "Run READ COMMITTED transactions as PostgreSQL does, instead of serializably. For applications without retry code.")
+  private boolean isReadCommitted;
+
   void addTo(Map<String, String> flags) {
+    if (isReadCommitted) {
+      flags.put(GatewayConfig.READ_COMMITTED, "true");
+    }
     slowStatement.ifPresent(
         time -> flags.put(GatewayConfig.SLOW_STATEMENT, time.toMillis() + "ms"));
     postgres.ifPresent(text -> flags.put(GatewayConfig.POSTGRES, text));

@@ -32,6 +32,11 @@ final class DevGatewayOptions {
   List<String> origins = List.of();
 
   @Option(
+      names = "--read-committed",
+      description = "Run READ COMMITTED transactions as PostgreSQL does, instead of serializably.")
+  boolean isReadCommitted;
+
+  @Option(
       names = "--no-gateways",
       description =
           "Open no PostgreSQL and HTTP ports. This is the default with -e or standard input.")

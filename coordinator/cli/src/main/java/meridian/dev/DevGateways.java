@@ -61,7 +61,8 @@ final class DevGateways implements AutoCloseable {
       throws IOException, BadConfig {
     int offset = gateways.size();
     vertx = vertx.or(() -> Optional.of(NodeServer.vertx(1)));
-    var config = GatewayConfig.embedded(tls, options.origins);
+    var config =
+        GatewayConfig.embedded(tls, options.origins).withReadCommitted(options.isReadCommitted);
     var gateway =
         new Gateway(
             config,

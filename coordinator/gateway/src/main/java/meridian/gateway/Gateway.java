@@ -69,7 +69,8 @@ public final class Gateway implements AutoCloseable {
             new InetSocketAddress(address.host(), address.port()),
             certificates.map(ours -> () -> currentContext(ours)),
             config.connections(),
-            link);
+            link,
+            config.isReadCommitted());
     try {
       postgres = Optional.of(PgServer.start(options, callers, heap, budget));
     } catch (IOException failure) {

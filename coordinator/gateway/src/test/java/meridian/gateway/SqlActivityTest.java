@@ -62,7 +62,8 @@ class SqlActivityTest {
             List.of(),
             10,
             Optional.empty(),
-            200_000),
+            200_000,
+            false),
         Endpoint.parseAll(uri),
         "",
         _ -> {});

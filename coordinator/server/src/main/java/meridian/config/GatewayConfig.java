@@ -18,6 +18,7 @@ import meridian.tls.TlsFiles;
 /// @param connections the limit of PostgreSQL connections
 /// @param health the address for probes and metrics
 /// @param slowStatementMicros the duration from which a statement is logged
+/// @param isReadCommitted the default of the setting `meridian.read_committed`
 public record GatewayConfig(
     Optional<HostPort> postgres,
     Optional<HostPort> http,
@@ -25,7 +26,9 @@ public record GatewayConfig(
     List<String> origins,
     int connections,
     Optional<HostPort> health,
-    long slowStatementMicros) {
+    long slowStatementMicros,
+    boolean isReadCommitted) {
+  public static final String READ_COMMITTED = "read-committed";
   public static final String HEALTH = "health";
   public static final String CHILD_HEALTH = "gateway-health";
   public static final String SLOW_STATEMENT = "slow-statement";
@@ -46,7 +49,8 @@ public record GatewayConfig(
           CHILD_TLS,
           CHILD_HEAP,
           CHILD_HEALTH,
-          SLOW_STATEMENT);
+          SLOW_STATEMENT,
+          READ_COMMITTED);
   private static final List<String> STANDALONE_KEYS =
       List.of(
           POSTGRES,
@@ -56,6 +60,7 @@ public record GatewayConfig(
           TlsConfig.FILES,
           HEALTH,
           SLOW_STATEMENT,
+          READ_COMMITTED,
           "connect",
           "region",
           "insecure");
@@ -75,7 +80,13 @@ public record GatewayConfig(
         origins,
         CONNECTIONS_DEFAULT,
         Optional.empty(),
-        SLOW_MICROS_DEFAULT);
+        SLOW_MICROS_DEFAULT,
+        false);
+  }
+
+  public GatewayConfig withReadCommitted(boolean on) {
+    return new GatewayConfig(
+        postgres, http, tls, origins, connections, health, slowStatementMicros, on);
   }
 
   /// A gateway that a node runs as its child process.
@@ -159,7 +170,8 @@ public record GatewayConfig(
         origins,
         (int) top.number(CONNECTIONS, CONNECTIONS_DEFAULT, 1, CONNECTIONS_MAX),
         top.address(healthKey),
-        top.micros(SLOW_STATEMENT, SLOW_MICROS_DEFAULT));
+        top.micros(SLOW_STATEMENT, SLOW_MICROS_DEFAULT),
+        top.flag(READ_COMMITTED, false));
   }
 
   public static Optional<String> complaintAboutOrigin(String origin) {

@@ -61,6 +61,9 @@ final class GatewayCommandLine {
     command.add("--postgres-connections=" + ports.connections());
     ports.health().ifPresent(address -> command.add("--health=" + address));
     command.add("--slow-statement=" + ports.slowStatementMicros() + "us");
+    if (ports.isReadCommitted()) {
+      command.add("--read-committed");
+    }
     command.add(
         ports.tls().isNone()
             ? "--insecure"

@@ -53,8 +53,8 @@ public final class StatementScope {
   }
 
   /// Returns whether the statement's reads show a single point in time.
-  public boolean isConsistent() {
-    return driver.<Boolean>await(reads::checkConsistency);
+  public boolean isConsistent(Predicate<KeyRange> selected) {
+    return driver.<Boolean>await(then -> reads.checkConsistency(selected, then));
   }
 
   /// Discards the statement's reads of the selected ranges before it runs again. Its writes must be

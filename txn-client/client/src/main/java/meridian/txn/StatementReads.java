@@ -65,6 +65,10 @@ public final class StatementReads {
     terms = how;
   }
 
+  public void claimNothingWithReads() {
+    claimsWithRead = key -> false;
+  }
+
   /// Claims keys.
   ///
   /// @param timeoutMicros the limit for the wait; 0 for none
@@ -107,12 +111,20 @@ public final class StatementReads {
     run.turns().release(keys);
   }
 
-  /// Reports whether the statement's reads show a single point in time. Reads that one shard has
-  /// served from one log position do. Others are compared with a snapshot.
-  public void checkConsistency(Consumer<CallbackResult<Boolean>> then) {
+  /// Releases the locks of all statements, to end a deadlock.
+  public void releaseAll() {
+    release(run.turns().held());
+  }
+
+  /// Reports whether the statement's selected reads show a single point in time. Reads that one
+  /// shard has served from one log position do. Others are compared with a snapshot.
+  public void checkConsistency(
+      Predicate<KeyRange> selected, Consumer<CallbackResult<Boolean>> then) {
     TxnReadSet read = attempt.buffer().coverage();
-    List<TxnReadSet.ReadInterval> own = read.since(start);
-    if (!Loops.any(own, one -> !isSameState(one.read(), own.getFirst().read()))) {
+    List<TxnReadSet.ReadInterval> own =
+        read.since(start).stream().filter(one -> selected.test(one.range())).toList();
+    if (!attempt.readsLatest()
+        || !Loops.any(own, one -> !isSameState(one.read(), own.getFirst().read()))) {
       then.accept(new CallbackResult.Ok<>(true));
       return;
     }
@@ -177,7 +189,7 @@ public final class StatementReads {
 
   /// Ends the statement. Reads between statements claim nothing, and use no statement's snapshot.
   public void end() {
-    claimsWithRead = key -> false;
+    claimNothingWithReads();
     redirection = redirection.map(any -> Timestamp.ZERO);
   }
 

@@ -116,9 +116,14 @@ final class ConnectionHandler implements InvocationHandler {
         return session.isAutoCommit();
       }
       case "getTransactionIsolation" -> {
-        return Connection.TRANSACTION_SERIALIZABLE;
+        return session.locking().isReadCommitted()
+            ? Connection.TRANSACTION_READ_COMMITTED
+            : Connection.TRANSACTION_SERIALIZABLE;
       }
-      case "setTransactionIsolation" -> {} // serializable satisfies every level
+      case "setTransactionIsolation" ->
+          session
+              .locking()
+              .requestStrongerLevel((int) given[0] > Connection.TRANSACTION_READ_COMMITTED);
       case "getMetaData" -> {
         session.refresh();
         return JdbcMetadata.ofDatabase(session, self, url);

@@ -5,12 +5,14 @@ import java.time.Duration;
 import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
+import meridian.client.ReadTransaction;
 import meridian.client.Result;
 import meridian.client.RetriableException;
 import meridian.client.Transaction;
 import meridian.client.Work;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.Engine;
+import meridian.sql.h2.LockPolicy;
 import meridian.sql.h2.StatementStats;
 
 /// Runs statements in autocommit mode. Each is its own transaction, which the client retries after
@@ -41,9 +43,16 @@ final class AutocommitExecutor {
   private final CatalogCache known;
   private final StatementRunner runner;
   private final SchemaChanges schemaChanges;
+  private final LockSettings locking;
   private ReadsSetting reads = ReadsSetting.STRICT;
 
-  AutocommitExecutor(Database kv, Engine engine, CatalogCache known, StatementRunner runner) {
+  AutocommitExecutor(
+      Database kv,
+      Engine engine,
+      CatalogCache known,
+      StatementRunner runner,
+      LockSettings locking) {
+    this.locking = locking;
     this.kv = kv;
     this.engine = engine;
     this.known = known;
@@ -83,17 +92,34 @@ final class AutocommitExecutor {
     if (!reads.isStrict()) {
       return readAt(reads.how(), plan, work, cost);
     }
-    return plan.isOneRequest()
+    return plan.isOneRequest() && !locking.isReadCommitted()
         ? confirmed(
             kv.<T, SQLException>execute(
-                ReadOptions.STRICT, tx -> runner.run(tx, Optional.empty(), plan, work, cost)),
+                ReadOptions.STRICT, tx -> runLocking(tx, Optional.empty(), plan, work, cost)),
             cost)
         : transact(plan, work, cost);
   }
 
+  private <T> T runLocking(
+      ReadTransaction tx,
+      Optional<Transaction> writer,
+      ClassifiedStatement plan,
+      SqlSession.Work<T> work,
+      StatementStats cost)
+      throws SQLException {
+    boolean isReadCommitted = locking.isReadCommitted();
+    T result =
+        runner.runLocking(
+            tx, writer, plan, work, cost, new LockPolicy(isReadCommitted, locking.timeout(), true));
+    if (isReadCommitted) {
+      known.skipValidationIfReadOnly(tx);
+    }
+    return result;
+  }
+
   private <T> T transact(ClassifiedStatement plan, SqlSession.Work<T> work, StatementStats cost)
       throws SQLException {
-    var body = new TimedBody<T>(tx -> runner.run(tx, Optional.of(tx), plan, work, cost));
+    var body = new TimedBody<T>(tx -> runLocking(tx, Optional.of(tx), plan, work, cost));
     try {
       return confirmed(kv.execute(body), cost);
     } catch (RetriableException failed) {

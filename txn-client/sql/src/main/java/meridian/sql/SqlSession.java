@@ -25,6 +25,7 @@ import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.ClassifiedStatement.Kind;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.LastSequenceValues;
+import meridian.sql.h2.LockPolicy;
 import meridian.sql.h2.ParameterTypes;
 import meridian.sql.h2.StatementStats;
 import org.h2.util.TimeZoneProvider;
@@ -46,6 +47,7 @@ public final class SqlSession implements AutoCloseable {
   private final AutocommitExecutor single;
   private final StreamingQuery openQuery;
   private final TableMaintenance upkeep;
+  private final LockSettings locking = new LockSettings();
   private StatementStats cost = new StatementStats();
   private Duration defaultTimeout = Duration.ZERO;
   private OptionalLong requiredSchema = OptionalLong.empty();
@@ -74,8 +76,8 @@ public final class SqlSession implements AutoCloseable {
     this.engine = new Engine();
     this.known = new CatalogCache(kv, engine);
     this.runner = new StatementRunner(kv, engine, known);
-    this.transaction = new UserTransaction(kv, engine, known);
-    this.single = new AutocommitExecutor(kv, engine, known, runner);
+    this.transaction = new UserTransaction(kv, engine, known, locking);
+    this.single = new AutocommitExecutor(kv, engine, known, runner, locking);
     this.openQuery = new StreamingQuery(kv, engine, known);
     this.upkeep = new TableMaintenance(kv, engine);
     try {
@@ -90,6 +92,10 @@ public final class SqlSession implements AutoCloseable {
   /// transactions.
   public Connection h2() {
     return engine.jdbc();
+  }
+
+  public LockSettings locking() {
+    return locking;
   }
 
   /// Returns the underlying key-value store.
@@ -137,6 +143,9 @@ public final class SqlSession implements AutoCloseable {
   /// as `round(?)`.
   public ClassifiedStatement plan(String sql, IntFunction<org.h2.value.Value> parameters)
       throws SQLException {
+    if (locking.isSetBy(sql)) {
+      return ClassifiedStatement.own(sql, Kind.SET_LOCKING);
+    }
     try {
       return planWithNewest(sql, parameters);
     } catch (StackOverflowError deep) {
@@ -338,7 +347,8 @@ public final class SqlSession implements AutoCloseable {
       return single;
     }
     var patient =
-        new AutocommitExecutor(kv.withTimeout(storeTimeout(timeout)), engine, known, runner);
+        new AutocommitExecutor(
+            kv.withTimeout(storeTimeout(timeout)), engine, known, runner, locking);
     patient.setReads(single.reads());
     return patient;
   }
@@ -360,7 +370,7 @@ public final class SqlSession implements AutoCloseable {
     }
     if (!transaction.isReadOnly()) {
       try {
-        return runner.run(open, Optional.of(open), plan, work, cost);
+        return runWithin(open, Optional.of(open), plan, work);
       } catch (SQLException failed) {
         throw transaction.validated(failed, plan.kind() == Kind.QUERY);
       }
@@ -368,7 +378,16 @@ public final class SqlSession implements AutoCloseable {
     if (plan.kind() != Kind.QUERY) {
       throw SqlErrorTranslator.readOnly();
     }
-    return runner.run(open, Optional.empty(), plan, work, cost);
+    return runWithin(open, Optional.empty(), plan, work);
+  }
+
+  private <T> T runWithin(
+      Transaction open, Optional<Transaction> writer, ClassifiedStatement plan, Work<T> work)
+      throws SQLException {
+    Optional<LockPolicy> policy = transaction.lockPolicy();
+    return policy.isPresent()
+        ? runner.runLocking(open, writer, plan, work, cost, policy.get())
+        : runner.run(open, writer, plan, work, cost);
   }
 
   /// Returns whether a statement can be streamed from a snapshot, without a size limit. Only
@@ -407,6 +426,7 @@ public final class SqlSession implements AutoCloseable {
       case SHOW_READS -> {
         return Optional.of("SELECT '" + single.reads().text() + "' AS READS");
       }
+      case SET_LOCKING -> locking.set(plan.sql());
       case SET_READS -> {
         ReadsSetting reads = ReadsSetting.parse(plan.sql());
         single.setReads(reads);

@@ -11,7 +11,9 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.ClassifiedStatement.Kind;
 import meridian.sql.h2.Engine;
+import meridian.sql.h2.LockPolicy;
 import meridian.sql.h2.PassThroughException;
+import meridian.sql.h2.RowLocks;
 import meridian.sql.h2.Sequences;
 import meridian.sql.h2.SpeculativeRun;
 import meridian.sql.h2.StatementStats;
@@ -42,6 +44,35 @@ final class StatementRunner {
       SqlSession.Work<T> work,
       StatementStats cost)
       throws SQLException {
+    return run(tx, writer, plan, work, cost, Optional.empty());
+  }
+
+  /// Runs a statement, and locks its rows. A schema change locks none, and has all its reads
+  /// validated.
+  <T> T runLocking(
+      ReadTransaction tx,
+      Optional<Transaction> writer,
+      ClassifiedStatement plan,
+      SqlSession.Work<T> work,
+      StatementStats cost,
+      LockPolicy policy)
+      throws SQLException {
+    if (plan.kind() == Kind.DEFINITION) {
+      return run(tx, writer, plan, work, cost);
+    }
+    try (var locks = new RowLocks(engine, tx, policy)) {
+      return run(tx, writer, plan, work, cost, Optional.of(locks));
+    }
+  }
+
+  private <T> T run(
+      ReadTransaction tx,
+      Optional<Transaction> writer,
+      ClassifiedStatement plan,
+      SqlSession.Work<T> work,
+      StatementStats cost,
+      Optional<RowLocks> locks)
+      throws SQLException {
     boolean defines = plan.kind() == Kind.DEFINITION;
     known.reloadUnconfirmed(tx);
     if (defines) {
@@ -70,7 +101,17 @@ final class StatementRunner {
               run.isOutdated()
                   || ((outcome.error().isPresent() || (!defines && engine.hasReadCatalog()))
                       && Catalog.version(tx) != engine.catalog().version());
+          boolean mayStand =
+              !isOutdated && outcome.error().stream().allMatch(SqlErrorTranslator::mayDependOnRows);
+          if (mayStand
+              && locks.isPresent()
+              && !isFinal(
+                  locks.get(), () -> mark.ifPresent(to -> writer.orElseThrow().undoTo(to)))) {
+            number = 1;
+            continue;
+          }
           if (!isOutdated && outcome.error().isEmpty()) {
+            locks.ifPresent(RowLocks::succeed);
             outcome.changed().ifPresent(after -> accept(after, before, writer.orElseThrow()));
             return outcome.result().orElseThrow();
           }
@@ -107,6 +148,26 @@ final class StatementRunner {
       numbers.end();
       engine.end();
     }
+  }
+
+  /// Locks the rows of a run, and returns whether its result stands. Otherwise undoes its writes.
+  private static boolean isFinal(RowLocks locks, Runnable undo) throws SQLException {
+    RowLocks.Verdict verdict;
+    try {
+      verdict = locks.acquire();
+    } catch (SQLException notLocked) {
+      undo.run();
+      throw notLocked;
+    }
+    switch (verdict) {
+      case FINAL -> {}
+      case RERUN -> undo.run();
+      case RESTART -> {
+        undo.run();
+        locks.restart();
+      }
+    }
+    return verdict == RowLocks.Verdict.FINAL;
   }
 
   /// H2 has run out of memory.

@@ -19,6 +19,7 @@ import meridian.model.Invariant;
 import meridian.model.Limits;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.h2.Engine;
+import meridian.sql.h2.LockPolicy;
 
 /// Manages a connection's explicit transaction and its savepoints.
 final class UserTransaction implements AutoCloseable {
@@ -28,6 +29,12 @@ final class UserTransaction implements AutoCloseable {
   private final Database kv;
   private final Engine engine;
   private final CatalogCache known;
+  private final LockSettings locking;
+
+  /// Whether the open transaction runs at READ COMMITTED.
+  private boolean isReadCommitted;
+
+  private boolean isRehearsing;
 
   /// The open transaction, if any. It is an [OpenTransaction], except within [#retrying].
   private Optional<Transaction> open = Optional.empty();
@@ -58,7 +65,8 @@ final class UserTransaction implements AutoCloseable {
   /// it.
   private record Savepoint(Transaction.Mark mark, Optional<Catalog> catalog) {}
 
-  UserTransaction(Database kv, Engine engine, CatalogCache known) {
+  UserTransaction(Database kv, Engine engine, CatalogCache known, LockSettings locking) {
+    this.locking = locking;
     this.kv = kv;
     this.engine = engine;
     this.known = known;
@@ -67,6 +75,14 @@ final class UserTransaction implements AutoCloseable {
 
   void setStoreTimeout(Duration timeout) {
     storeTimeout = timeout;
+  }
+
+  /// Returns how the open transaction's statements lock rows. A rehearsal locks none, since it
+  /// would wait for the transaction that it repeats.
+  Optional<LockPolicy> lockPolicy() {
+    return isRehearsing
+        ? Optional.empty()
+        : Optional.of(new LockPolicy(isReadCommitted, locking.timeout(), false));
   }
 
   boolean isOpen() {
@@ -118,6 +134,7 @@ final class UserTransaction implements AutoCloseable {
     // No validation is needed within `retrying`, where the client validates, nor for a query of a
     // snapshot, which is already serializable.
     if (!(open.orElseThrow() instanceof OpenTransaction tx)
+        || isReadCommitted
         || !SqlErrorTranslator.mayDependOnRows(error)
         || (isQuery && tx.snapshot().isPresent())) {
       return error;
@@ -173,6 +190,10 @@ final class UserTransaction implements AutoCloseable {
     Duration most = Duration.ofMillis(Limits.TXN_MILLIS_MAX);
     openedNanos = System.nanoTime();
     Database store = kv.withTimeout(storeTimeout);
+    isReadCommitted = locking.isReadCommitted() && !requiresSnapshot;
+    if (isReadCommitted) {
+      return store.begin(most);
+    }
     if (requiresSnapshot && !lastCommitFailed) {
       return store.begin(most, ReadOptions.SESSION);
     }
@@ -197,6 +218,9 @@ final class UserTransaction implements AutoCloseable {
       var ending = (OpenTransaction) leave();
       try {
         known.finish(ending);
+        if (isReadCommitted) {
+          known.skipValidationIfReadOnly(ending);
+        }
         known.markCommitted(ending.commit().txn());
         lastCommitFailed = false;
         if (hasDefined) {
@@ -233,6 +257,7 @@ final class UserTransaction implements AutoCloseable {
     long keptNanos = openedNanos;
     Instant keptTime = engine.time().start().orElseThrow();
     Transaction kept = leave();
+    isRehearsing = true;
     try {
       return retrying(
           () -> {
@@ -243,6 +268,7 @@ final class UserTransaction implements AutoCloseable {
             return result;
           });
     } finally {
+      isRehearsing = false;
       open = Optional.of(kept);
       savepoints.putAll(keptSavepoints);
       openedNanos = keptNanos;

@@ -299,8 +299,7 @@ class QueriesTest extends Cases {
         "select id, twice, {fn ucase(text)} from t where text like 'a!%' {escape '!'} and datetime > {d '2024-01-01'};");
     gives("t", "select table_name from information_schema.tables where table_schema = 'main'");
     gives("1", "select id from t for no key update");
-    fails("0A000", "40001", "select id from t for update skip locked");
-    fails("0A000", "40001", "select id from t for share nowait");
+    fails("0A000", "subquery", "select id from (select id from t) u for update skip locked");
     run("truncate t");
     gives("0", "select count(*) from t");
   }

@@ -35,6 +35,11 @@ final class ErrorResponses {
     Stream.of(failure.getSuppressed())
         .filter(Context.class::isInstance)
         .forEach(where -> fields.put('W', where.getMessage()));
+    if (error.state().equals("40001")) {
+      fields.put(
+          'H',
+          "Retry the transaction. For an application without retry code, SET meridian.read_committed = on gives PostgreSQL's READ COMMITTED level.");
+    }
     if (error.message().equals(STALE_PLAN)) {
       fields.put(
           'R', "RevalidateCachedQuery"); // this name makes drivers prepare the statement again

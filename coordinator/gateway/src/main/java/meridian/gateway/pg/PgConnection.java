@@ -55,9 +55,7 @@ final class PgConnection implements Runnable, SessionActivity.Control {
       var handshake = new Handshake(channel, server);
       Optional<Map<String, String>> parameters = handshake.negotiate();
       if (parameters.isPresent()) {
-        var settings =
-            new SessionSettings(
-                parameters.get(), (int) (key >>> 32), server.options().connections());
+        var settings = new SessionSettings(parameters.get(), (int) (key >>> 32), server.options());
         try (CallerConnectionPool.Lease lease = handshake.login(settings.user())) {
           serve(lease, settings);
         }

@@ -39,7 +39,8 @@ public final class PgServer implements AutoCloseable {
       InetSocketAddress address,
       Optional<Supplier<SSLContext>> tls,
       int connections,
-      ClusterLink link) {}
+      ClusterLink link,
+      boolean isReadCommitted) {}
 
   /// The state that all connections of a server share.
   ///

@@ -200,6 +200,7 @@ final class PgSession implements AutoCloseable {
 
   /// Passes changed settings on to the engine.
   void applySettings() throws SQLException {
+    transaction.applyLockSettings();
     if (!zoneName.equals(settings.get(Setting.TIMEZONE))) {
       transaction.forbidReplay(); // a replay would use the new zone
       ZoneId wanted = TimeZones.parse(settings.get(Setting.TIMEZONE));

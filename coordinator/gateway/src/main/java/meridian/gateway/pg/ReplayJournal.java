@@ -3,16 +3,11 @@ package meridian.gateway.pg;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.base.Sha256;
-import meridian.client.MeridianException;
-import meridian.model.AbortReason;
-import meridian.model.Key;
 import meridian.sql.OutdatedReadsException;
 import meridian.sql.SqlSession;
 import meridian.sql.TransactionReplay;
@@ -26,7 +21,6 @@ import org.h2.value.Value;
 final class ReplayJournal {
   private static final int BYTES_MAX = 1 << 20;
   private static final int ENTRY_BYTES = 128;
-  private static final ReplayQueue QUEUE = new ReplayQueue(Duration.ofSeconds(2));
 
   private record Entry(SqlSession.Work<Result> statement, String answer) {}
 
@@ -93,18 +87,7 @@ final class ReplayJournal {
     if (!isComplete || !"40001".equals(failure.getSQLState())) {
       throw failure;
     }
-    Optional<Key> key =
-        failure.getCause() instanceof MeridianException cause
-            ? cause.reason().flatMap(AbortReason::key)
-            : Optional.empty();
-    if (key.isPresent()) {
-      QUEUE.run(key.get(), () -> replay(failure));
-    } else {
-      replay(failure);
-    }
-  }
 
-  private void replay(SQLException failure) throws SQLException {
     replay.commit(() -> repeatAnswers(failure));
   }
 
@@ -131,7 +114,7 @@ final class ReplayJournal {
   /// Whether an error stems from the statement or its data, rather than from the cluster, a lack of
   /// memory or a cancellation.
   private static boolean isAboutData(SQLException failure) {
-    return Stream.of("08", "40", "53", "57")
+    return Stream.of("08", "40", "53", "55P03", "57")
         .noneMatch(String.valueOf(failure.getSQLState())::startsWith);
   }
 

@@ -36,7 +36,7 @@ final class SessionSettings implements SessionValues {
   private State committed;
   private State state;
 
-  SessionSettings(Map<String, String> startup, int processId, int connectionsMax)
+  SessionSettings(Map<String, String> startup, int processId, PgServer.Options server)
       throws SQLException {
     this.user = startup.getOrDefault("user", "");
     this.database = startup.getOrDefault("database", user);
@@ -45,7 +45,8 @@ final class SessionSettings implements SessionValues {
       defaults.put(setting.label(), setting.initial());
     }
     defaults.put(Setting.SESSION_AUTHORIZATION.label(), user);
-    defaults.put(Setting.MAX_CONNECTIONS.label(), String.valueOf(connectionsMax));
+    defaults.put(Setting.MAX_CONNECTIONS.label(), String.valueOf(server.connections()));
+    defaults.put(Setting.MERIDIAN_READ_COMMITTED.label(), server.isReadCommitted() ? "on" : "off");
     Map<String, String> given = options(startup.getOrDefault("options", ""));
     given.putAll(startup);
     given.keySet().removeAll(Set.of("user", "database", "options"));

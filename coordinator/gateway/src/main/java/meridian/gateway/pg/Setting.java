@@ -20,7 +20,9 @@ enum Setting {
   IDLE_IN_TRANSACTION_SESSION_TIMEOUT("0", Durations::canonical),
   IDLE_SESSION_TIMEOUT("0", Durations::canonical),
   INTERVALSTYLE("postgres", oneOf("postgres", "iso_8601")),
+  LOCK_TIMEOUT("0", Durations::canonical),
   MERIDIAN_COPY("atomic", oneOf("atomic", "pieces")),
+  MERIDIAN_READ_COMMITTED("off", Setting::bool),
   MERIDIAN_READS("strict", Setting::reads),
   MERIDIAN_REPLAY("on", Setting::bool),
   SEARCH_PATH("\"$user\", public", Setting::searchPath),
@@ -37,7 +39,7 @@ enum Setting {
   DEFAULT_TABLE_ACCESS_METHOD("heap", oneOf("heap")),
   DEFAULT_TABLESPACE("", oneOf("")),
   JIT("off", Setting::bool),
-  LOCK_TIMEOUT("0", Durations::canonical),
+
   ROW_SECURITY("on", Setting::bool),
   SYNCHRONOUS_COMMIT("on", oneOf("on", "off", "local", "remote_write", "remote_apply")),
   XMLOPTION("content", oneOf("content", "document")),

@@ -103,6 +103,7 @@ final class TransactionBlock {
 
   private ReplayJournal open() throws SQLException {
     if (journal.isEmpty()) {
+      applyLockSettings();
       // `setReadOnly` is only a hint: it selects snapshot reads, which the levels above READ
       // COMMITTED need, and does not forbid writes. At every level, a transaction that writes still
       // validates its reads.
@@ -115,6 +116,13 @@ final class TransactionBlock {
       journal = Optional.of(new ReplayJournal(sql.replay()));
     }
     return journal.get();
+  }
+
+  void applyLockSettings() {
+    sql.locking().allowReadCommitted(settings.isOn(Setting.MERIDIAN_READ_COMMITTED));
+    sql.locking()
+        .requestStrongerLevel(!settings.get(Setting.TRANSACTION_ISOLATION).startsWith("read "));
+    sql.locking().setTimeout(settings.duration(Setting.LOCK_TIMEOUT));
   }
 
   void forbidReplay() {
@@ -177,6 +185,10 @@ final class TransactionBlock {
   void fail() throws SQLException {
     if (isExplicit()) {
       state = State.FAILED;
+      if (savepoints.isEmpty()) {
+        journal = Optional.empty();
+        sql.rollback(); // Nothing can commit any more, so release the row locks.
+      }
     } else {
       rollback();
     }

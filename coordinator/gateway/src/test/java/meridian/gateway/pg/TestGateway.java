@@ -56,8 +56,8 @@ public final class TestGateway implements AutoCloseable {
                 address,
                 tls,
                 connections,
-                ClusterLink.start(
-                    List.of(), Optional.empty(), new GatewayActivity(Long.MAX_VALUE))),
+                ClusterLink.start(List.of(), Optional.empty(), new GatewayActivity(Long.MAX_VALUE)),
+                false),
             callers,
             heap,
             budget,

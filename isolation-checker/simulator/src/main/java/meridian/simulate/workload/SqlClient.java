@@ -75,7 +75,7 @@ final class SqlClient {
       return End.COMMITTED;
     } catch (SQLException error) {
       return switch (String.valueOf(error.getSQLState())) {
-        case "40001" -> End.ABORTED;
+        case "40001", "40P01" -> End.ABORTED;
         case "08007", "40003" -> End.UNKNOWN;
         default -> throw new IllegalStateException("no fault explains " + error, error);
       };

@@ -16,6 +16,7 @@ import meridian.simulate.oracle.ClientHistory.Op;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.postgres.Statements.Sql;
 
 /// A workload of SQL clients. They read and write registers, which are rows with an index and a
 /// foreign key, delete parent rows while others add children, and change the schema. Finally CHECK
@@ -50,6 +51,7 @@ public final class SqlWorkload implements Workload {
       List.of(
           "select v from register where k = %d",
           "select v from register where alias = -%d",
+          "select v from register where k = %d for update",
           "select v from register r join parent p on p.id = r.parent where k = %d");
 
   private static final List<String> CHANGES =
@@ -58,7 +60,8 @@ public final class SqlWorkload implements Workload {
           "delete from parent where id = %d and tag < %d",
           "insert into child(parent, n) values (%d, %d)",
           "update child set n = n + 1, parent = %d where parent = %d",
-          "delete from child where parent = %d and n <= %d");
+          "delete from child where parent = %d and n <= %d",
+          "delete from child where id in (select id from child where parent <= %d order by n limit %d for update skip locked)");
 
   private static final List<String> DEFINITIONS =
       List.of(
@@ -116,13 +119,30 @@ public final class SqlWorkload implements Workload {
       return allowing(DEFINITION_REFUSALS, chance.pick(DEFINITIONS));
     }
     if (chance.percent(30)) {
-      return allowing(
-          REFUSALS,
-          chance.pick(CHANGES).formatted(chance.between(1, PARENTS), chance.between(1, PARENTS)));
+      return chance.flip()
+          ? change(chance)
+          : atReadCommitted(together(List.of(change(chance), change(chance))));
     }
     return chance.flip()
         ? step(chance)
         : together(List.of(step(chance), step(chance), step(chance)));
+  }
+
+  private static Sql change(SeededRandom chance) {
+    return allowing(
+        REFUSALS,
+        chance.pick(CHANGES).formatted(chance.between(1, PARENTS), chance.between(1, PARENTS)));
+  }
+
+  private static Sql atReadCommitted(Sql script) {
+    return sql -> {
+      sql.execute("set meridian.read_committed = on");
+      try {
+        script.run(sql);
+      } finally {
+        sql.execute("set meridian.read_committed = off");
+      }
+    };
   }
 
   private Sql step(SeededRandom chance) {

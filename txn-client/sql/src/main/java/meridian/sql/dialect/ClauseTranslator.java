@@ -58,7 +58,7 @@ final class ClauseTranslator {
       SyntaxNode node = level.get(i);
       int lock = node.is("FOR") ? lockLength(level, i) : 0;
       if (lock > 0) {
-        refuseWaiting(SyntaxNode.from(level, i + lock));
+
         out.addAll(SyntaxNode.sql("FOR UPDATE"));
         i += lock - 1;
       } else if (SyntaxNode.startsWith(level, i, "USE", "INDEX", "(")) {
@@ -89,18 +89,6 @@ final class ClauseTranslator {
         .mapToInt(List::size)
         .findFirst()
         .orElse(0);
-  }
-
-  private static void refuseWaiting(List<SyntaxNode> rest) throws SQLException {
-    for (int i = 0; i < rest.size(); i++) {
-      boolean isSkip = SyntaxNode.startsWith(rest, i, "SKIP", "LOCKED");
-      if (isSkip || rest.get(i).is("NOWAIT")) {
-        throw SyntaxNode.unsupported(
-            isSkip ? "SKIP LOCKED" : "NOWAIT",
-            "FOR UPDATE takes no locks, and COMMIT validates the rows that were read; leave the"
-                + " option out, and repeat the transaction after SQLSTATE 40001");
-      }
-    }
   }
 
   /// Translates PostgreSQL's `SET timezone` and `SET search_path`.

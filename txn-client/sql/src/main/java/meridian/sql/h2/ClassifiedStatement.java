@@ -67,6 +67,8 @@ public record ClassifiedStatement(
     /// Sets the read consistency of later queries.
     SET_READS,
     SHOW_READS,
+    /// Sets `lock_timeout` or `meridian.read_committed`.
+    SET_LOCKING,
     /// Grants or revokes privileges.
     GRANT,
     SHOW_GRANTS,
@@ -91,6 +93,7 @@ public record ClassifiedStatement(
             CHECK_TABLE,
             REINDEX,
             SET_READS,
+            SET_LOCKING,
             GRANT,
             SHOW_GRANTS,
             SHOW_READS,
@@ -101,7 +104,7 @@ public record ClassifiedStatement(
   }
 
   /// Returns the plan of a statement that the session executes without H2.
-  static ClassifiedStatement own(String sql, Kind kind) {
+  public static ClassifiedStatement own(String sql, Kind kind) {
     return new ClassifiedStatement(
         sql, Dialect.Spoken.plain(sql), WriteStrategy.DIRECT, kind, false, false, false, false, -1);
   }

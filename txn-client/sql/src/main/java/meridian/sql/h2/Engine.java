@@ -70,6 +70,7 @@ public final class Engine implements AutoCloseable {
   private SortedMap<String, String> invalid = new TreeMap<>();
 
   private Optional<StatementRun> run = Optional.empty();
+  private Optional<RowLocks> rowLocks = Optional.empty();
   private long executionId;
   private long rowsAdded;
   private final List<Runnable> afterRun = new ArrayList<>();
@@ -326,7 +327,14 @@ public final class Engine implements AutoCloseable {
     dropsWithViews = plan.dropsWithViews();
     keepsForeignKeys = plan.keepsForeignKeys();
     hasReadCatalog = false;
-    var begun = new SpeculativeRun(tx, writer, number, isBulkLoad, cost);
+    var begun =
+        new SpeculativeRun(
+            tx,
+            writer,
+            number,
+            isBulkLoad,
+            cost,
+            rowLocks.map(RowLocks::beginRun).orElseGet(RunFootprint::new));
     setRun(Optional.of(begun));
     executionId = h2.database().getNextModificationDataId();
     views =
@@ -482,6 +490,15 @@ public final class Engine implements AutoCloseable {
 
   JoinMemoryBudget joinMemory() {
     return hasPostgresDefaults() ? JoinMemoryBudget.SHARED : new JoinMemoryBudget();
+  }
+
+  /// Returns the locks of the running statement, if it takes any.
+  Optional<RowLocks> rowLocks() {
+    return rowLocks;
+  }
+
+  void setRowLocks(Optional<RowLocks> locks) {
+    rowLocks = locks;
   }
 
   PlanCorrector corrections() {

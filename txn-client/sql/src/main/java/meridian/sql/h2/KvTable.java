@@ -199,6 +199,9 @@ final class KvTable extends TableBase {
     boolean isMadeKnown = engine.run().isEmpty(); // loading the catalog needs no version check
     if (!isMadeKnown && !isHidden && !isNew()) {
       run().use(SqlKeyLayout.stamp(layout.number()), stamp);
+      if (lockType != READ_LOCK) {
+        engine.rowLocks().ifPresent(locks -> locks.footprint().addTarget(this));
+      }
     }
     return false;
   }
@@ -256,13 +259,14 @@ final class KvTable extends TableBase {
 
   @Override
   public long truncate(SessionLocal session) {
+    engine.rowLocks().ifPresent(locks -> locks.footprint().isIncomplete = true);
     ReferencingRowChecks.checkEmpty(this);
     return writer.removeAll();
   }
 
   @Override
   public Row lockRow(SessionLocal session, Row row, int timeoutMillis) {
-    return row; // the commit detects concurrent changes
+    return row; // RowLocks locks rows between runs
   }
 
   @Override

@@ -273,6 +273,7 @@ final class PlanCorrector implements DatabaseEventListener {
     } else if (query instanceof Select select) {
       CorrelatedColumnsCondition.install(select);
       correctGroups(select);
+      ForUpdateClause.install(select, engine);
     }
     for (int i = 0; isDistinct && i < query.getColumnCount(); i++) {
       unifyJson(query, i);

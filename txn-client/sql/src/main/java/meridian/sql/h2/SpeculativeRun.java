@@ -15,6 +15,7 @@ import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
 import meridian.client.Wanted;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Value;
 import meridian.txn.Entry;
@@ -50,6 +51,7 @@ public final class SpeculativeRun implements StatementRun {
   private final Optional<Transaction> writer;
 
   private final StatementStats cost;
+  private final RunFootprint footprint;
   private final boolean mayGuess;
   private final int guessesMax;
   private final Set<Object> asked = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -75,7 +77,9 @@ public final class SpeculativeRun implements StatementRun {
       Optional<Transaction> writer,
       int number,
       boolean isBulkLoad,
-      StatementStats cost) {
+      StatementStats cost,
+      RunFootprint footprint) {
+    this.footprint = footprint;
     this.isBulkLoad = isBulkLoad;
     this.tx = tx;
     this.writer = writer;
@@ -106,6 +110,9 @@ public final class SpeculativeRun implements StatementRun {
     if (doubtful.size() > taken.size()) {
       fetch(doubtful);
     }
+    spans.stream()
+        .filter(span -> span.keys().size() > 1 && wasEmpty(span.wanted()))
+        .forEach(span -> footprint.checkedRanges.add(span.wanted().range()));
     return !mustRerun
         && Stream.concat(guesses.stream(), doubtful.stream()).allMatch(this::wasEmpty);
   }
@@ -141,6 +148,7 @@ public final class SpeculativeRun implements StatementRun {
 
   @Override
   public boolean isTaken(KvIndex index, Key key) {
+    footprint.uniqueKeys.add(key);
     if (!isKnown(key)) {
       if (mayGuess) {
         free.add(index, key);
@@ -154,6 +162,7 @@ public final class SpeculativeRun implements StatementRun {
 
   @Override
   public Known rows(Wanted wanted, boolean waits) {
+    footprint.read(wanted.range());
     Known known = tx.known(wanted);
     if (!known.rows().isEmpty() || known.isWhole()) {
       return known;
@@ -181,6 +190,7 @@ public final class SpeculativeRun implements StatementRun {
 
   @Override
   public List<Entry> getAll(List<Key> keys, boolean waits) {
+    keys.forEach(key -> footprint.read(KeyRange.point(key)));
     List<Wanted> missing = keys.stream().filter(key -> !isKnown(key)).map(Wanted::key).toList();
     if (!missing.isEmpty() && (waits || !mayGuess)) {
       fetch(missing);
@@ -201,11 +211,13 @@ public final class SpeculativeRun implements StatementRun {
   @Override
   public void put(Key key, Value value) {
     writer().put(key, value);
+    footprint.written.add(key);
   }
 
   @Override
   public void delete(Key key) {
     writer().delete(key);
+    footprint.written.add(key);
   }
 
   /// Checks a constraint. If the check fails after a speculative read, the error is suppressed, so
@@ -215,6 +227,7 @@ public final class SpeculativeRun implements StatementRun {
   public void check(Runnable constraint) {
     long guessed = timesGuessed;
     isChecking = true;
+    footprint.checkDepth++;
     try {
       constraint.run();
     } catch (DbException failed) {
@@ -224,6 +237,7 @@ public final class SpeculativeRun implements StatementRun {
       mustRerun = true;
     } finally {
       isChecking = false;
+      footprint.checkDepth--;
     }
   }
 

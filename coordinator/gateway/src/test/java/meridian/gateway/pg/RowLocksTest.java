@@ -1,0 +1,290 @@
+package meridian.gateway.pg;
+
+import static meridian.sql.Local.each;
+import static meridian.sql.Local.rows;
+import static meridian.sql.Local.state;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import meridian.gateway.access.TestServer;
+import meridian.sql.Local;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Runs concurrent sessions without retry code against a real server, through two gateways and the
+/// JDBC driver.
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RowLocksTest {
+  private static final String READ_COMMITTED = "set meridian.read_committed = on";
+  private static final String INCREMENT = "update t set v = v + 1 where k = 0";
+
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final List<Connection> sessions = new ArrayList<>();
+  private TestServer server;
+  private List<TestGateway> gateways;
+  private Connection first;
+  private Connection second;
+
+  private interface Body {
+    void run(Connection session, int client, int round) throws Exception;
+  }
+
+  @BeforeAll
+  void start(@TempDir Path folder) throws Exception {
+    server = new TestServer(folder);
+    gateways = List.of(new TestGateway(server.callers()), new TestGateway(server.callers()));
+    for (int i = 0; i < 8; i++) {
+      sessions.add(
+          i % 3 == 2
+              ? DriverManager.getConnection("jdbc:" + server.uri())
+              : gateways.get(i % 3).connect());
+    }
+    first = sessions.get(0);
+    second = sessions.get(2);
+    each(
+        first,
+        "create table t(k int primary key, v int, name text unique)",
+        "create table log(id serial primary key, k int references t)",
+        "create table job(id int primary key, rank int, runs int)");
+  }
+
+  @BeforeEach
+  void reset() throws Exception {
+    everywhere("rollback", "set meridian.read_committed = off", "set lock_timeout = 0");
+    each(
+        first,
+        "delete from log",
+        "delete from t",
+        "delete from job",
+        "insert into t select n, 0, 'row ' || n from generate_series(0, 7) s(n)");
+  }
+
+  @AfterAll
+  void stop() throws Exception {
+    threads.shutdownNow();
+    for (Connection session : sessions) {
+      session.close();
+    }
+    gateways.forEach(TestGateway::close);
+    server.close();
+  }
+
+  private void everywhere(String... statements) throws SQLException {
+    for (Connection session : sessions) {
+      each(session, statements);
+    }
+  }
+
+  /// Runs transactions on all sessions at once. Any error fails the test.
+  private void concurrently(int rounds, Body body) throws Exception {
+    List<Callable<Boolean>> clients = new ArrayList<>();
+    for (Connection session : sessions) {
+      int client = clients.size();
+      clients.add(
+          () -> {
+            try {
+              for (int round = 0; round < rounds; round++) {
+                each(session, "begin");
+                body.run(session, client, round);
+                each(session, "commit");
+              }
+            } finally {
+              each(session, "rollback");
+            }
+            return true;
+          });
+    }
+    for (Future<Boolean> client : threads.invokeAll(clients)) {
+      client.get();
+    }
+  }
+
+  private Future<String> blocked(Callable<String> statement) {
+    Future<String> result = threads.submit(statement);
+    assertThrows(TimeoutException.class, () -> result.get(200, TimeUnit.MILLISECONDS));
+    return result;
+  }
+
+  private String counter() throws SQLException {
+    return rows(first, "select v from t where k = 0");
+  }
+
+  @Test
+  void selectForUpdateAndUpdateWaitWithDefaultSettings() throws Exception {
+    List<String> conditions = List.of("k = 0", "name = 'row 0'", "k < 1");
+    concurrently(
+        25,
+        (session, _, round) ->
+            each(
+                session,
+                "update t set v = 1 + "
+                    + rows(
+                        session,
+                        "select v from t where " + conditions.get(round % 3) + " for update")
+                    + " where k = 0"));
+    assertEquals("200", counter());
+  }
+
+  @Test
+  void readCommittedLosesNoUpdateAndFailsNoTransaction() throws Exception {
+    everywhere(READ_COMMITTED);
+    Set<String> numbers = ConcurrentHashMap.newKeySet();
+    concurrently(
+        25,
+        (session, _, round) -> {
+          each(
+              session,
+              "select * from t where k = 0",
+              "insert into log(k) values (0)",
+              "select * from log order by id desc limit 10");
+          each(
+              session,
+              "insert into t(k, v) values (" + (100 + round) + ", 0) on conflict do nothing");
+          numbers.add(rows(session, INCREMENT + " returning v"));
+        });
+    assertEquals(200, numbers.size());
+    assertEquals("", Local.problems(second, "t, log"));
+  }
+
+  @Test
+  void upsertsAndChildrenOfABusyParentDoNotFail() throws Exception {
+    everywhere(READ_COMMITTED);
+    concurrently(
+        10,
+        (session, client, round) ->
+            each(
+                session,
+                client % 2 == 0
+                    ? "insert into log(k) values (0)"
+                    : "insert into t values ("
+                        + (100 + client * 10 + round)
+                        + ", 1, 'row 0') on conflict (name) do update set v = t.v + 1"));
+    assertEquals("40", counter());
+  }
+
+  @Test
+  void eachStatementReadsOneSnapshot() throws Exception {
+    everywhere(READ_COMMITTED);
+    concurrently(
+        15,
+        (session, client, _) -> {
+          if (client < 3) {
+            each(session, INCREMENT, "update t set v = v - 1 where k = 7");
+          } else {
+            assertEquals(
+                "0",
+                rows(
+                    session,
+                    "select (select v from t where k = 0) + (select v from t where name = 'row 7')"));
+          }
+        });
+  }
+
+  @Test
+  void skipLockedRunsEachJobOnce() throws Exception {
+    each(first, "insert into job select n, 0, 0 from generate_series(1, 1000) s(n)");
+    concurrently(
+        125,
+        (session, _, _) -> {
+          String id =
+              rows(session, "select id from job order by id limit 1 for update skip locked");
+          assertEquals(id, rows(session, "delete from job where id = " + id + " returning id"));
+        });
+    assertEquals("0", rows(first, "select count(*) from job"));
+  }
+
+  @Test
+  void skipLockedWorksInASubqueryWithAnUnindexedOrderAndTies() throws Exception {
+    each(first, "insert into job select n, n % 3, 0 from generate_series(1, 100) s(n)");
+    concurrently(
+        5,
+        (session, _, _) ->
+            each(
+                session,
+                "update job set runs = runs + 1 where id in (select id from job where runs = 0 order by rank limit 2 for update skip locked)"));
+    assertEquals("80 1", rows(first, "select sum(runs), max(runs) from job"));
+  }
+
+  @Test
+  void aLimitLocksOnlyTheReturnedRows() throws Exception {
+    each(first, "begin");
+    assertEquals("7", rows(first, "select k from t order by -k limit 1 for update"));
+    assertEquals("6", rows(second, "select k from t where k > 5 for update skip locked"));
+    assertEquals("55P03", state(second, "select k from t for update nowait"));
+    each(second, "set lock_timeout = '50ms'");
+    assertEquals("55P03", state(second, "delete from t where k = 7"));
+    each(first, "commit");
+    assertEquals("7", rows(second, "select k from t where k = 7 for update nowait"));
+  }
+
+  @Test
+  void aDeadlockFailsTheYoungerTransaction() throws Exception {
+    everywhere(READ_COMMITTED);
+    each(first, "begin", INCREMENT, "select pg_sleep(0.2)");
+    each(second, "begin", "update t set v = 5 where k = 1");
+    Future<String> older =
+        blocked(() -> rows(first, "update t set v = v + 1 where k = 1 returning v"));
+    assertEquals("40P01", state(second, INCREMENT));
+    assertEquals("1", older.get());
+    each(first, "commit");
+  }
+
+  @Test
+  void aDuplicateWaitsForTheFirstInsert() throws Exception {
+    everywhere(READ_COMMITTED);
+    each(first, "begin", "insert into t values (10, 0, 'new')");
+    Future<String> duplicate = blocked(() -> state(second, "insert into t values (11, 0, 'new')"));
+    each(first, "commit");
+    assertEquals("23505", duplicate.get());
+  }
+
+  @Test
+  void readCommittedLeavesNoOrphan() throws Exception {
+    everywhere(READ_COMMITTED);
+    for (int k : List.of(1, 2)) {
+      each(first, "begin", "insert into log(k) values (" + k + ")");
+      each(second, "begin", "delete from t where k = " + k);
+      each(k == 1 ? first : second, "commit");
+      assertEquals("40001", state(k == 1 ? second : first, "commit"));
+    }
+    assertEquals("", Local.problems(second, "t, log"));
+  }
+
+  @Test
+  void aCancelledWaiterLeavesTheQueue() throws Exception {
+    each(second, "begin", INCREMENT);
+    each(first, "begin", "savepoint s", "set local statement_timeout = '200ms'");
+    assertEquals("57014", state(first, INCREMENT));
+    each(first, "rollback to s", "select v from t where k = 1");
+    each(second, "commit");
+    assertEquals("1", rows(second, "select v from t where k = 0 for update nowait"));
+  }
+
+  @Test
+  void twoConnectionsOnOneThreadDoNotHang() throws Exception {
+    each(second, "begin", INCREMENT);
+    each(first, "begin", INCREMENT, "commit");
+    assertEquals("40001", state(second, "commit"));
+    assertEquals("1", counter());
+  }
+}

@@ -1,0 +1,81 @@
+package meridian.sql;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import meridian.model.Invariant;
+
+/// A session's settings for row locks and isolation.
+
+public final class LockSettings {
+  private static final Pattern SET =
+      Pattern.compile(
+          "(?is)\\s*SET\\s+(?:SESSION\\s+)?(lock_timeout|meridian\\.read_committed)\\s*(?:TO\\s|=)\\s*'?([\\w. ]*?)'?[\\s;]*");
+  private static final Pattern STRONGER_LEVEL =
+      Pattern.compile(
+          "(?is)\\s*(BEGIN|START|SET)\\b[^']*\\bISOLATION\\s+LEVEL\\s+(SERIALIZABLE|REPEATABLE).*");
+
+  private boolean allowsReadCommitted;
+  private boolean wantsStrongerLevel;
+  private Duration timeout = Duration.ZERO;
+
+  /// Sets `meridian.read_committed`. Without it, READ COMMITTED transactions are serializable.
+  public void allowReadCommitted(boolean on) {
+    allowsReadCommitted = on;
+  }
+
+  /// Sets whether the application has asked for a level above READ COMMITTED.
+  public void requestStrongerLevel(boolean on) {
+    wantsStrongerLevel = on;
+  }
+
+  /// Sets `lock_timeout`; zero for none.
+  public void setTimeout(Duration limit) {
+    timeout = limit;
+  }
+
+  /// Whether the next transaction runs at READ COMMITTED.
+  public boolean isReadCommitted() {
+    return allowsReadCommitted && !wantsStrongerLevel;
+  }
+
+  Duration timeout() {
+    return timeout;
+  }
+
+  /// Returns whether a statement changes these settings.
+  ///
+  /// @throws SQLException if it asks for a level that the session would not provide
+  boolean isSetBy(String sql) throws SQLException {
+    if (isReadCommitted() && STRONGER_LEVEL.matcher(sql).matches()) {
+      throw new SQLException(
+          "with meridian.read_committed, the driver does not take an isolation level from SQL: call Connection.setTransactionIsolation",
+          "0A000");
+    }
+    return SET.matcher(sql).matches();
+  }
+
+  /// Executes a statement that [#isSetBy] has recognized.
+  void set(String sql) throws SQLException {
+    Matcher set = SET.matcher(sql);
+    Invariant.check(set.matches(), "not a lock setting: %s", sql);
+    String value = set.group(2).toLowerCase(Locale.ROOT);
+    if (set.group(1).equalsIgnoreCase("lock_timeout")) {
+      timeout =
+          value.equals("default")
+              ? Duration.ZERO
+              : AsOfTimeParser.duration(value.matches("\\d+") ? value + "ms" : value)
+                  .orElseThrow(
+                      () ->
+                          new SQLException(
+                              "invalid lock_timeout: use milliseconds, or a duration such as '2s'",
+                              "22023"));
+    } else if (value.matches("on|true|off|false|default")) {
+      allowsReadCommitted = value.matches("on|true");
+    } else {
+      throw new SQLException("invalid meridian.read_committed: use on or off", "22023");
+    }
+  }
+}

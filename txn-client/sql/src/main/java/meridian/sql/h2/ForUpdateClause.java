@@ -1,0 +1,152 @@
+package meridian.sql.h2;
+
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import meridian.model.Key;
+import meridian.model.Loops;
+import org.h2.command.query.ForUpdate;
+import org.h2.command.query.Select;
+import org.h2.expression.Expression;
+import org.h2.expression.ValueExpression;
+import org.h2.message.DbException;
+import org.h2.table.QueryExpressionTable;
+import org.h2.table.TableFilter;
+import org.h2.value.TypeInfo;
+import org.h2.value.Value;
+import org.h2.value.ValueBoolean;
+import org.h2.value.ValueInteger;
+import org.h2.value.ValueNull;
+
+/// Takes over the FOR UPDATE clause of a prepared query, and reports its rows to [RowLocks]. H2
+/// would lock every matching row before it sorts, so `LIMIT 1` could lock a whole table.
+final class ForUpdateClause {
+  /// The end of the alias of a table that the clause's `OF` list leaves out.
+  static final String UNLOCKED = "$unlocked";
+
+  private static final Field CONDITION = H2Internals.field(Select.class, "condition");
+
+  private final Engine engine;
+  private final Select select;
+  private final ForUpdate.Type type;
+  private final List<TableFilter> tables = new ArrayList<>();
+  private boolean readsView;
+  private Optional<RowSelection> selection = Optional.empty();
+
+  private ForUpdateClause(Select select, Engine engine) {
+    this.engine = engine;
+    this.select = select;
+    this.type = select.getForUpdate().getType();
+  }
+
+  static void install(Select select, Engine engine) {
+    if (select.getForUpdate() != null) {
+      new ForUpdateClause(select, engine).install();
+    }
+  }
+
+  private void install() {
+    select.getTopTableFilter().visit(this::addTable);
+    select.setForUpdate(null);
+    Expression condition = Objects.requireNonNullElse(select.getCondition(), ValueExpression.TRUE);
+    H2Internals.write(
+        CONDITION,
+        select,
+        new MappedExpression(
+            condition,
+            TypeInfo.TYPE_BOOLEAN,
+            matches -> ValueBoolean.get(matches.isTrue() && admitsRow())));
+    // H2 evaluates the limit at the start of each execution, which has no other hook.
+    boolean isLimited =
+        select.getFetch() != null
+            && !select.isWithTies()
+            && !select.isFetchPercent()
+            && !select.isWindowQuery();
+    Expression fetch =
+        Objects.requireNonNullElse(
+            select.getFetch(), ValueExpression.get(ValueInteger.get(Integer.MAX_VALUE)));
+    select.setFetch(
+        new MappedExpression(
+            fetch,
+            fetch.getType(),
+            rows -> {
+              begin(isLimited ? count(rows) + offset() : RowSelection.UNLIMITED);
+              return rows;
+            }));
+  }
+
+  private void addTable(TableFilter table) {
+    if (table.isJoinOuter()
+        || table.isJoinOuterIndirect()
+        || table.getTableAlias().endsWith(UNLOCKED)) {
+      return;
+    }
+    if (table.getTable() instanceof KvTable) {
+      tables.add(table);
+    }
+    readsView |= table.getTable() instanceof QueryExpressionTable;
+  }
+
+  private long offset() {
+    return select.getOffset() == null ? 0 : count(select.getOffset().getValue(engine.session()));
+  }
+
+  private static long count(Value rows) {
+    return rows.equals(ValueNull.INSTANCE) ? 0 : Math.clamp(rows.getLong(), 0, Integer.MAX_VALUE);
+  }
+
+  private void begin(long limit) {
+    if (readsView
+        && tables.isEmpty()
+        && (type == ForUpdate.Type.SKIP_LOCKED || type == ForUpdate.Type.NOWAIT)) {
+      throw DbException.fromUser(
+          "0A000",
+          "SKIP LOCKED and NOWAIT are not supported on a view or subquery: put the clause into the query that reads the table");
+    }
+    engine
+        .rowLocks()
+        .ifPresent(
+            locks -> {
+              var begun =
+                  new RowSelection(
+                      type,
+                      limit,
+                      Optional.ofNullable(select.getSortOrder())
+                          .filter(any -> limit != RowSelection.UNLIMITED));
+              if (selection.isEmpty()) {
+                engine.afterRun(() -> selection = Optional.empty());
+              }
+              selection = Optional.of(begun);
+              locks.select(
+                  begun, Loops.map(tables, table -> (KvTable) table.getTable()), readsView);
+            });
+  }
+
+  private boolean admitsRow() {
+    if (selection.isEmpty() || tables.isEmpty()) {
+      return true;
+    }
+    List<Key> keys = new ArrayList<>(tables.size());
+    for (TableFilter table : tables) {
+      RowFormat format = ((KvTable) table.getTable()).format();
+      keys.add(format.key(format.suffix(table.get())));
+    }
+    return engine
+        .rowLocks()
+        .orElseThrow()
+        .admits(selection.get(), new RowSelection.Candidate(keys, sortValues()));
+  }
+
+  private Value[] sortValues() {
+    if (select.getSortOrder() == null || selection.orElseThrow().limit == RowSelection.UNLIMITED) {
+      return Value.EMPTY_VALUES;
+    }
+    var values = new Value[select.getExpressions().size()];
+    for (int column : select.getSortOrder().getQueryColumnIndexes()) {
+      values[column] = select.getExpressions().get(column).getValue(engine.session());
+    }
+    return values;
+  }
+}

@@ -1,0 +1,120 @@
+package meridian.sql.h2;
+
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.function.Function;
+/// Acquires the row locks of one statement, and turns the failures into SQL errors.
+import java.util.function.Predicate;
+import meridian.client.StatementScope;
+import meridian.model.Key;
+import meridian.model.Loops;
+import meridian.txn.LockResult;
+import meridian.txn.StatementReads;
+import meridian.txn.Turns;
+
+final class RowLocker {
+  private final StatementScope scope;
+  private final LockPolicy policy;
+  private final Function<Key, String> tableName;
+
+  /// The keys for which the statement continues without a lock, and relies on validation.
+  private final Set<Key> waived = new HashSet<>();
+
+  private boolean hasChangedRows;
+
+  RowLocker(StatementScope scope, LockPolicy policy, Function<Key, String> tableName) {
+    this.scope = scope;
+    this.policy = policy;
+    this.tableName = tableName;
+  }
+
+  boolean isSettled(Key key) {
+    return waived.contains(key) || scope.query(reads -> reads.holds(key));
+  }
+
+  boolean isBusy(Key key) {
+    return scope.query(reads -> reads.isBusy(key));
+  }
+
+  /// Returns whether a row that was locked since the last call has a newer version than the
+  /// statement has read.
+  boolean takeChange() {
+    boolean was = hasChangedRows;
+    hasChangedRows = false;
+    return was;
+  }
+
+  /// Waits for keys.
+  ///
+  /// @param kept other locks that the statement needs
+  void await(SortedSet<Key> keys, Set<Key> kept, Turns.Terms terms) throws SQLException {
+    Optional<Key> first = keys.stream().filter(key -> !isSettled(key)).findFirst();
+    if (first.isEmpty()) {
+      return;
+    }
+    // Hold no later key while waiting, so that two single statements cannot deadlock.
+    release(key -> !kept.contains(key) && (!keys.contains(key) || key.compareTo(first.get()) > 0));
+    List<Key> wanted = keys.stream().filter(key -> !isSettled(key)).toList();
+    LockResult.End end = lock(wanted, terms);
+    if (end == LockResult.End.TIMED_OUT) {
+      throw new SQLException(
+          "canceling statement due to lock timeout (lock_timeout is %d ms) on a row of %s"
+              .formatted(policy.timeout().toMillis(), tableName.apply(first.get())),
+          "55P03");
+    }
+    if (end == LockResult.End.DEADLOCK) {
+      scope.run(StatementReads::releaseAll);
+      if (policy.isFirm()) {
+        throw new SQLTransactionRollbackException(
+            "deadlock detected on a row of %s: retry the transaction, and lock rows in the same order everywhere"
+                .formatted(tableName.apply(first.get())),
+            "40P01");
+      }
+    }
+    keys.stream().filter(key -> !isSettled(key)).forEach(waived::add);
+  }
+
+  /// Takes all keys without waiting, or fails.
+  void takeAll(List<Key> keys) throws SQLException {
+    // The first answer may name a holder that has just committed. It arrives after that commit is
+    // applied, so the second is final.
+    takeFree(keys, keys.size());
+    takeFree(keys, keys.size());
+    for (Key key : keys) {
+      if (!isSettled(key)) {
+        throw new SQLException(
+            "could not obtain lock on row in relation \"" + tableName.apply(key) + '"', "55P03");
+      }
+    }
+  }
+
+  /// Takes the first `count` keys that are free.
+  void takeFree(List<Key> keys, int count) {
+    List<Key> wanted = keys.stream().filter(key -> !isSettled(key)).toList();
+    if (!wanted.isEmpty()) {
+      lock(wanted, Turns.Terms.FIRM.takingFree(count));
+      wanted.stream()
+          .filter(key -> !isBusy(key))
+          .limit(count)
+          .filter(key -> !isSettled(key))
+          .forEach(waived::add);
+    }
+  }
+
+  private LockResult.End lock(List<Key> keys, Turns.Terms terms) {
+    LockResult result = scope.lock(keys, terms, terms.waits() ? policy.timeout() : Duration.ZERO);
+    hasChangedRows |= Loops.any(result.changed(), this::isSettled);
+    return result.end();
+  }
+
+  /// Releases some of the locks that this statement has taken.
+  void release(Predicate<Key> selected) {
+    scope.run(reads -> reads.release(reads.locked().stream().filter(selected).toList()));
+  }
+}

@@ -1,0 +1,264 @@
+package meridian.sql.h2;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import meridian.client.ReadTransaction;
+import meridian.client.StatementScope;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Loops;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.TableDefinition;
+import meridian.txn.StatementReads;
+import meridian.txn.Turns;
+import org.h2.command.query.ForUpdate;
+
+/// Locks the rows of one statement, between its runs. A run only reports which rows it needs. If
+/// one of them has changed by the time it is locked, the statement starts again on current data.
+public final class RowLocks implements AutoCloseable {
+  /// How many rows beyond its limit SKIP LOCKED considers at a time.
+  private static final int SPARE_CANDIDATES = 64;
+
+  /// A statement that inserts more keys does not lock them.
+  private static final int LOCKED_INSERTS_MAX = 1_000;
+
+  /// A statement that writes more keys has its ranges validated, which is cheaper than each key.
+  private static final int SINGLY_VALIDATED_MAX = 20_000;
+
+  /// What must follow a run.
+  public enum Verdict {
+    /// Its result stands.
+    FINAL,
+    /// It runs again on the same data.
+    RERUN,
+    /// It runs again after [#restart].
+    RESTART
+  }
+
+  private final Engine engine;
+  private final StatementScope scope;
+  private final LockPolicy policy;
+  private final RowLocker locker;
+  private RunFootprint footprint = new RunFootprint();
+
+  /// The rows to which the queries with FOR UPDATE are restricted, once those are locked. Without
+  /// this, H2 could break a tie differently, and return a row that is not locked.
+  private Optional<Set<Key>> chosen = Optional.empty();
+
+  private boolean readsSnapshots;
+  private Set<Key> needed = Set.of();
+  private boolean hasSucceeded;
+
+  public RowLocks(Engine engine, ReadTransaction tx, LockPolicy policy) {
+    this.engine = engine;
+    this.scope = tx.beginStatement();
+    this.policy = policy;
+    this.locker = new RowLocker(scope, policy, this::tableName);
+    if (policy.isReadCommitted()) {
+      scope.run(StatementReads::readAtLeaders);
+    }
+    if (policy.locksWrites()) {
+      claimWithReads(policy.terms().onlyIfNear(!policy.isFirm()));
+    }
+    engine.setRowLocks(Optional.of(this));
+  }
+
+  private void claimWithReads(Turns.Terms terms) {
+    scope.run(reads -> reads.claimWithReads(key -> footprint.mayLock(key), terms));
+  }
+
+  private String tableName(Key key) {
+    return SqlKeyLayout.tableOf(key).map(engine.catalog().definitions()::get).orElse(null)
+            instanceof TableDefinition table
+        ? table.name()
+        : "a table";
+  }
+
+  // --- during a run ---
+
+  RunFootprint beginRun() {
+    footprint = new RunFootprint();
+    return footprint;
+  }
+
+  RunFootprint footprint() {
+    return footprint;
+  }
+
+  /// Registers an execution of a query with FOR UPDATE.
+  ///
+  /// @param readsView whether it also selects rows that cannot be locked, and must be validated
+  ///   instead
+  void select(RowSelection selection, List<KvTable> tables, boolean readsView) {
+    footprint.selections.add(selection);
+    footprint.isIncomplete |= readsView;
+    tables.forEach(footprint::addTarget);
+    if (selection.skipsLocked()) {
+      tables.forEach(table -> footprint.skippedTables.add(table.layout().number()));
+      scope.run(StatementReads::claimNothingWithReads);
+    } else {
+      claimWithReads(selection.type == ForUpdate.Type.NOWAIT ? Turns.Terms.FIRM : policy.terms());
+    }
+  }
+
+  /// Records a matching row, and returns whether the query may return it.
+  boolean admits(RowSelection selection, RowSelection.Candidate row) {
+    boolean isRestricted = selection.skipsLocked() || selection.limit != RowSelection.UNLIMITED;
+    if (isRestricted && chosen.isPresent() && !chosen.get().containsAll(row.keys())) {
+      return false;
+    }
+    if (selection.skipsLocked() && Loops.any(row.keys(), locker::isBusy)) {
+      return false;
+    }
+    selection.add(row);
+    // Rejecting the first rows makes an index scan go on, and so yields the spare candidates.
+    return !selection.skipsLocked() || chosen.isPresent() || selection.size() > SPARE_CANDIDATES;
+  }
+
+  // --- after a run ---
+
+  /// Locks the rows that the last run needs. All its speculative reads must be confirmed.
+  public Verdict acquire() throws SQLException {
+    var awaited = new TreeSet<Key>();
+    var taken = new HashSet<Key>();
+    boolean isResultProvisional = false;
+    boolean needsMoreCandidates = false;
+    for (RowSelection selection : footprint.selections) {
+      List<List<Key>> rows =
+          selection.skipsLocked()
+              ? takeFree(selection)
+              : selection.inOrder().stream().limit(selection.limit).toList();
+      List<Key> keys = rows.stream().flatMap(List::stream).toList();
+      if (selection.type == ForUpdate.Type.NOWAIT) {
+        locker.takeAll(keys);
+      }
+      (selection.skipsLocked() || selection.type == ForUpdate.Type.NOWAIT ? taken : awaited)
+          .addAll(keys);
+      isResultProvisional |=
+          chosen.isEmpty() && selection.size() > (selection.skipsLocked() ? 0 : selection.limit);
+      needsMoreCandidates |=
+          rows.size() < selection.limit
+              && selection.size() > SPARE_CANDIDATES
+              && rows.size() < selection.size();
+    }
+    boolean isOptional = awaited.isEmpty() && !policy.isFirm();
+    if (!isResultProvisional && policy.locksWrites()) {
+      awaited.addAll(footprint.changedRows);
+      awaited.addAll(insertsToLock());
+    }
+    locker.await(awaited, taken, policy.terms().onlyIfNear(isOptional));
+    taken.addAll(awaited);
+    chosen.ifPresent(taken::addAll);
+    needed = taken;
+    if (locker.takeChange()) {
+      return Verdict.RESTART;
+    }
+    if (isResultProvisional) {
+      chosen = needsMoreCandidates ? Optional.empty() : Optional.of(needed);
+      return Verdict.RERUN;
+    }
+    if (needsSnapshot() && !scope.isConsistent(range -> isOfRows(range, table -> true))) {
+      readsSnapshots = true;
+      return Verdict.RESTART;
+    }
+    return Verdict.FINAL;
+  }
+
+  /// Returns the first rows of a selection that could be locked.
+  private List<List<Key>> takeFree(RowSelection selection) {
+    List<List<Key>> free = selection.inOrder();
+    while (true) {
+      free = free.stream().filter(row -> !Loops.any(row, locker::isBusy)).toList();
+      List<List<Key>> first = free.stream().limit(selection.limit).toList();
+      int missing =
+          (int)
+              first.stream()
+                  .flatMap(List::stream)
+                  .distinct()
+                  .filter(key -> !locker.isSettled(key))
+                  .count();
+      if (missing == 0) {
+        return first;
+      }
+      locker.takeFree(
+          free.stream()
+              .limit((long) first.size() + SPARE_CANDIDATES)
+              .flatMap(List::stream)
+              .distinct()
+              .toList(),
+          missing);
+    }
+  }
+
+  /// Returns the new keys to wait for. By default a new key is worth no request of its own, unless
+  /// its read has found it locked.
+  private List<Key> insertsToLock() {
+    List<Key> inserted = footprint.inserted();
+    return policy.isFirm() && inserted.size() <= LOCKED_INSERTS_MAX
+        ? inserted
+        : inserted.stream().filter(key -> locker.isBusy(key) || locker.isSettled(key)).toList();
+  }
+
+  /// Whether the reads must be shown to be from one point in time. Those of SKIP LOCKED never are.
+  private boolean needsSnapshot() {
+    return policy.isReadCommitted()
+        && !readsSnapshots
+        && footprint.hasPlainReads
+        && !Loops.any(footprint.selections, RowSelection::skipsLocked);
+  }
+
+  /// Discards the statement's reads of rows. Its writes must be undone.
+  public void restart() {
+    chosen = Optional.empty();
+    scope.restart(range -> isOfRows(range, table -> true));
+    scope.run(readsSnapshots ? StatementReads::readNewSnapshot : StatementReads::readAtLeaders);
+  }
+
+  /// Keeps the locks that the final run needs, and exempts the reads from validation that its level
+  /// allows.
+  public void succeed() {
+    if (!footprint.isIncomplete
+        && footprint.written.size() + needed.size() <= SINGLY_VALIDATED_MAX) {
+      if (policy.isReadCommitted()) {
+        skipValidation(table -> true);
+      } else if (Loops.any(footprint.selections, RowSelection::skipsLocked)) {
+        skipValidation(footprint.skippedTables::contains);
+      }
+    }
+    hasSucceeded = true;
+  }
+
+  private void skipValidation(Predicate<Long> tables) {
+    List<KeyRange> kept = new ArrayList<>(footprint.checkedRanges);
+    Stream.concat(footprint.written.stream(), needed.stream())
+        .map(KeyRange::point)
+        .forEach(kept::add);
+    scope.skipValidation(range -> isOfRows(range, tables), kept, footprint.checkedKeys);
+  }
+
+  /// Whether a range holds rows or index entries of certain tables, as opposed to definitions.
+  private static boolean isOfRows(KeyRange range, Predicate<Long> tables) {
+    return SqlKeyLayout.tableOf(range.start())
+        .filter(tables)
+        .filter(table -> !range.contains(SqlKeyLayout.stamp(table)))
+        .isPresent();
+  }
+
+  /// Releases the locks that the statement does not need. After a failure it needs none.
+  @Override
+  public void close() {
+    engine.setRowLocks(Optional.empty());
+    locker.release(key -> !hasSucceeded || !needed.contains(key));
+    scope.run(StatementReads::end);
+    if (!hasSucceeded && policy.isReadCommitted()) {
+      scope.skipValidation(range -> isOfRows(range, table -> true), List.of(), List.of());
+    }
+  }
+}

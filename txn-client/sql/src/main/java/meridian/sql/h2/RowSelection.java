@@ -1,0 +1,51 @@
+package meridian.sql.h2;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import meridian.model.Key;
+import meridian.model.Loops;
+import org.h2.command.query.ForUpdate;
+import org.h2.result.SortOrder;
+import org.h2.value.Value;
+
+/// The rows that one execution of a `SELECT ... FOR UPDATE` has matched, before its LIMIT.
+final class RowSelection {
+  static final long UNLIMITED = Long.MAX_VALUE;
+
+  /// A row of the result, with the keys of the table rows that it joins.
+  record Candidate(List<Key> keys, Value[] sortValues) {}
+
+  final ForUpdate.Type type;
+
+  /// The number of rows to lock: the sum of OFFSET and LIMIT, as in PostgreSQL.
+  final long limit;
+
+  private final Optional<SortOrder> order;
+  private final List<Candidate> candidates = new ArrayList<>();
+
+  RowSelection(ForUpdate.Type type, long limit, Optional<SortOrder> order) {
+    this.type = type;
+    this.limit = limit;
+    this.order = order;
+  }
+
+  boolean skipsLocked() {
+    return type == ForUpdate.Type.SKIP_LOCKED;
+  }
+
+  void add(Candidate row) {
+    candidates.add(row);
+  }
+
+  int size() {
+    return candidates.size();
+  }
+
+  /// Returns the keys of each candidate, in the order of the result.
+  List<List<Key>> inOrder() {
+    order.ifPresent(rows -> candidates.sort(Comparator.comparing(Candidate::sortValues, rows)));
+    return Loops.map(candidates, Candidate::keys);
+  }
+}

@@ -1,0 +1,67 @@
+package meridian.sql.h2;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import meridian.model.Key;
+/// What one run of a statement has written or selected for update, and which reads that depends on.
+import meridian.model.KeyRange;
+import meridian.model.Loops;
+
+final class RunFootprint {
+  /// The tables whose rows the run may change or lock, each with the key prefix of its rows.
+  final Map<Long, Key> targets = new TreeMap<>();
+
+  final Set<Key> changedRows = new LinkedHashSet<>();
+  final Set<Key> written = new LinkedHashSet<>();
+
+  /// The primary and unique keys that were checked for a duplicate.
+  final Set<Key> uniqueKeys = new LinkedHashSet<>();
+
+  /// The single keys that foreign key checks have looked for.
+  final Set<Key> checkedKeys = new LinkedHashSet<>();
+
+  /// The ranges that constraint checks rely on.
+  final List<KeyRange> checkedRanges = new ArrayList<>();
+
+  final List<RowSelection> selections = new ArrayList<>();
+
+  /// The tables that were read with SKIP LOCKED.
+  final Set<Long> skippedTables = new TreeSet<>();
+
+  /// Whether the run depends on reads that are not listed here.
+  boolean isIncomplete;
+
+  /// Whether the run has read rows for another purpose than a constraint check.
+  boolean hasPlainReads;
+
+  /// The number of nested constraint checks that are running.
+  int checkDepth;
+
+  void addTarget(KvTable table) {
+    targets.computeIfAbsent(table.layout().number(), number -> Key.wrap(table.scan().prefix()));
+  }
+
+  void read(KeyRange range) {
+    hasPlainReads |= checkDepth == 0;
+    if (checkDepth > 0 && range.isPoint()) {
+      checkedKeys.add(range.start());
+    } else if (checkDepth > 0) {
+      checkedRanges.add(range);
+    }
+  }
+
+  /// Whether a key that is about to be read will probably need a lock.
+  boolean mayLock(Key key) {
+    return uniqueKeys.contains(key)
+        || (!checkedKeys.contains(key) && Loops.anyValue(targets, key::startsWith));
+  }
+
+  List<Key> inserted() {
+    return uniqueKeys.stream().filter(written::contains).toList();
+  }
+}
