@@ -383,9 +383,7 @@ public final class Coordinator implements Node {
   private boolean admits(
       ClientMessage.Request request, long timeoutMicros, NodeId client, Now now, Effects out) {
     Optional<ClientMessage.Refused> refusal = shedder.admit(request, timeoutMicros, client, now);
-    if (refusal.isPresent()) {
-      out.send(client, refusal.get());
-    }
+    refusal.ifPresent(reply -> out.send(client, reply));
     return refusal.isEmpty();
   }
 

@@ -25,6 +25,7 @@ import meridian.program.Program;
 import meridian.program.ProgramCall;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
+import meridian.txn.Turns;
 import org.junit.jupiter.api.Test;
 
 /// Tests which requests each user may make. The compiler ensures that every request type is
@@ -196,5 +197,16 @@ class RightsCheckerTest {
             .isPresent());
     assertTrue(
         committing(user("ada", false), List.of(), List.of(new Write.Delete(own))).isPresent());
+  }
+
+  @Test
+  void aClaimNeedsTheRightToWrite() {
+    for (String key : List.of("cart/1", "price/1")) {
+      var claim = new Turns.Claim(TXN, 1, List.of(Key.utf8(key)), Turns.Terms.FIRM, false);
+      var read =
+          new ClientMessage.Read(
+              1, List.of(), Reading.Mode.LEADER, 1, Timestamp.ZERO, false, Optional.of(claim));
+      assertEquals(key.startsWith("price"), RightsChecker.complaint(ADA, read).isPresent());
+    }
   }
 }

@@ -14,6 +14,7 @@ import java.util.SortedMap;
 /// @param aborts aborted attempts by reason, such as `read_conflict`
 /// @param elections how often one of its replicas became leader
 /// @param hotKeys those that the caller may read, hottest first
+/// @param lockWaits the longest current waits for keys that the caller may read
 /// @param slowTransactions newest first
 public record NodeStats(
     String node,
@@ -34,6 +35,7 @@ public record NodeStats(
     List<Peer> peers,
     List<Shard> shards,
     List<KeyLoad> hotKeys,
+    List<LockWait> lockWaits,
     List<SlowTransaction> slowTransactions) {
 
   /// A distribution of durations.
@@ -72,6 +74,12 @@ public record NodeStats(
 
   /// The estimated recent use of a key by this node's clients. Counts halve every 30 seconds.
   public record KeyLoad(String key, long accesses, long conflicts) {}
+
+  /// A transaction of this node's clients that waits for a locked key.
+  ///
+  /// @param holder the transaction that has locked it; empty during a change of leader
+  public record LockWait(
+      String key, String transaction, String user, Optional<String> holder, long waitedMicros) {}
 
   /// A request that exceeded the slow-request threshold.
   ///

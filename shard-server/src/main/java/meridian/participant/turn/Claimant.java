@@ -2,11 +2,11 @@ package meridian.participant.turn;
 
 import java.util.List;
 import java.util.Optional;
-/// What a leader knows of a transaction that has, awaits or recently had turns.
 import java.util.TreeSet;
 import meridian.model.Key;
 import meridian.model.TxnId;
 
+/// What a leader knows of a transaction that has, awaits or recently had turns.
 final class Claimant {
   final TxnId txn;
   final TreeSet<Key> held = new TreeSet<>();

@@ -2,7 +2,6 @@ package meridian.participant.turn;
 
 import java.util.ArrayList;
 import java.util.List;
-/// A claim that is not answered yet, with the reads that carry it.
 import meridian.commit.ParticipantMessage;
 import meridian.model.Key;
 import meridian.model.Loops;
@@ -10,6 +9,7 @@ import meridian.model.NodeId;
 import meridian.model.TxnId;
 import meridian.txn.Turns;
 
+/// A claim that is not answered yet, with the reads that carry it.
 final class PendingClaim {
   /// A client that fails over sends its claim through several coordinators, and any may be dead.
   private static final int READS_MAX = 3;

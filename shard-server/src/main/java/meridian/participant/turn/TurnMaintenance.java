@@ -2,13 +2,13 @@ package meridian.participant.turn;
 
 import meridian.commit.CoordinatorMessage;
 import meridian.model.KeyRange;
-/// Drives a leader's [TurnQueues] through time and through changes of the shard's keys.
 import meridian.model.Timestamp;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.participant.group.Group;
 import meridian.participant.group.LeaderTask;
 
+/// Drives a leader's [TurnQueues] through time and through changes of the shard's keys.
 public final class TurnMaintenance implements LeaderTask {
   private final TurnQueues queues;
   private final Group group;

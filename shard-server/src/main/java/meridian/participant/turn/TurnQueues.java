@@ -15,7 +15,6 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
-/// A leader's turns, and the claims that wait for them (rules L10 to L14).
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.Observed;
@@ -26,6 +25,7 @@ import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.txn.Turns;
 
+/// A leader's turns, and the claims that wait for them (rules L10 to L14).
 public final class TurnQueues {
   /// The memory limit. Beyond it, claims are answered without a turn.
   static final long BYTES_MAX = 8 << 20;

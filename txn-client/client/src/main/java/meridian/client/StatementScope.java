@@ -11,10 +11,10 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.txn.LockResult;
 import meridian.txn.StatementReads;
-/// Internal: gives the SQL layer blocking access to [StatementReads], which documents the
-// operations.
 import meridian.txn.Turns;
 
+/// Internal: gives the SQL layer blocking access to [StatementReads], which documents the
+/// operations.
 public final class StatementScope {
   private final BlockingSession driver;
   private final StatementReads reads;

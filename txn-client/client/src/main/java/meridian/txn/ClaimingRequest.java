@@ -1,11 +1,10 @@
 package meridian.txn;
 
 import java.util.Optional;
-/// Adds a claim to a read request. If the claim is withdrawn or not permitted, the read is sent
-// again
-/// without it, since no transaction depends on a turn.
 import meridian.model.ErrorReason;
 
+/// Adds a claim to a read request. If the claim is withdrawn or not permitted, the read is sent
+/// again without it, since no transaction depends on a turn.
 final class ClaimingRequest implements RetryingRequest.RequestCallbacks {
   private final TxnRetryLoop run;
   private final HeldTurns turns;

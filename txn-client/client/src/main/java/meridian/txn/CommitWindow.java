@@ -5,12 +5,11 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedSet;
 import meridian.model.LeaseSpace;
-/// Limits the number of a session's commits in flight, and queues the others. A commit that times
-// out
-/// in this queue has certainly had no effect, unlike one in a server's queue (rule C20). The limit
-/// grows until commits begin to queue in the cluster, so it suits any round-trip time.
 import meridian.model.Loops;
 
+/// Limits the number of a session's commits in flight, and queues the others. A commit that times
+/// out in this queue has certainly had no effect, unlike one in a server's queue (rule C20). The
+/// limit grows until commits begin to queue in the cluster, so it suits any round-trip time.
 public final class CommitWindow {
   static final int LIMIT_MIN = 128;
   private static final int LIMIT_MAX = 16_384;

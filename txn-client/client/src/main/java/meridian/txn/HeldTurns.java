@@ -3,8 +3,6 @@ package meridian.txn;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-/// The client's record of one transaction's turns. It numbers the claims, renews and releases the
-/// turns, and detects deadlocks. One claim is pending at a time.
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +13,8 @@ import meridian.model.Key;
 import meridian.model.Loops;
 import meridian.model.TxnId;
 
+/// The client's record of one transaction's turns. It numbers the claims, renews and releases the
+/// turns, and detects deadlocks. One claim is pending at a time.
 final class HeldTurns {
   /// Renewals have no reply, so a second coordinator covers the silent failure of the first.
   private static final int RENEWAL_COPIES = 2;

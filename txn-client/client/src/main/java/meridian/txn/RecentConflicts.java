@@ -2,10 +2,10 @@ package meridian.txn;
 
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
-/// The keys on which a session has recently lost a conflict or waited. Locking one of them is worth
-/// a round trip to a distant leader.
 import meridian.model.Key;
 
+/// The keys on which a session has recently lost a conflict or waited. Locking one of them is worth
+/// a round trip to a distant leader.
 final class RecentConflicts {
   private static final int KEYS_MAX = 256;
   private static final long AGE_MICROS_MAX = 10_000_000;

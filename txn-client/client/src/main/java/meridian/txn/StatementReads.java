@@ -12,12 +12,11 @@ import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Loops;
 import meridian.model.Timestamp;
-/// Controls the reads and locks of one SQL statement within an attempt. Until the application has
-/// seen a statement's result, its reads can be discarded and repeated. Callers need exclusive
-// access
-/// to the session.
 import meridian.model.Value;
 
+/// Controls the reads and locks of one SQL statement within an attempt. Until the application has
+/// seen a statement's result, its reads can be discarded and repeated. Callers need exclusive
+/// access to the session.
 public final class StatementReads {
   /// A snapshot of this age is closed already, and is still retained.
   private static final long SETTLED_MILLIS = Moment.SETTLED_MICROS / 1_000;

@@ -1,15 +1,13 @@
 package meridian.txn;
 
 import java.util.List;
-/// The contents of the messages about turns. A *turn* is an advisory, exclusive lock on a key,
-// which
-/// the shard's leader keeps in memory. It saves a transaction from losing a conflict, but the
-// commit
-/// is validated as if there were none (rule L10).
 import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.TxnId;
 
+/// The contents of the messages about turns. A *turn* is an advisory, exclusive lock on a key,
+/// which the shard's leader keeps in memory. It saves a transaction from losing a conflict, but the
+/// commit is validated as if there were none (rule L10).
 public final class Turns {
   /// The interval at which a client renews its turns, and a leader reports a continuing wait.
   public static final long RENEWAL_MICROS = 300_000;
@@ -23,7 +21,7 @@ public final class Turns {
   /// The number of transactions in the longest deadlock that is detected.
   public static final int CHAIN_MAX = 64;
 
-  private static final int KEY_OVERHEAD_BYTES = 96;
+  private static final long KEY_OVERHEAD_BYTES = 96;
 
   private Turns() {}
 

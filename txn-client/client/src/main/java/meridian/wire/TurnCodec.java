@@ -1,10 +1,10 @@
 package meridian.wire;
 
 import java.util.List;
-/// Encodes and decodes the messages of `model.proto` that concern turns.
 import meridian.model.Key;
 import meridian.txn.Turns;
 
+/// Encodes and decodes the messages of `model.proto` that concern turns.
 public final class TurnCodec {
   private TurnCodec() {}
 

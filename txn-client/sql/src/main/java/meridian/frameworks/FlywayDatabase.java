@@ -161,8 +161,8 @@ final class FlywayDatabase extends Database<FlywayDatabase.Session> {
       return exists(null, schema, name);
     }
 
-    /// Reads the whole table instead of locking it; FOR UPDATE takes no lock in Meridian. The
-    /// commit validates this read, and fails if another process has changed the table.
+    /// Reads the whole table, since row locks alone would not cover a new row. The commit validates
+    /// this read, and fails if another process has changed the table.
     @Override
     protected void doLock() throws SQLException {
       jdbcTemplate.execute("SELECT * FROM " + this + " FOR UPDATE");

@@ -3,10 +3,6 @@ package meridian.coordinate.commit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-/// Refuses new commits and programs while the cluster has a standing queue of them (rule C21). A
-/// refused request has certainly had no effect, whereas one that times out in a queue has an
-// unknown
-/// outcome, and its recovery adds to the load.
 import java.util.OptionalLong;
 import java.util.SequencedMap;
 import meridian.model.NodeId;
@@ -17,9 +13,12 @@ import meridian.txn.ClientMessage;
 import meridian.txn.CommitWindow;
 import meridian.txn.QueueingDelay;
 
+/// Refuses new commits and programs while the cluster has a standing queue of them (rule C21). A
+/// refused request has certainly had no effect, whereas one that times out in a queue has an
+/// unknown outcome, and its recovery adds to the load.
 public final class LoadShedder {
   /// With no more requests in flight than this, none is refused.
-  static final int LIGHT_LOAD = 256;
+  static final int LIGHT_LOAD = 64;
 
   /// A queueing delay above this shows overload.
   private static final long CONGESTED_MICROS = 20_000;
@@ -30,6 +29,10 @@ public final class LoadShedder {
 
   /// Beyond this queueing delay, each client gets only an equal share of the capacity.
   private static final long SHARED_MICROS = 100_000;
+
+  /// The smallest capacity that clients share, so that a short stall of the cluster refuses no
+  /// patient client.
+  static final int SHARED_MIN = 256;
 
   /// An older request is assumed to wait for an unavailable shard or a lock, and no longer counts.
   private static final long AGE_MICROS_MAX = 5_000_000;
@@ -54,7 +57,7 @@ public final class LoadShedder {
         || inFlight.containsKey(id)) {
       return Optional.empty();
     }
-    if (inFlight.size() >= LIGHT_LOAD
+    if (inFlight.size() > LIGHT_LOAD
         && now.monotonicMicros() < congestedUntilMicros
         && isExcess(client, timeoutMicros)) {
       shed++;
@@ -76,7 +79,7 @@ public final class LoadShedder {
 
   private boolean isExcess(NodeId client, long timeoutMicros) {
     boolean wouldTimeOut = inFlight.size() > delay.capacity(timeoutMicros / 2);
-    long capacity = delay.capacity(SHARED_MICROS);
+    long capacity = Math.max(SHARED_MIN, delay.capacity(SHARED_MICROS));
     boolean exceedsShare =
         inFlight.size() > capacity
             && perClient.getOrDefault(client, 0) > capacity / perClient.size();
@@ -92,7 +95,7 @@ public final class LoadShedder {
       long nowMicros = now.monotonicMicros();
       if (arrived.isPresent()
           && arrived.getAsLong() < nowMicros
-          && delay.add(nowMicros - arrived.getAsLong(), inFlight.size() < LIGHT_LOAD, nowMicros)
+          && delay.add(nowMicros - arrived.getAsLong(), inFlight.size() <= LIGHT_LOAD, nowMicros)
           && delay.micros() > CONGESTED_MICROS) {
         congestedUntilMicros = nowMicros + MEMORY_MICROS;
       }

@@ -13,13 +13,13 @@ import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
-/// Passes clients' claims and renewals of turns on to the shards. It keeps no state.
 import meridian.node.Effects;
 import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
 import meridian.txn.Turns;
 
+/// Passes clients' claims and renewals of turns on to the shards. It keeps no state.
 public final class TurnRouter {
   private final Router router;
   private final Predicate<Feature> isInUse;

@@ -4,7 +4,9 @@ import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static meridian.sql.Local.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -20,7 +22,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import meridian.admin.NodeStats;
 import meridian.gateway.access.TestServer;
+import meridian.rights.User;
+import meridian.server.http.StatsRoutes;
 import meridian.sql.Local;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -247,6 +252,22 @@ class RowLocksTest {
     assertEquals("40P01", state(second, INCREMENT));
     assertEquals("1", older.get());
     each(first, "commit");
+  }
+
+  @Test
+  void theStatisticsNameTheWaiterAndTheHolder() throws Exception {
+    each(first, "begin", INCREMENT);
+    each(second, "begin", "update t set v = 1 where k = 1");
+    Future<String> waiter = blocked(() -> rows(second, INCREMENT + " returning v"));
+    List<NodeStats.LockWait> waits = List.of();
+    while (waits.isEmpty() && !waiter.isDone()) {
+      waits = StatsRoutes.stats(server.node(), User.UNRESTRICTED).lockWaits();
+    }
+    assertNotEquals(waits.getFirst().transaction(), waits.getFirst().holder().orElseThrow());
+    assertEquals(List.of(), StatsRoutes.stats(server.node(), User.UNAUTHENTICATED).lockWaits());
+    each(first, "commit");
+    assertEquals("2", waiter.get());
+    assertTrue(server.node().view().turns().waitedMicros() > 0);
   }
 
   @Test

@@ -9,6 +9,7 @@ import meridian.control.LocalReplica;
 import meridian.coordinate.Coordinator;
 import meridian.coordinate.commit.CommitCounts;
 import meridian.coordinate.commit.ContentionStats;
+import meridian.coordinate.read.TurnStats;
 import meridian.entry.Ballot;
 import meridian.entry.Configuration;
 import meridian.model.KeyRange;
@@ -28,6 +29,7 @@ import meridian.shard.ShardReplica;
 /// @param programs its coordinator's program counts
 /// @param wanted the keys with the most recent contention at its coordinator
 /// @param watches the number of watches open at its coordinator
+/// @param shed the requests that its coordinator has refused because of overload
 public record NodeView(
     NodeId node,
     RegionId region,
@@ -36,7 +38,9 @@ public record NodeView(
     CommitCounts committed,
     ContentionStats.ProgramCounts programs,
     List<ContentionStats.ContendedKey> wanted,
-    int watches) {
+    int watches,
+    TurnStats turns,
+    long shed) {
   public NodeView {
     replicas = List.copyOf(replicas);
     wanted = List.copyOf(wanted);
@@ -52,7 +56,9 @@ public record NodeView(
         coordinator.committed(),
         coordinator.contention().programs(),
         coordinator.contention().wanted(),
-        coordinator.watchCount());
+        coordinator.watchCount(),
+        coordinator.turnStats(),
+        coordinator.shed());
   }
 
   /// The status of one of the node's replicas.

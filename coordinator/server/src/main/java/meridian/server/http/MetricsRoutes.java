@@ -44,8 +44,13 @@ final class MetricsRoutes {
   private static void add(Scrape scrape, HostedNode node) {
     node.counters().counts().forEach((meter, count) -> scrape.add(MetricCatalog.of(meter), count));
     scrape.add(MetricCatalog.HEALTHY, HealthRoutes.report(node).healthy() ? 1 : 0);
-    scrape.add(MetricCatalog.QUEUE, node.view().inFlight(), "requests");
-    scrape.add(MetricCatalog.WATCHES, node.view().watches());
+    NodeView view = node.view();
+    scrape.add(MetricCatalog.QUEUE, view.inFlight(), "requests");
+    scrape.add(MetricCatalog.WATCHES, view.watches());
+    scrape.add(MetricCatalog.LOCK_WAITS, view.turns().waits());
+    scrape.add(MetricCatalog.LOCK_WAIT_TIME, view.turns().waitedMicros() / 1e6);
+    scrape.add(MetricCatalog.LOCK_WAITERS, view.turns().waiting());
+    scrape.add(MetricCatalog.SHED, view.shed());
     scrape.add(MetricCatalog.LEASES, node.leaseCount());
     scrape.add(MetricCatalog.TASKS_FAILING, node.failingTasks().size());
     damage(scrape, node);

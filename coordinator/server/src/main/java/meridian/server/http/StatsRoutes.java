@@ -35,6 +35,7 @@ public final class StatsRoutes {
         .stats(
             key -> !hidesKeys && user.may(Right.READ, KeyRange.point(key)),
             view.committed(),
+            view.turns(),
             view.wanted().stream()
                 .collect(
                     Collectors.toMap(

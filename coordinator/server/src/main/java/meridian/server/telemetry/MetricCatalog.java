@@ -50,6 +50,26 @@ public final class MetricCatalog {
           Metric.Type.COUNTER,
           "",
           "Requests slower than `slow-transaction`");
+  public static final Metric LOCK_WAITS =
+      add(
+          "meridian_lock_waits_total",
+          Metric.Type.COUNTER,
+          "",
+          "Reads of this node's clients that waited for a locked key");
+  public static final Metric LOCK_WAIT_TIME =
+      add("meridian_lock_wait_seconds_total", Metric.Type.COUNTER, "", "Total time of those waits");
+  public static final Metric LOCK_WAITERS =
+      add(
+          "meridian_lock_waiters",
+          Metric.Type.GAUGE,
+          "",
+          "Transactions that wait for a locked key now; waits below 0.3 s may be missing");
+  public static final Metric SHED =
+      add(
+          "meridian_requests_shed_total",
+          Metric.Type.COUNTER,
+          "",
+          "Commits and programs that were refused because of overload");
   public static final Metric ELECTIONS =
       add(
           "meridian_elections_total",

@@ -13,9 +13,11 @@ import meridian.admin.NodeStats;
 import meridian.config.NodeConfig;
 import meridian.config.TelemetryConfig;
 import meridian.coordinate.commit.CommitCounts;
+import meridian.coordinate.read.TurnStats;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.model.TxnId;
 import meridian.runtime.CachedStateStore;
 import meridian.runtime.Histogram;
 import meridian.runtime.Meters;
@@ -95,10 +97,7 @@ public final class Telemetry implements AutoCloseable {
   /// @param mayRead the keys that the caller may see
   /// @param waits how often keys caused a wait or a retry at the coordinator
   public NodeStats stats(
-      Predicate<Key> mayRead,
-      CommitCounts committed,
-      Map<Key, Long> waits,
-      Function<Key, String> names) {
+      Predicate<Key> mayRead, CommitCounts committed, TurnStats turns, Map<Key, Long> waits, Function<Key, String> names) {
     RequestCounts counts = recorder.counts();
     Meters meters = server.driver().meters();
     return new NodeStats(
@@ -120,6 +119,17 @@ public final class Telemetry implements AutoCloseable {
         peers(),
         shards(),
         recorder.hotKeys().hottest(mayRead, waits, names),
+        turns.longest().stream()
+            .filter(waiter -> mayRead.test(waiter.key()))
+            .map(
+                waiter ->
+                    new NodeStats.LockWait(
+                        names.apply(waiter.key()),
+                        waiter.txn().toString(),
+                        waiter.user(),
+                        waiter.holder().map(TxnId::toString),
+                        waiter.waitedMicros()))
+            .toList(),
         recorder.slowLog().recent(mayRead, names));
   }
 

@@ -37,6 +37,14 @@ function hotKeys(loads) {
   return table(["Key", "Recent accesses", "Conflicts"], rows, "None that you may read.");
 }
 
+/** @param {LockWait[]} waits */
+function lockWaits(waits) {
+  const rows = waits
+    .sort((a, b) => b.waitedMicros - a.waitedMicros)
+    .map((wait) => [code(wait.key), wait.transaction, wait.user, wait.holder ?? "", duration(wait.waitedMicros)]);
+  return table(["Key", "Waiting transaction", "User", "Holder", "Waited"], rows, "None that you may read.");
+}
+
 /** @param {SlowTransaction} slow */
 function timeline({ startedMillis, kind, outcome, durationMicros, keys, timeline }) {
   const rows = timeline.map((step) => [
@@ -55,6 +63,7 @@ export function transactions({ servers }, intervals) {
   const stats = servers.flatMap(({ report }) => report?.stats ?? []);
   update(byId("aborts"), ...aborts(intervals.flatMap(({ samples }) => samples)));
   update(byId("hot-keys"), hotKeys(stats.flatMap((node) => node.hotKeys)));
+  update(byId("lock-waits"), lockWaits(stats.flatMap((node) => node.lockWaits)));
   // The list stands still while the user reads a timeline.
   if (byId("slow").querySelector("[open]")) return;
   const slow = stats.flatMap((node) => node.slowTransactions).sort((a, b) => b.startedMillis - a.startedMillis);

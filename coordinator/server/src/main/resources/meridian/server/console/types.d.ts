@@ -4,6 +4,7 @@ type Counts = Record<string, number>;
 type Bucket = { fromMicros: number; toMicros: number; count: number };
 type Problem = { severity: string; summary: string; remedy: string };
 type Peer = { node: string; region: string; connected: boolean; roundTripMicros?: number };
+type LockWait = { key: string; transaction: string; user: string; holder?: string; waitedMicros: number };
 type KeyLoad = { key: string; accesses: number; conflicts: number };
 type Step = { name: string; node: string; region: string; startMicros: number; durationMicros: number };
 type Rows = { columns: string[]; rows: string[][]; isTruncated: boolean; last?: string };
@@ -81,7 +82,13 @@ interface Server {
     version: string;
     health: { fit: boolean };
     resources?: Resources;
-    stats: { uptimeMillis: number; peers: Peer[]; hotKeys: KeyLoad[]; slowTransactions: SlowTransaction[] };
+    stats: {
+      uptimeMillis: number;
+      peers: Peer[];
+      hotKeys: KeyLoad[];
+      lockWaits: LockWait[];
+      slowTransactions: SlowTransaction[];
+    };
     recent?: Sample;
     history: Sample[];
   };

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import meridian.coordinate.commit.CommitCounts;
 import meridian.coordinate.commit.ContentionStats;
+import meridian.coordinate.read.TurnStats;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.Timestamp;
@@ -46,7 +47,16 @@ class MonitoredNodeTest {
   void theNodeHearsThatItsClocksBoundIsDurable() {
     var view =
         new NodeView(
-            SELF, new RegionId("a"), List.of(), 0, CommitCounts.NOTHING, NOTHING, List.of(), 0);
+            SELF,
+            new RegionId("a"),
+            List.of(),
+            0,
+            CommitCounts.NOTHING,
+            NOTHING,
+            List.of(),
+            0,
+            new TurnStats(0, 0, 0, List.of()),
+            0);
     new MonitoredNode(node, () -> view).clockBounded(new Timestamp(7));
     assertEquals(new Timestamp(7), bound);
   }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import meridian.coordinate.commit.CommitCounts;
 import meridian.coordinate.commit.ContentionStats;
+import meridian.coordinate.read.TurnStats;
 import meridian.entry.Ballot;
 import meridian.entry.Configuration;
 import meridian.model.KeyRange;
@@ -40,7 +41,16 @@ class ShardEventLoggerTest {
               .toList();
       news.observe(
           new NodeView(
-              SELF, new RegionId("a"), replicas, 0, CommitCounts.NOTHING, NOTHING, List.of(), 0));
+              SELF,
+              new RegionId("a"),
+              replicas,
+              0,
+              CommitCounts.NOTHING,
+              NOTHING,
+              List.of(),
+              0,
+              new TurnStats(0, 0, 0, List.of()),
+              0));
     }
     return List.copyOf(lines);
   }

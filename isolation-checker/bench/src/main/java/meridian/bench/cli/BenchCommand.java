@@ -51,6 +51,7 @@ import picocli.CommandLine.Spec;
       BackupBenchCommand.class,
       ChangesBenchCommand.class,
       FailoverBenchCommand.class,
+      OverloadBenchCommand.class,
       PostgresBenchCommand.class,
       SqlBenchCommand.class,
       WatchBenchCommand.class,
@@ -117,7 +118,7 @@ public final class BenchCommand extends SuiteCommand {
       split = ",",
       defaultValue = "transfer",
       description =
-          "put, get, transfer, hot (transfers between ten keys), tpcc (orders and payments),"
+          "put, get, transfer, hot (transfers between ten keys), hot-key, tpcc (orders and payments),"
               + " scan, or ycsb-a to ycsb-f (default: transfer); watch is an alias of `bench watch`")
   private List<String> workloads = List.of();
 

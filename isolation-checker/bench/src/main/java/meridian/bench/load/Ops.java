@@ -31,6 +31,7 @@ public final class Ops {
       case PUT -> put(any());
       case GET -> new Op.Get(any());
       case TRANSFER -> transfer(records.loaded());
+      case HOT_KEY -> new Op.Modify(Records.key(0), records.value(tag()));
       case HOT -> transfer(Math.min(HOT_KEYS, records.loaded()));
       case TPCC -> warehouses.next(chance);
       case SCAN -> new Op.Scan(any(), SCAN_ROWS);

@@ -11,6 +11,7 @@ public enum Workload {
   GET("reads one key (uniform), strictly"),
   TRANSFER("reads two keys (uniform) and writes both"),
   HOT("reads two of ten keys, and writes both"),
+  HOT_KEY("reads and writes the same key"),
   TPCC("as many new orders as payments, as in TPC-C"),
   SCAN("reads 100 rows from a start key (uniform)"),
   YCSB_A("half reads, half updates (Zipfian)"),

@@ -16,7 +16,6 @@ import meridian.simulate.oracle.ClientHistory.Op;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.codec.TupleWriter;
-import meridian.sql.postgres.Statements.Sql;
 
 /// A workload of SQL clients. They read and write registers, which are rows with an index and a
 /// foreign key, delete parent rows while others add children, and change the schema. Finally CHECK

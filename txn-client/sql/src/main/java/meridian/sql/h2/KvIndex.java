@@ -286,7 +286,8 @@ final class KvIndex extends Index {
     }
 
     private List<Row> nextPage() {
-      int limit = left.isPoint() ? 0 : Limits.PAGE_ROWS_MAX;
+      int pageRows = seen == 0 ? kv.firstPageRows() : Limits.PAGE_ROWS_MAX;
+      int limit = left.isPoint() ? 0 : pageRows;
       var wanted = new Wanted(left, limit, reverse);
       Known known = kv.isNew() ? kv.run().own(wanted) : kv.run().rows(wanted, waits);
       List<Entry> entries = known.rows();

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.client.Wanted;
 import meridian.model.Key;
+import meridian.model.Limits;
 import meridian.sql.catalog.SqlKeyLayout;
 import org.h2.api.ErrorCode;
 import org.h2.command.ddl.CreateTableData;
@@ -149,6 +150,10 @@ final class KvTable extends TableBase {
   StatementRun run() {
     // There is no run if another statement has closed this streamed result.
     return engine.run().orElseThrow(() -> DbException.get(ErrorCode.OBJECT_CLOSED));
+  }
+
+  int firstPageRows() {
+    return engine.rowLocks().map(RowLocks::firstPageRows).orElse(Limits.PAGE_ROWS_MAX);
   }
 
   BeforeImages beforeImages() {

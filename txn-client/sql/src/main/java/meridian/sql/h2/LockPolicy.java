@@ -1,14 +1,14 @@
 package meridian.sql.h2;
 
 import java.time.Duration;
+import meridian.txn.Turns;
+
 /// How a statement locks rows.
 ///
 /// @param isReadCommitted whether it reads its own snapshot, and the commit validates only the
-// reads that its writes depend on
+///   reads that its writes depend on
 /// @param timeout the limit for a wait, after which the statement fails; zero for none
 /// @param isRepeatable whether it is a whole transaction, which the client repeats after a conflict
-import meridian.txn.Turns;
-
 public record LockPolicy(boolean isReadCommitted, Duration timeout, boolean isRepeatable) {
   /// Whether the application has asked for locks, so that a wait does not end by itself.
   boolean isFirm() {

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Function;
-/// Acquires the row locks of one statement, and turns the failures into SQL errors.
 import java.util.function.Predicate;
 import meridian.client.StatementScope;
 import meridian.model.Key;
@@ -18,6 +17,7 @@ import meridian.txn.LockResult;
 import meridian.txn.StatementReads;
 import meridian.txn.Turns;
 
+/// Acquires the row locks of one statement, and turns the failures into SQL errors.
 final class RowLocker {
   private final StatementScope scope;
   private final LockPolicy policy;

@@ -13,6 +13,7 @@ import meridian.client.ReadTransaction;
 import meridian.client.StatementScope;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Limits;
 import meridian.model.Loops;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
@@ -24,7 +25,7 @@ import org.h2.command.query.ForUpdate;
 /// one of them has changed by the time it is locked, the statement starts again on current data.
 public final class RowLocks implements AutoCloseable {
   /// How many rows beyond its limit SKIP LOCKED considers at a time.
-  private static final int SPARE_CANDIDATES = 64;
+  private static final int SPARE_CANDIDATES = 24;
 
   /// A statement that inserts more keys does not lock them.
   private static final int LOCKED_INSERTS_MAX = 1_000;
@@ -106,6 +107,18 @@ public final class RowLocks implements AutoCloseable {
     } else {
       claimWithReads(selection.type == ForUpdate.Type.NOWAIT ? Turns.Terms.FIRM : policy.terms());
     }
+  }
+
+  /// Returns the size of a scan's first page. A locking query with a limit needs few rows, and may
+  /// read them several times.
+  int firstPageRows() {
+    return footprint.selections.isEmpty()
+        ? Limits.PAGE_ROWS_MAX
+        : (int)
+                Math.min(
+                    Limits.PAGE_ROWS_MAX - 2 * SPARE_CANDIDATES,
+                    footprint.selections.getLast().limit)
+            + 2 * SPARE_CANDIDATES;
   }
 
   /// Records a matching row, and returns whether the query may return it.

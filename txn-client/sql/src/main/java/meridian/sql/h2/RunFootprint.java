@@ -8,10 +8,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import meridian.model.Key;
-/// What one run of a statement has written or selected for update, and which reads that depends on.
 import meridian.model.KeyRange;
 import meridian.model.Loops;
 
+/// What one run of a statement has written or selected for update, and which reads that depends on.
 final class RunFootprint {
   /// The tables whose rows the run may change or lock, each with the key prefix of its rows.
   final Map<Long, Key> targets = new TreeMap<>();
