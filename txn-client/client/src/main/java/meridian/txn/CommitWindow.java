@@ -11,7 +11,7 @@ import meridian.model.Loops;
 /// out in this queue has certainly had no effect, unlike one in a server's queue (rule C20). The
 /// limit grows until commits begin to queue in the cluster, so it suits any round-trip time.
 public final class CommitWindow {
-  static final int LIMIT_MIN = 128;
+  static final int LIMIT_MIN = 64;
   private static final int LIMIT_MAX = 16_384;
   private static final long DELAY_MICROS_MAX = 50_000;
 
@@ -25,7 +25,7 @@ public final class CommitWindow {
   private final Map<RetryingRequest, Long> sent = new LinkedHashMap<>();
 
   private final SequencedSet<RetryingRequest> waiting = new LinkedHashSet<>();
-  private int limit = 2 * LIMIT_MIN;
+  private int limit = 4 * LIMIT_MIN;
   private boolean isSending;
 
   CommitWindow(Timers timers) {
@@ -64,10 +64,17 @@ public final class CommitWindow {
       return;
     }
     long targetMicros = Math.min(DELAY_MICROS_MAX, timeoutMicros / TIMEOUT_DIVISOR);
-    if (delay.micros() > targetMicros) {
+    // A commit may have spent half of its time here, and must finish in the other half.
+    boolean isNearTimeout =
+        nowMicros - sentMicros > timeoutMicros / 3 && delay.micros() > targetMicros / 4;
+    if (delay.micros() > targetMicros || isNearTimeout) {
       limit = Math.max(LIMIT_MIN, Math.min(limit, sent.size()) * 3 / 4);
     } else if (!waiting.isEmpty()) {
-      limit = Math.min(LIMIT_MAX, limit + (delay.micros() < targetMicros / 4 ? limit : limit / 8));
+      // Doubling the limit can double the latency, which must stay well within the timeout.
+      boolean mayDouble =
+          delay.micros() < targetMicros / 4
+              && nowMicros - sentMicros < timeoutMicros / TIMEOUT_DIVISOR;
+      limit = Math.min(LIMIT_MAX, limit + (mayDouble ? limit : limit / 8));
     }
   }
 

@@ -97,7 +97,11 @@ public final class Telemetry implements AutoCloseable {
   /// @param mayRead the keys that the caller may see
   /// @param waits how often keys caused a wait or a retry at the coordinator
   public NodeStats stats(
-      Predicate<Key> mayRead, CommitCounts committed, TurnStats turns, Map<Key, Long> waits, Function<Key, String> names) {
+      Predicate<Key> mayRead,
+      CommitCounts committed,
+      TurnStats turns,
+      Map<Key, Long> waits,
+      Function<Key, String> names) {
     RequestCounts counts = recorder.counts();
     Meters meters = server.driver().meters();
     return new NodeStats(
