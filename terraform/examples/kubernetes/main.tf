@@ -1,3 +1,5 @@
+# Deprecated: only for clusters that were created with it. New clusters use the chart in terraform/helm.
+#
 # Three nodes in a Kubernetes cluster with three zones, as text for kubectl:
 #
 #   terraform apply
@@ -25,7 +27,7 @@ variable "disk_gb" {
 }
 
 variable "memory" {
-  description = "Each node's memory. Its heap is a quarter of that."
+  description = "Each node's memory, which determines its heap."
   type        = string
   default     = "4Gi"
 }

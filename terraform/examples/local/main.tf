@@ -9,9 +9,10 @@ variable "gateways" {
 module "topology" {
   source = "../../modules/topology"
 
-  name     = "shop"
-  gateways = var.gateways
-  tls      = true
+  name         = "shop"
+  gateways     = var.gateways
+  tls          = true
+  require_init = true
   regions = {
     oregon   = { nodes = 1 }
     iowa     = { nodes = 1 }

@@ -25,14 +25,21 @@ variable "gateways" {
   default     = {}
 }
 
+variable "backup" {
+  description = "Enables the backup service, as in { machine = \"n1\" }."
+  type        = map(string)
+  default     = null
+}
+
 module "topology" {
   source = "../../modules/topology"
 
-  name     = "shop"
-  gateways = var.gateways
-  shards   = 12
-  replicas = 5
-  tls      = true
+  name         = "shop"
+  gateways     = var.gateways
+  shards       = 12
+  replicas     = 5
+  tls          = true
+  require_init = true
   regions = {
     us-west1                = { nodes = 1, cidr = "10.1.0.0/16" }
     us-central1             = { nodes = 1, cidr = "10.2.0.0/16" }
@@ -48,6 +55,7 @@ module "certificates" {
 
   topology = module.topology
   folder   = "${path.root}/certs"
+  users    = var.backup == null ? [] : ["backup"]
 }
 
 module "cluster" {
@@ -56,6 +64,7 @@ module "cluster" {
   topology = module.topology
   release  = var.release
   java     = var.java
+  backup   = var.backup
 
   certificates = module.certificates.folder
 }
@@ -82,4 +91,12 @@ output "metrics" {
 
 output "login" {
   value = module.cluster.login
+}
+
+output "init" {
+  value = module.cluster.init
+}
+
+output "backup" {
+  value = module.cluster.backup
 }

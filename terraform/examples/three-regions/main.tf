@@ -20,12 +20,19 @@ variable "gateways" {
   default     = {}
 }
 
+variable "backup" {
+  description = "Enables the backup service, as in { machine = \"n1\" }."
+  type        = map(string)
+  default     = null
+}
+
 module "topology" {
   source = "../../modules/topology"
 
-  name     = "shop"
-  gateways = var.gateways
-  tls      = true
+  name         = "shop"
+  gateways     = var.gateways
+  tls          = true
+  require_init = true
   regions = {
     us-west-2      = { nodes = 1, cidr = "10.1.0.0/16" }
     eu-west-1      = { nodes = 1, cidr = "10.2.0.0/16" }
@@ -38,6 +45,7 @@ module "certificates" {
 
   topology = module.topology
   folder   = "${path.root}/certs"
+  users    = var.backup == null ? [] : ["backup"]
 }
 
 module "cluster" {
@@ -46,6 +54,7 @@ module "cluster" {
   topology = module.topology
   release  = var.release
   java     = var.java
+  backup   = var.backup
 
   certificates = module.certificates.folder
 }
@@ -72,4 +81,12 @@ output "metrics" {
 
 output "login" {
   value = module.cluster.login
+}
+
+output "init" {
+  value = module.cluster.init
+}
+
+output "backup" {
+  value = module.cluster.backup
 }

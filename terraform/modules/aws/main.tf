@@ -29,6 +29,7 @@ locals {
       for file in concat(
         ["ca.crt", "node${node.id}.crt", "node${node.id}.key"],
         length(node.gateways) > 0 ? ["gateway${node.id}.crt", "gateway${node.id}.key"] : [],
+        contains(keys(local.backup_nodes), name) ? ["backup.crt", "backup.key"] : [],
       ) : "${name}/${file}" => { node = name, file = file }
     } if var.topology.tls
   ]...)
@@ -233,6 +234,13 @@ resource "aws_s3_object" "certificate" {
   key         = each.key
   source      = "${var.certificates}/${each.value.file}"
   source_hash = filemd5("${var.certificates}/${each.value.file}")
+
+  lifecycle {
+    precondition {
+      condition     = each.value.file != "backup.crt" || fileexists("${var.certificates}/backup.crt")
+      error_message = "The backup service needs a certificate: set users = [\"backup\"] in the module certificates, and apply that first."
+    }
+  }
 }
 
 resource "aws_s3_object" "revocations" {
@@ -344,6 +352,7 @@ module "machine" {
   source = "../machine"
 
   topology = { cluster_file = var.topology.cluster_file, nodes = local.nodes }
+  backup   = local.backup_services
   disks    = { for name, disk in aws_ebs_volume.data : name => "/dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_${replace(disk.id, "-", "")}" }
   fetch = {
     for name, node in local.nodes : name =>

@@ -12,7 +12,7 @@ locals {
 
 resource "terraform_data" "made" {
   input            = local.folder
-  triggers_replace = concat([var.topology.cluster_file, var.topology.names, var.client], local.joining, local.gateways)
+  triggers_replace = concat([var.topology.cluster_file, var.topology.names, var.client], local.joining, local.gateways, [for user in var.users : user])
 
   provisioner "local-exec" {
     interpreter = ["bash", "${path.module}/make.sh"]
@@ -20,6 +20,7 @@ resource "terraform_data" "made" {
     environment = {
       MERIDIAN     = abspath(coalesce(var.meridian, "${path.module}/../../../meridian"))
       CLUSTER_FILE = var.topology.cluster_file
+      USERS        = join("\n", var.users)
       CLIENT       = var.client
       NAMES        = join("\n", [for region, name in var.topology.names : "${name} ${region}" if !contains(local.later, region)])
       GATEWAYS     = join("\n", local.gateways)

@@ -30,4 +30,7 @@ done <<<"${JOINING:-}"
 while read -r id hosts; do
   [ -z "$id" ] || make gateway --host "$hosts" "gateway$id"
 done <<<"${GATEWAYS:-}"
+while read -r user; do
+  [ -z "$user" ] || make user "$user"
+done <<<"${USERS:-}"
 make client "$CLIENT"

@@ -27,6 +27,18 @@ variable "client" {
   nullable    = false
 }
 
+variable "users" {
+  description = "Users who log in by certificate. The backup service of the cloud modules needs [\"backup\"]."
+  type        = set(string)
+  default     = []
+  nullable    = false
+
+  validation {
+    condition     = !anytrue([for user in var.users : user == var.client || can(regex("^(ca|(node|gateway)[0-9]+)$", user))])
+    error_message = "A user's files would collide with those of the authority, the client, a node or a gateway: choose another name."
+  }
+}
+
 variable "meridian" {
   description = "The path of `meridian` in a release or a source checkout. Defaults to the one that contains this module."
   type        = string

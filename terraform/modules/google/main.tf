@@ -24,6 +24,7 @@ locals {
       for file in concat(
         ["ca.crt", "node${node.id}.crt", "node${node.id}.key"],
         length(node.gateways) > 0 ? ["gateway${node.id}.crt", "gateway${node.id}.key"] : [],
+        contains(keys(local.backup_nodes), name) ? ["backup.crt", "backup.key"] : [],
       ) : "${name}/${file}" => { node = name, file = file }
     } if var.topology.tls
   ]...)
@@ -133,6 +134,13 @@ resource "google_storage_bucket_object" "certificate" {
   name   = each.key
   bucket = google_storage_bucket.release.name
   source = "${var.certificates}/${each.value.file}"
+
+  lifecycle {
+    precondition {
+      condition     = each.value.file != "backup.crt" || fileexists("${var.certificates}/backup.crt")
+      error_message = "The backup service needs a certificate: set users = [\"backup\"] in the module certificates, and apply that first."
+    }
+  }
 }
 
 resource "google_storage_bucket_object" "revocations" {
@@ -238,6 +246,7 @@ module "machine" {
   source = "../machine"
 
   topology = { cluster_file = var.topology.cluster_file, nodes = local.nodes }
+  backup   = local.backup_services
   disks    = { for name, node in local.nodes : name => "/dev/disk/by-id/google-data" }
   fetch    = { for name, node in local.nodes : name => concat(local.fetch, ["meridian.tar.gz", "java.tar.gz"]) }
   certificates = {
@@ -264,6 +273,14 @@ resource "google_compute_instance" "node" {
   attached_disk {
     source      = google_compute_disk.data[each.value.server].id
     device_name = "data"
+  }
+
+  dynamic "attached_disk" {
+    for_each = contains(keys(local.backup_nodes), each.value.server) ? google_compute_disk.backup[*].id : []
+    content {
+      source      = attached_disk.value
+      device_name = "backup"
+    }
   }
 
   network_interface {

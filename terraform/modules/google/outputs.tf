@@ -43,3 +43,17 @@ output "login" {
     "gcloud compute ssh ${machine.name} --project ${machine.project} --zone ${machine.zone} --tunnel-through-iap" if var.operator_access
   }
 }
+
+output "init" {
+  description = "With require_init: by initial machine, the command that creates the cluster. Run one of them, once, on its machine."
+  value = {
+    for name, node in local.nodes : name =>
+    "sudo /opt/meridian/meridian init --at ${node.host}:${node.port}${var.topology.tls ? " --tls /etc/meridian/certs/node${node.id}" : ""}"
+    if var.topology.require_init && !node.joins
+  }
+}
+
+output "backup" {
+  description = "With backup: the location for `meridian restore --from`, on the service's machine."
+  value       = local.backup_location
+}

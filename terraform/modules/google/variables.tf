@@ -10,6 +10,7 @@ variable "topology" {
     health       = map(string)
     names        = map(string)
     tls          = bool
+    require_init = optional(bool, false)
     nodes = map(object({
       id          = number
       region      = string
@@ -89,6 +90,31 @@ variable "disk_gb" {
   validation {
     condition     = var.disk_gb >= 10 && floor(var.disk_gb) == var.disk_gb
     error_message = "The size of a data disk must be a whole number of GB, at least 10."
+  }
+}
+
+variable "backup" {
+  description = "Runs the backup service on one machine, as in { machine = \"n1\" }, with a disk of its own and snapshots of that disk."
+  type = object({
+    machine = string
+    every   = optional(string, "1d")
+    retain  = optional(string, "7d")
+    disk_gb = optional(number, 500)
+  })
+  default = null
+
+  validation {
+    condition     = var.backup == null ? true : contains([for name, node in var.topology.nodes : coalesce(node.machine, name) if node.active], var.backup.machine)
+    error_message = "The backup service needs a machine of the topology that is not retired, such as \"n1\"."
+  }
+  validation {
+    condition = var.backup == null ? true : try([
+      for minutes in [[
+        for time in [var.backup.every, var.backup.retain] :
+        regex("^([1-9][0-9]*)[mhd]$", time)[0] * { m = 1, h = 60, d = 1440 }[substr(time, -1, 1)]
+      ]] : minutes[0] <= minutes[1] && minutes[1] <= 3650 * 1440
+    ][0], false)
+    error_message = "Write every and retain like 30m, 12h or 7d, with retain from every to 3650d."
   }
 }
 

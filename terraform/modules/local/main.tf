@@ -15,6 +15,9 @@ locals {
   first   = { for name, node in var.topology.nodes : name => node if !node.joins }
   joining = { for name, node in var.topology.nodes : name => node if node.joins }
 
+  # The servers of the cluster file that still run.
+  founders = sort(setintersection(keys(local.first), keys(local.health)))
+
   # With TLS there is an administrator, too. These are the files of its certificate and password, and you.
   root = "${local.folder}/certs/root"
 
@@ -91,13 +94,27 @@ resource "terraform_data" "server" {
   }
 }
 
+# Runs once in the folder's life, so that no later apply creates a second cluster from empty disks.
+resource "terraform_data" "created" {
+  count = var.topology.require_init && length(local.founders) > 0 ? 1 : 0
+
+  triggers_replace = terraform_data.folder.id
+  depends_on       = [terraform_data.server]
+
+  provisioner "local-exec" {
+    interpreter = ["bash", "${path.module}/server.sh", "create_cluster"]
+    command     = trimsuffix(local.health[local.founders[0]], "/healthz")
+    environment = { MERIDIAN = local.programs[local.founders[0]], ROOT = var.topology.tls ? local.root : "" }
+  }
+}
+
 # It writes its own files, so that no server that runs is touched.
 resource "terraform_data" "joined" {
   for_each = local.joining
 
   input            = "${local.folder}/${each.key}"
   triggers_replace = [terraform_data.files.id, local.programs[each.key], local.boot, each.value.file]
-  depends_on       = [terraform_data.server]
+  depends_on       = [terraform_data.server, terraform_data.created]
 
   provisioner "local-exec" {
     interpreter = ["bash", "${path.module}/server.sh", "join_cluster"]
@@ -123,6 +140,7 @@ resource "terraform_data" "joined" {
 # A new cluster begins when all its servers are up, so none of them can wait for that.
 resource "terraform_data" "ready" {
   triggers_replace = [for server in merge(terraform_data.server, terraform_data.joined) : server.id]
+  depends_on       = [terraform_data.created]
 
   provisioner "local-exec" {
     interpreter = ["bash", "${path.module}/server.sh", "ready"]

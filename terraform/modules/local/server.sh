@@ -44,7 +44,7 @@ prepare() {
     file=FILE_$node
     write_files "$1/$node" "${!file}"
   done
-  [ "$TLS" = false ] || CLIENT=root NAMES='' bash "$(dirname "$0")/../certificates/make.sh" "$1/certs"
+  [ "$TLS" = false ] || CLIENT=root NAMES='' USERS='' bash "$(dirname "$0")/../certificates/make.sh" "$1/certs"
   cd "$1/${NODES%% *}"
   local complaint code=0
   complaint=$(server --print-config 2>&1 >/dev/null) || code=$?
@@ -184,6 +184,10 @@ stop() {
 }
 
 # ---- The cluster ---------------------------------------------------------------------------------
+
+create_cluster() { # a health address
+  MERIDIAN_TLS=$ROOT "$MERIDIAN" init --at "$1"
+}
 
 become_root() {
   if [ -n "$ROOT" ]; then

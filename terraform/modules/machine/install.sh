@@ -18,26 +18,31 @@ is_blank() {
   [ $found -eq 2 ]
 }
 
-# blkid would report an unreadable disk as blank.
-head -c 1048576 "$device" >/dev/null 2>&1 || {
-  echo "meridian: the data disk $device is not attached yet, or cannot be read" >&2
-  exit 1
+mount_disk() { # device, directory
+  # blkid would report an unreadable disk as blank.
+  head -c 1048576 "$1" >/dev/null 2>&1 || {
+    echo "meridian: the disk $1 is not attached yet, or cannot be read" >&2
+    exit 1
+  }
+
+  # The disk outlives machines. Only a blank one gets a file system.
+  if is_blank "$1"; then
+    mkfs.ext4 -q "$1"
+  fi
+  mkdir -p "$2"
+  grep -q " $2 " "$root/etc/fstab" || echo "$1 $2 ext4 defaults,nofail 0 2" >>"$root/etc/fstab"
+  systemctl daemon-reload
+  mountpoint -q "$2" || mount "$2"
+  # Clouds enlarge a disk, but not its file system. The server can run without the new space.
+  resize2fs "$1" || echo "meridian: could not grow the file system on $1" >&2
+
+  id meridian >/dev/null 2>&1 || useradd --system --home-dir "$data" --shell /usr/sbin/nologin meridian
+  # On another machine the user may have had another number.
+  chown -R meridian: "$2"
 }
 
-# The disk outlives machines. Only a blank one gets a file system.
-if is_blank "$device"; then
-  mkfs.ext4 -q "$device"
-fi
-mkdir -p "$data"
-grep -q " $data " "$root/etc/fstab" || echo "$device $data ext4 defaults,nofail 0 2" >>"$root/etc/fstab"
-systemctl daemon-reload
-mountpoint -q "$data" || mount "$data"
-# Clouds enlarge a disk, but not its file system. The server can run without the new space.
-resize2fs "$device" || echo "meridian: could not grow the file system on $device" >&2
-
-id meridian >/dev/null 2>&1 || useradd --system --home-dir "$data" --shell /usr/sbin/nologin meridian
-# On another machine the user may have had another number.
-chown -R meridian: "$data"
+mount_disk "$device" "$data"
+[ ! -e "$etc/backup-disk" ] || mount_disk "$(cat "$etc/backup-disk")" "$root/var/backups/meridian"
 [ ! -e "$etc/certificates.sh" ] || "$etc/certificates.sh"
 
 work=$(mktemp -d)
@@ -57,5 +62,6 @@ heap=$(awk '/^MemTotal:/ { print int($2 / 2048) }' "$root/proc/meminfo")
 [ ! -e "$etc/certificates.sh" ] || systemctl enable --now meridian-certificates.timer
 systemctl enable --now meridian-disk.timer
 systemctl enable --now meridian
+[ ! -e "$etc/backup" ] || systemctl enable --now meridian-backup
 sync
 touch "$etc/installed"

@@ -6,6 +6,7 @@ locals {
     for name, node in var.topology.nodes : name => merge(
       { install = concat(["/etc/meridian/install.sh", var.disks[name]], var.fetch[name]) },
       contains(keys(var.certificates), name) ? { fetch-certificates = var.certificates[name] } : {},
+      contains(keys(var.backup), name) ? { backup = concat(["/opt/meridian/meridian", "backup"], var.backup[name].options) } : {},
     )
   }
 
@@ -13,6 +14,7 @@ locals {
     for name, node in var.topology.nodes : name => concat(
       ["install.sh", "meridian.service", "meridian-install.service", "meridian-disk.service", "meridian-disk.timer"],
       contains(keys(var.certificates), name) ? ["certificates.sh", "meridian-certificates.service", "meridian-certificates.timer"] : [],
+      contains(keys(var.backup), name) ? ["meridian-backup.service"] : [],
     )
   }
 
@@ -23,6 +25,7 @@ locals {
           { path = "/etc/meridian/cluster.yaml", content = var.topology.cluster_file },
           { path = "/etc/meridian/node.yaml", content = node.file },
         ],
+        [for disk in compact([try(var.backup[name].disk, null)]) : { path = "/etc/meridian/backup-disk", content = disk }],
         [
           for file in local.files[name] : {
             path        = endswith(file, ".sh") ? "/etc/meridian/${file}" : "/etc/systemd/system/${file}"

@@ -25,3 +25,10 @@ variable "fetch" {
   type        = map(list(string))
   nullable    = false
 }
+
+variable "backup" {
+  description = "By node that runs the backup service: the options of `meridian backup`, and the device path of a disk to mount at /var/backups/meridian."
+  type        = map(object({ options = list(string), disk = optional(string) }))
+  default     = {}
+  nullable    = false
+}

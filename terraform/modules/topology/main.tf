@@ -154,6 +154,7 @@ locals {
         "region: ${jsonencode(node.region)}",
         "listen: ${jsonencode("${node.at}:${node.port}")}",
       ],
+      var.require_init ? ["require-init: true"] : [],
       node.replaces ? ["replaces: ${node.machine}"] : [],
       # Beyond loopback a server wants one or the other.
       var.tls ? ["tls: certs/node${node.id}", "health-tls: true"] : local.on_one_machine ? [] : ["insecure: true"],

@@ -51,6 +51,11 @@ output "tls" {
   value       = var.tls
 }
 
+output "require_init" {
+  description = "Whether new servers wait for `meridian init`."
+  value       = var.require_init
+}
+
 output "names" {
   description = "By region, the DNS name that the modules for clouds give to all its nodes; none where all are on one machine."
   value       = { for region in keys(var.regions) : region => "${region}.${local.domain}" if !local.on_one_machine }

@@ -275,6 +275,13 @@ variable "tls" {
   nullable    = false
 }
 
+variable "require_init" {
+  description = "Whether only `meridian init` may create the cluster, so that servers with empty disks never do. Recommended; release 0.3.0 lacks it."
+  type        = bool
+  default     = false
+  nullable    = false
+}
+
 variable "settings" {
   description = "Additional settings for every node's file, as in { tuning = { snapshots = \"10m\" } }."
   type        = any
@@ -288,6 +295,10 @@ variable "settings" {
   validation {
     condition     = length(setintersection(try(keys(var.settings), []), ["postgres", "http", "gateway-tls"])) == 0
     error_message = "Leave postgres, http and gateway-tls out of settings, and set gateways = { postgres = 5432, http = 6101 }."
+  }
+  validation {
+    condition     = !contains(try(keys(var.settings), []), "require-init")
+    error_message = "Leave require-init out of settings, and set require_init = true."
   }
   validation {
     condition     = can(keys(var.settings)) && length(setintersection(try(keys(var.settings), []), ["cluster", "node", "data", "listen", "health", "insecure"])) == 0

@@ -6,10 +6,11 @@ mock_provider "aws" {
 }
 
 variables {
-  release = "main.tf"
-  java    = "main.tf"
-  name    = "Shop_1"
-  tls     = true
+  release      = "main.tf"
+  java         = "main.tf"
+  name         = "Shop_1"
+  tls          = true
+  require_init = true
   regions = {
     here  = { nodes = 2, cidr = "10.1.0.0/16" }
     there = { nodes = 1, cidr = "10.2.0.0/16" }
@@ -36,9 +37,10 @@ run "bad_input_is_refused" {
     topology = run.first
     release  = "nowhere.tar.gz"
     clients  = ["10.9.0.0/16", "0.0.0.0/0"]
+    backup   = { machine = "n1", every = "2d", retain = "36h" }
   }
 
-  expect_failures = [var.release, var.clients, var.certificates]
+  expect_failures = [var.release, var.clients, var.certificates, var.backup]
 }
 
 run "created" {
@@ -65,6 +67,13 @@ run "created" {
     condition     = keys(output.login) == ["n1", "n2", "n3", "n4"]
     error_message = "An operator can reach each machine."
   }
+  assert {
+    condition = (
+      strcontains(module.machine.user_data["n1"], "require-init: true")
+      && endswith(output.init["n1"], "init --at 10.1.0.10:7101 --tls /etc/meridian/certs/node1")
+    )
+    error_message = "Servers wait for the operator's command."
+  }
 }
 
 run "changed" {
@@ -90,8 +99,16 @@ run "a_region_joins_a_disk_is_replaced_and_a_node_retires" {
     topology     = run.changed
     certificates = run.certificates.folder
     machine_type = "larger"
+    backup       = { machine = "n2", retain = "30d" }
   }
 
+  assert {
+    condition = (
+      [for name, text in module.machine.user_data : name if strcontains(text, "'${output.backup}' '--every' '1d' '--retain' '30d'")] == ["n6"]
+      && [for key in keys(aws_s3_object.certificate) : key if endswith(key, "/backup.key")] == ["n6/backup.key"]
+    )
+    error_message = "The backup service and its key go to the current server of its machine."
+  }
   assert {
     condition     = length(setsubtract(["n1/gateway1.crt", "n6/gateway6.key"], keys(aws_s3_object.certificate))) == 0
     error_message = "Gateways that are enabled later get their certificates."

@@ -29,8 +29,8 @@ for command in systemctl mount resize2fs useradd chown sync; do
 done
 mock mocks/id <<<'exit 1'
 mock mocks/mountpoint <<<'exit 1'
-mock mocks/blkid <<<"grep -q ext4 '$disk' || exit 2"
-mock mocks/mkfs.ext4 <<<"echo ext4 >'$disk'"
+mock mocks/blkid <<<"grep -q ext4 \"\$2\" || exit 2"
+mock mocks/mkfs.ext4 <<<"echo ext4 >\"\$2\""
 mock mocks/install <<'SH'
 cp "$5" "$6"
 SH
@@ -68,6 +68,16 @@ grep -x 'MERIDIAN_JAVA_OPTS=-Xmx4096m' "$etc/environment"
 for unit in meridian meridian-disk.timer meridian-certificates.timer; do
   grep -x "systemctl enable --now $unit" "$CALLS"
 done
+
+# Only a machine with the backup service starts it, and formats its disk once.
+if grep meridian-backup "$CALLS"; then exit 1; fi
+touch "$etc/backup" "$disk-2"
+echo "$disk-2" >"$etc/backup-disk"
+attempt
+attempt
+[ "$(grep -c '^mkfs.ext4 ' "$CALLS")" = 2 ]
+grep -F "$disk-2 $DESTDIR/var/backups/meridian " "$DESTDIR/etc/fstab"
+grep -x 'systemctl enable --now meridian-backup' "$CALLS"
 
 # A fetch starts a server that has failed on its configuration, and leaves any other as it is.
 fetch_starts_server() { # the unit's state, the server's exit code

@@ -9,6 +9,7 @@ run "plans" {
     project = "shop"
     release = "main.tf"
     java    = "main.tf"
+    backup  = { machine = "n1" }
   }
 
   assert {

@@ -8,6 +8,7 @@ run "plans" {
   variables {
     release = "main.tf"
     java    = "main.tf"
+    backup  = { machine = "n1" }
   }
 
   assert {

@@ -28,8 +28,22 @@ run "planned" {
     release  = "main.tf"
     java     = "main.tf"
     clients  = ["10.9.0.0/16", "10.1.0.0/16"] # the second is also a region's
+    backup   = { machine = "n2" }
   }
 
+  override_resource {
+    target          = aws_s3_bucket.backup
+    override_during = plan
+    values          = { bucket = "kept", arn = "arn:aws:s3:::kept" }
+  }
+
+  assert {
+    condition = (
+      output.backup == "s3://kept/shop-1" && aws_s3_bucket.backup[0].region == "eu-west-1"
+      && jsondecode(aws_iam_role_policy.backup[0].policy).Statement[*].Resource == ["arn:aws:s3:::kept", "arn:aws:s3:::kept/shop-1/*"]
+    )
+    error_message = "The backup service may write its location, in a bucket that its network reaches."
+  }
   assert {
     condition = alltrue([
       for name, node in run.topology.nodes : aws_instance.node[name].private_ip == node.host

@@ -29,8 +29,16 @@ run "planned" {
     release  = "main.tf"
     java     = "main.tf"
     clients  = ["10.9.0.0/16"]
+    backup   = { machine = "n2" }
   }
 
+  assert {
+    condition = (
+      google_compute_disk.backup[0].zone == "europe-west1-b"
+      && [for name, machine in google_compute_instance.node : name if length(machine.attached_disk) == 2] == ["n2"]
+    )
+    error_message = "Only the service's machine has the backup disk."
+  }
   assert {
     condition = alltrue([
       for name, node in run.topology.nodes : google_compute_instance.node[name].network_interface[0].network_ip == node.host
