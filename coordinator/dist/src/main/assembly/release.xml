@@ -20,7 +20,12 @@
         <include>docs/reference/verify-ledger.mjs</include>
         <include>docs/monitoring/alerts.yml</include>
         <include>docs/monitoring/dashboard.json</include>
-        <include>%regex[terraform/.*\.(md|tf|tftest\.hcl|tfmock\.hcl|sh|service|timer|java)]</include>
+        <include>%regex[terraform/.*\.(md|tf|tftest\.hcl|tfmock\.hcl|sh|service|timer|java|py)]</include>
+        <include>terraform/compose/compose.yaml</include>
+        <include>terraform/helm/meridian/Chart.yaml</include>
+        <include>terraform/helm/meridian/values.yaml</include>
+        <include>terraform/helm/meridian/values.schema.json</include>
+        <include>terraform/helm/meridian/templates/*</include>
       </includes>
       <excludes>
         <exclude>**/target/**</exclude>

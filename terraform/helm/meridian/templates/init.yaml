@@ -1,0 +1,42 @@
+{{- if and .Values.init .Release.IsInstall }}
+{{- $steps := list (dict "name" "cluster" "args" (list "init" "--timeout=30m")) }}
+{{- $steps = append $steps (dict "name" "root" "args" (list "init-users" "--password-file=/etc/passwords/root")) }}
+{{- range $i, $user := .Values.initialUsers }}
+  {{- $args := list "admin" "user" "add" .name (print "--password-file=/etc/passwords/" .name) }}
+  {{- if .admin }}{{ $args = append $args "--admin" }}{{ end }}
+  {{- range $right := list "read" "write" }}
+    {{- /* Kubernetes expands $(NAME) and $$ in arguments. */}}
+    {{- range index $user $right }}{{ $args = append $args (printf "--%s=%s" $right (replace "$" "$$" .)) }}{{ end }}
+  {{- end }}
+  {{- $steps = append $steps (dict "name" (print "user-" $i) "args" $args "logsIn" true) }}
+{{- end }}
+{{- $resources := dict "requests" (dict "cpu" "100m" "memory" "512Mi") "limits" (dict "memory" "512Mi") }}
+# Not a hook: `helm install --wait` runs those after the pods are ready, and the pods wait for this Job.
+apiVersion: batch/v1
+kind: Job
+{{ include "meridian.metadata" (list $ "-init" "init") }}
+spec:
+  backoffLimit: 20
+  template:
+    metadata:
+      labels: {{- include "meridian.labels" (list $ "init") | nindent 8 }}
+    spec:
+      {{- include "meridian.pod" (list $ .Values.server "client") | nindent 6 }}
+        - name: passwords
+          secret: {secretName: {{ .Release.Name }}-passwords, defaultMode: 0400}
+      # The image has no shell, so each step is a container. Only a step that fails is repeated.
+      restartPolicy: OnFailure
+      {{- range $field, $containers := dict "initContainers" (initial $steps) "containers" (list (last $steps)) }}
+      {{ $field }}:
+        {{- range $containers }}
+        - name: {{ .name }}
+          {{- include "meridian.container" (list $ $resources) | nindent 10 }}
+            - {name: passwords, mountPath: /etc/passwords, readOnly: true}
+          args: {{- toYaml .args | nindent 12 }}
+            - --at=https://{{ include "meridian.founder" (list $ (first $.Values.zones)) }}:8101
+          env:
+            - {name: MERIDIAN_TLS, value: /etc/tls/tls}
+            {{- if .logsIn }}{{ include "meridian.login" (list $ "root") | nindent 12 }}{{ end }}
+        {{- end }}
+      {{- end }}
+{{- end }}

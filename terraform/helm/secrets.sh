@@ -1,0 +1,79 @@
+#!/usr/bin/env bash
+# Creates the certificates and the password that a release of the chart lacks, and prints its Secrets.
+set -euo pipefail
+
+if [ $# -lt 4 ]; then
+  cat >&2 <<'TEXT'
+Usage: secrets.sh DIRECTORY NAMESPACE RELEASE ZONE... | kubectl apply -f -
+
+Files in DIRECTORY are kept. Each USER.password there becomes a password for the chart.
+
+GATEWAY_HOSTS   further names for the gateways' certificate, comma-separated
+CLUSTER_DOMAIN  the chart's clusterDomain (default: cluster.local)
+MERIDIAN        the executable (default: this release's)
+TEXT
+  exit 64
+fi
+
+directory=$1 namespace=$2 release=$3
+shift 3
+meridian=${MERIDIAN:-$(dirname "$0")/../../meridian}
+domain=$namespace.svc.${CLUSTER_DOMAIN:-cluster.local}
+
+fail() {
+  echo "meridian: $1" >&2
+  exit 64
+}
+
+issue() { # holder, arguments of `meridian cert`
+  [ -e "$directory/$1.crt" ] || "$meridian" cert "${@:2}" --in "$directory" >&2
+}
+
+begin_secret() { # the suffix of its name
+  printf -- '---\napiVersion: v1\nkind: Secret\nmetadata: {name: "%s", namespace: "%s"}\ndata:\n' "$release-$1" "$namespace"
+}
+
+entry() { # key; the value is on standard input
+  printf '  "%s": "%s"\n' "$1" "$(base64 | tr -d '\n')"
+}
+
+print_secrets() { # holders
+  local holder file
+  for holder; do
+    begin_secret "tls-$holder"
+    entry ca.crt <"$directory/ca.crt"
+    entry tls.crt <"$directory/$holder.crt"
+    entry tls.key <"$directory/$holder.key"
+    [ ! -e "$directory/ca.crl" ] || entry ca.crl <"$directory/ca.crl"
+  done
+  begin_secret passwords
+  for file in "$directory"/*.password; do
+    head -n 1 "$file" | tr -d '\r\n' | entry "$(basename "$file" .password)"
+  done
+}
+
+for name in "$namespace" "$release" "$@"; do
+  [[ $name =~ ^[a-z0-9][a-z0-9-]*$ ]] || fail "'$name' is not a name: expected lowercase letters, digits and '-'"
+done
+
+# `cert ca` takes the cluster's name from a cluster file. This one also records what the directory belongs to.
+owner="cluster: \"$release\"
+nodes: [{id: 1, region: any, host: $release.$domain, port: 7101}]
+shards: {spread: 1, replicas: 1}"
+if [ -e "$directory/ca.crt" ] && [ "$(cat "$directory/release.yaml" 2>/dev/null)" != "$owner" ]; then
+  fail "$directory has certificates that are not for $release.$domain: check the arguments, or name a new directory"
+fi
+mkdir -p "$directory"
+echo "$owner" >"$directory/release.yaml"
+
+issue ca ca --cluster "$directory/release.yaml"
+issue client client client
+issue gateway gateway gateway --host "$release-gateway,$release-gateway.$domain${GATEWAY_HOSTS:+,$GATEWAY_HOSTS}"
+for zone; do
+  issue "server-$zone" node "server-$zone" --region "$zone" --host "$release,$release.$domain,*.$release-servers.$domain"
+done
+[ -s "$directory/root.password" ] || (umask 077 && od -An -N 16 -t x1 /dev/urandom | tr -d ' \n' >"$directory/root.password")
+
+# All or nothing, because kubectl would apply a Secret that lacks a file.
+secrets=$(set -e; print_secrets client gateway "${@/#/server-}")
+echo "$secrets"

@@ -1,0 +1,97 @@
+"""Checks the objects that the chart renders, and the values that it refuses."""
+
+import json
+import re
+import shutil
+import tempfile
+import unittest
+from pathlib import Path
+
+import yaml
+from chart import CHART, TERRAFORM, ZONES, Refused, pod_templates, render
+
+
+def server_sets(objects):
+    return [objects[f"StatefulSet/shop-server-{zone}"]["spec"] for zone in ZONES]
+
+
+class RenderingTest(unittest.TestCase):
+    def test_scaling_out_fills_the_zones_in_turn_and_restarts_nothing(self):
+        before, after = render(), render(servers=8)
+        self.assertEqual([3, 3, 2], [each["replicas"] for each in server_sets(after)])
+        self.assertEqual(pod_templates(before), pod_templates(after))
+        self.assertEqual({"region": "b"}, yaml.safe_load(after["ConfigMap/shop"]["data"]["shop-server-b-2.yaml"]))
+
+    def test_servers_stay_in_their_zones_under_one_budget(self):
+        objects = render()
+        budget = objects["PodDisruptionBudget/shop-servers"]["spec"]
+        self.assertEqual(1, budget["maxUnavailable"])
+        for zone, each in zip(ZONES, server_sets(objects)):
+            pod = each["template"]
+            self.assertLessEqual(budget["selector"]["matchLabels"].items(), pod["metadata"]["labels"].items())
+            required = pod["spec"]["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]
+            self.assertEqual([zone], required["nodeSelectorTerms"][0]["matchExpressions"][0]["values"])
+
+    def test_an_upgrade_restarts_one_zone_and_creates_no_cluster(self):
+        objects = render("--is-upgrade", updateZone="b", server={"settings": {"log-format": "json"}})
+        sets = server_sets(objects)
+        self.assertEqual(["OnDelete", "RollingUpdate", "OnDelete"], [each["updateStrategy"]["type"] for each in sets])
+        self.assertNotEqual(server_sets(render())[1]["template"], sets[1]["template"])
+        self.assertNotIn("Job/shop-init", objects)
+        self.assertNotIn("Job/shop-init", render(init=False))
+
+    def test_prefixes_stay_text(self):
+        objects = render(initialUsers=[{"name": "app", "read": ["a: #b", "$(MERIDIAN_PASSWORD)"]}])
+        arguments = pod_templates(objects)["Job/shop-init"]["spec"]["containers"][0]["args"]
+        self.assertEqual(["--read=a: #b", "--read=$$(MERIDIAN_PASSWORD)"], arguments[-3:-1])
+
+    def test_cert_manager_issues_every_mounted_certificate(self):
+        objects = render(tls={"issuerRef": {"name": "ca"}})
+        issued = {each["spec"]["secretName"] for each in objects.values() if each["kind"] == "Certificate"}
+        self.assertEqual(set(re.findall(r"shop-tls-[\w-]+", json.dumps(pod_templates(objects)))), issued)
+        self.assertEqual(["meridian:shop/node/b"], objects["Certificate/shop-server-b"]["spec"]["uris"])
+
+    def test_backups_use_a_role_only_on_request(self):
+        for login, uses_role in ("serviceAccount", True), ("credentialsSecret", False):
+            objects = render(backup={"to": "s3://backups/shop", "keySecret": "key", "s3": {login: "backups"}})
+            container = pod_templates(objects)["Deployment/shop-backup"]["spec"]["containers"][0]
+            self.assertEqual(uses_role, "--s3-machine-role" in container["args"])
+            self.assertEqual(uses_role, "envFrom" not in container)
+
+    def test_invalid_values_are_refused(self):
+        for message, values in {
+            "3 replicas require as many zones": {"zones": []},
+            "at least 3": {"servers": 2},
+            "sevrers": {"sevrers": 4},
+            "one of a, b, c": {"updateZone": "d"},
+            "52 characters": {"release": "s" * 44},
+            "remove data": {"server": {"settings": {"data": "/tmp"}}},
+            "root would be created twice": {"initialUsers": [{"name": "root"}]},
+            "s3://": {"backup": {"to": "/tmp/backups"}},
+            "not both": {"backup": {"to": "s3://backups", "claim": "backups"}},
+            "credentialsSecret or serviceAccount": {"backup": {"to": "s3://backups"}},
+        }.items():
+            with self.subTest(message), self.assertRaisesRegex(Refused, message):
+                render(**values)
+
+    def test_an_upgrade_keeps_the_cluster_file_and_undrained_servers(self):
+        with tempfile.TemporaryDirectory() as scratch:
+            # Without Kubernetes, a file stands in for the installed ConfigMap.
+            chart = shutil.copytree(CHART, Path(scratch, "chart"))
+            (chart / "installed").write_text(json.dumps(render(servers=5)["ConfigMap/shop"]))
+            rules = chart / "templates/validation.yaml"
+            rules.write_text(re.sub(r"\(lookup .*?\)", '(.Files.Get "installed" | fromJson)', rules.read_text()))
+            with self.assertRaisesRegex(Refused, "fixed at installation"):
+                render(chart=chart, servers=5, zones=["b", "a", "c"])
+            with self.assertRaisesRegex(Refused, "Drain and retire"):
+                render(chart=chart, servers=3, retiredDownTo=4)
+            render(chart=chart, servers=4, retiredDownTo=4)
+            render(chart=chart, servers=6)
+
+    def test_the_chart_and_the_compose_file_name_the_same_image(self):
+        image = server_sets(render())[0]["template"]["spec"]["containers"][0]["image"]
+        self.assertIn(f":-{image}}}", (TERRAFORM / "compose/compose.yaml").read_text())
+
+
+if __name__ == "__main__":
+    unittest.main()
