@@ -2,7 +2,9 @@ name: CI
 
 on:
   push:
+    branches: ["**"] # for a tag, the release workflow calls this one
   pull_request:
+  workflow_call:
 
 permissions:
   contents: read
