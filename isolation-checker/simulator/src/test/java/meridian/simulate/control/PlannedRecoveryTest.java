@@ -13,10 +13,13 @@ import meridian.client.MeridianException;
 import meridian.control.ClusterRecovery;
 import meridian.directory.RecoveryFinding;
 import meridian.directory.RecoveryPlan;
+import meridian.directory.RecoveryState;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Value;
+import meridian.shard.Tuning;
+import meridian.simulate.kernel.Trace;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -127,6 +130,49 @@ class PlannedRecoveryTest {
           assertEquals(Optional.empty(), client.call(operator, db -> db.get(Key.utf8("a"))));
           assertEquals(Optional.empty(), cluster.process(ControlCluster.COORDINATOR));
           operator.restart(List.of(ControlCluster.COORDINATOR));
+        });
+  }
+
+  @Test
+  void aLostShardNeedsConsentAndDoesNotBlockTheOthers() {
+    var cluster =
+        new ControlCluster(1, ControlPlan.of(3, 3, Tuning.DEFAULT, 10_000), Trace.silent());
+    try {
+      var operator = new SimOperator(cluster, 25 * SECONDS);
+      operator.awaitSetup();
+      operator.stopClients();
+      StalledChangeTest.move(operator, S2, LOST.subList(0, 1));
+      lose(cluster, operator);
+      assertEquals(Optional.empty(), step(operator, LOST));
+
+      List<RecoveryFinding> report = new RecoveryEpisode(cluster, operator, LOST).recover(() -> {});
+
+      assertEquals(List.of("lost", "rebuild"), report.stream().map(RecoveryFinding::kind).toList());
+      new ScriptedClient(cluster, SURVIVOR).call(operator, db -> db.put(Key.utf8("a"), ONE));
+    } finally {
+      cluster.close();
+    }
+  }
+
+  @Test
+  void aSurvivorThatIsLostMidwayIsFencedByAnotherEpoch() {
+    play(
+        5,
+        (cluster, operator) -> {
+          List<NodeId> first = List.of(new NodeId(1), new NodeId(2), new NodeId(4));
+          NodeId later = new NodeId(5);
+          first.forEach(cluster::remove);
+          operator.pause(3 * SECONDS);
+          operator.await(
+              "the directory",
+              () -> step(operator, first).equals(Optional.of(Optional.of("rebuilt s0"))));
+          cluster.remove(later);
+          new RecoveryEpisode(cluster, operator, List.of(later)).recover(() -> {});
+          operator
+              .map()
+              .shards()
+              .keySet()
+              .forEach(id -> assertEquals(5, RecoveryState.wantedReplicas(operator.map(), id)));
         });
   }
 
