@@ -35,6 +35,7 @@ import meridian.participant.migration.UnconfirmedMigrationDetector;
 import meridian.participant.read.ReadHandler;
 import meridian.participant.recovery.FastPathRecovery;
 import meridian.participant.recovery.TxnRecovery;
+import meridian.participant.turn.RecentRenewals;
 import meridian.participant.vote.DecisionHandler;
 import meridian.participant.vote.Elector;
 import meridian.participant.vote.StatusReplies;
@@ -74,6 +75,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
   /// Votes that this replica has accepted or cast, and will report with the next batch.
   private final VoteOutbox outbox = new VoteOutbox();
 
+  private final RecentRenewals renewals = new RecentRenewals();
   private final Elector elector;
   private final LeaderlessParticipant leaderless;
 
@@ -197,7 +199,11 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
         if (Loops.any(m.renewal().held(), key -> !owned.range().contains(key))) {
           group.sendMap(from, out);
         }
-        leadership.voter().ifPresent(leading -> leading.turns().renew(m.renewal(), now));
+        leadership
+            .voter()
+            .ifPresentOrElse(
+                leading -> leading.turns().renew(m.renewal(), now),
+                () -> renewals.add(m.renewal(), now));
       }
       // The shard replica handles leader placement.
       case ParticipantMessage.LoadReport m -> {}
@@ -380,6 +386,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
     settled.ifPresent(
         part -> {
           inputPruner.settled(part);
+          renewals.remove(part.txn());
           part.programs().forEach(program -> recovery.chosen(program.txn(), out));
         });
   }
@@ -397,6 +404,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
             random);
     leadership.lead(term);
     Voter voter = term.voter();
+    renewals.restoreInto(voter.turns());
     leaderless.lead(voter, term.resharding(), out);
     collector.expireLostSnapshots(voter, clock, out);
     term.tasks().forEach(task -> task.start(out));
@@ -423,6 +431,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
       return;
     }
     housekeptMicros = now.monotonicMicros();
+    renewals.expire(now);
     elector.reportStale(now, out);
     if (!shard.equals(ShardId.DIRECTORY) && !receivesSnapshotClaims()) {
       horizon.missedClaims(now);

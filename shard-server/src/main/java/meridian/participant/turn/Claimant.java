@@ -17,8 +17,13 @@ final class Claimant {
   long heardMicros;
   boolean isFirm;
 
-  /// Whether a waiter has taken one of its turns over. The first of the two to commit then wins.
-  boolean isDisplaced;
+  /// The keys whose turns a waiter has taken over. The first of the two to commit then wins.
+  final TreeSet<Key> displacedFrom = new TreeSet<>();
+
+  Optional<TxnId> displacedBy = Optional.empty();
+
+  /// The keys granted in the current step, which a renewal may not list yet.
+  final TreeSet<Key> newlyHeld = new TreeSet<>();
 
   /// The transactions that it waits for, in any shard, as its client has reported them.
   List<TxnId> blockers = List.of();
@@ -27,5 +32,12 @@ final class Claimant {
 
   Claimant(TxnId txn) {
     this.txn = txn;
+  }
+
+  void advanceTo(int next) {
+    if (next > step) {
+      step = next;
+      newlyHeld.clear();
+    }
   }
 }

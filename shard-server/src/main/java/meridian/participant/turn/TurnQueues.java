@@ -31,8 +31,9 @@ public final class TurnQueues {
   static final long BYTES_MAX = 8 << 20;
 
   /// How long a leader grants no turn after it has taken keys over. Meanwhile the holders restore
-  /// their turns with their next renewal (rule L12).
-  static final long RESTORATION_MICROS = Turns.RENEWAL_MICROS + 100_000;
+  /// their turns with their next renewal (rule L12). The first renewal may only correct the
+  /// coordinator's map.
+  static final long RESTORATION_MICROS = 2 * Turns.RENEWAL_MICROS + 100_000;
 
   private static final long CLAIMANT_BYTES = 256;
   private static final long BLOCKER_BYTES = 64;
@@ -46,6 +47,7 @@ public final class TurnQueues {
     final TreeMap<TxnId, Claimant> queue = new TreeMap<>();
     Claimant holder;
     long sinceMicros;
+    long holderWaitedMicros;
 
     Turn(Claimant holder) {
       this.holder = holder;
@@ -86,7 +88,7 @@ public final class TurnQueues {
     }
     Claimant claimant = heard(claim.txn());
     giveUp(claimant);
-    claimant.step = claim.step();
+    claimant.advanceTo(claim.step());
     claimant.isFirm |= claim.terms().isFirm();
     claimant.pending = Optional.of(new PendingClaim(claim, nowMicros));
     addRead(claimant.pending.get(), request, from);
@@ -110,8 +112,13 @@ public final class TurnQueues {
     }
     Claimant claimant = heard(renewal.txn());
     if (renewal.step() > claimant.step) {
-      claimant.step = renewal.step();
+      claimant.advanceTo(renewal.step());
       releaseAllBut(claimant, new TreeSet<>(renewal.held()));
+    } else {
+      // An earlier release may have been lost, or overtaken by the current claim.
+      var kept = new TreeSet<>(renewal.held());
+      kept.addAll(claimant.newlyHeld);
+      handOverAllBut(claimant, kept);
     }
     claimant.isFirm |= renewal.isFirm();
     setBlockers(claimant, hasRoomFor(0) ? renewal.blockers() : List.of());
@@ -139,13 +146,15 @@ public final class TurnQueues {
     }
     Claimant own = claimants.get(part.txn().firstAttempt());
     // A client of an earlier release never claims, and would starve beside those that do.
-    if (own == null ? part.txn().hasTriedOften() : own.isDisplaced) {
+    if (own == null && part.txn().hasTriedOften()) {
       return List.of();
     }
     var taken = new TreeSet<Key>();
     for (Write write : Write.ofSingleKeys(part.writes())) {
       Turn turn = turns.get(write.key());
-      if (turn != null && !turn.holder.txn.isSameTransaction(part.txn())) {
+      if (turn != null
+          && !turn.holder.txn.isSameTransaction(part.txn())
+          && (turn.holder.isFirm || own == null || !own.displacedFrom.contains(write.key()))) {
         taken.add(write.key());
       }
     }
@@ -208,14 +217,21 @@ public final class TurnQueues {
     }
     long blockedMicros = nowMicros - Math.max(turn.sinceMicros, pending.queuedMicros);
     long patienceMicros = pending.claim.terms().patienceMicros();
-    if (patienceMicros == 0 || blockedMicros < patienceMicros) {
+    if (turn.holder.pending.isPresent() || !turn.holder.blockers.isEmpty()) {
+      turn.holderWaitedMicros = nowMicros;
+    }
+    // A holder that waits itself is not stalled, so that time does not count towards a takeover.
+    long stalledMicros =
+        waiter.isFirm
+            ? blockedMicros
+            : Math.min(blockedMicros, nowMicros - turn.holderWaitedMicros);
+    if (patienceMicros == 0 || stalledMicros < patienceMicros) {
       boolean mayDeadlock = pending.claim.holdsTurns() && blockedMicros >= REVIEW_MICROS;
       report(pending, blockers(turn.holder), mayDeadlock, out);
-    } else if (waiter.isFirm || turn.holder.isFirm) {
+    } else if (waiter.isFirm || turn.holder.isFirm || !turn.queue.headMap(waiter.txn).isEmpty()) {
       giveUp(waiter);
     } else {
-      turn.holder.isDisplaced = true;
-      grant(pending.nextKey(), waiter);
+      takeOver(pending.nextKey(), turn, waiter);
       proceed(waiter);
     }
   }
@@ -255,6 +271,11 @@ public final class TurnQueues {
     while (!pending.isComplete()) {
       Key key = pending.nextKey();
       Turn turn = turns.get(key);
+      if (turn != null
+          && mayTakeOverAtOnce(claimant, turn.holder)
+          && pending.claim.terms().waits()) {
+        takeOver(key, turn, claimant);
+      }
       if (turn == null || claimant.held.contains(key)) {
         grant(key, claimant);
         pending.granted.add(key);
@@ -269,6 +290,20 @@ public final class TurnQueues {
     answer(claimant, pending);
   }
 
+  private void takeOver(Key key, Turn turn, Claimant waiter) {
+    turn.holder.displacedFrom.add(key);
+    turn.holder.displacedBy = Optional.of(waiter.txn);
+    grant(key, waiter);
+  }
+
+  /// Whether a claimant has already waited its full time for a holder, which it does once and not
+  /// for each key.
+  private static boolean mayTakeOverAtOnce(Claimant claimant, Claimant holder) {
+    return !claimant.isFirm
+        && !holder.isFirm
+        && holder.displacedBy.filter(claimant.txn::equals).isPresent();
+  }
+
   private void grant(Key key, Claimant to) {
     Turn turn = turns.get(key);
     if (turn == null) {
@@ -280,7 +315,9 @@ public final class TurnQueues {
     turn.holder.held.remove(key);
     turn.holder = to;
     turn.sinceMicros = nowMicros;
+    turn.holderWaitedMicros = nowMicros;
     to.held.add(key);
+    to.newlyHeld.add(key);
   }
 
   /// Answers a claimant's queued claim, if it has one, without the remaining keys.
@@ -307,6 +344,10 @@ public final class TurnQueues {
     claimant.pending.ifPresent(PendingClaim::revokeGrants);
     giveUp(claimant);
     setBlockers(claimant, List.of());
+    handOverAllBut(claimant, kept);
+  }
+
+  private void handOverAllBut(Claimant claimant, Set<Key> kept) {
     for (Key key : List.copyOf(claimant.held)) {
       if (!kept.contains(key)) {
         handOver(key);

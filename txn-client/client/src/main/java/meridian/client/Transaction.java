@@ -52,7 +52,12 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
   /// Locks and reads several keys, like [#getForUpdate] and [#getAll]. Transactions that lock all
   /// their keys with one call cannot deadlock.
   public Map<Key, Value> getAllForUpdate(List<Key> keys) {
-    return values(keys, driver().await(then -> attempt().getAllForUpdate(keys, then)));
+    try {
+      return values(keys, driver().await(then -> attempt().getAllForUpdate(keys, then)));
+    } catch (PermanentException interruptedOrInvalid) {
+      driver().runEvenIfClosed(session -> attempt().stopWaiting());
+      throw interruptedOrInvalid;
+    }
   }
 
   /// Sets the value of a key, and removes its deadline or lease.

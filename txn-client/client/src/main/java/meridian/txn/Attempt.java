@@ -134,6 +134,11 @@ public final class Attempt {
             why -> then.accept(failed(why)));
   }
 
+  /// Ends a wait for a lock, as if it had timed out.
+  public void stopWaiting() {
+    run.turns().stop(LockResult.End.TIMED_OUT);
+  }
+
   /// Begins a statement, and ends the previous one.
   public StatementReads beginStatement() {
     requireRunning();

@@ -47,7 +47,19 @@ final class AttemptLocks {
                         keys.getFirst(),
                         "deadlock: lock keys in the same order, or with one getAllForUpdate")));
           } else {
-            whenDone.run();
+            Optional<Key> outdated =
+                result.changed().stream()
+                    .filter(key -> attempt.buffer().coverage().at(key).isPresent())
+                    .findFirst();
+            outdated.ifPresentOrElse(
+                key ->
+                    whenFailed.accept(
+                        attempt.abort(
+                            AbortReason.at(
+                                AbortReason.Kind.READ_CONFLICT,
+                                key,
+                                "it was overwritten between a plain read and the read for update"))),
+                whenDone);
           }
         },
         whenFailed);

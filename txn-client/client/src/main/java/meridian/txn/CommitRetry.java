@@ -36,7 +36,8 @@ final class CommitRetry {
             .isPresent();
     return attempt.readsLatest()
         && !turns.held().isEmpty()
-        && (reason.kind() == AbortReason.Kind.LOCK_CONFLICT
+        && ((reason.kind() == AbortReason.Kind.LOCK_CONFLICT
+                && (reason.holder().isPresent() || mayBeUnchanged))
             || reason.kind() == AbortReason.Kind.TOO_OLD
             || (reason.kind() == AbortReason.Kind.READ_CONFLICT && mayBeUnchanged));
   }

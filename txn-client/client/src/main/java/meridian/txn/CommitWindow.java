@@ -18,6 +18,8 @@ public final class CommitWindow {
   /// The acceptable queueing delay is at most the commits' timeout divided by this.
   private static final int TIMEOUT_DIVISOR = 8;
 
+  private static final long OVERDUE_MICROS_MIN = 500_000;
+
   private final Timers timers;
   private final QueueingDelay delay = new QueueingDelay();
 
@@ -27,6 +29,7 @@ public final class CommitWindow {
   private final SequencedSet<RetryingRequest> waiting = new LinkedHashSet<>();
   private int limit = 4 * LIMIT_MIN;
   private boolean isSending;
+  private boolean isWatching;
 
   CommitWindow(Timers timers) {
     this.timers = timers;
@@ -52,7 +55,29 @@ public final class CommitWindow {
       return true;
     }
     waiting.add(commit);
+    watchForOverdue();
     return false;
+  }
+
+  /// While commits wait, frees the places of overdue ones, so that an unavailable shard does not
+  /// block the others.
+  private void watchForOverdue() {
+    if (!isWatching && !waiting.isEmpty()) {
+      isWatching = true;
+      timers.after(
+          OVERDUE_MICROS_MIN / 4,
+          () -> {
+            isWatching = false;
+            long beforeMicros =
+                timers.nowMicros() - Math.max(OVERDUE_MICROS_MIN, 4 * delay.latencyMicros());
+            sent.entrySet().stream()
+                .takeWhile(commit -> commit.getValue() <= beforeMicros)
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(this::leave);
+            watchForOverdue();
+          });
+    }
   }
 
   /// Adapts the limit to the latency of a commit that has been answered.
@@ -78,8 +103,7 @@ public final class CommitWindow {
     }
   }
 
-  /// Frees the place of a commit that has ended or was refused. An overdue commit leaves too, so
-  /// that one unavailable shard does not block the others.
+  /// Frees the place of a commit that has ended or was refused.
   void leave(RetryingRequest commit) {
     waiting.remove(commit);
     if (sent.remove(commit) == null || isSending) {

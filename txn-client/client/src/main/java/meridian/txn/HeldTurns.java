@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.Loops;
 import meridian.model.TxnId;
@@ -42,6 +43,10 @@ final class HeldTurns {
   private Optional<Pending> pending = Optional.empty();
   private List<TxnId> blockers = List.of();
   private long heardMicros;
+
+  /// The keys that the pending claim has already taken, as far as the leaders have reported.
+  private List<Key> taken = List.of();
+
   private Timers.Timer renewal = Timers.Timer.NONE;
 
   /// @param deadlineMicros the transaction's deadline, after which its turns are released
@@ -133,6 +138,12 @@ final class HeldTurns {
   void onQueued(Turns.Wait wait) {
     heardMicros = timers.nowMicros();
     Turns.Terms terms = pending.orElseThrow().claim().terms();
+    if (terms.waits()) {
+      taken =
+          pending.get().claim().keys().stream()
+              .filter(key -> key.compareTo(wait.key()) < 0)
+              .toList();
+    }
     if (terms.isFirm() && terms.patienceMicros() > 0) {
       return; // This wait soon ends by itself, so no other transaction should give up for it.
     }
@@ -185,6 +196,7 @@ final class HeldTurns {
     timers.cancel(ended.timeout());
     pending = Optional.empty();
     blockers = List.of();
+    taken = List.of();
     return ended.claim();
   }
 
@@ -234,6 +246,9 @@ final class HeldTurns {
         && timers.nowMicros() - heardMicros > Math.max(silenceMicrosMax, Turns.LEASE_MICROS)) {
       stop(LockResult.End.UNANSWERED);
     } else {
+      if (!held.isEmpty()) {
+        session.requests().endpoints().openAll(timers.nowMicros());
+      }
       send(List.of(), RENEWAL_COPIES);
     }
   }
@@ -244,7 +259,14 @@ final class HeldTurns {
     if (held.isEmpty() && others.isEmpty()) {
       return;
     }
-    var statement = new Turns.Renewal(txn, step, List.copyOf(held), others, isFirm, blockers);
+    var statement =
+        new Turns.Renewal(
+            txn,
+            step,
+            Stream.concat(held.stream(), taken.stream()).toList(),
+            others,
+            isFirm,
+            blockers);
     RequestRegistry requests = session.requests();
     Arrays.stream(requests.endpoints().forTurns(timers.nowMicros()))
         .limit(copies)

@@ -10,6 +10,7 @@ public final class QueueingDelay {
   private long beganMicros;
   private long fastestMicros = Long.MAX_VALUE;
   private long samples;
+  private long previousMicros;
   private boolean wasAlwaysLight = true;
   private long baseMicros = Long.MAX_VALUE;
   private long delayMicros;
@@ -30,14 +31,24 @@ public final class QueueingDelay {
     if (elapsedMicros < Math.max(INTERVAL_MICROS_MIN, fastestMicros)) {
       return false;
     }
-    baseMicros = wasAlwaysLight ? fastestMicros : Math.min(baseMicros, fastestMicros);
-    delayMicros = fastestMicros - baseMicros;
+    // Lowering the baseline takes two intervals, so that a rare commit at a nearby shard does not.
+    baseMicros =
+        wasAlwaysLight
+            ? fastestMicros
+            : Math.min(baseMicros, Math.max(fastestMicros, previousMicros));
+    previousMicros = fastestMicros;
+    delayMicros = Math.max(0, fastestMicros - baseMicros);
     perMicro = (double) samples / elapsedMicros;
     beganMicros = nowMicros;
     fastestMicros = Long.MAX_VALUE;
     samples = 0;
     wasAlwaysLight = true;
     return true;
+  }
+
+  /// Returns the latency of the last interval's fastest commit.
+  long latencyMicros() {
+    return previousMicros;
   }
 
   public long micros() {

@@ -314,7 +314,6 @@ final class RetryingRequest {
       retryTimer = timers.at(leftMicros + replyTimeoutMicros, this::onSilence);
       return;
     }
-    requests.commits().leave(this);
     workUntilMicros = Math.min(workUntilMicros, leftMicros + workMicros);
     if (!requests.endpoints().wasHeardSince(endpoint, askedMicros)) {
       requests.endpoints().onSilence(endpoint, nowMicros);

@@ -441,25 +441,27 @@ final class TxnRetryLoop implements OperationHandle {
               SessionConfig.doubled(
                   config.retryMicros(), commitRetries++, config.retryMicrosMax()));
       step = () -> cancel(attempt);
-      requests
-          .timers()
-          .after(
-              waitMicros,
-              () ->
-                  CommitRetry.refreshReads(
-                      attempt,
-                      reason,
-                      turns(),
-                      isSame -> {
-                        if (isSame) {
-                          txn = txn.nextAttempt();
-                          attempt.remint(txn);
-                          commitOrEnd(attempt, writes, error);
-                        } else if (!isOver) {
-                          end(attempt, new TxnEnd.Aborted(reason));
-                        }
-                      }));
+      requests.timers().after(waitMicros, () -> repeatCommit(reason));
       return true;
+    }
+
+    private void repeatCommit(AbortReason reason) {
+      if (isOver) {
+        return;
+      }
+      CommitRetry.refreshReads(
+          attempt,
+          reason,
+          turns(),
+          isSame -> {
+            if (isSame) {
+              txn = txn.nextAttempt();
+              attempt.remint(txn);
+              commitOrEnd(attempt, writes, error);
+            } else if (!isOver) {
+              end(attempt, new TxnEnd.Aborted(reason));
+            }
+          });
     }
 
     @Override

@@ -34,6 +34,11 @@ public final class LoadShedder {
   /// patient client.
   static final int SHARED_MIN = 256;
 
+  /// A delay that shedding does not end may be a longer round trip, as after a leader has moved.
+  /// For a part of each such period, only a light load is then admitted, which measures the
+  /// baseline again.
+  private static final long BASELINE_PERIOD_MICROS = 6_000_000;
+
   /// An older request is assumed to wait for an unavailable shard or a lock, and no longer counts.
   private static final long AGE_MICROS_MAX = 5_000_000;
 
@@ -59,7 +64,7 @@ public final class LoadShedder {
     }
     if (inFlight.size() > LIGHT_LOAD
         && now.monotonicMicros() < congestedUntilMicros
-        && isExcess(client, timeoutMicros)) {
+        && isExcess(client, timeoutMicros, now)) {
       shed++;
       String why =
           "the cluster is overloaded, with %d transactions in progress at this coordinator: reduce the load, or allow more time"
@@ -77,9 +82,15 @@ public final class LoadShedder {
     return Optional.empty();
   }
 
-  private boolean isExcess(NodeId client, long timeoutMicros) {
+  private boolean isExcess(NodeId client, long timeoutMicros, Now now) {
     boolean wouldTimeOut = inFlight.size() > delay.capacity(timeoutMicros / 2);
-    long capacity = Math.max(SHARED_MIN, delay.capacity(SHARED_MICROS));
+    boolean measuresBaseline =
+        delay.micros() > SHARED_MICROS
+            && delay.capacity(SHARED_MICROS) < SHARED_MIN
+            && Math.floorMod(now.monotonicMicros(), BASELINE_PERIOD_MICROS)
+                < BASELINE_PERIOD_MICROS / 4;
+    long capacity =
+        measuresBaseline ? LIGHT_LOAD / 2 : Math.max(SHARED_MIN, delay.capacity(SHARED_MICROS));
     boolean exceedsShare =
         inFlight.size() > capacity
             && perClient.getOrDefault(client, 0) > capacity / perClient.size();

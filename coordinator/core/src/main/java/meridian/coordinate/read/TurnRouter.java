@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import meridian.commit.ParticipantMessage;
 import meridian.coordinate.routing.Router;
 import meridian.model.Key;
@@ -68,8 +69,9 @@ public final class TurnRouter {
                   List.of(),
                   renewal.isFirm(),
                   renewal.blockers());
-          router
-              .replicas(shard)
+          // A new member can lead before the map lists it.
+          Stream.concat(router.replicas(shard).stream(), Stream.of(router.leader(shard)))
+              .distinct()
               .forEach(
                   replica -> out.send(replica, new ParticipantMessage.RenewTurns(shard, part)));
         });

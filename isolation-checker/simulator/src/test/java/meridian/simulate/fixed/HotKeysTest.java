@@ -17,9 +17,11 @@ import meridian.txn.CallbackResult;
 import meridian.txn.Entry;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Counts what 64 clients in two regions spend on transactions that each increment two of ten keys.
+@Tag("slow")
 class HotKeysTest {
   private final ThreeRegions cluster = new ThreeRegions(2, Tuning.DEFAULT, ClockBound.NONE, true);
   private final Random random = new Random(1);
@@ -45,7 +47,7 @@ class HotKeysTest {
     IntStream.range(0, 64).forEach(client -> increment(client % 2, locks));
     cluster.run(20 * SECONDS);
     isOver = true;
-    System.out.println(figures());
+
     assertTrue(commits >= 20 * 8, this::figures);
     cluster.run(15 * SECONDS);
     assertEquals(0, running);

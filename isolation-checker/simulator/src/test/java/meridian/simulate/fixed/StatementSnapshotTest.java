@@ -1,0 +1,54 @@
+package meridian.simulate.fixed;
+
+import static meridian.simulate.fixed.ThreeRegions.A;
+import static meridian.simulate.fixed.ThreeRegions.SECONDS;
+import static meridian.simulate.fixed.ThreeRegions.Z;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import meridian.model.Key;
+import meridian.node.ClockBound;
+import meridian.shard.Tuning;
+import meridian.txn.StatementReads;
+import org.junit.jupiter.api.Test;
+
+/// A commit must notice the writes between a statement's snapshot and its reads of that snapshot,
+/// even without a turn (rule L10).
+class StatementSnapshotTest {
+  private final ThreeRegions cluster = new ThreeRegions(2, Tuning.DEFAULT, ClockBound.NONE);
+
+  private SteppedTxn begin(int place) {
+    return new SteppedTxn(cluster, place);
+  }
+
+  @Test
+  void anUpdateAfterTheSnapshotIsNotLost() {
+    SteppedTxn txn = begin(0);
+    txn.attempt.beginStatement().readNewSnapshot();
+    cluster.run(SECONDS / 2);
+    assertTrue(begin(1).commits(A));
+    long increments = txn.commits(A) ? 2 : 1;
+    assertEquals(increments, cluster.sum());
+  }
+
+  @Test
+  void aCheckedKeyMayNotDisappearAfterTheSnapshot() {
+    assertTrue(begin(1).commits(Z));
+    SteppedTxn child = begin(0).lock(A);
+    StatementReads statement = child.attempt.beginStatement();
+    statement.readNewSnapshot();
+    cluster.run(SECONDS / 2);
+
+    SteppedTxn deleter = begin(1);
+    deleter.attempt.delete(Z);
+    assertTrue(deleter.commits(Key.utf8("b")));
+
+    child.read(Z);
+    assertTrue(child.attempt.buffer().get(Z).isPresent());
+    statement.forget(_ -> true, List.of(), List.of(Z));
+    statement.end();
+    assertFalse(child.commits(A));
+  }
+}
