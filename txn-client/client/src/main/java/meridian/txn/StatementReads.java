@@ -110,6 +110,17 @@ public final class StatementReads {
     run.turns().release(keys);
   }
 
+  /// Releases the locks of the keys that were first read by this statement or a later one.
+  public void releaseKeysRead() {
+    release(
+        attempt.buffer().coverage().since(start).stream()
+            .map(TxnReadSet.ReadInterval::range)
+            .flatMap(
+                range ->
+                    run.turns().held().tailSet(range.start()).stream().takeWhile(range::contains))
+            .toList());
+  }
+
   /// Releases the locks of all statements, to end a deadlock.
   public void releaseAll() {
     release(run.turns().held());

@@ -12,7 +12,6 @@ import meridian.client.Transaction;
 import meridian.client.Work;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.Engine;
-import meridian.sql.h2.LockPolicy;
 import meridian.sql.h2.StatementStats;
 
 /// Runs statements in autocommit mode. Each is its own transaction, which the client retries after
@@ -109,8 +108,7 @@ final class AutocommitExecutor {
       throws SQLException {
     boolean isReadCommitted = locking.isReadCommitted();
     T result =
-        runner.runLocking(
-            tx, writer, plan, work, cost, new LockPolicy(isReadCommitted, locking.timeout(), true));
+        runner.runLocking(tx, writer, plan, work, cost, locking.policy(isReadCommitted, true));
     if (isReadCommitted) {
       known.skipValidationIfReadOnly(tx);
     }

@@ -6,6 +6,8 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.model.Invariant;
+import meridian.sql.dialect.Dialect;
+import meridian.sql.h2.LockPolicy;
 
 /// A session's settings for row locks and isolation.
 
@@ -41,15 +43,15 @@ public final class LockSettings {
     return allowsReadCommitted && !wantsStrongerLevel;
   }
 
-  Duration timeout() {
-    return timeout;
+  LockPolicy policy(boolean isReadCommitted, boolean isRepeatable) {
+    return new LockPolicy(isReadCommitted, timeout, isRepeatable, wantsStrongerLevel);
   }
 
   /// Returns whether a statement changes these settings.
   ///
   /// @throws SQLException if it asks for a level that the session would not provide
   boolean isSetBy(String sql) throws SQLException {
-    if (isReadCommitted() && STRONGER_LEVEL.matcher(sql).matches()) {
+    if (isReadCommitted() && STRONGER_LEVEL.matcher(Dialect.withoutComments(sql)).matches()) {
       throw new SQLException(
           "with meridian.read_committed, the driver does not take an isolation level from SQL: call Connection.setTransactionIsolation",
           "0A000");

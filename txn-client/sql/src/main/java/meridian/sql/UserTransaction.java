@@ -20,6 +20,7 @@ import meridian.model.Limits;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.LockPolicy;
+import meridian.sql.h2.RowLocks;
 
 /// Manages a connection's explicit transaction and its savepoints.
 final class UserTransaction implements AutoCloseable {
@@ -63,7 +64,8 @@ final class UserTransaction implements AutoCloseable {
 
   /// A position in the transaction, and the catalog at that point if the transaction had changed
   /// it.
-  private record Savepoint(Transaction.Mark mark, Optional<Catalog> catalog) {}
+  private record Savepoint(
+      Transaction.Mark mark, Optional<Catalog> catalog, Runnable releaseRows) {}
 
   UserTransaction(Database kv, Engine engine, CatalogCache known, LockSettings locking) {
     this.locking = locking;
@@ -80,9 +82,7 @@ final class UserTransaction implements AutoCloseable {
   /// Returns how the open transaction's statements lock rows. A rehearsal locks none, since it
   /// would wait for the transaction that it repeats.
   Optional<LockPolicy> lockPolicy() {
-    return isRehearsing
-        ? Optional.empty()
-        : Optional.of(new LockPolicy(isReadCommitted, locking.timeout(), false));
+    return isRehearsing ? Optional.empty() : Optional.of(locking.policy(isReadCommitted, false));
   }
 
   boolean isOpen() {
@@ -309,9 +309,13 @@ final class UserTransaction implements AutoCloseable {
   }
 
   void setSavepoint(String name) throws SQLException {
-    Transaction.Mark mark = forStatement().orElseThrow(UserTransaction::noneIsOpen).mark();
+    Transaction tx = forStatement().orElseThrow(UserTransaction::noneIsOpen);
+    Transaction.Mark mark = tx.mark();
+    // A serializable transaction validates even the reads that it has rolled back, so it still
+    // needs their locks.
+    Runnable releaseRows = isReadCommitted ? RowLocks.savepoint(tx) : () -> {};
     savepoints.remove(name); // a reused name moves to the end of the order
-    savepoints.put(name, new Savepoint(mark, known.uncommitted()));
+    savepoints.put(name, new Savepoint(mark, known.uncommitted(), releaseRows));
   }
 
   void rollbackTo(String name) throws SQLException {
@@ -319,6 +323,7 @@ final class UserTransaction implements AutoCloseable {
     List<String> later = from(name);
     Savepoint to = Invariant.present(savepoints.get(name), "there is no savepoint %s", name);
     tx.undoTo(to.mark());
+    to.releaseRows().run();
     // Later savepoints refer to writes that were just undone.
     savepoints.keySet().removeAll(later.subList(1, later.size()));
     if (to.catalog().isEmpty()) {

@@ -3,6 +3,7 @@ package meridian.gateway.pg;
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static meridian.sql.Local.state;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,9 +13,11 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -27,18 +30,23 @@ import meridian.gateway.access.TestServer;
 import meridian.rights.User;
 import meridian.server.http.StatsRoutes;
 import meridian.sql.Local;
+import meridian.sql.SqlSession;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs concurrent sessions without retry code against a real server, through two gateways and the
 /// JDBC driver.
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RowLocksTest {
   private static final String READ_COMMITTED = "set meridian.read_committed = on";
   private static final String INCREMENT = "update t set v = v + 1 where k = 0";
@@ -49,6 +57,9 @@ class RowLocksTest {
   private List<TestGateway> gateways;
   private Connection first;
   private Connection second;
+
+  /// Waits for five seconds, and so runs beside the other tests.
+  private Future<String> interleaved;
 
   private interface Body {
     void run(Connection session, int client, int round) throws Exception;
@@ -70,7 +81,10 @@ class RowLocksTest {
         first,
         "create table t(k int primary key, v int, name text unique)",
         "create table log(id serial primary key, k int references t)",
-        "create table job(id int primary key, rank int, runs int)");
+        "create table job(id int primary key, rank int, runs int)",
+        "create table shared(k int primary key, v int)",
+        "insert into shared values (0, 0)");
+    interleaved = threads.submit(this::interleave);
   }
 
   @BeforeEach
@@ -208,13 +222,26 @@ class RowLocksTest {
   @Test
   void skipLockedRunsEachJobOnce() throws Exception {
     each(first, "insert into job select n, 0, 0 from generate_series(1, 1000) s(n)");
+    Set<String> done = ConcurrentHashMap.newKeySet();
     concurrently(
-        125,
-        (session, _, _) -> {
-          String id =
-              rows(session, "select id from job order by id limit 1 for update skip locked");
-          assertEquals(id, rows(session, "delete from job where id = " + id + " returning id"));
+        18,
+        (session, _, round) -> {
+          int batch = round % 2 == 0 ? 1 : 15;
+          try (var query = session.createStatement();
+              var jobs =
+                  query.executeQuery(
+                      "select id from job order by id limit "
+                          + batch
+                          + " for update skip locked")) {
+            var ids = new StringJoiner(",").setEmptyValue("0");
+            while (jobs.next()) {
+              assertTrue(done.add(jobs.getString(1)));
+              ids.add(jobs.getString(1));
+            }
+            each(session, "delete from job where id in (" + ids + ")");
+          }
         });
+    assertEquals(1_000, done.size());
     assertEquals("0", rows(first, "select count(*) from job"));
   }
 
@@ -243,6 +270,112 @@ class RowLocksTest {
   }
 
   @Test
+  void aLockingQueryCanDependOnAnother() throws Exception {
+    String query =
+        "select k from t where k = (select id from job order by id limit 1 for update skip locked) ";
+    each(first, "insert into job select n, 0, 0 from generate_series(1, 30) s(n)", "begin");
+    assertEquals("1", rows(first, query + "limit 1 for update"));
+    assertEquals("2", rows(second, query + "for update skip locked"));
+  }
+
+  @Test
+  void skipLockedDoesNotExemptAnotherQueryOfItsTable() throws Exception {
+    String startIfNoneRuns =
+        "update t set v = 1 where k in (select k from t order by k limit 1 for update skip locked) and (select sum(v) from t) = 0";
+    each(second, "begin", startIfNoneRuns);
+    each(first, "begin", startIfNoneRuns, "commit");
+    assertEquals("40001", state(second, "commit"));
+  }
+
+  @Test
+  void skipLockedIsSerializableOnRequest() throws Exception {
+    for (int i = 0; i < 2; i++) {
+      each(
+          sessions.get(i),
+          "begin isolation level serializable",
+          "select id from job for update skip locked",
+          "insert into job values (" + i + ", 0, 0)");
+    }
+    each(first, "commit");
+    assertEquals("40001", state(sessions.get(1), "commit"));
+  }
+
+  @Test
+  void aFetchSizeDoesNotBypassLocks() throws Exception {
+    each(first, "begin", INCREMENT);
+    try (var query = second.createStatement()) {
+      query.setFetchSize(1);
+      var free = query.executeQuery("select k from t order by k for update skip locked");
+      assertTrue(free.next());
+      assertEquals(1, free.getInt(1));
+    }
+  }
+
+  @Test
+  void aRollbackToASavepointReleasesLaterLocksAndReads() throws Exception {
+    each(
+        second,
+        READ_COMMITTED,
+        "begin",
+        INCREMENT,
+        "savepoint s",
+        "delete from t where k < 2",
+        "rollback to s");
+    assertEquals("1", rows(first, "select k from t where k < 2 for update skip locked"));
+    each(first, "insert into log(k) values (1)");
+    assertEquals("1", rows(second, "select count(*) from log where k = 1"));
+    each(second, "commit");
+    assertEquals("1", counter());
+  }
+
+  @Test
+  void anUpsertWaitsBeforeItsConditionRejectsARow() throws Exception {
+    everywhere(READ_COMMITTED);
+    for (String target : List.of("k", "name")) {
+      each(first, "begin", "update t set v = 1 where k = 0");
+      Future<String> upsert =
+          blocked(
+              () ->
+                  rows(
+                      second,
+                      "insert into t values (0, 0, 'row 0') on conflict ("
+                          + target
+                          + ") do update set v = 2 where t.v = 1 returning v"));
+      each(first, "commit");
+      assertEquals("2", upsert.get());
+    }
+  }
+
+  @Test
+  void aCommentDoesNotHideAnIsolationLevel() throws Exception {
+    each(second, READ_COMMITTED);
+    assertEquals("0A000", state(second, "/* app */ begin isolation level serializable"));
+  }
+
+  @Test
+  void aDeletionDuringAUniqueIndexBuildLeavesNoEntry() throws Exception {
+    each(
+        first,
+        READ_COMMITTED,
+        "create table built(k int primary key, v int)",
+        "insert into built select k, k from t");
+    var script = new ArrayDeque<>(List.of("begin; delete from built where k = 3", "commit"));
+    try (Connection builder = DriverManager.getConnection("jdbc:" + server.uri())) {
+      var steps = builder.unwrap(SqlSession.class).upkeep().steps();
+      steps.setRows(2);
+      steps.onProgress(
+          progress -> {
+            if (progress.rows() > 0 && !script.isEmpty()) {
+              assertDoesNotThrow(() -> each(first, script.remove()));
+            }
+          });
+      each(builder, "create unique index built_v on built(v)");
+    }
+    assertEquals("7", rows(first, "select count(*) from built"));
+    assertEquals("", Local.problems(second, "built"));
+  }
+
+  @Test
   void aDeadlockFailsTheYoungerTransaction() throws Exception {
     everywhere(READ_COMMITTED);
     each(first, "begin", INCREMENT, "select pg_sleep(0.2)");
@@ -255,7 +388,9 @@ class RowLocksTest {
   }
 
   @Test
+  @Order(Integer.MAX_VALUE)
   void theStatisticsNameTheWaiterAndTheHolder() throws Exception {
+    interleaved.get(); // its wait would be listed too
     each(first, "begin", INCREMENT);
     each(second, "begin", "update t set v = 1 where k = 1");
     Future<String> waiter = blocked(() -> rows(second, INCREMENT + " returning v"));
@@ -302,10 +437,19 @@ class RowLocksTest {
   }
 
   @Test
+  @Order(Integer.MAX_VALUE)
   void twoConnectionsOnOneThreadDoNotHang() throws Exception {
-    each(second, "begin", INCREMENT);
-    each(first, "begin", INCREMENT, "commit");
-    assertEquals("40001", state(second, "commit"));
-    assertEquals("1", counter());
+    assertEquals("40001", interleaved.get());
+    assertEquals("1", rows(first, "select v from shared"));
+  }
+
+  /// Returns the SQLSTATE of a holder's commit, after its own thread has waited for its row.
+  private String interleave() throws Exception {
+    try (Connection holder = DriverManager.getConnection("jdbc:" + server.uri());
+        Connection waiter = gateways.getFirst().connect()) {
+      each(holder, "begin", "update shared set v = v + 1 where k = 0");
+      each(waiter, "begin", "update shared set v = v + 1 where k = 0", "commit");
+      return state(holder, "commit");
+    }
   }
 }

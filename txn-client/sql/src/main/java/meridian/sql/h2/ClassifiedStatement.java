@@ -133,6 +133,11 @@ public record ClassifiedStatement(
     return kind == Kind.QUERY && sql.strip().toUpperCase(Locale.ROOT).startsWith("EXPLAIN");
   }
 
+  /// Whether it may have FOR UPDATE, which a query that streams from a snapshot would ignore.
+  public boolean mayLockRows() {
+    return h2Sql().matches("(?is).*\\bFOR\\s+UPDATE\\b.*");
+  }
+
   /// Whether it is a CREATE TABLE.
   public boolean createsTable() {
     return kind == Kind.DEFINITION && h2Sql().matches("(?is)CREATE\\s+TABLE\\b.*");

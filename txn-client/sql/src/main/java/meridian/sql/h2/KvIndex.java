@@ -133,6 +133,8 @@ final class KvIndex extends Index {
   }
 
   private boolean isEntryOf(Key key, byte[] rowSuffix) {
+    // Validate this read at every level: the backfill may write the entry before the commit.
+    kv.footprint().ifPresent(run -> run.checkedRanges.add(KeyRange.point(key)));
     return kv.run().getAll(List.of(key), false).stream()
         .anyMatch(entry -> Arrays.equals(entry.value().unsafeBytes(), rowSuffix));
   }

@@ -152,6 +152,11 @@ final class KvTable extends TableBase {
     return engine.run().orElseThrow(() -> DbException.get(ErrorCode.OBJECT_CLOSED));
   }
 
+  /// Returns the current run's footprint, if its statement locks rows.
+  Optional<RunFootprint> footprint() {
+    return engine.rowLocks().map(RowLocks::footprint);
+  }
+
   int firstPageRows() {
     return engine.rowLocks().map(RowLocks::firstPageRows).orElse(Limits.PAGE_ROWS_MAX);
   }
@@ -205,7 +210,9 @@ final class KvTable extends TableBase {
     if (!isMadeKnown && !isHidden && !isNew()) {
       run().use(SqlKeyLayout.stamp(layout.number()), stamp);
       if (lockType != READ_LOCK) {
-        engine.rowLocks().ifPresent(locks -> locks.footprint().addTarget(this));
+        footprint().ifPresent(run -> run.addTarget(this));
+      } else {
+        footprint().ifPresent(run -> run.addQuery(this));
       }
     }
     return false;
@@ -264,7 +271,7 @@ final class KvTable extends TableBase {
 
   @Override
   public long truncate(SessionLocal session) {
-    engine.rowLocks().ifPresent(locks -> locks.footprint().isIncomplete = true);
+    footprint().ifPresent(run -> run.isIncomplete = true);
     ReferencingRowChecks.checkEmpty(this);
     return writer.removeAll();
   }

@@ -9,7 +9,10 @@ import meridian.txn.Turns;
 ///   reads that its writes depend on
 /// @param timeout the limit for a wait, after which the statement fails; zero for none
 /// @param isRepeatable whether it is a whole transaction, which the client repeats after a conflict
-public record LockPolicy(boolean isReadCommitted, Duration timeout, boolean isRepeatable) {
+/// @param validatesSkippedRows whether SKIP LOCKED must be serializable too, at the cost of
+///   conflicts
+public record LockPolicy(
+    boolean isReadCommitted, Duration timeout, boolean isRepeatable, boolean validatesSkippedRows) {
   /// Whether the application has asked for locks, so that a wait does not end by itself.
   boolean isFirm() {
     return isReadCommitted || !timeout.isZero();

@@ -33,6 +33,9 @@ public final class RowLocks implements AutoCloseable {
   /// A statement that writes more keys has its ranges validated, which is cheaper than each key.
   private static final int SINGLY_VALIDATED_MAX = 20_000;
 
+  /// The longest chain of locking queries in which each depends on the result of the one before.
+  private static final int CHOICES_MAX = 16;
+
   /// What must follow a run.
   public enum Verdict {
     /// Its result stands.
@@ -52,6 +55,9 @@ public final class RowLocks implements AutoCloseable {
   /// The rows to which the queries with FOR UPDATE are restricted, once those are locked. Without
   /// this, H2 could break a tie differently, and return a row that is not locked.
   private Optional<Set<Key>> chosen = Optional.empty();
+
+  /// How often `chosen` has been set since it was empty.
+  private int choices;
 
   private boolean readsSnapshots;
   private Set<Key> needed = Set.of();
@@ -102,7 +108,7 @@ public final class RowLocks implements AutoCloseable {
     footprint.isIncomplete |= readsView;
     tables.forEach(footprint::addTarget);
     if (selection.skipsLocked()) {
-      tables.forEach(table -> footprint.skippedTables.add(table.layout().number()));
+      tables.forEach(footprint::addSkippingQuery);
       scope.run(StatementReads::claimNothingWithReads);
     } else {
       claimWithReads(selection.type == ForUpdate.Type.NOWAIT ? Turns.Terms.FIRM : policy.terms());
@@ -123,16 +129,25 @@ public final class RowLocks implements AutoCloseable {
 
   /// Records a matching row, and returns whether the query may return it.
   boolean admits(RowSelection selection, RowSelection.Candidate row) {
-    boolean isRestricted = selection.skipsLocked() || selection.limit != RowSelection.UNLIMITED;
-    if (isRestricted && chosen.isPresent() && !chosen.get().containsAll(row.keys())) {
+    if (selection.skipsLocked() && Loops.any(row.keys(), locker::isBusy)) {
       return false;
     }
-    if (selection.skipsLocked() && Loops.any(row.keys(), locker::isBusy)) {
+    if (isExcluded(selection, row.keys())) {
+      // This query may depend on another, whose result was provisional when the rows were chosen.
+      if (choices < Math.min(footprint.selections.size(), CHOICES_MAX)) {
+        selection.add(row);
+      }
       return false;
     }
     selection.add(row);
     // Rejecting the first rows makes an index scan go on, and so yields the spare candidates.
     return !selection.skipsLocked() || chosen.isPresent() || selection.size() > SPARE_CANDIDATES;
+  }
+
+  private boolean isExcluded(RowSelection selection, List<Key> keys) {
+    return (selection.skipsLocked() || selection.limit != RowSelection.UNLIMITED)
+        && chosen.isPresent()
+        && !chosen.get().containsAll(keys);
   }
 
   // --- after a run ---
@@ -155,7 +170,9 @@ public final class RowLocks implements AutoCloseable {
       (selection.skipsLocked() || selection.type == ForUpdate.Type.NOWAIT ? taken : awaited)
           .addAll(keys);
       isResultProvisional |=
-          chosen.isEmpty() && selection.size() > (selection.skipsLocked() ? 0 : selection.limit);
+          chosen.isEmpty()
+              ? selection.size() > (selection.skipsLocked() ? 0 : selection.limit)
+              : isExcluded(selection, keys);
       needsMoreCandidates |=
           rows.size() < selection.limit
               && selection.size() > SPARE_CANDIDATES
@@ -168,16 +185,21 @@ public final class RowLocks implements AutoCloseable {
     }
     locker.await(awaited, taken, policy.terms().onlyIfNear(isOptional));
     taken.addAll(awaited);
-    chosen.ifPresent(taken::addAll);
+    if (!isResultProvisional) {
+      chosen.ifPresent(taken::addAll);
+    }
     needed = taken;
     if (locker.takeChange()) {
       return Verdict.RESTART;
     }
     if (isResultProvisional) {
+      choices = chosen.isEmpty() ? 1 : choices + 1;
       chosen = needsMoreCandidates ? Optional.empty() : Optional.of(needed);
       return Verdict.RERUN;
     }
-    if (needsSnapshot() && !scope.isConsistent(range -> isOfRows(range, table -> true))) {
+    if (needsSnapshot()
+        && !scope.isConsistent(
+            range -> isOfRows(range, table -> !footprint.isOnlySkipped(table)))) {
       readsSnapshots = true;
       return Verdict.RESTART;
     }
@@ -219,12 +241,9 @@ public final class RowLocks implements AutoCloseable {
         : inserted.stream().filter(key -> locker.isBusy(key) || locker.isSettled(key)).toList();
   }
 
-  /// Whether the reads must be shown to be from one point in time. Those of SKIP LOCKED never are.
+  /// Whether the reads must be shown to be from one point in time.
   private boolean needsSnapshot() {
-    return policy.isReadCommitted()
-        && !readsSnapshots
-        && footprint.hasPlainReads
-        && !Loops.any(footprint.selections, RowSelection::skipsLocked);
+    return policy.isReadCommitted() && !readsSnapshots && footprint.hasPlainReads;
   }
 
   /// Discards the statement's reads of rows. Its writes must be undone.
@@ -241,8 +260,9 @@ public final class RowLocks implements AutoCloseable {
         && footprint.written.size() + needed.size() <= SINGLY_VALIDATED_MAX) {
       if (policy.isReadCommitted()) {
         skipValidation(table -> true);
-      } else if (Loops.any(footprint.selections, RowSelection::skipsLocked)) {
-        skipValidation(footprint.skippedTables::contains);
+      } else if (!policy.validatesSkippedRows()
+          && Loops.any(footprint.selections, RowSelection::skipsLocked)) {
+        skipValidation(footprint::isOnlySkipped);
       }
     }
     hasSucceeded = true;
@@ -254,6 +274,19 @@ public final class RowLocks implements AutoCloseable {
         .map(KeyRange::point)
         .forEach(kept::add);
     scope.skipValidation(range -> isOfRows(range, tables), kept, footprint.checkedKeys);
+  }
+
+  /// Marks a savepoint of a READ COMMITTED transaction.
+  ///
+  /// @return an action that discards the later reads of rows, and releases their locks. The later
+  ///   writes must be undone.
+  public static Runnable savepoint(ReadTransaction tx) {
+    StatementScope later = tx.beginStatement();
+    later.run(StatementReads::readAtLeaders);
+    return () -> {
+      later.run(StatementReads::releaseKeysRead);
+      later.skipValidation(range -> isOfRows(range, table -> true), List.of(), List.of());
+    };
   }
 
   /// Whether a range holds rows or index entries of certain tables, as opposed to definitions.

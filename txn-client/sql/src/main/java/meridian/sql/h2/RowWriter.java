@@ -72,7 +72,7 @@ final class RowWriter {
   private void willChange(Row old) {
     lastExecution = engine.executionId();
     Key key = format.key(format.suffix(old));
-    engine.rowLocks().ifPresent(locks -> locks.footprint().changedRows.add(key));
+    table.footprint().ifPresent(run -> run.changedRows.add(key));
     if (table.beforeImages().hides(key)) {
       // The statement read this row as it was before a cascade changed it, so writing it would undo
       // the cascade.

@@ -25,13 +25,16 @@ final class RunFootprint {
   /// The single keys that foreign key checks have looked for.
   final Set<Key> checkedKeys = new LinkedHashSet<>();
 
-  /// The ranges that constraint checks rely on.
+  /// The ranges that constraint checks and index maintenance rely on.
   final List<KeyRange> checkedRanges = new ArrayList<>();
 
   final List<RowSelection> selections = new ArrayList<>();
 
   /// The tables that were read with SKIP LOCKED.
-  final Set<Long> skippedTables = new TreeSet<>();
+  private final Set<Long> skippedTables = new TreeSet<>();
+
+  /// For each table, how many executions of queries have read it without SKIP LOCKED.
+  private final Map<Long, Integer> otherQueries = new TreeMap<>();
 
   /// Whether the run depends on reads that are not listed here.
   boolean isIncomplete;
@@ -44,6 +47,24 @@ final class RunFootprint {
 
   void addTarget(KvTable table) {
     targets.computeIfAbsent(table.layout().number(), number -> Key.wrap(table.scan().prefix()));
+  }
+
+  /// Counts an execution of any query that reads a table.
+  void addQuery(KvTable table) {
+    if (checkDepth == 0) {
+      otherQueries.merge(table.layout().number(), 1, Integer::sum);
+    }
+  }
+
+  /// Records that one of the executions that [#addQuery] counts has SKIP LOCKED.
+  void addSkippingQuery(KvTable table) {
+    skippedTables.add(table.layout().number());
+    otherQueries.merge(table.layout().number(), -1, Integer::sum);
+  }
+
+  /// Whether all queries of a table have SKIP LOCKED, and so expect no consistent view of it.
+  boolean isOnlySkipped(long table) {
+    return skippedTables.contains(table) && otherQueries.getOrDefault(table, 0) <= 0;
   }
 
   void read(KeyRange range) {

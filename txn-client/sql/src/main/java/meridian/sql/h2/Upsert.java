@@ -145,7 +145,19 @@ final class Upsert extends WriteStrategy {
           System.arraycopy(row, 0, proposed.getValueList(), 0, row.length);
           remember(proposed);
         });
+    if (changed.row.isEmpty()) {
+      lockConflictingRow(index, entry(index, proposed));
+    }
     return changed.row.isPresent();
+  }
+
+  /// Locks a row that the WHERE condition has rejected, since its holder may be about to change
+  /// that.
+  private void lockConflictingRow(KvIndex index, Key entry) {
+    for (var found : target.run().getAll(List.of(entry), false)) {
+      Key row = index.isRows() ? entry : target.format().key(found.value().unsafeBytes());
+      target.footprint().ifPresent(run -> run.changedRows.add(row));
+    }
   }
 
   private DataChangeStatement prepare(String sql) {
