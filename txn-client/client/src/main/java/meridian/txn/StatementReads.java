@@ -25,7 +25,7 @@ public final class StatementReads {
   private final TxnRetryLoop run;
 
   /// The size of the read set when the statement began.
-  private int start;
+  private final int start;
 
   private Optional<Timestamp> redirection = Optional.empty();
 
@@ -185,16 +185,6 @@ public final class StatementReads {
         page.covered(),
         Loops.map(page.rows(), row -> new Reading.Row(row.key(), Value.EMPTY, row.version())),
         Optional.empty());
-  }
-
-  /// Removes the reads of all statements if the transaction has written nothing, so that its commit
-  /// needs no request.
-  public void forgetAllIfReadOnly() {
-    if (attempt.buffer().isReadOnly()) {
-      start = 0;
-      attempt.forgetReads(0);
-      attempt.buffer().existenceChecks().clear();
-    }
   }
 
   /// Ends the statement. Reads between statements claim nothing, and use no statement's snapshot.

@@ -106,13 +106,8 @@ final class AutocommitExecutor {
       SqlSession.Work<T> work,
       StatementStats cost)
       throws SQLException {
-    boolean isReadCommitted = locking.isReadCommitted();
-    T result =
-        runner.runLocking(tx, writer, plan, work, cost, locking.policy(isReadCommitted, true));
-    if (isReadCommitted) {
-      known.skipValidationIfReadOnly(tx);
-    }
-    return result;
+    return runner.runLocking(
+        tx, writer, plan, work, cost, locking.policy(locking.isReadCommitted(), true));
   }
 
   private <T> T transact(ClassifiedStatement plan, SqlSession.Work<T> work, StatementStats cost)

@@ -14,7 +14,6 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.Engine;
-import meridian.txn.StatementReads;
 
 /// Maintains a connection's cached copy of the catalog.
 ///
@@ -142,14 +141,6 @@ final class CatalogCache {
     confirm(attempt);
     beforeChange = Optional.empty();
     engine.sequences().settle(true);
-  }
-
-  /// Lets a READ COMMITTED transaction without writes end without a request, unless its commit must
-  /// confirm the catalog.
-  void skipValidationIfReadOnly(ReadTransaction tx) {
-    if (unconfirmedBy.isEmpty()) {
-      tx.beginStatement().run(StatementReads::forgetAllIfReadOnly);
-    }
   }
 
   /// Whether the open transaction has run a schema change.

@@ -218,9 +218,7 @@ final class UserTransaction implements AutoCloseable {
       var ending = (OpenTransaction) leave();
       try {
         known.finish(ending);
-        if (isReadCommitted) {
-          known.skipValidationIfReadOnly(ending);
-        }
+
         known.markCommitted(ending.commit().txn());
         lastCommitFailed = false;
         if (hasDefined) {

@@ -452,4 +452,65 @@ class RowLocksTest {
       return state(holder, "commit");
     }
   }
+
+  @Test
+  void aCascadeValidatesTheRowThatItHasRejected() throws Exception {
+    each(
+        first,
+        READ_COMMITTED,
+        "create table pair(a int, b int, primary key(a, b))",
+        "create table part(a int primary key, b int, foreign key(a, b) references pair on delete cascade)",
+        "insert into pair values (1, 1), (1, 2)",
+        "insert into part values (1, 1)",
+        "begin",
+        "delete from pair where a = 1 and b = 2");
+    each(second, "update part set b = 2 where a = 1");
+    // The commit conflicts, and the replay of the gateway then finds the row.
+    each(first, "commit");
+    assertEquals("0", rows(second, "select count(*) from part"));
+  }
+
+  @Test
+  void readCommittedNoticesADroppedIndex() throws Exception {
+    each(
+        first,
+        "create index t_v on t(v)",
+        READ_COMMITTED,
+        "begin",
+        "select count(*) from t where v = 0");
+    each(second, "drop index t_v");
+    assertEquals("8", rows(first, "select count(*) from t where v = 0"));
+    each(first, "commit");
+  }
+
+  @Test
+  void mergeNoticesAReplacedSource() throws Exception {
+    each(second, "create table src(k int primary key, v int)");
+    each(
+        first,
+        "drop table src",
+        "create table src(k int primary key, v int)",
+        "insert into src values (0, 9)");
+    each(second, "merge into t using src on t.k = src.k when matched then update set v = src.v");
+    assertEquals("9", counter());
+  }
+
+  @Test
+  void skipLockedDoesNotExemptTheScanOfItsUpdate() throws Exception {
+    String unless = " and k not in (select k from t where k = 99 for update skip locked)";
+    each(first, "update t set v = k % 2");
+    each(second, "begin", "update t set v = 1 where v = 0" + unless);
+    each(first, "begin", "update t set v = 0 where v = 1" + unless, "commit");
+    assertEquals("40001", state(second, "commit"));
+  }
+
+  @Test
+  void anOuterJoinLocksTheRowsThatExist() throws Exception {
+    each(
+        first,
+        "insert into log(k) values (0), (null)",
+        "begin",
+        "select t.v from log left join t on t.k = log.k for update");
+    assertEquals("55P03", state(second, "select v from t where k = 0 for update nowait"));
+  }
 }

@@ -78,9 +78,7 @@ final class ForUpdateClause {
   }
 
   private void addTable(TableFilter table) {
-    if (table.isJoinOuter()
-        || table.isJoinOuterIndirect()
-        || table.getTableAlias().endsWith(UNLOCKED)) {
+    if (table.getTableAlias().endsWith(UNLOCKED)) {
       return;
     }
     if (table.getTable() instanceof KvTable) {
@@ -124,6 +122,7 @@ final class ForUpdateClause {
             });
   }
 
+  @SuppressWarnings("ReferenceEquality") // H2 marks a missing row with one shared object.
   private boolean admitsRow() {
     if (selection.isEmpty() || tables.isEmpty()) {
       return true;
@@ -131,7 +130,9 @@ final class ForUpdateClause {
     List<Key> keys = new ArrayList<>(tables.size());
     for (TableFilter table : tables) {
       RowFormat format = ((KvTable) table.getTable()).format();
-      keys.add(format.key(format.suffix(table.get())));
+      if (table.get() != table.getTable().getNullRow()) { // An outer join may have no row.
+        keys.add(format.key(format.suffix(table.get())));
+      }
     }
     return engine
         .rowLocks()

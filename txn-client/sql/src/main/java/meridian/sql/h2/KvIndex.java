@@ -196,6 +196,7 @@ final class KvIndex extends Index {
             : KeyRange.of(
                 Key.wrap(storable(first)),
                 Key.wrap(new TupleWriter().raw(storable(last)).beyond().toBytes()));
+    kv.useDefinition(); // H2 does not lock the source of a MERGE, or a nested join.
     return new Rows(range, reverse, kv.run().isFirst(this));
   }
 

@@ -208,7 +208,7 @@ final class KvTable extends TableBase {
     engine.corrections().check();
     boolean isMadeKnown = engine.run().isEmpty(); // loading the catalog needs no version check
     if (!isMadeKnown && !isHidden && !isNew()) {
-      run().use(SqlKeyLayout.stamp(layout.number()), stamp);
+      useDefinition();
       if (lockType != READ_LOCK) {
         footprint().ifPresent(run -> run.addTarget(this));
       } else {
@@ -216,6 +216,13 @@ final class KvTable extends TableBase {
       }
     }
     return false;
+  }
+
+  /// Makes the current run check that the table's definition is the stored one.
+  void useDefinition() {
+    if (!isNew()) {
+      run().use(SqlKeyLayout.stamp(layout.number()), stamp);
+    }
   }
 
   // --- rows ---

@@ -199,7 +199,7 @@ public final class RowLocks implements AutoCloseable {
     }
     if (needsSnapshot()
         && !scope.isConsistent(
-            range -> isOfRows(range, table -> !footprint.isOnlySkipped(table)))) {
+            range -> isOfTable(range, table -> !footprint.isOnlySkipped(table)))) {
       readsSnapshots = true;
       return Verdict.RESTART;
     }
@@ -249,7 +249,7 @@ public final class RowLocks implements AutoCloseable {
   /// Discards the statement's reads of rows. Its writes must be undone.
   public void restart() {
     chosen = Optional.empty();
-    scope.restart(range -> isOfRows(range, table -> true));
+    scope.restart(range -> isOfTable(range, table -> true));
     scope.run(readsSnapshots ? StatementReads::readNewSnapshot : StatementReads::readAtLeaders);
   }
 
@@ -258,14 +258,34 @@ public final class RowLocks implements AutoCloseable {
   public void succeed() {
     if (!footprint.isIncomplete
         && footprint.written.size() + needed.size() <= SINGLY_VALIDATED_MAX) {
-      if (policy.isReadCommitted()) {
+      if (policy.isReadCommitted() && footprint.written.isEmpty() && needed.isEmpty()) {
+        // Forget the stamps too, so that the next statement notices a schema change.
+        scope.skipValidation(range -> isOfTable(range, table -> true), List.of(), List.of());
+      } else if (policy.isReadCommitted()) {
         skipValidation(table -> true);
       } else if (!policy.validatesSkippedRows()
           && Loops.any(footprint.selections, RowSelection::skipsLocked)) {
-        skipValidation(footprint::isOnlySkipped);
+        skipValidation(
+            footprint.targets.keySet().stream()
+                    .filter(footprint::isOnlySkipped)
+                    .filter(this::changesOnlySelectedRows)
+                    .toList()
+                ::contains);
       }
     }
     hasSucceeded = true;
+  }
+
+  /// Whether the statement's changes of a table are explained by its locking queries. Others come
+  /// from a scan of their own.
+  private boolean changesOnlySelectedRows(long table) {
+    return footprint.changedRows.stream()
+        .filter(key -> SqlKeyLayout.tableOf(key).equals(Optional.of(table)))
+        .allMatch(chosen.orElse(Set.of())::contains);
+  }
+
+  private static boolean isOfTable(KeyRange range, Predicate<Long> tables) {
+    return SqlKeyLayout.tableOf(range.start()).filter(tables).isPresent();
   }
 
   private void skipValidation(Predicate<Long> tables) {

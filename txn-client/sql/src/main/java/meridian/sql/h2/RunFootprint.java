@@ -10,11 +10,16 @@ import java.util.TreeSet;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Loops;
+import meridian.sql.catalog.SqlKeyLayout;
 
 /// What one run of a statement has written or selected for update, and which reads that depends on.
 final class RunFootprint {
   /// The tables whose rows the run may change or lock, each with the key prefix of its rows.
   final Map<Long, Key> targets = new TreeMap<>();
+
+  /// The tables that a cascade changes. It depends on the values of their rows, not only on their
+  /// existence.
+  private final Set<Long> cascadeTargets = new TreeSet<>();
 
   final Set<Key> changedRows = new LinkedHashSet<>();
   final Set<Key> written = new LinkedHashSet<>();
@@ -46,6 +51,9 @@ final class RunFootprint {
   int checkDepth;
 
   void addTarget(KvTable table) {
+    if (checkDepth > 0) {
+      cascadeTargets.add(table.layout().number());
+    }
     targets.computeIfAbsent(table.layout().number(), number -> Key.wrap(table.scan().prefix()));
   }
 
@@ -69,7 +77,9 @@ final class RunFootprint {
 
   void read(KeyRange range) {
     hasPlainReads |= checkDepth == 0;
-    if (checkDepth > 0 && range.isPoint()) {
+    if (checkDepth > 0
+        && range.isPoint()
+        && SqlKeyLayout.tableOf(range.start()).filter(cascadeTargets::contains).isEmpty()) {
       checkedKeys.add(range.start());
     } else if (checkDepth > 0) {
       checkedRanges.add(range);
