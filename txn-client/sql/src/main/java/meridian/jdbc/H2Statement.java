@@ -5,19 +5,15 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.sql.Types;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import meridian.sql.SqlErrorTranslator;
 import meridian.sql.SqlSession;
 import meridian.sql.dialect.AlterTableSplitter;
-import meridian.sql.dialect.H2StatementText;
-import meridian.sql.dialect.Literals;
 import meridian.sql.h2.ClassifiedStatement;
-import meridian.sql.h2.TypedParameters;
+import meridian.sql.lower.H2Text;
 import org.h2.jdbc.JdbcResultSet;
-import org.h2.value.Value;
-import org.h2.value.ValueVarchar;
 import org.jspecify.annotations.Nullable;
 
 /// Executes one user statement in H2. The SQL text for H2 depends on the schema and on the
@@ -32,6 +28,7 @@ final class H2Statement implements AutoCloseable {
   private @Nullable List<H2Statement> actions;
 
   private Optional<ClassifiedStatement> plan = Optional.empty();
+  private Optional<ClassifiedStatement> adaptedPlan = Optional.empty();
   private Optional<Prepared> prepared = Optional.empty();
 
   /// The kind of result that the calling JDBC method can return.
@@ -89,26 +86,37 @@ final class H2Statement implements AutoCloseable {
 
   /// Executes the statement once in H2. Must be called from work that the session is running.
   Outcome execute(Parameters given, Request request) throws SQLException {
-    var times = plan.orElseThrow().spoken().times();
-    Parameters values = given.adaptedTo(times);
-    ClassifiedStatement current = session.willExecute(plan.orElseThrow(), values::get);
+    try {
+      return run(given, request);
+    } catch (SQLException failed) {
+      throw SqlErrorTranslator.about(sql, failed);
+    }
+  }
+
+  private Outcome run(Parameters given, Request request) throws SQLException {
+    // The plan for the given values tells which timestamps are instants. Converting those may need
+    // another.
+    ClassifiedStatement current = session.willExecute(plan.orElseThrow(), given::get);
     plan = Optional.of(current);
-    if (!current.spoken().times().equals(times)) {
-      return execute(given, request); // the type of a column has changed
+    Parameters values = given.adaptedTo(current.translation().expected());
+    if (!values.hasValuesOf(given)) {
+      current = session.willExecute(adaptedPlan.orElse(current), values::get);
+      adaptedPlan = Optional.of(current);
     }
     if (current.kind() != ClassifiedStatement.Kind.QUERY
         && current.kind() != ClassifiedStatement.Kind.CHANGE) {
       close(); // H2 mutates a parsed DDL statement as it runs it
     }
-    H2StatementText text = current.spoken().text();
-    PreparedStatement h2 = prepare(TypedParameters.sql(text, values::get), request.keys());
+    H2Text text = current.translation().text();
+    PreparedStatement h2 = prepare(text.sql(), request.keys());
     List<Integer> numbers = text.parameters();
     for (int i = 0; i < numbers.size(); i++) {
-      bind(h2, i + 1, values.get(numbers.get(i)));
+      h2.setObject(i + 1, values.get(numbers.get(i)));
     }
-    if (request.expected() == Expected.COUNT && current.spoken().returning().isPresent()) {
+    if (request.expected() == Expected.COUNT && current.translation().returning().isPresent()) {
       h2.setLargeMaxRows(0);
       var returned = (JdbcResultSet) h2.executeQuery();
+      session.didExecute();
       return new Outcome(
           Optional.empty(), returned.getResult().getRowCount(), Optional.of(returned));
     }
@@ -128,14 +136,6 @@ final class H2Statement implements AutoCloseable {
         Optional.empty(),
         current.createsTable() ? session.rowsAdded() : h2.getLargeUpdateCount(),
         wantsKeys ? Optional.of(h2.getGeneratedKeys()) : Optional.empty());
-  }
-
-  private static void bind(PreparedStatement h2, int number, Value value) throws SQLException {
-    boolean isEscapedBytes =
-        value instanceof ValueVarchar
-            && value.getString().indexOf('\\') >= 0
-            && h2.getParameterMetaData().getParameterType(number) == Types.VARBINARY;
-    h2.setObject(number, isEscapedBytes ? Literals.bytea(value.getString()) : value);
   }
 
   /// Runs a query that reads no table.

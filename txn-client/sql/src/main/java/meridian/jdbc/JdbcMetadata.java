@@ -9,9 +9,9 @@ import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import meridian.client.Version;
 import meridian.sql.SqlSession;
-import meridian.sql.dialect.H2StatementText;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.Engine;
+import meridian.sql.lower.H2Text;
 import org.jspecify.annotations.Nullable;
 
 /// Provides JDBC metadata: H2's results, corrected where they describe H2 instead of this driver.
@@ -78,7 +78,7 @@ final class JdbcMetadata {
   ///
   /// @param text the form of the user's statement from which H2 can infer the most parameter types
   static ParameterMetaData ofParameters(
-      SqlSession session, H2StatementText text, Parameters all, int count) {
+      SqlSession session, H2Text text, Parameters all, int count) {
     return Proxies.of(
         ParameterMetaData.class,
         (self, method, arguments) -> {

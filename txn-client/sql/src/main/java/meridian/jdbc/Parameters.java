@@ -17,7 +17,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TimeZone;
 import meridian.model.Limits;
-import meridian.sql.dialect.TimestampParameterInference;
+import meridian.sql.types.Kind;
+import meridian.sql.types.Type;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.message.DbException;
 import org.h2.value.DataType;
@@ -64,38 +65,31 @@ final class Parameters {
   /// Returns a copy adapted to where each parameter occurs in the statement. That context
   /// determines whether a timestamp is a local time or an instant, and the precision of times and
   /// timestamps.
-  Parameters adaptedTo(Map<Integer, TimestampParameterInference.Place> places) throws SQLException {
+  Parameters adaptedTo(Map<Integer, Type> expected) {
     var placed = new Parameters(values.clone());
-    for (int number : instants.keySet()) {
-      boolean isDate = get(number).getValueType() == Value.DATE;
-      placed.values[number - 1] =
-          switch (places.getOrDefault(number, TimestampParameterInference.Place.UNKNOWN).kind()) {
-            case UNKNOWN, LOCAL -> get(number);
-            case INSTANT -> instants.get(number);
-            case NEAR_INSTANT -> isDate ? get(number) : instants.get(number);
-            case AMBIGUOUS -> {
-              if (isDate) {
-                yield get(number);
-              }
-              throw new SQLException(
-                  "parameter %d is a Timestamp outside the session's time zone, and may stand for a local time or an instant: cast it to TIMESTAMP or TIMESTAMPTZ, or pass a LocalDateTime or an OffsetDateTime"
-                      .formatted(number),
-                  "0A000");
-            }
-          };
-    }
-    for (int i = 0; i < values.length; i++) {
-      Value value = placed.get(i + 1);
-      if ((value instanceof ValueTime
-              || value instanceof ValueTimestamp
-              || value instanceof ValueTimestampTimeZone)
-          && places.getOrDefault(i + 1, TimestampParameterInference.Place.UNKNOWN).isRounded()) {
-        placed.values[i] =
-            value.castTo(
-                TypeInfo.getTypeInfo(value.getValueType(), 0, MICROSECOND_DIGITS, null), null);
-      }
-    }
+    expected.forEach(
+        (number, type) -> {
+          Value value =
+              type.kind() == Kind.TIMESTAMPTZ
+                  ? instants.getOrDefault(number, get(number))
+                  : get(number);
+          boolean isRounded =
+              (value instanceof ValueTime
+                      || value instanceof ValueTimestamp
+                      || value instanceof ValueTimestampTimeZone)
+                  && (type.kind().hasDate() || type.kind().isTime())
+                  && type.scale() <= MICROSECOND_DIGITS;
+          placed.values[number - 1] =
+              isRounded
+                  ? value.castTo(
+                      TypeInfo.getTypeInfo(value.getValueType(), 0, MICROSECOND_DIGITS, null), null)
+                  : value;
+        });
     return placed;
+  }
+
+  boolean hasValuesOf(Parameters other) {
+    return Arrays.equals(values, other.values);
   }
 
   void clear() {

@@ -78,7 +78,7 @@ record StatementExecution(
     if (!plan.kind().isForH2()) {
       return result(control(statement, plan));
     }
-    if (plan.explains() && plan.spoken().text().parameters().isEmpty()) {
+    if (plan.explains() && plan.translation().text().parameters().isEmpty()) {
       return result(explain(statement, plan));
     }
     SqlSession.Work<Outcome> work = () -> statement.execute(values, request);

@@ -17,9 +17,9 @@ import meridian.jdbc.H2Statement.Request;
 import meridian.jdbc.StatementExecution.Batched;
 import meridian.jdbc.StatementExecution.Result;
 import meridian.sql.SqlSession;
-import meridian.sql.dialect.Dialect;
-import meridian.sql.dialect.H2StatementText;
+import meridian.sql.bind.Translation;
 import meridian.sql.dialect.Script;
+import meridian.sql.lower.H2Text;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.tools.SimpleResultSet;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// A JDBC statement, prepared or not: its text, parameters, settings and results.
 final class StatementHandler implements InvocationHandler {
   /// H2's errors for an expression that it may accept once its parameters have values.
-  private static final Set<String> NEEDS_TYPES = Set.of("HY004", "HYC00", "90008", "90110");
+  private static final Set<String> NEEDS_TYPES =
+      Set.of("22018", "42804", "42809", "42883", "90008", "90110", "HY004", "HYC00");
 
   private final SqlSession session;
   private final ConnectionHandler connection;
@@ -89,7 +90,7 @@ final class StatementHandler implements InvocationHandler {
 
   private void setText(String text) throws SQLException {
     if (statements.isEmpty() || !text.equals(sql)) {
-      Script parsed = Script.of(text);
+      Script parsed = Script.of(text, session.profile());
       closeStatements();
       sql = text;
       script = parsed;
@@ -190,12 +191,12 @@ final class StatementHandler implements InvocationHandler {
     return null;
   }
 
-  private H2StatementText described() throws SQLException {
+  private H2Text described() throws SQLException {
     if (statements.size() > 1) {
-      return H2StatementText.plain("");
+      return H2Text.plain("");
     }
-    Dialect.Spoken spoken = statements.getFirst().plan(parameters).spoken();
-    return spoken.returning().orElse(spoken.text());
+    Translation translation = statements.getFirst().plan(parameters).translation();
+    return translation.returning().orElse(translation.text());
   }
 
   // --- running ---
@@ -230,7 +231,7 @@ final class StatementHandler implements InvocationHandler {
   private void addBatch(Object[] given) throws SQLException {
     if (given.length > 0) {
       String text = text(given);
-      var none = new Parameters(Script.of(text).parameters());
+      var none = new Parameters(Script.of(text, session.profile()).parameters());
       none.checkComplete();
       batch.add(new Batched(new H2Statement(session, text, settings), none));
     } else if (statements.size() > 1) {

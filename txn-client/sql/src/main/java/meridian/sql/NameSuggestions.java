@@ -30,7 +30,7 @@ final class NameSuggestions {
         catalog.named(name).filter(Definition.Unknown.class::isInstance);
     if (unknown.isPresent() && unknown.get() instanceof Definition.Unknown later) {
       return new SQLException(
-          "table %s has format %d, which this release does not support: use a later release"
+          "table %s has format %d, or an SQL dialect, which this release does not support: use a later release"
               .formatted(name, later.format()),
           "0A000",
           error);

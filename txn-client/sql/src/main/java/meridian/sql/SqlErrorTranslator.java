@@ -13,8 +13,8 @@ import meridian.client.RetriableException;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.dialect.JsonSubscriptTranslator;
 import meridian.txn.LegacyErrorMessages;
+import org.h2.jdbc.JdbcException;
 
 /// Translates errors of the store and of H2 into SQL exceptions with the appropriate SQLSTATE.
 public final class SqlErrorTranslator {
@@ -87,6 +87,14 @@ public final class SqlErrorTranslator {
         : new SQLTransactionRollbackException(why, "40001");
   }
 
+  /// Makes an error of H2 quote the user's statement rather than its translation.
+  public static SQLException about(String sql, SQLException error) {
+    if (error instanceof JdbcException h2 && h2.getSQL() != null) {
+      h2.setSQL(sql);
+    }
+    return error;
+  }
+
   /// Returns the error for a stack overflow. H2 parses and evaluates recursively.
   static SQLException tooDeep() {
     return new SQLException(
@@ -105,13 +113,7 @@ public final class SqlErrorTranslator {
   /// Replaces H2's internal errors for unsupported statements with descriptive ones. Returns other
   /// errors unchanged.
   static SQLException explained(SQLException error) {
-    if (String.valueOf(error.getMessage())
-        .contains(JsonSubscriptTranslator.ARRAY_CHECK + " array argument")) {
-      return new SQLFeatureNotSupportedException(
-          "this expression is not an array: for a subscript of JSON, use ->, or cast the expression to JSONB",
-          "0A000",
-          error);
-    }
+
     if (isInternal(error, "ValueNull") && isInternal(error, "WindowFunction")) {
       return new SQLFeatureNotSupportedException(
           "NULL as the offset or count of a window function is not supported: use COALESCE",

@@ -3,8 +3,8 @@ package meridian.sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -16,6 +16,7 @@ import meridian.client.Transaction;
 import meridian.model.Isolation;
 import meridian.model.Limits;
 import meridian.model.Value;
+import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.dialect.Grant;
@@ -26,8 +27,9 @@ import meridian.sql.h2.ClassifiedStatement.Kind;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.LastSequenceValues;
 import meridian.sql.h2.LockPolicy;
-import meridian.sql.h2.ParameterTypes;
 import meridian.sql.h2.StatementStats;
+import meridian.sql.syntax.Profile;
+import meridian.sql.types.Type;
 import org.h2.util.TimeZoneProvider;
 import org.h2.value.ValueNull;
 
@@ -49,6 +51,7 @@ public final class SqlSession implements AutoCloseable {
   private final TableMaintenance upkeep;
   private final LockSettings locking = new LockSettings();
   private StatementStats cost = new StatementStats();
+  private Optional<List<Type.Member>> resultColumns = Optional.empty();
   private Duration defaultTimeout = Duration.ZERO;
   private OptionalLong requiredSchema = OptionalLong.empty();
   private Consumer<Catalog> catalogListener = any -> {};
@@ -148,6 +151,8 @@ public final class SqlSession implements AutoCloseable {
     }
     try {
       return planWithNewest(sql, parameters);
+    } catch (SQLException refused) {
+      throw SqlErrorTranslator.about(sql, refused);
     } catch (StackOverflowError deep) {
       throw SqlErrorTranslator.tooDeep();
     } catch (OutOfMemoryError full) { // H2 evaluates constants while it plans
@@ -178,9 +183,18 @@ public final class SqlSession implements AutoCloseable {
     return error.getSQLState() != null && error.getSQLState().startsWith("4260");
   }
 
-  /// H2's names of the types that can be inferred for a plan's parameters, by their numbers.
-  public Map<Integer, String> parameterTypes(ClassifiedStatement plan) throws SQLException {
-    return ParameterTypes.of(engine, plan);
+  public Profile profile() {
+    return engine.environment().profile();
+  }
+
+  /// Sets what functions such as `current_user` return.
+  public void setSessionFacts(SessionFacts facts) {
+    engine.setSessionFacts(facts);
+  }
+
+  /// The columns of the last execution's result, unless only H2 knows them.
+  public Optional<List<Type.Member>> resultColumns() {
+    return resultColumns;
   }
 
   /// Switches this session to PostgreSQL's behavior in the cases where JDBC connections keep H2's.
@@ -239,8 +253,10 @@ public final class SqlSession implements AutoCloseable {
     if (requiredSchema.isPresent() && requiredSchema.getAsLong() != engine.catalog().version()) {
       throw new SQLException("the schema has changed", OTHER_SCHEMA);
     }
-    ClassifiedStatement current = isCurrent(plan) ? plan : engine.plan(plan.sql(), parameters);
+    ClassifiedStatement current =
+        isCurrent(plan) && plan.fits(parameters) ? plan : engine.plan(plan.sql(), parameters);
     engine.willExecute(current, parameters);
+    resultColumns = current.translation().columns();
     return current;
   }
 

@@ -170,8 +170,8 @@ class ContractTest extends Cases {
     c.setNetworkTimeout(Runnable::run, 100);
     timesOut("select regexp_like(repeat('a', 60) || random(), '^(.*a){14}b')");
     timesOut("select repeat('a', 60) ~ '^(.*a){14}b'");
-    timesOut("select repeat('a', 60) like repeat('%a', 20) || '%b'");
-    timesOut("select repeat('a', 60) || random() ilike repeat('%A', 20) || '%b'");
+    gives("FALSE", "select repeat('a', 60) like repeat('%a', 20) || '%b'");
+    gives("FALSE", "select repeat('a', 60) || random() ilike repeat('%A', 20) || '%b'");
     timesOut("select repeat('a', 1000000) like '%' || repeat('a', 500000) || 'b%'");
     timesOut("select count(*) from system_range(1, 100000) a, system_range(1, 100000) b");
     String search = "(repeat('a', 2000000) || random(), repeat('a', 1000000) || 'b'";

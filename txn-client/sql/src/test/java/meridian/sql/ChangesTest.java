@@ -113,7 +113,7 @@ class ChangesTest extends Cases {
     fails("21000", "several", "update t set n = n + 1 from s where s.id = t.id");
     gives("1", "delete from t x using s where s.id = x.id returning x.id");
     gives("9 9", "with w as (select 9 a) insert into t select a, a from w returning *");
-    fails("0A000", "subquery", "with w as (select 1) delete from t");
+    gives("3 changed", "with w as (select 1) delete from t");
   }
 
   @Test
@@ -167,7 +167,7 @@ class ChangesTest extends Cases {
     String series = "select count(*) from generate_series(1, (select max(id) from t)) s(n)";
     run("create table t(id int primary key)", "create view v(n) as " + series);
     gives("0", series);
-    fails("0A000", "fractions", "select * from generate_series(0, 3, 1.5) s(n)");
+    gives("0;1.5;3.0", "select * from generate_series(0, 3, 1.5) s(n)");
     for (int id = 1; id <= 2; id++) {
       run("insert into t values (" + id + ")");
       gives("" + id, series);

@@ -58,7 +58,7 @@ class ColumnLiteralsTest extends Cases {
     run("update t set y = '\\x00' || y");
     gives("006162", "select encode(y, 'hex') from t");
     gives("006162ff01", "select encode(y || '\\xff' || '\\x01', 'hex') from t");
-    fails("0A000", "POSITION", "select position('\\x62' in y) from t");
+    gives("3", "select position('\\x62' in y) from t");
     gives("ff", "select encode(coalesce(nullif(y || y, y || y), '\\xff'), 'hex') from t");
     gives("1", "select count(*) from t where substring(y from 2 for 1) = '\\x61'");
   }

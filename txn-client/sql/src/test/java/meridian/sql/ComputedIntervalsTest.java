@@ -39,9 +39,9 @@ class ComputedIntervalsTest extends Cases {
   }
 
   @Test
-  void aSumOfUnknownTypesIsRefusedIfItWouldLoseATime() throws SQLException {
-    fails("0A000", "cast the date", "select d + (at - time '00:00:00') from t");
-    gives("2024-01-31", "select d + (at - at) from t");
+  void aDatePlusADifferenceOfTimesKeepsTheTime() throws SQLException {
+    gives("2024-01-31 06:00:00", "select d + (at - time '00:00:00') from t");
+    gives("2024-01-31 00:00:00", "select d + (at - at) from t");
     gives("2024-01-31 06:00:00", "select d::timestamp + (at - time '00:00:00') from t");
   }
 

@@ -21,12 +21,12 @@ class ConstructedRowsTest extends Cases {
   }
 
   @Test
-  void anUntypedArrayIsOnlyListed() throws SQLException {
+  void anArrayOfASubqueryHasItsType() throws SQLException {
     run("create table t(n int)", "insert into t values (1), (2)");
     String untyped = "unnest(array(select n from t)) u(m)";
     gives("1;2", "select m from " + untyped);
-    fails("0A000", "cast it", "select max(m) from " + untyped);
-    fails("0A000", "cast it", "select n from t where n in (select m from %s)".formatted(untyped));
+    gives("2", "select max(m) from " + untyped);
+    gives("1;2", "select n from t where n in (select m from %s)".formatted(untyped));
 
     String typed = "unnest(array(select n from t)::int[]) u(m)";
     gives("2", "select max(m) from " + typed);
@@ -40,31 +40,31 @@ class ConstructedRowsTest extends Cases {
     String draw = "unnest(array[random()]::float8[]) u(m)";
     String join = "select count(distinct m) from generate_series(1, 3) s(n) left join %s on true";
     gives("1", "select count(distinct m) from " + draw);
-    fails("0A000", "volatile", join.formatted(draw));
-    fails("0A000", "volatile", join.formatted("generate_series(1, (random() * 9)::int) u(m)"));
+    gives("1", join.formatted(draw));
+    gives("1", join.formatted("generate_series((random() * 999)::int, 999, 1000) u(m)"));
   }
 
   @Test
-  void aStatementWithoutTablesIsRefusedToo() throws SQLException {
+  void aStatementWithoutTablesUnnestsAComputedArray() throws SQLException {
     String computed = "unnest(array[1 + 1, 10]) u(m)";
     gives("2;10", "select m from " + computed);
-    fails("0A000", "cast it", "select max(m) from " + computed);
-    fails("0A000", "cast it", "select 2 in (select m from %s)".formatted(computed));
-    fails("0A000", "cast it", "select max(m) from unnest(array[? + 1, 10]) u(m)", 1);
-    fails("0A000", "cast it", "create table t as select count(m) n from " + computed);
+    gives("10", "select max(m) from " + computed);
+    gives("TRUE", "select 2 in (select m from %s)".formatted(computed));
+    gives("10", "select max(m) from unnest(array[? + 1, 10]) u(m)", 1);
+    gives("1 changed", "create table counted as select count(m) n from " + computed);
     run("create table t(n int)");
     gives("10", "select max(m) from unnest(array[1 + 1, 10]::int[]) u(m)");
   }
 
   @Test
-  void anUntypedArrayIsRefusedInSubqueriesAfterFrom() throws SQLException {
+  void aComputedArrayKeepsItsTypeInSubqueriesAfterFrom() throws SQLException {
     String rows = "(select m from unnest(array[1 + 1, 10]) u(m))";
-    fails("0A000", "cast it", "select max(m) from %s s".formatted(rows));
-    fails("0A000", "cast it", "select max(m) from (select * from %s s) z".formatted(rows));
-    fails("0A000", "cast it", "with w as %s select max(m) from w".formatted(rows));
-    fails("0A000", "cast it", "create view v as select m || '' x from %s s".formatted(rows));
+    gives("10", "select max(m) from %s s".formatted(rows));
+    gives("10", "select max(m) from (select * from %s s) z".formatted(rows));
+    gives("10", "with w as %s select max(m) from w".formatted(rows));
+    gives("0 changed", "create view v as select m || '' x from %s s".formatted(rows));
     run("create table t(n int)");
-    fails("0A000", "cast it", "insert into t select max(m) from %s s returning n".formatted(rows));
+    gives("10", "insert into t select max(m) from %s s returning n".formatted(rows));
     gives("10", "select max(m) from %s s".formatted(rows.replace("10]", "10]::int[]")));
   }
 

@@ -37,16 +37,13 @@ class EverydayTest extends Cases {
   }
 
   @Test
-  void whatH2WouldAnswerWronglyIsRefused() throws SQLException {
+  void whatH2WouldAnswerWronglyIsCorrectedOrRefused() throws SQLException {
     run("create table a(id int primary key, d date)", "create table b(id int, n int)");
-    fails("0A000", "NOT NULL column", "select count(b.*) from a left join b on a.id = b.id");
+    gives("0", "select count(b.*) from a left join b on a.id = b.id");
     gives("0", "select count(b.*) from a join b on a.id = b.id");
-    fails(
-        "0A000",
-        "subquery",
-        "update a set id = b.n from b join b c on c.n = b.n where b.id = a.id");
+    gives("0 changed", "update a set id = b.n from b join b c on c.n = b.n where b.id = a.id");
     fails("0A000", "one statement for each", "alter table b rename to x, add y int");
-    fails("0A000", "EXTRACT", "select to_char(interval '1 hour', 'HH24')");
+    gives("01", "select to_char(interval '1 hour', 'HH24')");
     fails("0A000", "weeks", "select to_date('2024-10', 'IYYY-IW')");
     fails("0A000", "main", "set search_path to other");
     fails("22007", "YYYY-MM-DD", "insert into a values (1, ?)", "04-03-21");
@@ -64,7 +61,7 @@ class EverydayTest extends Cases {
     for (String call : List.of("ntile(null)", "lead(a, b)", "nth_value(a, b)")) {
       fails("0A000", "COALESCE", "select " + call + " over (order by a) from t");
     }
-    fails("0A000", "ORDER BY", "select sum(a) over (rows unbounded preceding exclude ties) from t");
+    gives("1;2", "select sum(a) over (rows unbounded preceding exclude ties) from t");
     String recursive =
         "with recursive r(n) as (select 1 union all select %s) select count(*) from r";
     for (String term :
@@ -75,19 +72,22 @@ class EverydayTest extends Cases {
   }
 
   @Test
-  void aVolatileQueryThatWouldBeEvaluatedRepeatedlyIsRefused() throws SQLException {
+  void aVolatileQueryIsEvaluatedOnce() throws SQLException {
     run("create table t(id int primary key)", "create sequence s");
     String with = "with r as (select random() as x) ";
-    for (String sql :
+    run("insert into t select x from system_range(11, 40)");
+    for (String query :
         List.of(
-            with + "select x from r union all select x from r",
-            with + "select * from t, r",
-            with + "select (select x from r) from t",
-            with + ", q as (select * from r) select * from t join q on true",
-            "select * from t join (select id from t order by random() limit 1) p using (id)",
-            "delete from t where id in (select id from t order by random() limit 1)")) {
-      fails("0A000", "run that query first", sql);
+            "select count(distinct x) from (select x from r union all select x from r) u",
+            "select count(distinct x) from t, r",
+            "select count(distinct (select x from r)) from t",
+            ", q as (select * from r) select count(distinct x) from t join q on true")) {
+      gives("1", with + query);
     }
+    gives(
+        "9",
+        "select count(*) from t join (select id from t order by random() limit 9) p using (id)");
+    gives("9 changed", "delete from t where id in (select id from t order by random() limit 9)");
     gives("1 changed", "insert into t with n as (select nextval('s') as id) select id from n");
     gives("1 changed", "insert into t values ((select nextval('s')))");
   }
@@ -118,12 +118,12 @@ class EverydayTest extends Cases {
   }
 
   @Test
-  void deeplyNestedBranchesAreTranslatedQuickly() {
+  void deeplyNestedBranchesAreTranslatedQuickly() throws SQLException {
     String cases = "case when false then 'a' else ".repeat(40) + "'z'" + " end".repeat(40);
     String calls = "coalesce(".repeat(40) + "null" + ", 'z')".repeat(40);
     assertTimeoutPreemptively(
         Duration.ofSeconds(30), () -> gives("z z", "select " + cases + ", " + calls));
-    fails("54001", "BIGINT", "select 1.5" + " % 7".repeat(40));
+    gives("1.5", "select 1.5" + " % 7".repeat(40));
   }
 
   /// The expected values are those that the previous release stores.

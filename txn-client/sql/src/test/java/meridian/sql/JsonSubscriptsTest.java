@@ -91,15 +91,15 @@ class JsonSubscriptsTest {
   }
 
   @Test
-  void jsonOfUnknownTypeIsRefusedEverywhere() {
-    for (String sql :
-        List.of(
-            "select (array[tags])[1][1] from doc",
-            "select (greatest('[10,20]'::jsonb, null))[1]",
-            "create view v as select (array[tags])[1][1] e from doc",
-            "create table g(t jsonb, e jsonb generated always as ((array[t])[1][1]) stored)")) {
-      assertEquals("0A000", state(c, sql), sql);
-    }
+  void computedJsonCountsFromZeroEverywhere() throws SQLException {
+    Local.each(
+        c,
+        "create table g(t jsonb, e jsonb generated always as ((array[t])[1][1]) stored)",
+        "insert into g(t) values ('[10,20]')",
+        "create view v as select (array[t])[1][1] e from g");
+    assertEquals(
+        "20 20 20 20",
+        Local.rows(c, "select (array[t])[1][1], (greatest(t, null))[1], g.e, v.e from g, v"));
   }
 
   @Test

@@ -4,11 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
-import meridian.sql.dialect.Dialect;
+import meridian.sql.bind.Binder;
+import meridian.sql.h2.Engine;
+import meridian.sql.types.Type;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +32,6 @@ class LongStatementsTest {
           "select 1 from t where n = 1{ or n = 1}",
           "select 1 from t where j = j{ and j = '1'}",
           "select 1 from t where s like 'a'{ or s ilike s}",
-          "select 1 from t where {not }true",
           "select 1 from t where n in (1{, 1})",
           "select 1 from t where j in ('1'{, '1'})",
           "select 1 from t where true{ and n in (select n from t)}",
@@ -41,15 +44,16 @@ class LongStatementsTest {
           "select case{ when n = 1 then 'a'} end from t",
           "select 1{ union all select n from t}",
           "select 1 from t{, t a}",
-          "select 1 from t{ join t a on abs(a.n) = t.n}",
+          "select 1 from t{, t a} where true{ and abs(t.n) = t.n}",
           "with w as (select 1){, w as (select 1)} select 1",
-          "insert into t values (1, 'a'){, (?, 'a')} on conflict (n) do nothing",
+          "insert into t(n, s) values (1, 'a'){, (?, 'a')} on conflict (n) do nothing",
           "update t set n = 1{, j = '1'} returning n{, n}",
           "create table c(n int{, d date default '2024-01-01' check (n > 1)})");
 
   /// Templates whose translation cost grows faster than their length, and is therefore capped.
   private static final List<String> LIMITED =
       List.of(
+          "select 1 from t where {not }true",
           "select n{ / n} from t",
           "select n{ * interval '1 month'} from t",
           "select s{ ~ s} from t",
@@ -69,7 +73,7 @@ class LongStatementsTest {
           "select {(}n{ % 7)} from t",
           "select {(7 % }n{)} from t",
           "select {(}x{ + interval '1 day')} from t",
-          "select {(}d{ - d)} from t",
+          "select {(}d{ - d + d)} from t",
           "select {round(}u{, 2)} from t",
           "select {round(}n{, n)} from t",
           "select {mod(}u{, 2)} from t",
@@ -91,7 +95,7 @@ class LongStatementsTest {
           "select {(}z{ + interval '1 day')} from t",
           "select * from {(select *, * from }t{) q}",
           "select n / 2 from {(select n + n n, u / u u from }t{) q}",
-          "select d - d from {(select * from }t{ union select d from t) q}",
+          "select d - d from {(select d from }t{ union select d from t) q}",
           "select {(select distinct }j{ from t)}",
           "select {(select distinct on (1) }n{ from t)}",
           "select {(select n + 1 from t group by 1 + }n{)}",
@@ -100,31 +104,34 @@ class LongStatementsTest {
           "select {(}(n, n){ not in (select n, n from t), n)} from t",
           "select {((n, n) not in (select n, }n{ from t))} from t",
           "select {percentile_disc(0.3) within group (order by }n{)} from t",
-          "select {(interval '1 month' * }u{ / 2)} from t",
+          "select {(u * }interval '1 month'{ / 2)} from t",
           "{with w as (}select 1{) select * from w}");
 
-  private final Dialect dialect =
-      new Dialect(
-          "public",
-          table ->
-              table.equals("t")
-                  ? List.of(
-                      new Dialect.Column("n", "INTEGER"),
-                      new Dialect.Column("u", "DECFLOAT"),
-                      new Dialect.Column("d", "DATE"),
-                      new Dialect.Column("z", "TIMESTAMP WITH TIME ZONE"),
-                      new Dialect.Column("s", "CHARACTER VARYING"),
-                      new Dialect.Column("j", "JSON"))
-                  : List.of());
+  @AutoClose private final Engine engine = withTables();
+
+  LongStatementsTest() throws SQLException {}
+
+  private static Engine withTables() throws SQLException {
+    try (var local = new Local(100);
+        Connection c = local.connect()) {
+      Local.each(
+          c,
+          "create table t(n int, u numeric, d date, z timestamptz, s text, j json, x timestamp)");
+      var engine = new Engine();
+      engine.install(c.unwrap(SqlSession.class).catalog());
+      return engine;
+    }
+  }
 
   @Test
   void longListsAndSumsAreTranslated() {
     LONG.forEach(shape -> assertEquals("", state(shape, 3_500), shape));
-    assertEquals("", state(LONG.getFirst(), 200_000));
+    assertEquals("", state("select 1 from t where n = 1{ or n = 1}", 200_000));
   }
 
   @Test
   void workBeyondTheLimitIsRefused() {
+    assertEquals("54001", state(LONG.getFirst(), 200_000));
     LIMITED.forEach(shape -> assertEquals("54001", state(shape, 10_000), shape));
     assertEquals("", state("select n{ / n} from t", 1_000));
     assertEquals("", state("select n{, n} from t order by n{, n}", 1_000));
@@ -145,7 +152,7 @@ class LongStatementsTest {
         Duration.ofSeconds(60),
         () -> {
           try {
-            dialect.translate(sql);
+            Binder.translate(sql, engine.environment(), number -> Type.UNKNOWN);
             return "";
           } catch (SQLException refused) {
             return refused.getSQLState();

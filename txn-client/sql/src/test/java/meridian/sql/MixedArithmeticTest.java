@@ -25,10 +25,10 @@ class MixedArithmeticTest extends Cases {
   @Test
   void aRateTimesTheDaysUntilAParameterIsNotTruncated() throws SQLException {
     LocalDate today = LocalDate.of(2024, 1, 4);
-    fails("0A000", "?::date", "update t set n = n * (? - d)", today);
-    fails("0A000", "?::date", "select (coalesce(?, d) - d) / 2.0 from t", today);
-    fails("0A000", "?::date", "select (? - d) * ? from t", today, 1.5);
-    fails("0A000", "?::date", "select n * late from (select n, ? - d late from t) s", today);
+    gives("4.50", "select n * (? - d) from t", today);
+    gives("1.5", "select round((coalesce(?, d) - d) / 2.0, 1) from t", today);
+    gives("4.5", "select (? - d) * ? from t", today, 1.5);
+    gives("4.50", "select n * late from (select n, ? - d late from t) s", today);
     gives("4.50", "select n * (?::date - d) from t", today);
     gives("3", "select (i * (? - d) / 2)::int from t", today);
   }

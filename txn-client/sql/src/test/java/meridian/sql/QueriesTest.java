@@ -108,11 +108,8 @@ class QueriesTest extends Cases {
   }
 
   @Test
-  void aRecursiveUnionIsRefused() throws SQLException {
-    fails(
-        "0A000",
-        "UNION ALL",
-        "with recursive r(n) as (select 1 union select 3 - n from r) select * from r");
+  void aRecursiveUnionEndsAtACycle() throws SQLException {
+    gives("1;2", "with recursive r(n) as (select 1 union select 3 - n from r) select * from r");
     gives(
         "1;2",
         "with recursive r as (select 1 n union all select n + 1 from r where n < 2), s as (select r.n from r) select n from s");
@@ -133,9 +130,9 @@ class QueriesTest extends Cases {
     gives("4", "select count(*) from a join e using (a) join b using (b)");
     gives(
         "5 4", "select count(*), count(y.b) from a natural left join e x left join b y using (b)");
-    fails("0A000", "ON", "select * from a join e using (a) join b using (b)");
-    fails("0A000", "ON", "select count(*) from (select 1 a) x natural join e natural join b");
-    fails("0A000", "UNION ALL", "select * from a full join b on a = b");
+    gives("2 1;3 1;4 2;4 3", "select * from a join e using (a) join b using (b) order by 1, 2");
+    gives("2", "select count(*) from (select 1 a) x natural join e natural join b");
+    gives("1 null;2 2;3 3;9 null;null 4", "select * from a full join b on a = b");
     gives("4", "select count(*) from a where a = all (select b from b where b < 0)");
     gives("2", "select a from a where (a.a) = all (select b from b where b < 3)");
   }
@@ -249,9 +246,9 @@ class QueriesTest extends Cases {
         "2024-01-01 17:00:00+00",
         "select timestamp '2024-01-01 12:00:00' at time zone 'America/New_York'");
     gives("2024-01-01 12:00:00", "select x at time zone 'UTC' from (select at x from t) s");
-    fails("0A000", "::timestamp", "select (array[at])[1] at time zone 'UTC' from t");
+    gives("2024-01-01 12:00:00", "select (array[at])[1] at time zone 'UTC' from t");
     gives("2024-02-01 00:00:00", "select d + cast('1 day' as interval) from t");
-    fails("0A000", "multiply", "select d + cast(? as interval) from t", "1 day");
+    gives("2024-02-01 00:00:00", "select d + cast(? as interval) from t", "1 day");
     fails("22007", "invalid interval", "select interval '1 fortnight'");
   }
 

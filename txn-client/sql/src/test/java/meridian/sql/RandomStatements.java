@@ -285,7 +285,7 @@ final class RandomStatements {
               case 2 -> (pick(2) == 0 ? ">" : ">=") + value(a);
               case 3 -> (pick(2) == 0 ? "<" : "<=") + value(a);
               case 4 -> " between " + value(a) + " and " + value(a);
-              case 5 -> " in (" + value(a) + ", " + value(a) + ", " + value(a) + ")";
+              case 5 -> " in (" + listed(a) + ", " + listed(a) + ", " + listed(a) + ")";
               default -> pick(2) == 0 ? " is null" : " is not null";
             };
     String second = (pick(2) == 0 ? " and " : " or ") + b.name() + "=" + value(b);
@@ -325,5 +325,10 @@ final class RandomStatements {
       default ->
           "timestamp with time zone '2020-01-01 0%d:00:00+0%d:00'".formatted(pick(3), pick(3));
     };
+  }
+
+  /// Plain H2 is no reference for a CHAR in a list of constants: it counts their trailing blanks.
+  private String listed(Column column) {
+    return column.type().equals("char(4)") ? "rtrim(" + value(column) + ")" : value(column);
   }
 }

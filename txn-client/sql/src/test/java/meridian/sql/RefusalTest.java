@@ -47,12 +47,9 @@ class RefusalTest {
             "select (select sum(acc.n)) from acc",
             "select (select max(n) from generate_series(1, 2) s(x)) from acc",
             "select (select count(*) filter (where o.n > 0) from acc i) from acc o",
-            "select (1, null) not in (select 7, 8 union select 9, 9)",
             "select interval '1 month' / 2",
-            "select interval '1 day' / 7",
-            "select interval '1 day' / (n + 6) from acc",
             "select 1.5 * interval '1 month'",
-            "select interval '3' year / (n + 1) from acc",
+            "select interval '3' year / (n + 6) from acc",
             "select hash('SHA-256', 'a', 2000000000)")) {
       assertEquals("0A000", state(c, sql), sql);
     }

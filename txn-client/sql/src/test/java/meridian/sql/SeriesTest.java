@@ -64,6 +64,6 @@ class SeriesTest extends Cases {
     String series = "select n from generate_series(1, ?) s(n)";
     gives("1;2", series, 2);
     gives("", series, (Object) null);
-    fails("0A000", "fractions", series, new BigDecimal("2.5"));
+    gives("1;2", series, new BigDecimal("2.5"));
   }
 }

@@ -95,7 +95,7 @@ class SessionZoneTest extends Cases {
         NOON,
         NOON,
         NOON);
-    fails("0A000", "OffsetDateTime", "select coalesce(ts, at, ?) from t", NOON);
+    gives("4", "select count(*) from t where coalesce(?, ts, at) = at", NOON);
   }
 
   @Test

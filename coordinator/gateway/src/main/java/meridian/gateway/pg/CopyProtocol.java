@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import meridian.gateway.pg.command.Command;
 import meridian.gateway.pg.command.CopyOptions;
 import meridian.gateway.pg.dialect.Node;
@@ -48,8 +49,13 @@ record CopyProtocol(
       throw new SQLException("cannot execute COPY FROM in a read-only transaction", "25006");
     }
     String insert =
-        "insert into %s(%s) overriding system value values (?%s)"
-            .formatted(table, list, ", ?".repeat(names.size() - 1));
+        "insert into %s(%s) overriding system value values (%s)"
+            .formatted(
+                table,
+                list,
+                IntStream.rangeClosed(1, names.size())
+                    .mapToObj(number -> "$" + number)
+                    .collect(Collectors.joining(", ")));
     var loader =
         new CopyLoader(
             insert,

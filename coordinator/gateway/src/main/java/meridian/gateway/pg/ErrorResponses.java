@@ -22,6 +22,15 @@ final class ErrorResponses {
     }
   }
 
+  /// The position of an error in the client's text, attached in the same way.
+  static final class Position extends Exception {
+    private static final long serialVersionUID = 1;
+
+    Position(int characters) {
+      super(Integer.toString(characters), null, false, false);
+    }
+  }
+
   private ErrorResponses() {}
 
   static BackendMessage.Report of(
@@ -40,6 +49,9 @@ final class ErrorResponses {
           'H',
           "Retry the transaction. For an application without retry code, SET meridian.read_committed = on gives PostgreSQL's READ COMMITTED level.");
     }
+    Stream.of(failure.getSuppressed())
+        .filter(Position.class::isInstance)
+        .forEach(position -> fields.put('P', position.getMessage()));
     if (error.message().equals(STALE_PLAN)) {
       fields.put(
           'R', "RevalidateCachedQuery"); // this name makes drivers prepare the statement again

@@ -8,6 +8,7 @@ import meridian.gateway.pg.command.Command;
 import meridian.gateway.pg.command.PgCommandParser;
 import meridian.gateway.pg.dialect.Node;
 import meridian.gateway.pg.dialect.SqlTree;
+import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.gateway.pg.wire.Column;
 
 /// A prepared statement.
@@ -33,7 +34,7 @@ final class PgPreparedStatement {
   private Optional<Description> description = Optional.empty();
 
   PgPreparedStatement(Command command, List<Integer> types, List<Node> source) {
-    this.text = SqlTree.text(source);
+    this.text = WrittenStatement.text(source);
     this.types = types;
     this.parsed = new WeakReference<>(command);
   }

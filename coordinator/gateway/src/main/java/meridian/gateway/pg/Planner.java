@@ -6,7 +6,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,29 +15,24 @@ import java.util.function.Consumer;
 import meridian.gateway.pg.catalog.PgCatalog;
 import meridian.gateway.pg.catalog.Types;
 import meridian.gateway.pg.command.PgCommandParser;
-import meridian.gateway.pg.dialect.ColumnNames;
 import meridian.gateway.pg.dialect.Node;
-import meridian.gateway.pg.dialect.ParameterHints;
 import meridian.gateway.pg.dialect.PgDialect;
 import meridian.gateway.pg.dialect.SessionValues;
 import meridian.gateway.pg.dialect.SqlTree;
 import meridian.gateway.pg.dialect.Translation;
 import meridian.gateway.pg.dialect.TruncateOrder;
+import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.gateway.pg.wire.Column;
-import meridian.gateway.pg.wire.PgType;
 import meridian.sql.SqlSession;
+import meridian.sql.bind.SessionFacts;
 import meridian.sql.h2.ClassifiedStatement;
-import meridian.sql.h2.TypedParameters;
+import meridian.sql.syntax.SqlError;
 import org.h2.value.Value;
 
 /// Translates statements, and passes them to the SQL engine to be described and run.
 final class Planner implements AutoCloseable {
   private static final int CACHED_MAX = 64;
   private static final int CACHED_CHARS_MAX = 4_096;
-
-  /// The most `+` operands that are tested for being intervals. Each test plans the statement
-  /// again.
-  private static final int PROBED_ADDENDS_MAX = 32;
 
   private final Connection jdbc;
   private final SqlSession sql;
@@ -59,10 +53,11 @@ final class Planner implements AutoCloseable {
     this.jdbc = jdbc;
     this.sql = jdbc.unwrap(SqlSession.class);
     this.session = session;
-    this.catalog = new PgCatalog(sql, session);
+    this.catalog = new PgCatalog(sql, session, TextCast.class);
     this.canceller = canceller;
     this.warnings = warnings;
     sql.usePostgresDefaults(TextCast.class);
+    sql.setSessionFacts(session.facts());
   }
 
   /// Returns the type OIDs that can be inferred, by parameter number.
@@ -73,62 +68,44 @@ final class Planner implements AutoCloseable {
     List<Node> inlined = SequenceNames.inline(written, catalog);
     List<Node> nodes =
         SetvalOrSleepCall.of(inlined).map(SetvalOrSleepCall::arguments).orElse(inlined);
-    var types = new HashMap<>(ParameterHints.of(nodes));
-    if (isDescribable(nodes)) {
-      var known = new ArrayList<>(given);
-      types.forEach(
-          (number, type) -> {
-            if (type == PgType.INTERVAL.oid() && known.get(number - 1) == PgType.UNSPECIFIED) {
-              known.set(number - 1, type);
-            }
-          });
-      Map<Integer, String> inferred =
-          catalog.isQueried(nodes)
-              ? catalog.parameterTypes(nodes)
-              : inferWithIntervals(nodes, known);
-      inferred.forEach((number, name) -> types.putIfAbsent(number, PgType.oidOf(name)));
+    var types = new HashMap<Integer, Integer>();
+    if (isDescribable(nodes) || SqlTree.find(nodes, 0, "as") < nodes.size()) {
+      List<Value> samples = used(nodes, SampleValues.of(given));
+      located(
+              nodes,
+              () ->
+                  catalog.isQueried(nodes)
+                      ? catalog.prepare(nodes, samples).parameters()
+                      : plan(nodes, samples).translation().expected())
+          .forEach((number, type) -> types.put(number, Types.oid(type)));
     }
     return types;
   }
 
-  /// Infers parameter types. As in PostgreSQL, an untyped parameter that is added to a time is an
-  /// interval.
-  private Map<Integer, String> inferWithIntervals(List<Node> nodes, List<Integer> given)
-      throws SQLException {
+  /// Adds the position in the client's text to an error of the parser or the binder.
+  private static <T> T located(List<Node> nodes, SqlSession.Work<T> work) throws SQLException {
     try {
-      return infer(nodes, given);
+      return work.run();
     } catch (SQLException failure) {
-      if (!IntervalParameters.isUntypedSum(failure)) {
-        throw failure;
+      for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+        if (cause instanceof SqlError error
+            && nodes instanceof WrittenStatement written
+            && isDescribable(nodes)) {
+          error
+              .offset()
+              .ifPresent(
+                  offset ->
+                      failure.addSuppressed(new ErrorResponses.Position(written.position(offset))));
+        }
       }
-    }
-    var known = new ArrayList<>(given);
-    var types = new HashMap<Integer, String>();
-    IntervalParameters.addends(nodes)
-        .distinct()
-        .filter(number -> given.get(number - 1) == PgType.UNSPECIFIED)
-        .limit(PROBED_ADDENDS_MAX)
-        .filter(number -> isAddedToTime(nodes, given, number))
-        .forEach(
-            number -> {
-              known.set(number - 1, PgType.INTERVAL.oid());
-              types.put(number, "INTERVAL DAY");
-            });
-    infer(nodes, known).forEach(types::putIfAbsent);
-    return types;
-  }
-
-  private boolean isAddedToTime(List<Node> nodes, List<Integer> given, int number) {
-    try {
-      infer(IntervalParameters.withOnlyAddend(nodes, number), given);
-      return false;
-    } catch (SQLException failure) {
-      return IntervalParameters.isUntypedSum(failure);
+      throw failure;
     }
   }
 
-  private Map<Integer, String> infer(List<Node> nodes, List<Integer> given) throws SQLException {
-    return sql.parameterTypes(plan(nodes, SampleValues.of(given)));
+  private ClassifiedStatement plan(List<Node> nodes, List<Value> values) throws SQLException {
+    List<Value> used = used(nodes, values);
+    return sql.plan(
+        PgDialect.translate(nodes).statements().getFirst(), number -> used.get(number - 1));
   }
 
   /// The columns of a statement's result; none if it returns no rows.
@@ -148,41 +125,17 @@ final class Planner implements AutoCloseable {
       return List.of();
     }
     if (catalog.isQueried(nodes)) {
-      try (PreparedStatement query = catalog.prepare(nodes)) {
-        return columns(nodes, query.getMetaData()).stream().map(PgCatalog::retyped).toList();
-      }
+      return located(nodes, () -> catalog.prepare(nodes, used(nodes, samples))).columns();
     }
-    String text =
-        TypedParameters.sql(
-            plan(nodes, samples).spoken().text(), number -> samples.get(number - 1));
-    try (PreparedStatement h2 = sql.h2().prepareStatement(text)) {
+    ClassifiedStatement plan = located(nodes, () -> plan(nodes, samples));
+    try (PreparedStatement h2 = sql.h2().prepareStatement(plan.h2Sql())) {
       ResultSetMetaData result = h2.getMetaData();
-      return result == null ? List.of() : columns(nodes, result);
+      return result == null ? List.of() : Types.columns(plan.translation().columns(), result);
     }
-  }
-
-  private static List<Column> columns(List<Node> nodes, ResultSetMetaData result)
-      throws SQLException {
-    var labels = new ArrayList<String>();
-    for (int i = 1; i <= result.getColumnCount(); i++) {
-      labels.add(result.getColumnLabel(i));
-    }
-    var columns = new ArrayList<Column>();
-    for (String name : ColumnNames.of(nodes, labels)) {
-      columns.add(Types.column(name, result, columns.size() + 1));
-    }
-    return columns;
   }
 
   private static boolean isDescribable(List<Node> nodes) {
     return PgCommandParser.isDataStatement(nodes) || nodes.getFirst().is("explain");
-  }
-
-  private ClassifiedStatement plan(List<Node> nodes, List<Value> values) throws SQLException {
-    List<Node> inlined = IntervalParameters.inline(nodes, used(nodes, values));
-    return sql.plan(
-        PgDialect.translate(inlined, session).statements().getFirst(),
-        number -> values.get(number - 1));
   }
 
   private static List<Value> used(List<Node> nodes, List<Value> values) throws SQLException {
@@ -209,16 +162,23 @@ final class Planner implements AutoCloseable {
       return new ExecutableStatement(
           () -> queryCatalog(nodes, values), ExecutableStatement.Effect.READS, bytes);
     }
-    List<Node> inlined = IntervalParameters.inline(nodes, values);
-    int count = SqlTree.parameterCount(inlined);
+    int count = values.size();
+    // A replay must see the settings as they are now.
+    Optional<SessionFacts> facts =
+        SqlTree.any(nodes, (level, i) -> level.get(i).isName("current_setting"))
+            ? Optional.of(session.facts())
+            : Optional.empty();
     Translation translation =
         nodes.getFirst().is("truncate")
-            ? TruncateOrder.translate(nodes, session, sql.catalog())
-            : PgDialect.translate(inlined, session);
+            ? TruncateOrder.translate(nodes, sql.catalog())
+            : PgDialect.translate(nodes);
     translation.warnings().forEach(warnings);
     String text = String.join("; ", translation.statements());
     ParameterBinding.Execution execution =
-        decoded -> execute(nodes, prepare(text), decoded.subList(0, count));
+        decoded -> {
+          facts.ifPresent(sql::setSessionFacts);
+          return located(nodes, () -> execute(nodes, prepare(text), decoded.subList(0, count)));
+        };
     return new ExecutableStatement(
         () -> text.isEmpty() ? Result.of(PgCommandParser.tag(nodes)) : binding.run(sql, execution),
         effect(nodes),
@@ -229,7 +189,9 @@ final class Planner implements AutoCloseable {
     if (!PgCommandParser.isDataStatement(nodes)) {
       return ExecutableStatement.Effect.OTHER;
     }
-    return PgCommandParser.tag(nodes).equals("SELECT")
+    boolean hasChange =
+        SqlTree.any(nodes, (level, i) -> i == 0 && level.getFirst().isAny(PgCommandParser.CHANGES));
+    return PgCommandParser.tag(nodes).equals("SELECT") && !hasChange
         ? ExecutableStatement.Effect.READS
         : ExecutableStatement.Effect.CHANGES_ROWS;
   }
@@ -242,7 +204,12 @@ final class Planner implements AutoCloseable {
     boolean countsRows = PgCommandParser.isDataStatement(nodes);
     if (statement.execute()) {
       ResultSet rows = statement.getResultSet();
-      return new Result(tag, countsRows, columns(nodes, rows.getMetaData()), rows);
+      return new Result(
+          tag,
+          countsRows,
+          Types.columns(
+              isDescribable(nodes) ? sql.resultColumns() : Optional.empty(), rows.getMetaData()),
+          rows);
     }
     if (nodes.getFirst().is("alter")
         && SqlTree.find(nodes, 0, "restart", "with") < nodes.size()
@@ -253,15 +220,9 @@ final class Planner implements AutoCloseable {
   }
 
   private Result queryCatalog(List<Node> nodes, List<Value> values) throws SQLException {
-    PreparedStatement query = catalog.prepare(nodes);
-    bind(query, values);
-    canceller.watch(query);
-    ResultSet rows = query.executeQuery();
-    return new Result(
-        "SELECT",
-        true,
-        columns(nodes, rows.getMetaData()).stream().map(PgCatalog::retyped).toList(),
-        rows);
+    PgCatalog.Query query = located(nodes, () -> catalog.prepare(nodes, values));
+    canceller.watch(query.statement());
+    return new Result("SELECT", true, query.columns(), query.statement().executeQuery());
   }
 
   /// Runs a statement in the engine's dialect for each row, atomically.

@@ -147,8 +147,8 @@ final class QueryProtocol {
 
   private void runSimple(Command command, boolean isLast) throws SQLException {
     try (Result result = session.run(command, List.of(), isLast)) {
-      if (!result.columns().isEmpty()) {
-        sendColumns(result.columns(), List.of());
+      if (result.hasRows()) {
+        sendColumns(true, result.columns(), List.of());
       }
       long count = sendRows(result, result.columns(), List.of(), Long.MAX_VALUE);
       if (isLast) {
@@ -194,7 +194,7 @@ final class QueryProtocol {
     List<Column> columns = describer.describe(statement);
     statement.fixTypes();
     channel.send(new BackendMessage.ParameterDescription(statement.types()));
-    sendColumns(columns, List.of());
+    sendColumns(isQuery(statement), columns, List.of());
   }
 
   /// Answers a Describe message for a portal. If the portal is executed next, the description comes
@@ -214,6 +214,7 @@ final class QueryProtocol {
     session.cancellable(
         () ->
             sendColumns(
+                isQuery(portal.statement()),
                 portal.result().isPresent()
                     ? portal.columns()
                     : describer.describe(portal.statement()),
@@ -256,7 +257,7 @@ final class QueryProtocol {
         portal.started(result, describer.reconcile(portal, result.columns(), describes));
       }
       if (describes) {
-        sendColumns(portal.columns(), portal.formats());
+        sendColumns(result.hasRows(), portal.columns(), portal.formats());
       }
       long rowsMax = execute.rowsMax() > 0 ? execute.rowsMax() : Long.MAX_VALUE;
       long count = sendRows(result, portal.columns(), portal.formats(), rowsMax);
@@ -277,16 +278,17 @@ final class QueryProtocol {
         : new BackendMessage.Complete(result.tag(rows));
   }
 
-  private void sendColumns(List<Column> columns, List<Format> formats) throws SQLException {
+  private void sendColumns(boolean hasRows, List<Column> columns, List<Format> formats)
+      throws SQLException {
     channel.send(
-        columns.isEmpty()
+        !hasRows && columns.isEmpty()
             ? Signal.NO_DATA
             : new BackendMessage.RowDescription(columns, Format.expand(formats, columns.size())));
   }
 
   private long sendRows(Result result, List<Column> columns, List<Format> formats, long rowsMax)
       throws SQLException {
-    if (columns.isEmpty()) {
+    if (!result.hasRows()) {
       return 0;
     }
     var encoder =
@@ -304,5 +306,9 @@ final class QueryProtocol {
       channel.send(new BackendMessage.DataRow(encoder.encode(row.get())));
     }
     return count;
+  }
+
+  private static boolean isQuery(PgPreparedStatement statement) throws SQLException {
+    return statement.command() instanceof Command.Sql(var nodes) && nodes.getFirst().is("select");
   }
 }

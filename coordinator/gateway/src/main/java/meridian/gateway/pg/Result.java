@@ -40,6 +40,11 @@ final class Result implements AutoCloseable {
     return countsRows ? tag + " " + rowsSent : tag;
   }
 
+  /// Whether there is a result set. `SELECT FROM t` has one without columns.
+  boolean hasRows() {
+    return countsRows || !columns.isEmpty();
+  }
+
   /// Returns the result's columns; none for a statement without a result set.
   List<Column> columns() {
     return columns;

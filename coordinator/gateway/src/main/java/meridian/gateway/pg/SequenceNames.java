@@ -53,7 +53,8 @@ final class SequenceNames {
         || SqlTree.parameterCount(argument) > 0) {
       return argument;
     }
-    try (PreparedStatement query = catalog.prepare(SqlTree.sql("select $1", argument));
+    try (PreparedStatement query =
+            catalog.prepare(SqlTree.sql("select $1", argument), List.of()).statement();
         ResultSet row = query.executeQuery()) {
       String name = row.next() ? row.getString(1) : null;
       return List.of(name == null ? Node.word("null") : Node.string(name));

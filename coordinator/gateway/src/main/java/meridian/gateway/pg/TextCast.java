@@ -9,7 +9,7 @@ import java.util.Set;
 import meridian.gateway.pg.wire.Format;
 import meridian.gateway.pg.wire.PgType;
 import meridian.gateway.pg.wire.TextStyle;
-import meridian.sql.h2.TextFunctions;
+import meridian.sql.h2.function.TextFunctions;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.value.DataType;
 import org.h2.value.Value;

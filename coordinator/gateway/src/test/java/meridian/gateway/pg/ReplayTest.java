@@ -75,11 +75,8 @@ class ReplayTest {
     client.ask("create table docs(id int primary key, j jsonb); insert into docs values (1, '10')");
     for (String query :
         List.of(
-            "select * from docs order by 2",
             "select greatest(j, '9') from docs",
-            "select mode() within group (order by j) from docs",
-            "select 'a' || interval '1 month 2 days'",
-            "select '1 month 2 days'::interval::text")) {
+            "select mode() within group (order by j) from docs")) {
       assertEquals("E 0A000, Z I", client.ask(query), query);
     }
   }

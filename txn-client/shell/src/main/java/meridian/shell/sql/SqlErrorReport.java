@@ -5,6 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.exit.ExitCode;
 import meridian.shell.ShellError;
+import meridian.sql.syntax.SqlError;
 
 /// An error's message for the user, and its exit code for scripts.
 ///
@@ -43,6 +44,13 @@ record SqlErrorReport(String text, int exitCode) {
     if (marked.matches()) {
       message = syntax(unescaped(marked.group(1)), marked.group(3));
     }
+    if (error.getCause() instanceof SqlError cause
+        && cause.offset().isPresent()
+        && cause.state().startsWith("4200")) {
+      message =
+          cause.getMessage()
+              + marked(cause.statement().replace('\t', ' '), cause.offset().getAsInt());
+    }
     String state = String.valueOf(error.getSQLState());
     if (state.equals("57014")) {
       return new SqlErrorReport("cancelled", ExitCode.ABORTED);
@@ -78,19 +86,17 @@ record SqlErrorReport(String text, int exitCode) {
     if (at < 0) {
       return "syntax error in " + text;
     }
+    return "syntax error" + (expected == null ? "" : ": expected " + expected) + marked(text, at);
+  }
+
+  private static String marked(String text, int at) {
     int begin = text.lastIndexOf('\n', Math.max(0, at - 1)) + 1;
     int end = text.indexOf('\n', at);
     String line = RowPrinter.escapeControls(text.substring(begin, end < 0 ? text.length() : end));
     // Show only the part of a long line around the error.
     int from = Math.max(0, at - begin - 50);
     String shown = line.substring(from, Math.min(line.length(), from + 100));
-    return "syntax error"
-        + (expected == null ? "" : ": expected " + expected)
-        + "\n  "
-        + shown
-        + "\n  "
-        + " ".repeat(Math.max(0, at - begin - from))
-        + "^";
+    return "\n  " + shown + "\n  " + " ".repeat(Math.max(0, at - begin - from)) + "^";
   }
 
   private static String hint(String state) {

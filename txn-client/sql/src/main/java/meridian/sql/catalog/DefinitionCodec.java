@@ -22,6 +22,11 @@ final class DefinitionCodec {
   /// The format that this release writes, for definitions and for the rows of their tables.
   static final long FORMAT = 1;
 
+  /// The meaning of the SQL text in a table or a view. It follows their other fields, where earlier
+  /// releases ignore it. A definition without one has dialect 1, the meaning of release 0.3.0.
+  /// Dialect 2 only adds functions, so text of dialect 1 may be stored again under it.
+  static final long DIALECT = 2;
+
   private static final int TABLE = 1;
   private static final int VIEW = 2;
   private static final int SEQUENCE = 3;
@@ -47,7 +52,7 @@ final class DefinitionCodec {
         writeAll(out, view.columns(), out::text);
         out.text(view.query());
         writeAll(out, view.tables(), out::integer);
-        out.text(view.comment());
+        out.text(view.comment()).integer(DIALECT);
       }
       case Definition.Sequence sequence ->
           out.text(sequence.name())
@@ -80,7 +85,7 @@ final class DefinitionCodec {
         });
     out.integer(table.indexesUsed());
     writeAll(out, table.constraints(), constraint -> write(out, constraint));
-    out.text(table.comment());
+    out.text(table.comment()).integer(DIALECT);
   }
 
   private static void write(TupleWriter out, ColumnDefinition column) {
@@ -136,17 +141,27 @@ final class DefinitionCodec {
       return new Definition.Unknown(number, name, format);
     }
     int kind = (int) in.integer();
-    return switch (kind) {
-      case TABLE -> table(in, number, name);
-      case VIEW ->
-          new ViewDefinition(
-              number, name, readAll(in, in::text), in.text(), readAll(in, in::integer), in.text());
-      case SEQUENCE ->
-          new Definition.Sequence(
-              number, name, in.integer(), in.integer(), in.integer(), in.integer(), in.bool());
-      case DROPPED -> new Definition.Dropped(number, in.integer(), (int) in.integer());
-      default -> throw new IllegalArgumentException("unknown kind of definition: " + kind);
-    };
+    Definition definition =
+        switch (kind) {
+          case TABLE -> table(in, number, name);
+          case VIEW ->
+              new ViewDefinition(
+                  number,
+                  name,
+                  readAll(in, in::text),
+                  in.text(),
+                  readAll(in, in::integer),
+                  in.text());
+          case SEQUENCE ->
+              new Definition.Sequence(
+                  number, name, in.integer(), in.integer(), in.integer(), in.integer(), in.bool());
+          case DROPPED -> new Definition.Dropped(number, in.integer(), (int) in.integer());
+          default -> throw new IllegalArgumentException("unknown kind of definition: " + kind);
+        };
+    // Text of a later dialect must not be evaluated with today's meaning.
+    return in.isAtEnd() || in.integer() <= DIALECT
+        ? definition
+        : new Definition.Unknown(number, name, format);
   }
 
   private static TableDefinition table(TupleReader in, long number, String name) {

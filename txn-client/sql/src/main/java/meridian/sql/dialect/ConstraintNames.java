@@ -21,14 +21,15 @@ public final class ConstraintNames {
   private static final Pattern GENERATED = Pattern.compile("CONSTRAINT_\\p{XDigit}+(_\\d+)?");
   private static final Pattern GENERATED_INDEX = Pattern.compile("INDEX_\\p{XDigit}+(_\\d+)?");
   private static final Pattern DEFAULT_NAME = Pattern.compile(".*_(pkey|key|fkey|check)(\\d*)");
-  private static final Pattern MENTION = Pattern.compile("(?i)\\b(CONSTRAINT|INDEX)\\b");
+  private static final Pattern MENTION =
+      Pattern.compile("(?is)^\\s*+(ALTER|DROP)\\b.*?\\b(CONSTRAINT|INDEX)\\b");
   private static final int NAME_BYTES_MAX = 63;
 
   private ConstraintNames() {}
 
   /// Returns the statement with a PostgreSQL-style constraint name replaced by the stored name.
   public static String resolved(String sql, Catalog catalog) throws SQLException {
-    if (!MENTION.matcher(sql).find()) {
+    if (!MENTION.matcher(Dialect.withoutComments(sql)).find()) {
       return sql;
     }
     var nodes = new ArrayList<>(SyntaxNode.parse(sql));
@@ -43,17 +44,14 @@ public final class ConstraintNames {
       return sql;
     }
     int word = SyntaxNode.find(nodes, 0, "CONSTRAINT");
-    int into = SyntaxNode.find(nodes, 0, "INSERT", "INTO");
-    boolean isConflict = SyntaxNode.startsWith(nodes, word - 2, "CONFLICT", "ON");
+
     boolean isAlter =
         SyntaxNode.startsWith(nodes, 0, "ALTER", "TABLE")
             && SyntaxNode.at(nodes, word - 1).isAny(Set.of("DROP", "RENAME"));
     int at = word + (SyntaxNode.startsWith(nodes, word + 1, "IF", "EXISTS") ? 3 : 1);
-    if (!(isAlter || isConflict)
+    if (!isAlter
         || !SyntaxNode.at(nodes, at).isName()
-        || !(catalog
-                .named(SyntaxNode.at(nodes, isConflict ? into + 2 : word - 2).value())
-                .orElse(null)
+        || !(catalog.named(SyntaxNode.at(nodes, word - 2).value()).orElse(null)
             instanceof TableDefinition table)) {
       return sql;
     }
@@ -104,7 +102,8 @@ public final class ConstraintNames {
     }
   }
 
-  private static Optional<String> stored(TableDefinition table, String name) throws SQLException {
+  /// Returns the stored name of the unnamed constraint that PostgreSQL would give a name.
+  public static Optional<String> stored(TableDefinition table, String name) throws SQLException {
     Matcher parts = DEFAULT_NAME.matcher(name.toLowerCase(Locale.ROOT));
     if (!parts.matches()
         || table.constraints().stream().anyMatch(one -> one.name().equalsIgnoreCase(name))) {

@@ -3,6 +3,10 @@ package meridian.sql.dialect;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token.Category;
 
 /// The statements in the SQL text of one JDBC call.
 ///
@@ -11,31 +15,38 @@ import java.util.List;
 /// @param parameters the number of parameters in the whole text
 public record Script(List<String> statements, int parameters) {
   public static Script of(String sql) throws SQLException {
-    List<SyntaxNode> nodes = SyntaxNode.parse(sql);
-    var statements = new ArrayList<String>();
-    List<List<SyntaxNode>> parts =
-        SyntaxNode.split(nodes, ";").stream().filter(p -> !p.isEmpty()).toList();
-    if (parts.size() > 1) {
-      parts.forEach(part -> statements.add(SyntaxNode.written(part)));
-    } else {
-      statements.add(sql);
-    }
-    return new Script(List.copyOf(statements), lastParameter(nodes));
+    return of(sql, Profile.JDBC);
   }
 
-  private static int lastParameter(List<SyntaxNode> level) {
-    int last = 0;
-    for (SyntaxNode node : level) {
-      boolean isParameter = node.kind() == SyntaxNode.Kind.PARAMETER;
-      last = Math.max(last, isParameter ? node.number() : lastParameter(node.children()));
+  public static Script of(String sql, Profile profile) throws SQLException {
+    var statements = new ArrayList<String>();
+    var current = new StringBuilder();
+    int parameters = 0;
+    int copied = 0;
+    try {
+      for (var token : Lexer.tokens(sql, profile)) {
+        int from = current.isEmpty() ? token.start() : copied;
+        copied = token.end();
+        if (token.category() == Category.PARAMETER) {
+          parameters = Math.max(parameters, Integer.parseInt(token.value()));
+          current.append(sql, from, token.start()).append(' ').append(token.sql());
+        } else if (!token.is(";") && token.category() != Category.END) {
+          current.append(sql, from, token.end());
+        } else if (!current.isEmpty()) {
+          statements.add(current.toString());
+          current.setLength(0);
+        }
+      }
+    } catch (SqlError invalid) {
+      throw invalid.in(sql);
     }
-    return last;
+    return new Script(statements.size() > 1 ? List.copyOf(statements) : List.of(sql), parameters);
   }
 
   /// Whether any statement is a transaction control statement, such as BEGIN, COMMIT or SAVEPOINT.
   public boolean controlsTransactions() throws SQLException {
     for (String sql : statements) {
-      if (TransactionControlTranslator.translate(sql, Token.of(sql)).isPresent()) {
+      if (Dialect.ofTransactionControl(sql).isPresent()) {
         return true;
       }
     }

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import meridian.sql.syntax.Literals;
 
 /// A token of a statement, or a pair of brackets with the nodes between them. A list of nodes at
 /// one nesting depth is a *level*. Rewrites move whole nodes, and a parameter carries its number,
@@ -18,15 +19,7 @@ import java.util.function.Predicate;
 /// @param space the white space before the node; a comment counts as one blank
 /// @param text the text as written; for a group, its opening bracket; for a parameter, its number
 /// @param word the form used in comparisons: upper case for an unquoted word, otherwise the text
-/// @param source the origin of its value, if it is a column reference that [ColumnNameResolver] has
-///   resolved
-record SyntaxNode(
-    Kind kind,
-    String space,
-    String text,
-    String word,
-    List<SyntaxNode> children,
-    ColumnSource source) {
+record SyntaxNode(Kind kind, String space, String text, String word, List<SyntaxNode> children) {
   /// The placeholder returned for a position outside a list of nodes.
   static final SyntaxNode NONE = new SyntaxNode(Kind.SIGN, "", "", "", List.of());
 
@@ -50,10 +43,6 @@ record SyntaxNode(
   @FunctionalInterface
   interface Rule {
     List<SyntaxNode> apply(List<SyntaxNode> level) throws SQLException;
-  }
-
-  private SyntaxNode(Kind kind, String space, String text, String word, List<SyntaxNode> children) {
-    this(kind, space, text, word, children, ColumnSource.UNKNOWN);
   }
 
   // --- reading ---
@@ -170,15 +159,11 @@ record SyntaxNode(
   }
 
   SyntaxNode with(List<SyntaxNode> others) {
-    return new SyntaxNode(kind, space, text, word, others, source);
+    return new SyntaxNode(kind, space, text, word, others);
   }
 
   SyntaxNode after(String blanks) {
-    return new SyntaxNode(kind, blanks, text, word, children, source);
-  }
-
-  SyntaxNode reading(ColumnSource column) {
-    return new SyntaxNode(kind, space, text, word, children, column);
+    return new SyntaxNode(kind, blanks, text, word, children);
   }
 
   /// Applies a rule to a level and to all levels within it, the innermost first.

@@ -1,6 +1,7 @@
-/// Translates SQL that H2 does not understand, such as `ON CONFLICT`, `RETURNING`, `AS OF SYSTEM
-/// TIME` and `CHECK TABLE`. [Dialect] takes the user's statement and returns the text for H2,
-/// together with the clauses that Meridian executes itself.
+/// Reads the statements that have no expressions and that Meridian executes itself, such as GRANT
+/// and `CHECK TABLE`, and corrects the stored text of definitions, which is never bound again.
+///
+/// [Script] splits a text into statements. [Dialect] has the corrections of stored text.
 ///
 /// **Internal**: not part of the public API.
 package meridian.sql.dialect;

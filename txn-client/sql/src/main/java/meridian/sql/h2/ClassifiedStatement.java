@@ -1,14 +1,19 @@
 package meridian.sql.h2;
 
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.regex.Pattern;
+import meridian.sql.bind.Translation;
 import meridian.sql.dialect.Dialect;
+import meridian.sql.types.Type;
+import org.h2.value.Value;
 
 /// The properties of a statement that determine how a session runs it.
 ///
 /// @param sql the user's text
-/// @param spoken its translation for H2
+/// @param translation its translation for H2
 /// @param writes how the rows that it changes are written
 /// @param isOneRequest whether a query probably needs only one store request, whose result is
 ///   consistent without commit validation
@@ -19,7 +24,8 @@ import meridian.sql.dialect.Dialect;
 /// @param definitions H2's schema modification ID when the statement was planned
 public record ClassifiedStatement(
     String sql,
-    Dialect.Spoken spoken,
+    Translation translation,
+    EngineOperators.Installed operators,
     WriteStrategy writes,
     Kind kind,
     boolean isOneRequest,
@@ -31,20 +37,6 @@ public record ClassifiedStatement(
   /// Matches the keyword USING, or a literal or identifier that may contain it and must be skipped.
   private static final Pattern USING =
       Pattern.compile("(?iU)(USING)(?![\\w$])|'[^']*'|\"[^\"]*\"|(?s:\\$\\$.*?\\$\\$)|[\\w$]+");
-
-  public ClassifiedStatement(
-      String sql,
-      Dialect.Spoken spoken,
-      WriteStrategy writes,
-      Kind kind,
-      boolean isOneRequest,
-      boolean alters,
-      boolean renames,
-      boolean createsIndex,
-      long definitions) {
-    this(
-        sql, spoken, writes, kind, isOneRequest, alters, renames, createsIndex, false, definitions);
-  }
 
   /// Kinds of statements.
   public enum Kind {
@@ -106,17 +98,39 @@ public record ClassifiedStatement(
   /// Returns the plan of a statement that the session executes without H2.
   public static ClassifiedStatement own(String sql, Kind kind) {
     return new ClassifiedStatement(
-        sql, Dialect.Spoken.plain(sql), WriteStrategy.DIRECT, kind, false, false, false, false, -1);
+        sql,
+        Translation.plain(sql),
+        EngineOperators.Installed.NONE,
+        WriteStrategy.DIRECT,
+        kind,
+        false,
+        false,
+        false,
+        false,
+        false,
+        -1);
+  }
+
+  /// Whether the parameters have the types that the plan assumes. NULL fits any type.
+  public boolean fits(IntFunction<Value> parameters) {
+    for (Map.Entry<Integer, Type> assumed : translation.assumed().entrySet()) {
+      Value value = parameters.apply(assumed.getKey());
+      if (value.getValueType() != Value.NULL
+          && !H2Types.ofParameter(value).equals(assumed.getValue())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /// Returns the statement as translated for H2.
   public String h2Sql() {
-    return spoken.sql();
+    return translation.text().sql();
   }
 
   /// Returns the argument of AS OF SYSTEM TIME, or empty if the statement reads current data.
   public Optional<String> asOf() {
-    return spoken.asOf();
+    return translation.asOf();
   }
 
   /// Returns the savepoint name at the end of the statement.
@@ -135,7 +149,7 @@ public record ClassifiedStatement(
 
   /// Whether it may have FOR UPDATE, which a query that streams from a snapshot would ignore.
   public boolean mayLockRows() {
-    return h2Sql().matches("(?is).*\\bFOR\\s+UPDATE\\b.*");
+    return translation.locksRows();
   }
 
   /// Whether it is a CREATE TABLE.

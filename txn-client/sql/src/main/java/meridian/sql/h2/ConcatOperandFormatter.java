@@ -2,6 +2,7 @@ package meridian.sql.h2;
 
 import java.lang.reflect.Field;
 import java.util.Arrays;
+import meridian.sql.h2.function.TextFunctions;
 import org.h2.expression.ConcatenationOperation;
 import org.h2.expression.Expression;
 import org.h2.expression.Operation1_2;

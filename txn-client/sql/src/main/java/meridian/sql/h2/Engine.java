@@ -14,11 +14,15 @@ import java.util.function.IntFunction;
 import meridian.client.ReadTransaction;
 import meridian.client.Snapshot;
 import meridian.client.Transaction;
+import meridian.sql.bind.Environment;
+import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.dialect.Dialect;
+import meridian.sql.h2.function.TextFunctions;
+import meridian.sql.syntax.Profile;
 import org.h2.engine.Database;
 import org.h2.engine.SessionLocal;
 import org.h2.engine.User;
@@ -61,6 +65,9 @@ public final class Engine implements AutoCloseable {
 
   private final PlanCorrector corrections = new PlanCorrector(this);
   private final TransactionTime time = new TransactionTime(this);
+  private final EngineOperators operators = new EngineOperators(this);
+  private H2Environment environment =
+      new H2Environment(h2.session(), Profile.JDBC, Optional.empty());
   private final DdlBatching steps = new DdlBatching();
   private final DdlScanLimiter existingRows = new DdlScanLimiter();
   private Catalog catalog = Catalog.EMPTY;
@@ -153,8 +160,29 @@ public final class Engine implements AutoCloseable {
   }
 
   private void applyPostgresDefaults(Class<?> textCast) {
+    environment = new H2Environment(session(), Profile.GATEWAY, environment.session());
     database().setDefaultNullOrdering(DefaultNullOrdering.HIGH);
     withMeta(() -> FunctionAliases.replaceTextCast(session(), textCast));
+  }
+
+  public Environment environment() {
+    return environment;
+  }
+
+  /// Sets what functions such as `current_user` return. Plans hold these values as constants.
+  public void setSessionFacts(SessionFacts facts) {
+    if (!environment.session().equals(Optional.of(facts))) {
+      environment = new H2Environment(session(), environment.profile(), Optional.of(facts));
+      invalidatePlans();
+    }
+  }
+
+  EngineOperators operators() {
+    return operators;
+  }
+
+  void setWrites(WriteStrategy strategy) {
+    writes = strategy;
   }
 
   boolean hasPostgresDefaults() {
@@ -165,6 +193,7 @@ public final class Engine implements AutoCloseable {
   public void restart() throws SQLException {
     TimeZoneProvider zone = session().currentTimeZone();
     h2 = H2.start();
+    environment = new H2Environment(session(), environment.profile(), environment.session());
     postgresTextCast.ifPresent(this::applyPostgresDefaults);
     session().setTimeZone(zone);
     h2.database().setEventListener(corrections);
@@ -368,7 +397,8 @@ public final class Engine implements AutoCloseable {
     rowsAdded = 0;
     writes = plan.writes();
     writes.begin(parameters);
-    beforeImages.begin(plan.spoken().readsAfterWriting());
+    operators.willExecute(plan.operators(), parameters);
+    beforeImages.begin(plan.translation().readsAfterWriting());
     hasReadCatalog |= plan.readsCatalog();
     if (plan.kind() == ClassifiedStatement.Kind.DEFINITION) {
       try {
@@ -463,14 +493,6 @@ public final class Engine implements AutoCloseable {
         : Optional.empty();
   }
 
-  /// A column of a view; its type is empty if the view is invalid.
-  Dialect.Column columnOfView(String view, String column) {
-    return Optional.ofNullable(schema.orElseThrow().findTableOrView(h2.session(), view))
-        .map(table -> table.findColumn(column))
-        .map(ViewColumns::describe)
-        .orElse(new Dialect.Column(column, ""));
-  }
-
   Optional<StatementRun> run() {
     return run;
   }
@@ -483,6 +505,7 @@ public final class Engine implements AutoCloseable {
   private void setRun(Optional<StatementRun> next) {
     afterRun.forEach(Runnable::run);
     afterRun.clear();
+    operators.end();
     run = next;
     writes = WriteStrategy.DIRECT;
     beforeImages.begin(false);

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.Loops;
+import meridian.sql.lower.Source;
 import org.h2.command.query.ForUpdate;
 import org.h2.command.query.Select;
 import org.h2.expression.Expression;
@@ -24,7 +25,7 @@ import org.h2.value.ValueNull;
 /// would lock every matching row before it sorts, so `LIMIT 1` could lock a whole table.
 final class ForUpdateClause {
   /// The end of the alias of a table that the clause's `OF` list leaves out.
-  static final String UNLOCKED = "$unlocked";
+  static final String UNLOCKED = Source.UNLOCKED;
 
   private static final Field CONDITION = H2Internals.field(Select.class, "condition");
 

@@ -1,5 +1,6 @@
 package meridian.sql.h2;
 
+import meridian.sql.h2.function.Functions;
 import org.h2.engine.CastDataProvider;
 import org.h2.value.CompareMode;
 import org.h2.value.TypeInfo;

@@ -6,6 +6,16 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import meridian.sql.h2.function.DateFunctions;
+import meridian.sql.h2.function.FormatFunctions;
+import meridian.sql.h2.function.Functions;
+import meridian.sql.h2.function.JsonFunctions;
+import meridian.sql.h2.function.JsonOrder;
+import meridian.sql.h2.function.Library;
+import meridian.sql.h2.function.LongTexts;
+import meridian.sql.h2.function.RegexFunctions;
+import meridian.sql.h2.function.StoredFormats;
+import meridian.sql.h2.function.TextFunctions;
 import org.h2.engine.Database;
 import org.h2.engine.SessionLocal;
 import org.h2.message.DbException;
@@ -41,6 +51,7 @@ final class FunctionAliases {
               of(
                   DateFunctions.class,
                   "MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_SHIFT MERIDIAN_SHIFT_CORRECTION"),
+              of(Library.class, "MERIDIAN_CALL MERIDIAN_ARGUMENTS"),
               of(JsonOrder.class, "MERIDIAN_JSON_ORDER=sortKey"),
               of(FrameOffset.class, FrameOffset.FUNCTION),
               of(RegexFunctions.class, "MERIDIAN_SUBSTRING"),

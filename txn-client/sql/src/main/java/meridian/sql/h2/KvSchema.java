@@ -15,6 +15,7 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.codec.TupleReader;
 import org.h2.api.ErrorCode;
 import org.h2.command.ddl.CreateTableData;
+import org.h2.engine.SessionLocal;
 import org.h2.engine.User;
 import org.h2.expression.Expression;
 import org.h2.message.DbException;
@@ -25,6 +26,7 @@ import org.h2.table.TableView;
 import org.h2.value.TypeInfo;
 import org.h2.value.Value;
 import org.h2.value.ValueNull;
+import org.jspecify.annotations.Nullable;
 
 /// The H2 schema that holds all user objects. It creates each table as a [KvTable].
 final class KvSchema extends Schema {
@@ -57,6 +59,13 @@ final class KvSchema extends Schema {
   /// The number of a view, if it had one before.
   Optional<Long> number(TableView view) {
     return Optional.ofNullable(views.get(view));
+  }
+
+  @Override
+  public @Nullable Table resolveTableOrView(
+      SessionLocal session, String name, boolean resolvesMaterialized) {
+    Table table = super.resolveTableOrView(session, name, resolvesMaterialized);
+    return table != null ? table : engine.operators().table(name).orElse(null);
   }
 
   @Override

@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.UnaryOperator;
+import meridian.sql.h2.function.JsonFunctions;
+import meridian.sql.h2.function.JsonOrder;
 import org.h2.api.DatabaseEventListener;
 import org.h2.command.CommandContainer;
 import org.h2.command.Parser;
@@ -115,6 +117,7 @@ final class PlanCorrector implements DatabaseEventListener {
                       });
           default -> {}
         }
+        engine.operators().runSteps();
       } catch (RuntimeException failed) {
         failure = Optional.of(failed);
       }
@@ -373,7 +376,7 @@ final class PlanCorrector implements DatabaseEventListener {
     if (jsonTexts.isEmpty()) {
       engine.afterRun(jsonTexts::clear);
     }
-    return jsonTexts.computeIfAbsent(key(json), first -> TextCoercion.json(json));
+    return jsonTexts.computeIfAbsent(key(json), first -> JsonFunctions.ofText(json));
   }
 
   /// Passes the values of a query's column through a function.

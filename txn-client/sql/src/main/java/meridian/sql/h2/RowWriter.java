@@ -78,7 +78,7 @@ final class RowWriter {
       // the cascade.
       throw DbException.fromUser(
           "0A000",
-          "a statement with a subquery cannot change a row of %s after a cascade has: change one row with each statement"
+          "a statement cannot change a row of %s after a cascade or a WITH query has: change the row only once in each statement"
               .formatted(table.getName()));
     }
     table.beforeImages().record(key, () -> Optional.of(format.encode(old)));

@@ -16,7 +16,7 @@ import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
-import meridian.sql.dialect.JsonSubscriptTranslator;
+import meridian.sql.dialect.Dialect;
 import org.h2.util.ParserUtil;
 
 /// Prints definitions as human-readable DDL that recreates them.
@@ -79,7 +79,7 @@ public final class SchemaPrinter {
                 .formatted(
                     name(view.name()),
                     names(view.columns()),
-                    JsonSubscriptTranslator.explicit(unqualified(view.query()))));
+                    Dialect.withOrdinals(unqualified(view.query()))));
         comment("VIEW", name(view.name()), view.comment()).ifPresent(all::add);
         yield all;
       }
@@ -108,8 +108,7 @@ public final class SchemaPrinter {
       }
     }
     return "CREATE TABLE %s(\n  %s\n)"
-        .formatted(
-            name(table.name()), JsonSubscriptTranslator.explicit(String.join(",\n  ", parts)));
+        .formatted(name(table.name()), Dialect.withOrdinals(String.join(",\n  ", parts)));
   }
 
   /// Returns the COMMENT statements for a table and its columns.
@@ -142,7 +141,7 @@ public final class SchemaPrinter {
                 .filter(SchemaPrinter::readsTables)
                 .map(key -> "ADD " + constraint(table, key)))
         .map(action -> "ALTER TABLE %s %s".formatted(name(table.name()), action))
-        .map(JsonSubscriptTranslator::explicit)
+        .map(Dialect::withOrdinals)
         .toList();
   }
 

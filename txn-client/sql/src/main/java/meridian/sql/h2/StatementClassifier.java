@@ -1,23 +1,21 @@
 package meridian.sql.h2;
 
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.model.Limits;
-import meridian.sql.catalog.TableDefinition;
-import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.bind.Binder;
+import meridian.sql.bind.Translation;
 import meridian.sql.dialect.ConstraintNames;
 import meridian.sql.dialect.Dialect;
 import meridian.sql.dialect.ExpiryClause;
 import meridian.sql.dialect.SequenceRestart;
 import meridian.sql.h2.ClassifiedStatement.Kind;
+import meridian.sql.lower.Write;
 import org.h2.command.Command;
-import org.h2.command.CommandContainer;
 import org.h2.command.CommandInterface;
-import org.h2.command.Prepared;
 import org.h2.command.dml.MergeUsing;
 import org.h2.command.query.Select;
 import org.h2.engine.SessionLocal;
@@ -29,10 +27,6 @@ import org.h2.value.Value;
 /// read files, run Java code or open connections.
 final class StatementClassifier {
   private StatementClassifier() {}
-
-  /// Matches a query over the rows that a data change returns, such as `FINAL TABLE (...)`.
-  private static final Pattern CHANGED_ROWS =
-      Pattern.compile("(?i)\\b(FINAL|NEW|OLD)\\s+TABLE\\s*\\(");
 
   private static final Pattern RESTARTS = Pattern.compile("(?i)\\bRESTART\\s+IDENTITY[\\s;]*$");
 
@@ -84,48 +78,54 @@ final class StatementClassifier {
       return ClassifiedStatement.own(bare, Kind.RESTART_SEQUENCE);
     }
     String standard = ExpiryClause.translate(bare, engine.catalog()).orElse(written);
-    Dialect.Spoken spoken =
-        new Dialect(Engine.SCHEMA, table -> columns(engine, table), engine.hasPostgresDefaults())
-            .translate(ConstraintNames.resolved(standard, engine.catalog()));
-    String sql = TypedParameters.sql(spoken.text(), parameters);
+    Optional<String> control = Dialect.ofTransactionControl(bare);
+    Translation translation =
+        control.isPresent()
+            ? Translation.plain(control.get())
+            : Binder.translate(
+                ConstraintNames.resolved(standard, engine.catalog()),
+                engine.environment(),
+                number -> H2Types.ofParameter(parameters.apply(number)));
+    String sql = translation.text().sql();
     if (sql.equals(Dialect.BEGIN_READ_ONLY)) {
       return ClassifiedStatement.own(written, Kind.BEGIN_READ_ONLY);
     }
     SessionLocal session = engine.session();
     try {
+      EngineOperators.Installed operators = engine.operators().install(translation.operators());
       Command command = session.prepareLocal(sql);
       try {
-        if (command.getClass() != CommandContainer.class) {
-          throw new SQLException(
-              "the SQL text contains several statements: run them one at a time", "42601");
-        }
+
         int type = command.getCommandType();
         if (type == CommandInterface.TRUNCATE_TABLE && RESTARTS.matcher(sql).find()) {
           throw new SQLException(
               "RESTART IDENTITY: run ALTER TABLE t ALTER COLUMN id RESTART WITH 1 afterwards",
               "0A000");
         }
-        if (type == CommandInterface.CREATE_VIEW) {
-          // Reject an untyped `unnest` now: the stored definition would contain casts that H2 has
-          // derived from the wrong type.
-          ValuesAndFunctionTables.refuseUntyped(session.prepare(sql));
-        }
+
         boolean isQuery = type == CommandInterface.SELECT;
-        boolean isChange = isQuery && CHANGED_ROWS.matcher(sql).find();
+        boolean isChange = isQuery && translation.changesRows();
         if (type == CommandInterface.SET && LAZY.matcher(sql).find()) {
           throw new SQLException("LAZY_QUERY_EXECUTION: use setFetchSize to stream rows", "0A000");
         }
         return new ClassifiedStatement(
             written,
-            spoken,
-            writes(engine, spoken, type, parameters),
+            translation,
+            operators,
+            translation.write().isPresent()
+                ? writes(engine, translation.write().get())
+                : WriteStrategy.DIRECT,
             isChange ? Kind.CHANGE : kind(type, sql),
-            isQuery && !isChange && isOneRequest(session.prepare(sql)),
+            isQuery
+                && !isChange
+                && translation.operators().isEmpty()
+                && isOneRequest(session.prepare(sql)),
             isAlter(type),
             type == CommandInterface.ALTER_TABLE_RENAME
                 || type == CommandInterface.ALTER_TABLE_ALTER_COLUMN_RENAME,
             type == CommandInterface.CREATE_INDEX,
-            CatalogReadDetector.occurIn(sql, engine.catalog()),
+            CatalogReadDetector.occurIn(
+                translation.operators().isEmpty() ? sql : written, engine.catalog()),
             engine.database().getModificationMetaId());
       } finally {
         command.close();
@@ -135,35 +135,18 @@ final class StatementClassifier {
     }
   }
 
-  private static WriteStrategy writes(
-      Engine engine, Dialect.Spoken spoken, int type, IntFunction<Value> parameters)
-      throws SQLException {
-    // Prepare a data change with RETURNING here, because H2 would not prepare it until it runs. The
-    // prepared form also shows whether the change is a `MERGE ... USING`.
-    Optional<Prepared> change =
-        spoken.returning().isPresent() || type == CommandInterface.MERGE
-            ? Optional.of(
-                engine
-                    .session()
-                    .prepare(
-                        TypedParameters.sql(spoken.returning().orElse(spoken.text()), parameters)))
-            : Optional.empty();
-    if (spoken.conflict().isPresent()) {
-      return new Upsert(engine, spoken.conflict().get(), parameters);
+  static WriteStrategy writes(Engine engine, Write write) throws SQLException {
+    // Prepare a change with RETURNING here, because H2 would not prepare it until it runs. H2 also
+    // turns `UPDATE ... FROM` into a MERGE.
+    String sql = write.bare().sql();
+    boolean mayMerge =
+        sql.startsWith("MERGE") || (sql.startsWith("UPDATE") && sql.contains(" FROM "));
+    if ((write.returnsRows() || mayMerge) && engine.session().prepare(sql) instanceof MergeUsing) {
+      return new MergeWrites();
     }
-    return change.filter(MergeUsing.class::isInstance).isPresent()
-        ? new MergeWrites()
+    return write.conflict().isPresent()
+        ? new Upsert(engine, write.conflict().get())
         : WriteStrategy.DIRECT;
-  }
-
-  private static List<Dialect.Column> columns(Engine engine, String name) {
-    return switch (engine.catalog().named(name).orElse(null)) {
-      case TableDefinition table ->
-          table.columns().stream().map(one -> new Dialect.Column(one.name(), one.type())).toList();
-      case ViewDefinition view ->
-          view.columns().stream().map(one -> engine.columnOfView(name, one)).toList();
-      case null, default -> List.of();
-    };
   }
 
   /// Returns whether a query reads a single table, by primary key or with an estimate of less than

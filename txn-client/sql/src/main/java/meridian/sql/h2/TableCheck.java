@@ -3,12 +3,14 @@ package meridian.sql.h2;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.client.Snapshot;
 import meridian.model.Key;
 import meridian.model.Value;
+import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.SqlKeyLayout;
@@ -18,6 +20,8 @@ import meridian.txn.Entry;
 import org.h2.constraint.Constraint;
 import org.h2.constraint.ConstraintCheck;
 import org.h2.constraint.ConstraintReferential;
+import org.h2.expression.Expression;
+import org.h2.expression.ExpressionVisitor;
 import org.h2.message.DbException;
 import org.h2.result.Row;
 import org.h2.table.Column;
@@ -34,6 +38,7 @@ public final class TableCheck {
   private final KvTable table;
   private final TableDefinition definition;
   private final List<Problem> problems = new ArrayList<>();
+  private final Map<String, Boolean> reproducible = new HashMap<>();
   private long rows;
 
   /// An inconsistency that the check has found.
@@ -146,6 +151,16 @@ public final class TableCheck {
         if (!column.isNullable() && row.getValue(column.getColumnId()).equals(ValueNull.INSTANCE)) {
           problems.add(new Problem(column.getName(), name + " has NULL"));
         }
+        if (column.isGenerated()
+            && !SchemaChangeGuards.isGuard(column.getName())
+            && !isCurrent(column, row)) {
+          problems.add(
+              new Problem(
+                  column.getName(),
+                  name
+                      + " has a value that its expression no longer gives: recompute it with UPDATE %s SET %s = DEFAULT"
+                          .formatted(Ddl.quoted(table.getName()), Ddl.quoted(column.getName()))));
+        }
       }
       for (KvIndex index : table.namedIndexes()) {
         if (!index.isRows() && index.isFilled()) {
@@ -159,7 +174,9 @@ public final class TableCheck {
       for (Constraint constraint : table.getConstraints()) {
         if (!SchemaChangeGuards.isGuard(constraint.getName())) {
           String what =
-              constraint instanceof ConstraintCheck ? " does not fit CHECK" : " has no parent";
+              constraint instanceof ConstraintCheck
+                  ? " does not fit CHECK: correct the row, or drop the constraint and define it again"
+                  : " has no parent";
           check(constraint, row, new Problem(constraint.getName(), name + what), expected);
         }
       }
@@ -192,6 +209,36 @@ public final class TableCheck {
         problems.add(one.otherwise());
       }
     }
+  }
+
+  /// Whether a generated value is what its expression gives now. Release 0.3.0 changed the meaning
+  /// of some stored functions, such as `length` and `to_char`. An expression that reads the clock,
+  /// the time zone or another table has no fixed value, and passes.
+  private boolean isCurrent(Column column, Row row) {
+    if (!reproducible.computeIfAbsent(column.getName(), any -> isReproducible(column))) {
+      return true;
+    }
+    Row fresh = Row.get(row.getValueList().clone(), 1);
+    try {
+      table.convertUpdateRow(table.session(), fresh, true);
+      return table
+          .session()
+          .areEqual(fresh.getValue(column.getColumnId()), row.getValue(column.getColumnId()));
+    } catch (DbException failed) {
+      return false;
+    }
+  }
+
+  private static boolean isReproducible(Column column) {
+    Expression value = column.getDefaultExpression();
+    return value.isEverything(ExpressionVisitor.DETERMINISTIC_VISITOR)
+        && column.getType().getValueType() != org.h2.value.Value.TIMESTAMP_TZ
+        && !value.getTraceSQL().matches("(?s).*(SELECT|TIME ZONE).*")
+        && PlanTree.parts(value, any -> List.of()).stream()
+            .noneMatch(
+                part ->
+                    part instanceof Expression operand
+                        && operand.getType().getValueType() == org.h2.value.Value.TIMESTAMP_TZ);
   }
 
   private boolean fits(ConstraintCheck check, Row row) {

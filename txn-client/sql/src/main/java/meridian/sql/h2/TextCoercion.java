@@ -8,8 +8,11 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.sql.catalog.SchemaChangeGuards;
-import meridian.sql.dialect.Literals;
-import meridian.sql.dialect.PostgresTimeZones;
+import meridian.sql.h2.function.DateFunctions;
+import meridian.sql.h2.function.JsonFunctions;
+import meridian.sql.h2.function.TextFunctions;
+import meridian.sql.syntax.Literals;
+import meridian.sql.types.PostgresTimeZones;
 import org.h2.engine.CastDataProvider;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.Expression;
@@ -62,7 +65,7 @@ final class TextCoercion {
     }
     return switch (type.getValueType()) {
       case Value.BINARY, Value.VARBINARY -> bytes(value.getString());
-      case Value.JSON -> json(value);
+      case Value.JSON -> JsonFunctions.ofText(value);
       case Value.TIMESTAMP -> localTime(value.getString(), column, session);
       case Value.DATE, Value.TIMESTAMP_TZ -> date(value.getString());
       case Value.VARCHAR -> withoutExcessBlanks(value, type.getPrecision());
@@ -111,23 +114,12 @@ final class TextCoercion {
       H2Internals.write(
           OPERAND,
           cast,
-          new MappedExpression(operand, operand.getType(), TextCoercion::checkedYear));
+          new MappedExpression(operand, operand.getType(), DateFunctions::checkedYear));
     } else if (replacesColumn && DataType.isCharacterStringType(type)) {
       H2Internals.write(
           OPERAND,
           cast,
           new MappedExpression(operand, operand.getType(), TextCoercion::checkedBytes));
-    }
-  }
-
-  static Value checkedYear(Value value) {
-    try {
-      if (DataType.isCharacterStringType(value.getValueType())) {
-        Literals.checkYear(value.getString());
-      }
-      return value;
-    } catch (SQLException ambiguous) {
-      throw DbException.fromUser(ambiguous.getSQLState(), ambiguous.getMessage());
     }
   }
 
@@ -219,8 +211,10 @@ final class TextCoercion {
           case Value.BINARY, Value.VARBINARY -> text -> bytes(text.getString());
           case Value.JSON -> text -> ValueJson.fromJson(text.getString());
           case Value.TIMESTAMP ->
-              text -> ValueVarchar.get(DateFunctions.withoutOffset(checkedYear(text).getString()));
-          case Value.DATE, Value.TIMESTAMP_TZ -> TextCoercion::checkedYear;
+              text ->
+                  ValueVarchar.get(
+                      DateFunctions.withoutOffset(DateFunctions.checkedYear(text).getString()));
+          case Value.DATE, Value.TIMESTAMP_TZ -> DateFunctions::checkedYear;
           default -> TextFunctions::asText;
         };
     return ValueArray.get(
@@ -235,23 +229,6 @@ final class TextCoercion {
       return ValueVarbinary.getNoCopy(Literals.bytea(text));
     } catch (SQLException invalid) {
       throw DbException.fromUser(invalid.getSQLState(), invalid.getMessage());
-    }
-  }
-
-  /// Parses a string as JSON. Invalid JSON that does not start like an object, array or string
-  /// becomes a JSON string; applications written for release 0.1.0 rely on this.
-  static Value json(Value value) {
-    if (!DataType.isCharacterStringType(value.getValueType())) {
-      return value;
-    }
-    String text = value.getString();
-    try {
-      return ValueJson.fromJson(text);
-    } catch (DbException invalid) {
-      if (text.isBlank() || "{[\"".indexOf(text.strip().charAt(0)) < 0) {
-        return ValueJson.get(text);
-      }
-      throw invalid;
     }
   }
 }

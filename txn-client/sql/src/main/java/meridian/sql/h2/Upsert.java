@@ -9,9 +9,10 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import meridian.model.Key;
-import meridian.sql.dialect.Dialect;
-import meridian.sql.dialect.H2StatementText;
-import meridian.sql.dialect.OnConflictClause;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.dialect.ConstraintNames;
+import meridian.sql.lower.H2Text;
+import meridian.sql.lower.Write;
 import org.h2.api.ErrorCode;
 import org.h2.command.dml.DataChangeStatement;
 import org.h2.constraint.ConstraintUnique;
@@ -21,7 +22,6 @@ import org.h2.result.ResultTarget;
 import org.h2.result.Row;
 import org.h2.table.Column;
 import org.h2.table.DataChangeDeltaTable.ResultOption;
-import org.h2.util.HasSQL;
 import org.h2.value.Value;
 import org.h2.value.ValueNull;
 
@@ -33,40 +33,43 @@ final class Upsert extends WriteStrategy {
   /// The unique indexes whose conflicts the ON CONFLICT clause handles.
   private final List<KvIndex> arbiters;
 
-  private final Optional<H2StatementText> update;
+  private final Optional<H2Text> update;
 
   /// The keys, in the conflict target's unique index, of the rows that this run has inserted or
   /// updated.
   private final Set<Key> written = new HashSet<>();
 
   private IntFunction<Value> parameters = number -> ValueNull.INSTANCE;
-  private Optional<DataChangeStatement> prepared = Optional.empty();
-  private String preparedSql = "";
+  private final Optional<DataChangeStatement> prepared;
 
-  Upsert(Engine engine, OnConflictClause conflict, IntFunction<Value> values) throws SQLException {
+  Upsert(Engine engine, Write.OnConflict conflict) throws SQLException {
     this.target =
         engine
             .table(conflict.table())
             .orElseThrow(() -> new SQLException(conflict.table() + " is not a table", "42809"));
-    this.arbiters = arbiters(target, conflict);
-    if (conflict.updates()) {
-      List<Dialect.Column> columns =
-          Arrays.stream(target.getColumns())
-              .map(
-                  c ->
-                      new Dialect.Column(c.getName(), c.getType().getSQL(HasSQL.DEFAULT_SQL_FLAGS)))
-              .toList();
-      List<String> key =
-          Arrays.stream(arbiters.getFirst().getColumns()).map(Column::getName).toList();
-      this.update = Optional.of(conflict.update(columns, key));
-      // Report errors in the UPDATE now, not at the first conflict.
-      prepare(TypedParameters.sql(update.get(), n -> n < 0 ? ValueNull.INSTANCE : values.apply(n)));
-    } else {
-      this.update = Optional.empty();
+    Optional<String> constraint = conflict.constraint();
+    if (constraint.isPresent()
+        && engine.catalog().get(target.layout().number()) instanceof TableDefinition table) {
+      constraint = ConstraintNames.stored(table, constraint.get()).or(conflict::constraint);
     }
+    this.arbiters =
+        arbiters(
+            target,
+            new Write.OnConflict(
+                conflict.table(), conflict.columns(), constraint, conflict.update()));
+    this.update =
+        conflict
+            .update()
+            .map(
+                byKey ->
+                    byKey.apply(
+                        Arrays.stream(arbiters.getFirst().getColumns())
+                            .map(Column::getName)
+                            .toList()));
+    this.prepared = update.map(text -> (DataChangeStatement) target.session().prepare(text.sql()));
   }
 
-  private static List<KvIndex> arbiters(KvTable table, OnConflictClause conflict)
+  private static List<KvIndex> arbiters(KvTable table, Write.OnConflict conflict)
       throws SQLException {
     Set<Column> columns =
         conflict.constraint().isPresent()
@@ -94,11 +97,6 @@ final class Upsert extends WriteStrategy {
     }
     throw new SQLException(
         "table %s has no unique constraint %s".formatted(table.getName(), constraint), "42704");
-  }
-
-  /// The UPDATE that runs for a row in conflict.
-  Optional<H2StatementText> updateText() {
-    return update;
   }
 
   @Override
@@ -131,9 +129,9 @@ final class Upsert extends WriteStrategy {
           "ON CONFLICT DO UPDATE would change a row of %s twice: remove the duplicates from the statement"
               .formatted(target.getName()));
     }
-    H2StatementText text = update.orElseThrow();
+    H2Text text = update.orElseThrow();
     IntFunction<Value> values = n -> n < 0 ? proposed.getValue(-1 - n) : parameters.apply(n);
-    DataChangeStatement statement = prepare(TypedParameters.sql(text, values));
+    DataChangeStatement statement = prepared.orElseThrow();
     target.corrections().apply(statement);
     for (Parameter parameter : statement.getParameters()) {
       parameter.setValue(values.apply(text.parameters().get(parameter.getIndex())));
@@ -158,14 +156,6 @@ final class Upsert extends WriteStrategy {
       Key row = index.isRows() ? entry : target.format().key(found.value().unsafeBytes());
       target.footprint().ifPresent(run -> run.changedRows.add(row));
     }
-  }
-
-  private DataChangeStatement prepare(String sql) {
-    if (!sql.equals(preparedSql)) {
-      prepared = Optional.of((DataChangeStatement) target.session().prepare(sql));
-      preparedSql = sql;
-    }
-    return prepared.orElseThrow();
   }
 
   private void remember(Row row) {

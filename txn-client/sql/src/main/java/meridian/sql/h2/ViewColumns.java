@@ -3,7 +3,6 @@ package meridian.sql.h2;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
-import meridian.sql.dialect.Dialect;
 import org.h2.command.query.Query;
 import org.h2.expression.BinaryOperation;
 import org.h2.expression.Expression;
@@ -15,7 +14,8 @@ import org.h2.table.QueryExpressionTable;
 import org.h2.util.HasSQL;
 import org.h2.value.Value;
 
-/// Describes the columns of views for the dialect translator.
+/// Finds the integer columns of views that are NUMERIC in PostgreSQL, such as a result of
+/// `extract`.
 final class ViewColumns {
   /// The functions whose result type is not an integer in PostgreSQL.
   private static final Set<String> FRACTIONAL =
@@ -26,12 +26,7 @@ final class ViewColumns {
 
   private ViewColumns() {}
 
-  static Dialect.Column describe(Column column) {
-    return new Dialect.Column(
-        column.getName(), column.getType().getSQL(HasSQL.DEFAULT_SQL_FLAGS), hasFraction(column));
-  }
-
-  private static boolean hasFraction(Column column) {
+  static boolean hasFraction(Column column) {
     return column.getTable() instanceof QueryExpressionTable view
         && column.getType().getValueType() >= Value.TINYINT
         && column.getType().getValueType() <= Value.BIGINT

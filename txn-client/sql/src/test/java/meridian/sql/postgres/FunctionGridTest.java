@@ -30,6 +30,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.sql.Local;
+import meridian.sql.h2.BoundTypes;
+import meridian.sql.types.IntervalValue;
 import org.h2.api.Interval;
 import org.h2.util.IntervalUtils;
 import org.h2.value.ValueInterval;
@@ -46,6 +48,11 @@ import org.junit.jupiter.api.Test;
 class FunctionGridTest {
   private static final boolean IS_COMPLETE = Boolean.getBoolean("postgres.allCalls");
   private static final Set<String> UNKNOWN = Set.of("90022", "42001", "42000", "07001");
+
+  /// The form in which JDBC returns an interval that may have both months and days.
+  private static final Pattern INTERVAL_TEXT =
+      Pattern.compile("([+-]?\\d+( (year|mon|day)s? ?|:[0-5]\\d:[0-5]\\d(\\.\\d+)?))+");
+
   private static final MathContext DIGITS_COMPARED = new MathContext(10);
 
   private final List<String> wrong = new ArrayList<>();
@@ -93,7 +100,8 @@ class FunctionGridTest {
     assertTrue(compared > 2_000, "refusals test little: " + compared);
   }
 
-  private void compare(Grid grid, String template, Connection ours, Connection theirs) {
+  private void compare(Grid grid, String template, Connection ours, Connection theirs)
+      throws SQLException {
     boolean isFromCatalog = grid.isFromCatalog(template);
     var calls = new ArrayList<>(grid.calls(template).toList());
     Collections.shuffle(calls, new Random(1));
@@ -113,6 +121,9 @@ class FunctionGridTest {
         continue;
       }
       compared++;
+      if (!stored.isRefusal() && !overColumns.equals(call)) {
+        wrong.addAll(BoundTypes.mismatches(ours, "select " + overColumns + " from v"));
+      }
       if (Stream.of(our, stored).anyMatch(one -> !one.isRefusal() && !one.equals(their))
           && grid.listed.stream().noneMatch(one -> one.calls().matcher(call).find())) {
         wrong.add(
@@ -156,7 +167,10 @@ class FunctionGridTest {
       case "json", "jsonb" -> text.replace(" ", "");
       case "bool", "boolean" -> Boolean.toString(rows.getBoolean(1));
       case "bytea", "binary varying" -> HexFormat.of().formatHex(rows.getBytes(1));
-      case "text", "varchar", "character varying", "character" -> "'" + text + "'";
+      case "text", "varchar", "character varying", "character" ->
+          INTERVAL_TEXT.matcher(text).matches()
+              ? number(IntervalValue.parse(text).length())
+              : "'" + text + "'";
       case String other when other.startsWith("_") || other.endsWith("array") ->
           Arrays.deepToString((Object[]) rows.getArray(1).getArray());
       case String other when other.startsWith("interval") -> interval(rows.getObject(1));

@@ -47,7 +47,7 @@ final class Grid {
       calls as (
         select prokind, proname || '(' || coalesce((select string_agg(place, ', ' order by n)
           from unnest(proargtypes) with ordinality a(id, n) join types using (id)), '') || ')' call
-        from pg_proc where proargtypes::oid[] <@ array(select id from types) and provolatile <> 'v'
+        from pg_proc where proargtypes::oid[] <@ array(select id from types) and provolatile <> 'v' and not proretset
           and (pronargs > 0 or prokind = 'w') and proname !~ '^(pg_|has_|to_char|to_date)'
           and pronargs < 5 and oid not in (select oprcode from pg_operator where oprcode::text ~ '[0-9_]'))
       select call || case prokind when 'f' then '' when 'a' then ' filter (where true)' else ' over (order by 1 + 1)' end from calls

@@ -16,6 +16,7 @@ import java.util.SequencedMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.h2.PlainDatabase;
 import meridian.sql.h2.RejectingJavaObjectSerializer;
 import org.h2.engine.ConnectionInfo;
 import org.h2.engine.Database;
@@ -28,7 +29,7 @@ import org.h2.jdbc.JdbcConnection;
 final class CatalogDatabase {
   private static final int CACHED_MAX = 4;
   private static final String URL =
-      "jdbc:h2:mem:;DATABASE_TO_LOWER=TRUE;DEFAULT_NULL_ORDERING=HIGH;DB_CLOSE_ON_EXIT=FALSE"
+      "jdbc:h2:mem:;DATABASE_TO_LOWER=TRUE;CASE_INSENSITIVE_IDENTIFIERS=TRUE;DEFAULT_NULL_ORDERING=HIGH;DB_CLOSE_ON_EXIT=FALSE"
           + ";BUILTIN_ALIAS_OVERRIDE=TRUE"
           + ";NON_KEYWORDS=KEY,VALUE,YEAR,MONTH,DAY,HOUR,MINUTE,SECOND;JAVA_OBJECT_SERIALIZER='"
           + RejectingJavaObjectSerializer.class.getName()
@@ -42,7 +43,8 @@ final class CatalogDatabase {
   /// same version to different definitions.
   private record Key(Catalog definitions, String name) {}
 
-  static CatalogDatabase of(SqlSession session, String name) throws SQLException {
+  static CatalogDatabase of(SqlSession session, String name, Class<?> textCast)
+      throws SQLException {
     var key = new Key(session.catalog(), name);
     synchronized (CACHE) {
       CatalogDatabase cached = CACHE.get(key);
@@ -51,7 +53,7 @@ final class CatalogDatabase {
         return cached;
       }
     }
-    var built = new CatalogDatabase(key, session.h2());
+    var built = new CatalogDatabase(key, session.h2(), textCast);
     synchronized (CACHE) {
       CACHE.putLast(key, built);
       if (CACHE.size() > CACHED_MAX) {
@@ -61,7 +63,7 @@ final class CatalogDatabase {
     return built;
   }
 
-  private CatalogDatabase(Key key, Connection engine) throws SQLException {
+  private CatalogDatabase(Key key, Connection engine, Class<?> textCast) throws SQLException {
     // Create the session directly: H2 keeps a database that was opened through JDBC reachable until
     // that connection is closed.
     owner = Engine.createSession(new ConnectionInfo(URL, new Properties(), "owner", ""));
@@ -80,6 +82,7 @@ final class CatalogDatabase {
       new CatalogRows(admin, key.definitions()).insert(key.name(), engine);
       statement.execute("analyze");
     }
+    PlainDatabase.initialize(owner, textCast);
   }
 
   private static String script(String name) {
@@ -91,7 +94,7 @@ final class CatalogDatabase {
   }
 
   /// A connection that cannot write, read files or run Java. It need not be closed.
-  Connection connect() {
+  JdbcConnection connect() {
     Database database = owner.getDatabase();
     var session =
         new SessionLocal(database, database.getUser("READER"), sessionIds.incrementAndGet());

@@ -8,7 +8,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.gateway.pg.dialect.Node;
 import meridian.gateway.pg.dialect.OperandBoundaries;
@@ -198,39 +197,13 @@ public final class CatalogFunctions {
     return nameOrOid(lookUp(catalog, "select nspname from pg_namespace where oid = ?", oid), oid);
   }
 
-  public static @Nullable String arrayToString(Value array, @Nullable String separator) {
-    return array instanceof ValueArray && separator != null
-        ? elements(array).stream().filter(Objects::nonNull).collect(Collectors.joining(separator))
-        : null;
-  }
-
+  /// For the views of the information schema, which H2 runs without the binder.
   public static @Nullable Integer arrayPosition(Value array, @Nullable String element) {
-    int index = elements(array).indexOf(element);
+    int index =
+        array instanceof ValueArray all
+            ? Stream.of(all.getList()).map(Value::getString).toList().indexOf(element)
+            : -1;
     return index < 0 ? null : index + 1;
-  }
-
-  public static @Nullable Integer arrayLength(Value array, int dimension) {
-    int length = elements(array).size();
-    return length == 0 || dimension != 1 ? null : length;
-  }
-
-  /// Returns the number of rows into which [SetReturningFunctions] expands an array.
-  public static int unnestedRows(Value array) throws SQLException {
-    int length = elements(array).size();
-    if (length > SetReturningFunctions.ELEMENTS_MAX) {
-      throw SqlStates.unsupported(
-          "unnest of more than "
-              + SetReturningFunctions.ELEMENTS_MAX
-              + " elements in a catalog query",
-          "use = ANY");
-    }
-    return length;
-  }
-
-  private static List<String> elements(Value value) {
-    return (value instanceof ValueArray array ? Stream.of(array.getList()) : Stream.<Value>empty())
-        .map(Value::getString)
-        .toList();
   }
 
   private static List<Node> parse(@Nullable String name) throws SQLException {

@@ -98,7 +98,8 @@ final class CatalogRows {
     for (Table table : h2.getMainSchema().getAllTablesAndViews(null)) {
       systemRelation(Long.parseLong(table.getComment()), PG_CATALOG, table);
     }
-    for (Table view : h2.getSchema(CatalogQuery.INFORMATION_SCHEMA).getAllTablesAndViews(null)) {
+    for (Table view :
+        h2.getSchema(CatalogEnvironment.INFORMATION_SCHEMA).getAllTablesAndViews(null)) {
       systemRelation((long) INFORMATION_SCHEMA + view.getId(), INFORMATION_SCHEMA, view);
     }
   }

@@ -5,7 +5,6 @@ import static meridian.gateway.pg.dialect.SqlTree.find;
 import static meridian.gateway.pg.dialect.SqlTree.has;
 import static meridian.gateway.pg.dialect.SqlTree.split;
 
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,6 +14,7 @@ import meridian.gateway.pg.dialect.Node;
 import meridian.gateway.pg.dialect.OperandBoundaries;
 import meridian.gateway.pg.dialect.SelectList;
 import meridian.gateway.pg.dialect.SqlTree;
+import meridian.sql.catalog.Ddl;
 
 /// Recognizes queries that list kinds of objects which Meridian does not have. H2 cannot parse
 /// those that psql sends, but an inner or left join from an empty table returns no rows regardless
@@ -38,7 +38,11 @@ final class EmptyCatalogQueries {
         || !split(query, "union").stream().allMatch(EmptyCatalogQueries::isEmpty)) {
       return Optional.empty();
     }
-    List<String> columns = Collections.nCopies(SelectList.after(query, 0).items().size(), "''");
+    List<String> columns =
+        SelectList.after(query, 0).items().stream()
+            .map(SqlTree::last)
+            .map(label -> "''" + (label.isName() ? " as " + Ddl.quoted(label.text()) : ""))
+            .toList();
     return Optional.of("select " + String.join(", ", columns) + " where false");
   }
 

@@ -1,16 +1,14 @@
 package meridian.gateway.pg.catalog;
 
 import java.util.Locale;
-import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import meridian.gateway.pg.dialect.SqlTree;
 import meridian.sql.catalog.Ddl;
+import meridian.sql.syntax.Identifiers;
 
 /// Prints names and the engine's stored expressions in PostgreSQL's style.
 final class ExpressionPrinter {
-  private static final Pattern PLAIN_NAME = Pattern.compile("[a-z_][a-z0-9_]*");
   private static final Pattern STRING = Pattern.compile("(?:U&)?(?:'[^']*+')++");
   private static final Pattern TOKEN =
       Pattern.compile(
@@ -18,25 +16,12 @@ final class ExpressionPrinter {
               + STRING
               + "|\"main\"\\.|(?:U&)?(?:\"[^\"]*+\")++|\\b(?:TRUE|FALSE)\\b"
               + "|\\bRANDOM_UUID\\(4?\\)|NEXT VALUE FOR \"main\"\\.(?:\"[^\"]*+\")++");
-  private static final Set<String> RESERVED =
-      SqlTree.words(
-          """
-      all analyse analyze and any array as asc asymmetric authorization between binary both case cast
-      check collate collation column concurrently constraint create cross current_catalog current_date
-      current_role current_schema current_time current_timestamp current_user default deferrable desc
-      distinct do else end except exists false fetch for foreign freeze from full grant group having
-      ilike in initially inner intersect interval into is isnull join lateral leading left like limit
-      localtime localtimestamp natural not notnull null offset on only or order outer overlaps placing
-      position primary references returning right row select session_user similar some symmetric table
-      tablesample then time timestamp to trailing true union unique user using values variadic verbose
-      when where window with
-      """);
 
   private ExpressionPrinter() {}
 
   /// A name, in quotes only if it needs them.
   static String name(String name) {
-    return PLAIN_NAME.matcher(name).matches() && !RESERVED.contains(name) ? name : Ddl.quoted(name);
+    return Identifiers.quotedIfNeeded(name);
   }
 
   static String shown(String stored) {

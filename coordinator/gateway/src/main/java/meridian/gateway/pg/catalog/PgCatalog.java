@@ -3,7 +3,6 @@ package meridian.gateway.pg.catalog;
 import static meridian.gateway.pg.dialect.SqlTree.at;
 import static meridian.gateway.pg.dialect.SqlTree.has;
 
-import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
@@ -17,11 +16,17 @@ import meridian.gateway.pg.dialect.PgDialect;
 import meridian.gateway.pg.dialect.SessionValues;
 import meridian.gateway.pg.dialect.SqlStates;
 import meridian.gateway.pg.dialect.SqlTree;
+import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.gateway.pg.wire.Column;
-import meridian.gateway.pg.wire.PgType;
 import meridian.sql.SqlSession;
-import meridian.sql.h2.ParameterTypes;
-import org.h2.jdbc.JdbcException;
+import meridian.sql.bind.Binder;
+import meridian.sql.bind.Translation;
+import meridian.sql.h2.H2Types;
+import meridian.sql.h2.PlainDatabase;
+import meridian.sql.types.Type;
+import org.h2.engine.SessionLocal;
+import org.h2.jdbc.JdbcConnection;
+import org.h2.value.Value;
 
 /// The system catalogs as one connection sees them.
 public final class PgCatalog {
@@ -35,10 +40,33 @@ public final class PgCatalog {
   /// syntax.
   private static final Pattern UNSUPPORTED = Pattern.compile("42S.*|4200.|90...|HY...|07001");
 
+  private static final Set<String> OID_TYPES = SqlTree.words("regclass regtype regnamespace");
+
+  /// The replacement for asyncpg's query of types, which needs the type `"char"` as bytes. Since
+  /// there are no domains, ranges or composite types, it selects only the given types and their
+  /// element types.
+  private static final String TYPEINFO_TREE =
+      """
+      select t.oid, 'pg_catalog' ns, t.typname as name, t.typtype::bytea kind, null basetype, t.typelem elemtype,
+        t.typdelim::bytea elemdelim, null range_subtype, null attrtypoids, null attrnames,
+        case t.oid when asked.oid then 0 else 1 end depth, null basetype_name,
+        t.typelem::regtype::text elemtype_name, null range_subtype_name
+      from pg_type asked join pg_type t on t.oid in (asked.oid, asked.typelem)
+      where asked.oid = any($1) order by depth desc
+      """;
+
   private final SqlSession session;
   private final SessionValues values;
 
-  public PgCatalog(SqlSession session, SessionValues values) {
+  private final Class<?> textCast;
+
+  /// A query that is ready to run, and the types that it expects of its parameters.
+  public record Query(
+      PreparedStatement statement, List<Column> columns, Map<Integer, Type> parameters) {}
+
+  /// @param textCast the class that implements casts to text
+  public PgCatalog(SqlSession session, SessionValues values, Class<?> textCast) {
+    this.textCast = textCast;
     this.session = session;
     this.values = values;
   }
@@ -64,7 +92,7 @@ public final class PgCatalog {
     if (has(level, index + 1, ".")) {
       return node.isName("information_schema");
     }
-    if (node.isAny(CatalogQuery.OID_TYPES)) {
+    if (node.isAny(OID_TYPES)) {
       return before.isAny(Set.of("::", "as", "."));
     }
     if (!node.text().startsWith("pg_") && !node.isAny(FUNCTIONS)) {
@@ -81,50 +109,49 @@ public final class PgCatalog {
     return (isCall || isTable) && session.catalog().named(node.text()).isEmpty();
   }
 
-  /// Prepares a catalog query against the current schema. Its parameters keep their numbers.
-  public PreparedStatement prepare(List<Node> statement) throws SQLException {
+  /// Prepares a catalog query against the current schema.
+  public Query prepare(List<Node> statement, List<Value> parameters) throws SQLException {
     if (!at(statement, 0).isAny(Set.of("select", "with", "values", "table", "("))) {
-      throw SqlStates.unsupported(
-          "a system table or function outside a query", "run a separate SELECT");
+      throw outsideQuery();
     }
-    List<Node> query = PgDialect.normalize(statement, values);
-    Connection reader = CatalogDatabase.of(session, values.database()).connect();
     try {
-      return reader.prepareStatement(CatalogQuery.translate(query, values));
+      return prepare(
+          has(statement, 0, "with", "recursive", "typeinfo_tree")
+              ? TYPEINFO_TREE
+              : WrittenStatement.text(statement),
+          parameters);
     } catch (SQLException failed) {
-      Optional<String> empty = EmptyCatalogQueries.emptyResult(query);
+      Optional<String> empty = EmptyCatalogQueries.emptyResult(PgDialect.normalize(statement));
       if (empty.isPresent()) {
-        return reader.prepareStatement(empty.get());
+        return prepare(empty.get(), parameters);
       }
-      throw failed instanceof JdbcException h2
-              && UNSUPPORTED.matcher(failed.getSQLState()).matches()
+      throw UNSUPPORTED.matcher(failed.getSQLState()).matches()
           ? SqlStates.unsupported(
               "this catalog query",
-              h2.getOriginalMessage()
+              SqlStates.of(failed, session.knownCatalog()).message()
                   + "; it may use only the system tables and functions in docs/sql/clients.md")
           : failed;
     }
   }
 
-  /// H2's names of the parameter types that can be inferred, by number.
-  public Map<Integer, String> parameterTypes(List<Node> statement) throws SQLException {
-    try (PreparedStatement query = prepare(statement)) {
-      return ParameterTypes.of(
-          query.getConnection(),
-          CatalogQuery.translate(PgDialect.normalize(statement, values), values),
-          SqlTree.parameterCount(statement));
+  private Query prepare(String text, List<Value> parameters) throws SQLException {
+    JdbcConnection reader = CatalogDatabase.of(session, values.database(), textCast).connect();
+    var h2 = (SessionLocal) reader.getSession();
+    h2.setTimeZone(((JdbcConnection) session.h2()).currentTimeZone());
+    Translation bound =
+        Binder.translate(
+            text,
+            new CatalogEnvironment(h2, values.facts()),
+            number -> H2Types.ofParameter(parameters.get(number - 1)));
+    if (bound.changesRows()) {
+      throw outsideQuery();
     }
+    PreparedStatement query = PlainDatabase.prepare(reader, bound, parameters);
+    return new Query(query, Types.columns(bound.columns(), query.getMetaData()), bound.expected());
   }
 
-  /// Assigns `int2vector` or `oid`, types that H2 lacks, to the result columns that have them in
-  /// PostgreSQL.
-  public static Column retyped(Column column) {
-    if (column.type() == PgType.INT2.arrayOid()
-        && SetReturningFunctions.VECTORS.contains(column.name())) {
-      return new Column(column.name(), PgType.INT2VECTOR.oid());
-    }
-    return column.type() == PgType.INT8.oid() && column.name().equals("oid")
-        ? new Column(column.name(), PgType.OID.oid())
-        : column;
+  private static SQLException outsideQuery() {
+    return SqlStates.unsupported(
+        "a system table or function outside a query", "run a separate SELECT");
   }
 }

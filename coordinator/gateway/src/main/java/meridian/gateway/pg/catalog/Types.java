@@ -2,11 +2,16 @@ package meridian.gateway.pg.catalog;
 
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.gateway.pg.wire.Column;
 import meridian.gateway.pg.wire.PgType;
+import meridian.sql.types.Kind;
+import meridian.sql.types.Type;
 import org.h2.engine.Constants;
 
 /// The properties of types that the catalog shows.
@@ -41,6 +46,47 @@ public final class Types {
   static int oid(String h2Type) {
     int oid = PgType.oidOf(h2Type);
     return oid == PgType.UNSPECIFIED ? PgType.TEXT.oid() : oid;
+  }
+
+  public static int oid(Type type) {
+    if (type.kind() == Kind.VECTOR && type.element().kind() == Kind.INT2) {
+      return PgType.INT2VECTOR.oid();
+    }
+    if (type.isArray()) {
+      int element = oid(type.element());
+      return PgType.of(element).map(PgType::arrayOid).orElse(element);
+    }
+    return switch (type.kind()) {
+      case OID -> PgType.OID.oid();
+      case NAME -> PgType.NAME.oid();
+      case INTERVAL -> PgType.INTERVAL.oid();
+      case BPCHAR -> PgType.BPCHAR.oid();
+      case TEXT -> (type.precision() > 0 ? PgType.VARCHAR : PgType.TEXT).oid();
+      case REGCLASS, REGTYPE, REGNAMESPACE -> PgType.TEXT.oid();
+      default -> oid(Type.of(type.kind()).sql());
+    };
+  }
+
+  /// Describes a result. The binder has its names, and the types that H2 lacks or has lost.
+  public static List<Column> columns(Optional<List<Type.Member>> bound, ResultSetMetaData result)
+      throws SQLException {
+    var columns = new ArrayList<Column>();
+    for (int i = 1; i <= result.getColumnCount(); i++) {
+      Type.Member member =
+          bound.isPresent()
+              ? bound.get().get(i - 1)
+              : new Type.Member(result.getColumnLabel(i), Type.OTHER);
+      Type type = member.type();
+      Kind kind = (type.kind() == Kind.ARRAY ? type.element() : type).kind();
+      boolean isOwn =
+          kind == Kind.OID
+              || kind == Kind.NAME
+              || kind == Kind.VECTOR
+              || kind == Kind.INTERVAL
+              || result.getColumnTypeName(i).equals("NULL");
+      columns.add(isOwn ? new Column(member.name(), oid(type)) : column(member.name(), result, i));
+    }
+    return columns;
   }
 
   static int modifier(String h2Type) {

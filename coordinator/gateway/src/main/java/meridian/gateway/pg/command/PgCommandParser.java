@@ -12,6 +12,7 @@ import meridian.gateway.pg.dialect.SqlTree;
 
 /// Parses a statement into a [Command].
 public final class PgCommandParser {
+  public static final Set<String> CHANGES = SqlTree.words("insert update delete merge");
   private static final Set<String> QUERIES = SqlTree.words("select with values table (");
   static final Set<String> DATA_STATEMENTS =
       SqlTree.words("select with values table ( insert update delete merge");
@@ -74,8 +75,12 @@ public final class PgCommandParser {
   /// The command tag of a statement for the engine, without a row count.
   public static String tag(List<Node> nodes) {
     Node verb = nodes.getFirst();
-    if (verb.is("insert")
-        || (verb.is("with") && SqlTree.find(nodes, 0, "insert", "into") < nodes.size())) {
+    for (int i = 1; verb.is("with") && i < nodes.size(); i++) {
+      if (nodes.get(i - 1).is("(") && nodes.get(i).isAny(CHANGES)) {
+        verb = nodes.get(i);
+      }
+    }
+    if (verb.is("insert")) {
       return "INSERT 0";
     }
     String tag =

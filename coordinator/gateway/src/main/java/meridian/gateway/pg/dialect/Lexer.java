@@ -4,7 +4,7 @@ import java.sql.SQLException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.gateway.pg.dialect.Node.Kind;
-import meridian.sql.dialect.Literals;
+import meridian.sql.syntax.Literals;
 
 /// Tokenizes SQL text as PostgreSQL 15 does with `standard_conforming_strings` on.
 final class Lexer {
@@ -23,6 +23,11 @@ final class Lexer {
   Lexer(String text) {
     this.text = text;
     this.number = NUMBER.matcher(text);
+  }
+
+  /// The offset after the last token.
+  int position() {
+    return position;
   }
 
   /// Returns the next token, or [Node#END]. A bracket is returned as a `SIGN` token.

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Set;
 
 /// Finds where operands and type names start and end in a list of tokens.
-
 public final class OperandBoundaries {
   private static final Set<String> KEYWORDS =
       SqlTree.words(
@@ -23,31 +22,6 @@ public final class OperandBoundaries {
   /// Whether a node is a name, excluding the keywords that precede operands.
   public static boolean isIdentifier(Node node) {
     return node.isName() && !node.isAny(KEYWORDS);
-  }
-
-  public static boolean endsOperand(Node node) {
-    return node.kind() != Node.Kind.SIGN && node.kind() != Node.Kind.END && !node.isAny(KEYWORDS);
-  }
-
-  /// Returns the start of the last operand in `level`: a column, call, literal, CASE or
-  /// parenthesized expression.
-  public static int startOfLast(List<Node> level) {
-    int start = level.size() - 1;
-    while (has(level, start, "[")) {
-      start--;
-    }
-    for (int open = has(level, start, "end") ? 1 : 0; open > 0 && start > 0; ) {
-      start--;
-      open += has(level, start, "end") ? 1 : has(level, start, "case") ? -1 : 0;
-    }
-    boolean isArgument = has(level, start, "(") || at(level, start).kind() == Node.Kind.STRING;
-    if (isArgument && isIdentifier(at(level, start - 1))) {
-      start--;
-    }
-    while (has(level, start - 1, ".")) {
-      start -= 2;
-    }
-    return Math.max(start, 0);
   }
 
   /// The position after the type name that starts at a position.

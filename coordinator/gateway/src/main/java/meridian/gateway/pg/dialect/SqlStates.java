@@ -10,6 +10,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.ConstraintNames;
+import meridian.sql.syntax.SqlError;
 import org.h2.jdbc.JdbcException;
 
 /// Translates the SQL engine's errors to PostgreSQL's.
@@ -44,7 +45,9 @@ public final class SqlStates {
     String state = state(Objects.requireNonNullElse(error.getSQLState(), "XX000"));
     String message =
         String.valueOf(
-            error instanceof JdbcException h2 ? h2.getOriginalMessage() : error.getMessage());
+            error instanceof JdbcException h2
+                ? h2.getOriginalMessage()
+                : (error.getCause() instanceof SqlError cause ? cause : error).getMessage());
     Matcher duplicate = DUPLICATE.matcher(message);
     if (state.equals("23505") && duplicate.find()) {
       return duplicate(duplicate, catalog);

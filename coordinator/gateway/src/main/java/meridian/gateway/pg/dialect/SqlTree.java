@@ -20,6 +20,9 @@ public final class SqlTree {
   private final Lexer lexer;
   private int tokens;
 
+  /// The offsets of the semicolons.
+  private final List<Integer> ends = new ArrayList<>();
+
   /// Rewrites the nodes of one nesting level.
   public interface Rule {
     List<Node> apply(List<Node> level) throws SQLException;
@@ -31,9 +34,19 @@ public final class SqlTree {
 
   /// Parses a text into its non-empty statements.
   public static List<List<Node>> parse(String text) throws SQLException {
-    return split(new SqlTree(text).level("", 0), ";").stream()
-        .filter(one -> !one.isEmpty())
-        .toList();
+    var tree = new SqlTree(text);
+    List<List<Node>> parts = split(tree.level("", 0), ";");
+    tree.ends.add(text.length());
+    var statements = new ArrayList<List<Node>>();
+    for (int i = 0, start = 0, characters = 0; i < parts.size(); i++) {
+      int end = tree.ends.get(i);
+      if (!parts.get(i).isEmpty()) {
+        statements.add(new WrittenStatement(parts.get(i), text.substring(start, end), characters));
+      }
+      characters += text.codePointCount(start, end) + 1;
+      start = end + 1;
+    }
+    return statements;
   }
 
   private List<Node> level(String closing, int depth) throws SQLException {
@@ -66,7 +79,11 @@ public final class SqlTree {
       throw new SQLException(
           "the query has more than " + TOKENS_MAX + " tokens: split it, or use COPY", "54000");
     }
-    return lexer.next();
+    Node node = lexer.next();
+    if (node.is(";")) {
+      ends.add(lexer.position() - 1);
+    }
+    return node;
   }
 
   private static String closing(Node opening) {

@@ -28,10 +28,8 @@ public final class TruncateOrder {
 
   /// Translates a TRUNCATE, with referencing tables first. Includes the tables that CASCADE
   /// implies.
-  public static Translation translate(List<Node> statement, SessionValues session, Catalog catalog)
-      throws SQLException {
-    List<Node> nodes =
-        PgDialect.normalize(statement, session).stream().filter(node -> !node.is("only")).toList();
+  public static Translation translate(List<Node> statement, Catalog catalog) throws SQLException {
+    List<Node> nodes = PgDialect.normalize(statement);
     var order = new TruncateOrder(catalog);
     var listed = new HashSet<Long>();
     int end = has(nodes, 1, "table") ? 1 : 0;

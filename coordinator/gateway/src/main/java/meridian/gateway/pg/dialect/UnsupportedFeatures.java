@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 
 /// Rejects, with specific messages, the PostgreSQL features that the SQL engine would misread or
 /// report as syntax errors.
-
 public final class UnsupportedFeatures {
   private static final String MANUAL = "see docs/sql/clients.md";
   private static final Set<String> COMMANDS =
@@ -42,24 +41,8 @@ public final class UnsupportedFeatures {
           interval inet cidr macaddr xml tsvector tsquery point polygon bit varbit hstore citext
           int4range int8range numrange daterange tsrange tstzrange
           """);
-  private static final Set<String> SIGNS =
-      SqlTree.words(", . : :: + - * / % = < > <= >= <> != || ~ ~* !~ !~* -> ->> #> #>> @> <@");
   private static final Map<String, String[]> OTHER_CLAUSES =
-      Stream.of(
-              "lateral",
-              "tablesample",
-              "uescape",
-              "similar to",
-              "grouping sets",
-              "rollup (",
-              "inherits (",
-              "except all",
-              "intersect all",
-              "match full",
-              "current of",
-              "owner to",
-              "exclude using",
-              "partition of")
+      Stream.of("uescape", "inherits (", "match full", "owner to", "exclude using", "partition of")
           .map(clause -> clause.split(" "))
           .collect(Collectors.toMap(words -> words[0], words -> words));
 
@@ -96,16 +79,8 @@ public final class UnsupportedFeatures {
     }
   }
 
-  /// Refuses an unknown operator or clause. To H2, `//` starts a comment and `?` is a parameter.
-  public static void checkSyntax(List<Node> level, int index) throws SQLException {
+  static void checkClause(List<Node> level, int index) throws SQLException {
     Node node = level.get(index);
-    if (node.kind() == Node.Kind.SIGN && !node.isAny(SIGNS)) {
-      throw SqlStates.unsupported("the operator " + node.text(), MANUAL);
-    }
-    if (has(level, index, "setval", "(")) {
-      throw SqlStates.unsupported(
-          "setval within another expression or statement", "select it alone");
-    }
     String[] clause = node.kind() == Node.Kind.WORD ? OTHER_CLAUSES.get(node.text()) : null;
     if (clause != null
         && has(level, index, clause)

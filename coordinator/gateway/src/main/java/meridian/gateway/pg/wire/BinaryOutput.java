@@ -22,10 +22,10 @@ import org.h2.value.ValueTime;
 import org.h2.value.ValueTimeTimeZone;
 import org.h2.value.ValueTimestamp;
 import org.h2.value.ValueTimestampTimeZone;
+import org.h2.value.ValueVarchar;
 
 /// Encodes values in binary format. A value that does not fit the described type is an error, and
 /// is never rounded.
-
 final class BinaryOutput {
   private BinaryOutput() {}
 
@@ -79,7 +79,8 @@ final class BinaryOutput {
         yield out.int64(micros(LocalDateTime.ofInstant(instant, ZoneOffset.UTC)));
       }
       case INTERVAL -> {
-        var interval = Interval.of(as(ValueInterval.class, value));
+        var interval =
+            Interval.of(value instanceof ValueVarchar ? value : as(ValueInterval.class, value));
         yield out.int64(interval.micros()).int32(interval.days()).int32(interval.months());
       }
       case INT2VECTOR -> array(value, PgType.INT2, 0, zone);

@@ -10,10 +10,12 @@ import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import meridian.sql.h2.function.IntervalLibrary;
+import meridian.sql.types.IntervalValue;
 import org.h2.api.IntervalQualifier;
 import org.h2.util.IntervalUtils;
 import org.h2.value.Value;
-import org.h2.value.ValueInterval;
+import org.h2.value.ValueVarchar;
 
 /// PostgreSQL's representation of an interval.
 record Interval(int months, int days, long micros) {
@@ -27,15 +29,13 @@ record Interval(int months, int days, long micros) {
           "\\G(?:([+-]?)(\\d{1,10}):([0-5]?\\d)(?::([0-5]?\\d(?:\\.\\d{1,9})?))?(?= |$)"
               + "|([+-]?\\d{1,18}(?:\\.\\d{1,18})?) *+([a-z]++))[ ,]*+");
 
-  static Interval of(ValueInterval value) {
-    BigInteger total = IntervalUtils.intervalToAbsolute(value);
-    if (value.getQualifier().isYearMonth()) {
-      return new Interval(total.intValueExact(), 0, 0);
-    }
-    long micros = total.divide(NANOS_PER_MICRO).longValueExact();
-    return value.getQualifier().hasDays()
-        ? new Interval(0, (int) (micros / DAY), micros % DAY)
-        : new Interval(0, 0, micros);
+  /// @param value an interval of H2, or the text that represents one with both months and days
+  static Interval of(Value value) {
+    IntervalValue parts = IntervalLibrary.interval(value);
+    return new Interval(
+        Math.toIntExact(parts.months()),
+        Math.toIntExact(parts.days()),
+        parts.seconds().movePointRight(6).toBigInteger().longValueExact());
   }
 
   Value toValue() throws SQLException {
@@ -46,8 +46,8 @@ record Interval(int months, int days, long micros) {
           BigInteger.valueOf(total).multiply(NANOS_PER_MICRO));
     }
     if (days != 0 || micros != 0) {
-      throw new SQLException(
-          "an interval of both months and days is not supported: use two intervals", "0A000");
+      return ValueVarchar.get(
+          new IntervalValue(months, days, BigDecimal.valueOf(micros, 6)).toString());
     }
     return IntervalUtils.intervalFromAbsolute(IntervalQualifier.MONTH, BigInteger.valueOf(months));
   }

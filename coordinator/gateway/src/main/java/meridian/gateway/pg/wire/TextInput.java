@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import meridian.sql.dialect.Literals;
+import meridian.sql.syntax.Literals;
 import org.h2.message.DbException;
 import org.h2.value.Value;
 import org.h2.value.ValueBigint;

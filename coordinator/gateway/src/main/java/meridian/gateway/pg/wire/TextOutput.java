@@ -15,6 +15,7 @@ import org.h2.value.ValueArray;
 import org.h2.value.ValueInterval;
 import org.h2.value.ValueNull;
 import org.h2.value.ValueRow;
+import org.h2.value.ValueVarchar;
 
 /// Formats values as PostgreSQL does.
 final class TextOutput {
@@ -24,6 +25,11 @@ final class TextOutput {
 
   static String format(Value value, int oid, TextStyle style) throws SQLException {
     try {
+      if (oid == PgType.INTERVAL.oid()
+          && value instanceof ValueVarchar
+          && style.hasIsoIntervals()) {
+        return Interval.of(value).formatIso();
+      }
       return oid == PgType.INT2VECTOR.oid() && value instanceof ValueArray vector
           ? Stream.of(vector.getList()).map(Value::getString).collect(Collectors.joining(" "))
           : format(value, style);

@@ -4,6 +4,8 @@
 create domain oid as bigint default 0;
 create domain name as varchar;
 create domain "char" as varchar default '';
+create domain int2vector as smallint array;
+create domain oidvector as bigint array;
 create domain flag as boolean default false;
 
 create table pg_namespace comment '2615' (oid oid primary key, nspname name, nspowner oid default 10);
@@ -53,7 +55,7 @@ create table pg_index comment '2610' (
   indexrelid oid primary key, indrelid oid, indnatts smallint, indnkeyatts smallint, indisunique flag,
   indnullsnotdistinct flag, indisprimary flag, indisexclusion flag, indimmediate flag default true, indisclustered flag,
   indisvalid flag, indisready flag default true, indislive flag default true, indisreplident flag,
-  indkey smallint array, indclass bigint array, indoption smallint array, indexprs text, indpred text);
+  indkey int2vector, indclass oidvector, indoption int2vector, indexprs text, indpred text);
 create index on pg_index(indrelid);
 
 create table pg_constraint comment '2606' (

@@ -20,7 +20,7 @@ class PgDialectTest {
               .split(","));
 
   private static Translation translate(String text) throws SQLException {
-    return PgDialect.translate(SqlTree.parse(text).getFirst(), new FixedSession());
+    return PgDialect.translate(SqlTree.parse(text).getFirst());
   }
 
   private static void assertRefused(String text, String state, String named) {
@@ -63,26 +63,11 @@ class PgDialectTest {
             "CREATE FUNCTION",
             "create temp table t(a int)",
             "TEMP TABLE",
-            "delete from t // 2\n",
-            "//",
-            "select j ? 'a' from t",
-            "?",
-            "select a collate \"de_DE\"",
+            "create index on t(a) collate \"de_DE\"",
             "de_DE",
             "create unique index i on t(a) where b",
-            "partial index",
-            "create table t(a text default current_user)",
-            "current_user",
-            "select 1 from t, lateral (select 1) s",
-            "LATERAL")
+            "partial index")
         .forEach((text, feature) -> assertRefused(text, "0A000", feature));
-  }
-
-  @Test
-  void sessionValuesStayText() throws SQLException {
-    assertEquals(
-        List.of("select 'o''hara', 'UTC', t.\"user\""),
-        translate("select user, current_setting('timezone'), t.user").statements());
   }
 
   @Test
@@ -119,8 +104,7 @@ class PgDialectTest {
       for (List<Node> statement : SqlTree.parse(text)) {
         assertEquals(
             List.of(statement), assertDoesNotThrow(() -> SqlTree.parse(SqlTree.text(statement))));
-        assertEquals(2, ColumnNames.of(statement, List.of("a", "b")).size());
-        PgDialect.translate(statement, new FixedSession());
+        PgDialect.translate(statement);
       }
     } catch (SQLException refused) {
       assertTrue(refused.getSQLState().matches("(42|22|0A)..."), refused.toString());

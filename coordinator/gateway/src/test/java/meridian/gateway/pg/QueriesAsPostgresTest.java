@@ -1,0 +1,76 @@
+package meridian.gateway.pg;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.sql.postgres.Postgres;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Runs `queries.sql` on a gateway and on PostgreSQL, and compares the labels and rows. Row order
+/// is ignored, and numbers are compared to 12 digits.
+@Tag("slow")
+class QueriesAsPostgresTest {
+  @Test
+  void onlyTheMarkedStatementsDiffer() throws IOException, SQLException {
+    Optional<Path> programs = Postgres.programs();
+    assumeTrue(programs.isPresent(), "PostgreSQL is not installed");
+    var wrong = new ArrayList<String>();
+    try (var server = new Postgres(programs.get());
+        Connection theirs = server.connect();
+        var gateway = new TestGateway();
+        Connection ours = gateway.connect()) {
+      for (String sql :
+          Files.readAllLines(Path.of("src/test/resources/meridian/gateway/pg/queries.sql"))) {
+        List<String> our = answer(ours, sql);
+        List<String> their = answer(theirs, sql);
+        if (our.getFirst().equals(their.getFirst())
+            == (sql.contains("-- differs") && !sql.startsWith("--"))) {
+          wrong.add("%s%n  Meridian   %s%n  PostgreSQL %s".formatted(sql, our, their));
+        }
+      }
+    }
+    wrong.forEach(System.out::println);
+    assertEquals(0, wrong.size(), "statements with an unexpected outcome, printed above");
+  }
+
+  /// Returns the text to compare, followed by the message of any error.
+  private static List<String> answer(Connection connection, String sql) {
+    try (Statement statement = connection.createStatement()) {
+      if (!statement.execute(sql)) {
+        return List.of(statement.getUpdateCount() + " changed");
+      }
+      ResultSet result = statement.getResultSet();
+      var rows = new ArrayList<String>();
+      while (result.next()) {
+        var row = new ArrayList<String>();
+        for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+          row.add(
+              result.getMetaData().getColumnLabel(i)
+                  + "="
+                  + (result.getObject(i) instanceof Number
+                      ? new BigDecimal(result.getString(i), new MathContext(12))
+                          .stripTrailingZeros()
+                          .toPlainString()
+                      : result.getString(i)));
+        }
+        rows.add(row.toString());
+      }
+      return List.of(rows.stream().sorted().toList().toString());
+    } catch (SQLException refused) {
+      return List.of(refused.getSQLState(), refused.getMessage());
+    }
+  }
+}

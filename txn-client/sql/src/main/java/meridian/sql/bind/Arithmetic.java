@@ -1,0 +1,183 @@
+package meridian.sql.bind;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.sql.lower.H2Text;
+import meridian.sql.lower.Place;
+import meridian.sql.lower.Sql;
+import meridian.sql.lower.Typed;
+import meridian.sql.types.CommonType;
+import meridian.sql.types.Kind;
+import meridian.sql.types.Type;
+
+/// Arithmetic and functions on numbers.
+final class Arithmetic {
+  /// The least number of decimal places in a quotient.
+  private static final int QUOTIENT_SCALE = 20;
+
+  private static final Typed WIDE_ONE = Constants.number("1." + "0".repeat(QUOTIENT_SCALE));
+
+  /// Enough decimal places for quotients and floats, and enough digits for any realistic amount.
+  private static final Type WIDE = Type.numeric(140, 60);
+
+  private final Binder binder;
+
+  Arithmetic(Binder binder) {
+    this.binder = binder;
+  }
+
+  Typed apply(String operator, Typed first, Typed second) {
+    Typed left = number(first, second.kind().isNumber() ? second.type() : Type.NUMERIC);
+    Typed right = number(second, left.type());
+    if (!left.stored().isNumber() || !right.stored().isNumber()) {
+      return binder.typedByH2("(# " + operator + " #)", List.of(left, right));
+    }
+    Kind kind = left.kind().max(right.kind());
+    if (kind.isFloat()
+        && (left.kind() != right.kind() || kind == Kind.FLOAT8)
+        && !operator.equals("%")) {
+      // H2 would compute with a REAL's decimal text, or keep only seven digits.
+      if (binder.followsPostgres()
+          || left.stored() == Kind.FLOAT4
+          || right.stored() == Kind.FLOAT4) {
+        left = asDouble(left);
+        right = asDouble(right);
+      }
+    }
+    Type common = CommonType.ofNumbers(left.type(), right.type());
+    if (operator.equals("%")) {
+      // H2 rounds a remainder to the type of the divisor.
+      boolean isExact =
+          left.stored().isInteger()
+              || (right.stored() == common.stored() && right.type().scale() == common.scale());
+      return Typed.of(
+          isExact ? right.type().as(kind) : common,
+          "MOD(#, #)",
+          left,
+          isExact ? right : right.cast(common));
+    }
+    Typed result =
+        operator.equals("/") ? quotient(left, right, common) : operation(operator, left, right);
+    return common.stored().isFloat() && binder.isGateway() && binder.isIn(Place.STATEMENT)
+        ? binder.library("float" + operator, result.type(), left, right)
+        : result;
+  }
+
+  private Typed number(Typed value, Type type) {
+    return value.isUnknown() ? binder.coercion.implicit(value, type) : value;
+  }
+
+  private static Typed asDouble(Typed value) {
+    return value.stored() == Kind.FLOAT8 ? value.as(Type.FLOAT8) : value.cast(Type.FLOAT8);
+  }
+
+  /// Applies H2's operator, and derives the type as H2 does.
+  private static Typed operation(String operator, Typed left, Typed right) {
+    Type a = left.type();
+    Type b = right.type();
+    Type type = CommonType.ofNumbers(a, b);
+    if (type.stored() == Kind.NUMERIC) {
+      type =
+          (switch (operator) {
+                case "*" -> Type.numeric(a.precision() + b.precision(), a.scale() + b.scale());
+                case "/" ->
+                    Type.numeric(
+                        a.precision() + 2 * b.precision(),
+                        a.scale() - b.scale() + 2 * b.precision());
+                default -> Type.numeric(type.precision() + 1, type.scale());
+              })
+              .as(type.kind());
+    }
+    return Typed.of(type, "# # #", left, operator, right)
+        .marked("*/".contains(operator) ? Sql.Trait.PRODUCT : Sql.Trait.SUM);
+  }
+
+  /// Gives a quotient enough decimal places. H2 derives them from the digits of the operands'
+  /// types: it would compute three for `1 / 7.0`, and 100,000 for a NUMERIC without a precision.
+  private Typed quotient(Typed left, Typed right, Type common) {
+    if (common.stored() == Kind.DECFLOAT
+        || (common.stored() == Kind.NUMERIC && common.precision() > 1_000)) {
+      return operation("/", limited(left), limited(right));
+    }
+    boolean isWide =
+        left.stored() == Kind.NUMERIC
+            && ((left.literal().isPresent() && left.type().scale() >= QUOTIENT_SCALE)
+                || left.sql().parts().contains(WIDE_ONE.sql())
+                || right.stored() == Kind.INT4
+                || right.stored() == Kind.INT8);
+    return operation(
+        "/",
+        common.kind().isInteger() || common.stored().isFloat() || isWide
+            ? left
+            : operation("*", left, WIDE_ONE),
+        right);
+  }
+
+  /// Whether a NUMERIC without a precision has got one only by being rounded.
+  static boolean wasUnlimited(Typed value) {
+    return value.stored() == Kind.NUMERIC
+        && !value.sql().startsWith("CAST(")
+        && H2Text.of(value.sql()).sql().contains(WIDE.sql());
+  }
+
+  static Typed limited(Typed value) {
+    return value.cast(Type.NUMERIC.as(value.kind().max(Kind.NUMERIC)), "DECFLOAT(40)");
+  }
+
+  /// Binds a function on numbers. Returns empty if H2's function of that name needs no help.
+  Optional<Typed> call(String name, List<Typed> given) {
+    if (name.equals("mod")) {
+      return given.size() == 2
+          ? Optional.of(apply("%", given.getFirst(), given.getLast()))
+          : Optional.empty();
+    }
+    boolean hasPlaces = given.size() == 2 && (name.equals("round") || name.startsWith("trunc"));
+    Typed value = number(given.getFirst(), hasPlaces ? Type.NUMERIC : Type.FLOAT8);
+    if (!value.kind().isNumber()) {
+      return Optional.empty();
+    }
+    if (hasPlaces) {
+      return Optional.of(scaled(name, value, number(given.getLast(), Type.INT4)));
+    }
+    List<Typed> arguments = given.stream().map(one -> number(one, Type.FLOAT8)).toList();
+    Typed plain = binder.calls.ofH2(name.equals("pow") ? "power" : name, arguments);
+    Kind kind = arguments.stream().map(Typed::kind).reduce(Kind.INT2, Kind::max);
+    return Optional.of(
+        switch (name) {
+          case "abs" -> plain.as(value.type());
+          case "round", "trunc", "truncate", "ceil", "ceiling", "floor", "sign" ->
+              binder
+                  .casts
+                  .roundedToEven(value)
+                  .filter(any -> name.equals("round"))
+                  .orElse(plain.as(plain.type().as(kind.isFloat() ? Kind.FLOAT8 : Kind.NUMERIC)));
+          default ->
+              kind == Kind.NUMERIC
+                      && name.startsWith("pow")
+                      && binder.isGateway()
+                      && binder.isIn(Place.STATEMENT)
+                  ? binder.library("power", Type.NUMERIC, arguments)
+                  : plain.as(plain.type().as(kind == Kind.NUMERIC ? kind : Kind.FLOAT8));
+        });
+  }
+
+  /// Rounds to some decimal places. H2 never adds places, so the value first gets more than it
+  /// needs. That also keeps H2 from dropping the call from a stored definition, whose column may be
+  /// widened.
+  private Typed scaled(String name, Typed value, Typed places) {
+    int digits = Constants.integer(places).orElse(0);
+    Typed wide = value;
+    if (digits > 0 && digits < 50) {
+      if (value.stored().isExact()) {
+        wide =
+            value.type().scale() > digits
+                ? value
+                : operation("+", value, Constants.number("0." + "0".repeat(digits + 1)));
+      } else if (value.kind() == Kind.NUMERIC && !binder.isIn(Place.TABLE)) {
+        wide = value.cast(WIDE);
+      }
+    }
+    Typed rounded = binder.calls.ofH2(name, List.of(wide, places));
+    return rounded.as(rounded.type().as(value.kind().max(Kind.NUMERIC)));
+  }
+}

@@ -1,0 +1,179 @@
+package meridian.sql.bind;
+
+import java.sql.SQLDataException;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import meridian.sql.lower.BoundQuery;
+import meridian.sql.lower.Field;
+import meridian.sql.lower.H2Text;
+import meridian.sql.lower.Lowering;
+import meridian.sql.lower.Place;
+import meridian.sql.lower.Sql;
+import meridian.sql.lower.Typed;
+import meridian.sql.lower.Write;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.Query;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Statement;
+import meridian.sql.syntax.StatementParser;
+import meridian.sql.types.Type;
+
+/// Translates one statement, and holds what the parts of the binder share while they do.
+public final class Binder {
+  /// The work and the output allowed for any statement, and for each of its tokens.
+  private static final long BASE_BUDGET = 300_000;
+
+  private static final long BUDGET_PER_TOKEN = 40;
+
+  final Environment environment;
+  final Lowering lowering;
+  final ParameterTypes parameters;
+
+  /// The offsets of the FROM items that need a column by which an outer join shows a missing row.
+  final Set<Integer> markedItems;
+
+  final ExpressionBinder expressions = new ExpressionBinder(this);
+  final Casts casts = new Casts(this);
+  final Coercion coercion = new Coercion(this);
+  final Operators operators = new Operators(this);
+  final Arithmetic arithmetic = new Arithmetic(this);
+  final DateArithmetic dates = new DateArithmetic(this);
+  final Comparisons comparisons = new Comparisons(this);
+  final Calls calls = new Calls(this);
+  final JsonCalls json = new JsonCalls(this);
+  final SetCalls setCalls = new SetCalls(this);
+  final QueryBinder queries = new QueryBinder(this);
+  final FromBinder tables = new FromBinder(this);
+
+  boolean changesRows;
+  boolean locksRows;
+  boolean readsAfterWriting;
+  private long work;
+
+  private Binder(
+      Environment environment, IntFunction<Type> given, long budget, Set<Integer> markedItems) {
+    this.environment = environment;
+    this.lowering = new Lowering(budget);
+    this.parameters = new ParameterTypes(given);
+    this.markedItems = markedItems;
+  }
+
+  /// @param given the type of each parameter's value, by number; unknown for a string or NULL
+  public static Translation translate(String sql, Environment environment, IntFunction<Type> given)
+      throws SQLException {
+    try {
+      StatementParser.Parsed parsed = StatementParser.parse(sql, environment.profile());
+      long budget = BASE_BUDGET + BUDGET_PER_TOKEN * parsed.tokens() + sql.length();
+      var marked = new HashSet<Integer>();
+      Translation first = new Binder(environment, given, budget, marked).translation(parsed);
+      // Only the select list shows which FROM items need a marker, and it is bound after them.
+      return marked.isEmpty()
+          ? first
+          : new Binder(environment, given, budget, marked).translation(parsed);
+    } catch (SqlError invalid) {
+      throw invalid.in(sql);
+    } catch (ArithmeticException overflow) {
+      throw new SQLDataException("a number is out of range", "22003", overflow);
+    } catch (StackOverflowError deep) {
+      throw SqlError.tooComplex("nested too deeply for this thread's stack (-Xss)").in(sql);
+    }
+  }
+
+  /// A bound statement. It has no fields if only H2 knows its result.
+  record Bound(Sql sql, Optional<List<Field>> fields, Optional<Write> write) {}
+
+  private Translation translation(StatementParser.Parsed parsed) {
+    Bound bound = statement(parsed.statement());
+    lowering.checkSize(bound.sql.size());
+    var translation =
+        new Translation(
+            H2Text.of(bound.sql),
+            bound.fields.map(
+                fields ->
+                    fields.stream()
+                        .map(field -> new Type.Member(field.name(), field.type()))
+                        .toList()),
+            lowering.operators(),
+            parsed.asOf(),
+            bound.write,
+            changesRows,
+            locksRows,
+            readsAfterWriting,
+            parameters.assumed(),
+            parameters.expected());
+    if (parsed.asOf().isPresent() && changesRows) {
+      throw new SqlError("42601", "AS OF SYSTEM TIME is allowed only in a query");
+    }
+    return translation;
+  }
+
+  private Bound statement(Statement statement) {
+    return switch (statement) {
+      case Statement.Read(Query query) -> {
+        BoundQuery bound = queries.result(queries.bind(query, Scope.outermost()));
+        yield new Bound(bound.sql(), Optional.of(bound.fields()), Optional.empty());
+      }
+      case Statement.Explain explain ->
+          new Bound(
+              Sql.of("# #", explain.keywords(), statement(explain.statement()).sql),
+              Optional.empty(),
+              Optional.empty());
+      case Statement.Change change -> new ChangeBinder(this, change, Scope.outermost()).bind();
+      case Statement.Utility utility ->
+          new Bound(new UtilityBinder(this, utility).bind(), Optional.empty(), Optional.empty());
+    };
+  }
+
+  /// Counts work, since some parts of a statement are bound more than once.
+  void spend(long steps) {
+    work += steps;
+    lowering.checkSize(work);
+  }
+
+  boolean isIn(Place place) {
+    return lowering.place() == place;
+  }
+
+  boolean isGateway() {
+    return environment.profile() == Profile.GATEWAY;
+  }
+
+  /// Whether floats, texts and JSON follow PostgreSQL's conventions. In a table's definition they
+  /// never do, because sessions of both profiles evaluate it.
+  boolean followsPostgres() {
+    return isGateway() && !isIn(Place.TABLE);
+  }
+
+  Typed library(String function, Type result, Object... arguments) {
+    return lowering.call(function, result, arguments);
+  }
+
+  /// Fills a template whose meaning and type H2 decides.
+  Typed typedByH2(String template, List<Typed> operands) {
+    return Typed.of(
+        describe("SELECT " + template, operands).getFirst().type(), template, operands.toArray());
+  }
+
+  /// Describes a query template, with parameters of the same types in place of the operands.
+  List<Type.Member> describe(String template, List<Typed> operands) {
+    Object[] samples =
+        IntStream.range(0, operands.size())
+            .mapToObj(
+                i -> {
+                  Typed operand = operands.get(i);
+                  boolean isKept =
+                      operand.type().sql().isEmpty()
+                          || operand.isNull()
+                          || (i > 0
+                              && operand.literal().filter(text -> text.length() < 64).isPresent());
+                  return isKept ? operand : Typed.parameter(i + 1, operand.type());
+                })
+            .toArray();
+    return environment.describe(H2Text.of(Sql.of(template, samples)).sql());
+  }
+}

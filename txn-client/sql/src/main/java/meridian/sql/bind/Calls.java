@@ -1,0 +1,214 @@
+package meridian.sql.bind;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import meridian.sql.lower.Place;
+import meridian.sql.lower.Sql;
+import meridian.sql.lower.Typed;
+import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
+import meridian.sql.types.Kind;
+import meridian.sql.types.Signatures;
+import meridian.sql.types.Type;
+
+/// Resolves a function call: by a rule of its own, by the table of signatures, or else as H2's
+/// function.
+final class Calls {
+  private static final Set<String> VOLATILE =
+      Token.words("random rand random_uuid gen_random_uuid uuid secure_rand");
+  private static final Pattern PLAIN_NAME = Pattern.compile("\\w+");
+
+  private final Binder binder;
+
+  Calls(Binder binder) {
+    this.binder = binder;
+  }
+
+  /// JSON and JSONB are one type, so their functions are the same.
+  static String canonical(String name) {
+    return name.replace("jsonb", "json");
+  }
+
+  Typed bind(Expr.Call call, Scope scope) {
+    String name = canonical(call.name());
+    if (!call.clauses().equals(Expr.Clauses.NONE)
+        || AggregateCall.ADDED.contains(name)
+        || binder.environment.isAggregate(name)) {
+      return new AggregateCall(binder, call, scope).bind();
+    }
+    List<Expr> written =
+        name.equals("nextval") || name.equals("currval")
+            ? call.arguments().stream().map(Calls::withoutRegclass).toList()
+            : call.arguments();
+    List<Typed> arguments = binder.expressions.bind(written, scope);
+    if (call.layout().isPresent()) {
+      return Typed.of(Type.JSON, name + "(" + call.layout().get() + ")", arguments.toArray());
+    }
+    if (SetCalls.NAMES.contains(name)) {
+      return scope
+          .sets
+          .orElseThrow(
+              () ->
+                  SqlError.unsupported(
+                      "the set-returning function " + call.name() + " in this place",
+                      "call it in FROM or in the select list"))
+          .add(name, arguments);
+    }
+    return scalar(name, arguments);
+  }
+
+  private static Expr withoutRegclass(Expr value) {
+    return value instanceof Expr.Cast cast && cast.type().name().equals("regclass")
+        ? cast.operand()
+        : value;
+  }
+
+  Typed scalar(String name, List<Typed> arguments) {
+    return new SessionCalls(binder)
+        .call(name, arguments)
+        .or(() -> binder.json.call(name, arguments))
+        .or(() -> arguments.isEmpty() ? Optional.empty() : special(name, arguments))
+        .or(() -> listed(name, arguments))
+        .orElseGet(() -> unlisted(name, arguments));
+  }
+
+  private Optional<Typed> special(String name, List<Typed> arguments) {
+    Typed first = arguments.getFirst();
+    return switch (name) {
+      case "coalesce", "ifnull", "nvl", "greatest", "least" -> Optional.of(choice(name, arguments));
+      case "nullif" ->
+          arguments.size() == 2
+              ? Optional.of(nullIf(first, arguments.getLast()))
+              : Optional.empty();
+      case "grouping" ->
+          Optional.of(
+              new Typed(
+                  Type.INT4,
+                  Sql.node(Sql.Trait.GROUPING, arguments.stream().map(Typed::sql).toList())));
+      case "array_upper", "array_lower" ->
+          listed(name, arguments)
+              .map(bound -> bound.wrapped(first.kind() == Kind.VECTOR ? "(# - 1)" : "#"));
+      case "array_cat", "array_append" ->
+          binder.isIn(Place.STATEMENT) ? Optional.empty() : Optional.of(ofH2(name, arguments));
+      case "abs",
+          "mod",
+          "round",
+          "trunc",
+          "truncate",
+          "ceil",
+          "ceiling",
+          "floor",
+          "sign",
+          "power",
+          "pow",
+          "sqrt",
+          "exp",
+          "ln",
+          "log",
+          "log10" ->
+          binder.arithmetic.call(name, arguments);
+      default ->
+          new DateCalls(binder, name, arguments)
+              .bind()
+              .or(() -> new TextCalls(binder, name, arguments).bind());
+    };
+  }
+
+  Optional<Typed> listed(String name, List<Typed> arguments) {
+    return Signatures.resolve(name, arguments.stream().map(Typed::type).toList())
+        .map(
+            match -> {
+              var converted = new ArrayList<Typed>();
+              for (Type parameter : match.parameters()) {
+                Typed value = binder.coercion.implicit(arguments.get(converted.size()), parameter);
+                boolean isExact =
+                    parameter.kind().hasDate()
+                        || (parameter.kind().isInteger() && !match.lowering().isEmpty());
+                converted.add(
+                    isExact && value.stored() != parameter.stored()
+                        ? value.cast(parameter)
+                        : value);
+              }
+              String lowering = match.lowering();
+              return lowering.startsWith("@")
+                  ? binder.library(lowering.substring(1), match.result(), converted)
+                  : Typed.of(
+                      match.result(),
+                      lowering.isEmpty() ? template(name, converted.size()) : lowering,
+                      converted.toArray());
+            });
+  }
+
+  private Typed unlisted(String name, List<Typed> arguments) {
+    try {
+      Typed call = ofH2(name, arguments);
+      return VOLATILE.contains(name) ? call.marked(Sql.Trait.VOLATILE) : call;
+    } catch (SqlError refused) {
+      throw refused.state().equals("90022") && Signatures.has(name)
+          ? Operators.undefined(name, arguments)
+          : refused;
+    }
+  }
+
+  Typed ofH2(String name, List<Typed> arguments) {
+    return binder.typedByH2(template(name, arguments.size()), arguments);
+  }
+
+  static String template(String name, int arguments) {
+    return checked(name) + "(" + String.join(", ", Collections.nCopies(arguments, "#")) + ")";
+  }
+
+  /// Returns a function's name for use in a template.
+  static String checked(String name) {
+    if (!PLAIN_NAME.matcher(name).matches()) {
+      throw new SqlError("90022", "Function \"" + name + "\" not found");
+    }
+    return name.toUpperCase(Locale.ROOT);
+  }
+
+  private Typed choice(String name, List<Typed> arguments) {
+    List<Typed> values = arguments.stream().filter(one -> !one.isNull()).toList();
+    if (values.size() == 1 && values.getFirst().parameter().isPresent()) {
+      return values.getFirst();
+    }
+    Coercion.Unified unified = binder.coercion.unify(arguments);
+    if (unified.type().isMixedInterval() && (name.equals("greatest") || name.equals("least"))) {
+      return binder.library(
+          "interval_" + name, Type.INTERVAL, Sql.of("ARRAY[#]", unified.values()));
+    }
+    Typed call =
+        Typed.of(unified.type(), template(name, arguments.size()), unified.values().toArray());
+    // A dump has the COALESCE that a CASE gets anyway.
+    return arguments.size() == 2
+            && name.equals("coalesce")
+            && arguments.getFirst().sql().startsWith("COALESCE(")
+            && arguments.getLast().sql().equals(Typed.NULL.cast(arguments.getFirst().type()).sql())
+        ? arguments.getFirst()
+        : call;
+  }
+
+  private Typed nullIf(Typed first, Typed second) {
+    Coercion.Unified both = binder.coercion.unify(List.of(first, second));
+    Typed value = both.values().getFirst();
+    Typed other = both.values().getLast();
+    if (!binder.comparisons.equalityKey(value).equals(value) && !other.isNull()) {
+      return Typed.of(
+          value.type(),
+          "NULLIF(#1, CASE WHEN #2 THEN #1 END)",
+          value,
+          binder.comparisons.compare("=", value, other));
+    }
+    // H2 would return an integer even if the other argument has a fraction.
+    Typed wide =
+        value.kind().isInteger() && other.kind().isNumber() && !other.kind().isInteger()
+            ? Coercion.widened(value, both.type())
+            : value;
+    return Typed.of(wide.isNull() ? both.type() : wide.type(), "NULLIF(#, #)", wide, other);
+  }
+}

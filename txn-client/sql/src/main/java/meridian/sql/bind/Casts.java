@@ -1,0 +1,245 @@
+package meridian.sql.bind;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import meridian.sql.lower.Place;
+import meridian.sql.lower.Typed;
+import meridian.sql.syntax.Literals;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.TypeName;
+import meridian.sql.types.Kind;
+import meridian.sql.types.Type;
+
+/// Explicit conversions.
+final class Casts {
+  private final Binder binder;
+
+  Casts(Binder binder) {
+    this.binder = binder;
+  }
+
+  Type resolve(TypeName name) {
+    Type type =
+        switch (name.name()) {
+          case "regclass", "regtype", "regnamespace", "oid", "name" ->
+              binder.isGateway()
+                  ? Type.of(Kind.valueOf(name.name().toUpperCase(Locale.ROOT)))
+                  : ofH2(name.element());
+          case "text", "\"char\"", "regproc" -> Type.TEXT;
+          case "smallserial" -> Type.of(Kind.INT2);
+          case "serial" -> Type.INT4;
+          case "bigserial", "identity" -> Type.INT8;
+          default -> name.element().equals("INTERVAL") ? Type.INTERVAL : ofH2(name.element());
+        };
+    binder.spend((long) name.dimensions() * name.dimensions());
+    for (int i = 0; i < name.dimensions(); i++) {
+      type = type.array();
+    }
+    return type;
+  }
+
+  private Type ofH2(String name) {
+    return binder.environment.describe("SELECT CAST(?1 AS " + name + ")").getFirst().type();
+  }
+
+  /// Binds a cast of the user's statement.
+  Typed written(Typed value, TypeName name, boolean isLiteral) {
+    if (name.name().equals("regclass") && !binder.isGateway()) {
+      return binder.typedByH2("(#::REGCLASS)", List.of(value));
+    }
+    if (name.name().equals("regproc")) {
+      return text(value).wrapped("REPLACE(#, 'pg_catalog.', '')");
+    }
+    Type type = resolve(name);
+    binder.parameters.expect(value, type);
+    if (type.kind() == Kind.BYTEA && !name.name().equals("bytea")) {
+      return value.cast(type, name.sql()); // H2's binary types encode a text, rather than parse it
+    }
+    if (type.kind() == Kind.INTERVAL) {
+      return interval(value, name, type, isLiteral);
+    }
+    if (isLiteral
+        && value.literal().filter(text -> text.matches(".*:\\d\\d\\.\\d{7}.*")).isPresent()
+        && name.element().matches("TIME(\\(6\\))?[A-Z ]*")) {
+      // Keep the nanoseconds, for columns that store them.
+      return Constants.read(value.literal().get(), resolve(new TypeName("", type.sql(), 0)))
+          .cast(type);
+    }
+    boolean isOwn =
+        !name.element().contains("(")
+            && !name.name().matches("timestamp.*|n?char.*|national|binary|datetime.*");
+    return convert(value, type, isOwn || type.equals(Type.TEXT) ? type.sql() : name.sql());
+  }
+
+  private Typed interval(Typed value, TypeName name, Type type, boolean isLiteral) {
+    if (!type.isMixedInterval()) {
+      boolean countsDays =
+          value.kind() == Kind.INT4 && value.type().equals(DateArithmetic.DAY_COUNT);
+      return isLiteral && value.literal().isPresent()
+          ? Intervals.standard(value.literal().get(), name, type, binder.isGateway())
+          : (countsDays ? Intervals.ofDays(value) : value).cast(type, name.sql());
+    }
+    if (value.isNull()) {
+      return value.cast(Type.of(Kind.DAYS));
+    }
+    if (value.kind() == Kind.INTERVAL) {
+      return value;
+    }
+    return value.literal().isPresent() && !value.kind().isNumber()
+        ? Constants.read(value.literal().get(), type)
+        : convert(value, type);
+  }
+
+  Typed convert(Typed value, Type type) {
+    return convert(value, type, type.sql());
+  }
+
+  /// @param name H2's name of the type, with the limits to enforce
+  private Typed convert(Typed value, Type type, String name) {
+    Kind from = value.kind();
+    Kind to = type.kind();
+    if (value.isNull()) {
+      return value.cast(type, name);
+    }
+    if (type.isArray()) {
+      return array(value, type, name);
+    }
+    if (to.isText()) {
+      return limitedText(value, type, name);
+    }
+    if (type.isMixedInterval()) {
+      return binder.library("interval", type, value);
+    }
+    if (from.isText() || value.isUnknown()) {
+      return fromText(value, type, name);
+    }
+    if (from == Kind.JSON && (to.isNumber() || to == Kind.BOOL) && !binder.isIn(Place.TABLE)) {
+      return binder
+          .library(
+              "json_scalar",
+              to == Kind.BOOL ? type : Type.NUMERIC,
+              value,
+              Typed.string(to == Kind.BOOL ? "boolean" : "number"))
+          .cast(type, name);
+    }
+    if (to == Kind.JSON && from != Kind.JSON && from != Kind.BYTEA) {
+      return fromText(value.cast(Type.TEXT), type, name);
+    }
+    if (from.isFloat() && to == Kind.NUMERIC && binder.followsPostgres()) {
+      return value
+          .cast(type, from == Kind.FLOAT4 ? "DECFLOAT(6)" : "DECFLOAT(15)")
+          .cast(type, name);
+    }
+    return (to.isInteger() ? roundedToEven(value).orElse(value) : value).cast(type, name);
+  }
+
+  /// Rounds a float as PostgreSQL does, where that convention applies.
+  Optional<Typed> roundedToEven(Typed value) {
+    return value.kind().isFloat() && binder.isGateway() && binder.isIn(Place.STATEMENT)
+        ? Optional.of(Typed.of(Type.FLOAT8, "MERIDIAN_ROUND_EVEN(#)", value))
+        : Optional.empty();
+  }
+
+  private Typed fromText(Typed value, Type type, String name) {
+    Kind to = type.kind();
+    if (to.isNamedOid()) {
+      return Typed.of(type, "#in(#)", to.lowerName(), value);
+    }
+    if (value.literal().isPresent() && !to.isNumber()) {
+      Typed read = Constants.read(value.literal().get(), type);
+      return name.equals(read.type().sql()) && !to.hasDate() ? read : read.cast(type, name);
+    }
+    String template =
+        switch (to) {
+          case BYTEA -> "MERIDIAN_BYTEA(#)";
+          case JSON ->
+              "CAST(# AS VARBINARY)"; // H2 parses bytes, but turns a text into a JSON string
+          case TIMESTAMP -> binder.isIn(Place.TABLE) ? "#" : "MERIDIAN_WITHOUT_OFFSET(#)";
+          case TIMESTAMPTZ -> binder.isIn(Place.TABLE) ? "#" : "MERIDIAN_WITH_OFFSET(#)";
+          case DATE ->
+              binder.isIn(Place.STATEMENT)
+                  ? "CAST(MERIDIAN_WITHOUT_OFFSET(#) AS TIMESTAMP(9))"
+                  : "#";
+          default -> "#";
+        };
+    return value.wrapped(value.sql().startsWith("MERIDIAN_WITH") ? "#" : template).cast(type, name);
+  }
+
+  private Typed array(Typed value, Type type, String name) {
+    List<Typed> elements = value.type().isArray() ? value.members() : List.of();
+    if (value.literal().isPresent()) {
+      elements =
+          SqlError.unchecked(() -> Literals.array(value.literal().get())).stream()
+              .map(one -> one.map(Constants::untyped).orElse(Typed.NULL))
+              .toList();
+    } else if (elements.isEmpty()) {
+      return value.cast(type, name);
+    }
+    if (elements.stream().anyMatch(one -> one.type().isArray()) && !type.element().isArray()) {
+      return array(
+          value, type.array(), name + " ARRAY"); // a PostgreSQL type has any number of dimensions
+    }
+    return Typed.of(
+            type, "ARRAY[#]", elements.stream().map(one -> convert(one, type.element())).toList())
+        .cast(type, name);
+  }
+
+  private Typed limitedText(Typed value, Type type, String name) {
+    Typed text = text(value);
+    if (name.equals(Type.TEXT.sql())) {
+      return text.literal().isPresent()
+          ? new Typed(type, text.cast(type).sql(), text.literal(), List.of())
+          : text.cast(type);
+    }
+    // H2 counts UTF-16 code units. With a length, the function refuses to cut at the wrong place.
+    boolean isChecked =
+        type.precision() > 0
+            && !binder.isIn(Place.TABLE)
+            && !text.sql().startsWith("MERIDIAN_TEXT(");
+    return (isChecked ? Typed.of(type, "MERIDIAN_TEXT(#, #)", text, type.precision()) : text)
+        .cast(type, name);
+  }
+
+  /// Converts a value to its text. H2 would write `TRUE`, `5.0` or `1E+2`.
+  Typed text(Typed value) {
+    if (value.isUnknown()) {
+      return binder.coercion.implicit(value, Type.TEXT);
+    }
+    Kind stored = value.stored();
+    if (stored.isText()) {
+      return value;
+    }
+    if (value.kind().isNamedOid()) {
+      return Typed.of(Type.TEXT, "#out(#)", value.kind().lowerName(), value);
+    }
+    if (value.kind() == Kind.VECTOR) {
+      return Typed.of(Type.TEXT, "ARRAY_TO_STRING(#, ' ')", value);
+    }
+    boolean differs =
+        stored == Kind.BOOL
+            || (stored.isNumber() && !stored.isInteger())
+            || (binder.isGateway()
+                && !stored.isInteger()
+                && stored != Kind.UUID
+                && stored != Kind.DATE
+                && stored != Kind.TIMESTAMP);
+    return differs && !binder.isIn(Place.TABLE)
+        ? Typed.of(Type.TEXT, "MERIDIAN_TEXT(#)", value)
+        : value.cast(Type.TEXT);
+  }
+
+  /// Restores the blanks of a CHAR(n), which H2 does not store.
+  Typed padded(Typed value) {
+    return value.stored() == Kind.BPCHAR && binder.isGateway() && binder.isIn(Place.STATEMENT)
+        ? Typed.of(Type.TEXT, "RPAD(#, #)", value, value.type().precision())
+        : value;
+  }
+
+  /// Converts a value to the text that a client would receive, as `concat` and `format` do.
+  Typed output(Typed value) {
+    return value.kind() == Kind.BOOL && !binder.isIn(Place.TABLE)
+        ? text(value).wrapped("LEFT(#, 1)")
+        : text(padded(value));
+  }
+}

@@ -1,0 +1,326 @@
+package meridian.sql.bind;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import meridian.sql.lower.BoundQuery;
+import meridian.sql.lower.Field;
+import meridian.sql.lower.H2Text;
+import meridian.sql.lower.InnerQuery;
+import meridian.sql.lower.Lowering;
+import meridian.sql.lower.Relation;
+import meridian.sql.lower.Source;
+import meridian.sql.lower.Sql;
+import meridian.sql.lower.Write;
+import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.From;
+import meridian.sql.syntax.Query;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Statement;
+import meridian.sql.syntax.Token;
+import meridian.sql.types.Type;
+
+/// Binds one INSERT, UPDATE, DELETE or MERGE.
+final class ChangeBinder {
+  private final Binder binder;
+  private final Statement.Change change;
+  private final Scope outer;
+  private final Environment.Table table;
+  private final Source source;
+  private final FromBinder.Item target;
+  private final Assignments assignments;
+  private Optional<Write.OnConflict> conflict = Optional.empty();
+
+  /// The other tables whose columns RETURNING reads, and how to find their row for a changed one.
+  private Optional<Joined> returned = Optional.empty();
+
+  /// The tables of FROM or USING, and the condition that joins them to the target.
+  private record Joined(FromBinder.Item tables, Sql condition) {}
+
+  ChangeBinder(Binder binder, Statement.Change change, Scope scope) {
+    this.binder = binder;
+    this.change = change;
+    this.table = binder.tables.lookUp(change.target());
+    this.source = binder.tables.source(change.target());
+    this.outer = new WithBinder(binder, scope).bind(change.with());
+    this.target = FromBinder.stored(change.target(), table, source);
+    this.assignments = new Assignments(binder, target);
+  }
+
+  Binder.Bound bind() {
+    binder.changesRows = true;
+    Sql bare =
+        switch (change.action()) {
+          case Statement.Insert insert -> {
+            Sql rows = assignments.insert(insert, "", outer);
+            conflict = insert.conflict().map(this::conflict);
+            // ON CONFLICT DO NOTHING makes H2 skip each row that the table reports as a duplicate.
+            yield Sql.of(
+                "INSERT INTO # ##",
+                table.sql(),
+                rows,
+                conflict.isPresent() ? " ON CONFLICT DO NOTHING" : "");
+          }
+          case Statement.Replace replace ->
+              Sql.of(
+                  "MERGE INTO # #",
+                  table.sql(),
+                  assignments.insert(
+                      replace.rows(),
+                      replace.key().isEmpty()
+                          ? ""
+                          : replace.key().stream()
+                              .map(Token::quoted)
+                              .collect(Collectors.joining(", ", "KEY (", ")")),
+                      outer));
+          case Statement.Update update -> update(update);
+          case Statement.Delete delete -> delete(delete);
+          case Statement.Merge merge -> merge(merge);
+        };
+    binder.lowering.checkSize(bare.size());
+    var write = Optional.of(new Write(H2Text.of(bare), !change.returning().isEmpty(), conflict));
+    if (change.returning().isEmpty()) {
+      return new Binder.Bound(bare, Optional.empty(), write);
+    }
+    Scope scope = scope();
+    returned.ifPresent(joined -> scope.add(joined.tables));
+    List<Field> fields = SelectBinder.items(binder, change.returning(), scope);
+    binder.readsAfterWriting |=
+        fields.stream().anyMatch(field -> field.value().has(Sql.Trait.SUBQUERY));
+    BoundQuery rows =
+        binder.queries.result(
+            new BoundQuery.Select(
+                fields,
+                Sql.of(
+                    " FROM # TABLE (#)##",
+                    change.action() instanceof Statement.Delete ? "OLD" : "FINAL",
+                    bare,
+                    source.declaration(),
+                    returned
+                        .map(
+                            joined ->
+                                Sql.of(
+                                    " LEFT JOIN # ON #", joined.tables.operand(), joined.condition))
+                        .orElse(Sql.empty()))));
+    return new Binder.Bound(rows.sql(), Optional.of(rows.fields()), write);
+  }
+
+  private Scope scope() {
+    return outer.repeated().add(target);
+  }
+
+  private Sql where(Optional<Expr> condition, Scope scope) {
+    return condition
+        .map(one -> Sql.of(" WHERE #", binder.expressions.filter(one, scope)))
+        .orElse(Sql.empty());
+  }
+
+  private Sql limit(Optional<Query.Limit> limit) {
+    return binder.queries.limit(Optional.empty(), limit, outer);
+  }
+
+  private Sql update(Statement.Update update) {
+    if (update.from().isEmpty()) {
+      return Sql.of(
+          "UPDATE # SET ###",
+          target.operand(),
+          assignments.set(update.assignments(), scope()),
+          where(update.where(), scope()),
+          limit(update.limit()));
+    }
+    Joined from = join(update.from(), update.where(), true);
+    if (returned.isPresent()
+        && update.assignments().stream()
+            .flatMap(one -> one.columns().stream())
+            .anyMatch(name -> Scope.find(key(), name.parts().getLast()).isPresent())) {
+      throw SqlError.unsupported(
+          "RETURNING a column of FROM when the primary key changes",
+          "return only the table's own columns");
+    }
+    return Sql.of(
+        "UPDATE # SET # FROM # WHERE ##",
+        target.operand(),
+        assignments.set(update.assignments(), scope().add(from.tables)),
+        from.tables.operand(),
+        from.condition,
+        limit(update.limit()));
+  }
+
+  private Sql delete(Statement.Delete delete) {
+    if (delete.using().isEmpty()) {
+      return Sql.of(
+          "DELETE FROM ###",
+          target.operand(),
+          where(delete.where(), scope()),
+          limit(delete.limit()));
+    }
+    Joined using = join(delete.using(), delete.where(), false);
+    return Sql.of(
+        "DELETE FROM # WHERE EXISTS (SELECT 1 FROM # WHERE #)#",
+        target.operand(),
+        using.tables.relation().sql(),
+        using.condition,
+        limit(delete.limit()));
+  }
+
+  private List<Field> key() {
+    return target.ranges().getFirst().key();
+  }
+
+  /// @param needsOneTable whether H2 accepts only one table in this place
+  private Joined join(List<From> from, Optional<Expr> where, boolean needsOneTable) {
+    FromBinder.Item tables = binder.tables.bind(from, outer.repeated());
+    Scope scope = scope().add(tables);
+    Relation rows =
+        tables
+            .relation()
+            .where(where.map(one -> binder.expressions.filter(one, scope)).orElse(Sql.of("TRUE")));
+    Set<Source> sources = rows.sql().sources();
+    // Through JDBC, an unqualified name of both sides is the target's.
+    boolean isReturned =
+        change.returning().stream()
+                .anyMatch(item -> item.value() instanceof Expr.Star star && star.table().isEmpty())
+            || Sql.join(
+                    "",
+                    Field.values(
+                        SelectBinder.items(
+                            binder,
+                            change.returning(),
+                            outer.repeated().add(tables).child().add(target))))
+                .freeColumns()
+                .stream()
+                .anyMatch(column -> sources.contains(column.source()));
+    if (!isReturned && !(needsOneTable && tables.isJoin())) {
+      return new Joined(tables, Sql.join(" AND ", rows.conditions()));
+    }
+    if (key().isEmpty()) {
+      throw SqlError.unsupported(
+          "in a table without a primary key, UPDATE ... FROM with several tables, or RETURNING their columns,",
+          "add a primary key");
+    }
+    // Compute the whole join first, with one row for each key of the target.
+    var inner = new InnerQuery(binder.lowering);
+    Sql sameKey =
+        Sql.join(
+            " AND ",
+            key().stream()
+                .map(field -> Sql.of("# = #", field.value(), inner.select(field.value())))
+                .toList());
+    var joined =
+        new Joined(
+            tables.map(
+                inner::select,
+                () ->
+                    inner.materialized(
+                        new BoundQuery.Select(
+                            Sql.of("DISTINCT ON (#) ", Field.values(key())),
+                            inner.fields(),
+                            Sql.of(
+                                " FROM #, # WHERE #",
+                                target.operand(),
+                                rows.sql(),
+                                Sql.join(" AND ", rows.conditions())),
+                            Sql.empty(),
+                            ""))),
+            sameKey);
+    returned = Optional.of(joined).filter(any -> isReturned);
+    return joined;
+  }
+
+  private Sql merge(Statement.Merge merge) {
+    FromBinder.Item given = binder.tables.bind(List.of(merge.source()), outer.child());
+    var inner = new InnerQuery(binder.lowering);
+    FromBinder.Item rows =
+        given.isJoin()
+            ? given.map(inner::select, () -> inner.table(given.relation().select(inner.fields())))
+            : given;
+    var branches = new ArrayList<Sql>();
+    // H2 has no DO NOTHING, so its condition excludes the rows from the later branches.
+    var skipped = new HashMap<Boolean, List<Sql>>();
+    for (Statement.When when : merge.branches()) {
+      Scope scope = when.isMatched() ? scope().add(rows) : outer.repeated().add(rows);
+      List<Sql> earlier = skipped.computeIfAbsent(when.isMatched(), any -> new ArrayList<>());
+      Sql condition =
+          when.condition().map(one -> binder.expressions.filter(one, scope)).orElse(Sql.of("TRUE"));
+      if (when.action().isEmpty()) {
+        earlier.add(Sql.of("NOT COALESCE(#, FALSE)", condition));
+        continue;
+      }
+      branches.add(
+          Sql.of(
+              "WHEN # AND ## THEN #",
+              when.isMatched() ? "MATCHED" : "NOT MATCHED",
+              condition,
+              Sql.clause("AND", " AND ", earlier),
+              switch (when.action().get()) {
+                case Statement.Update update ->
+                    Sql.of("UPDATE SET #", assignments.set(update.assignments(), scope));
+                case Statement.Insert insert ->
+                    Sql.of("INSERT #", assignments.insert(insert, "", scope));
+                default -> "DELETE";
+              }));
+    }
+    return Sql.of(
+        "MERGE INTO # USING # ON # #",
+        target.operand(),
+        rows.operand(),
+        binder.expressions.filter(merge.on(), scope().add(rows)),
+        branches.isEmpty() ? "WHEN MATCHED AND FALSE THEN DELETE" : Sql.join(" ", branches));
+  }
+
+  private Write.OnConflict conflict(Statement.Conflict written) {
+    String name = change.target().name().getLast();
+    if (written.assignments().isEmpty()) {
+      return new Write.OnConflict(name, written.columns(), written.constraint(), Optional.empty());
+    }
+    Source excluded = binder.lowering.source("excluded");
+    List<Field> proposed =
+        table.columns().stream()
+            .map(column -> new Field(column.name(), excluded.column(column.name(), column.type())))
+            .toList();
+    Scope scope = scope();
+    scope.ranges.add(new Range(-1, "excluded", proposed, List.of()));
+    Sql update =
+        Sql.of(
+            "UPDATE # SET # WHERE #",
+            target.operand(),
+            assignments.set(written.assignments(), scope),
+            written
+                .where()
+                .map(one -> binder.expressions.filter(one, scope))
+                .orElse(Sql.of("TRUE")));
+    binder.readsAfterWriting |= update.has(Sql.Trait.SUBQUERY);
+    Sql ofRow =
+        Lowering.withArguments(
+            update, proposed.stream().map(field -> field.value().sql()).toList());
+    return new Write.OnConflict(
+        name,
+        written.columns(),
+        written.constraint(),
+        Optional.of(byKey(ofRow, source, Field.names(proposed))));
+  }
+
+  private static Function<List<String>, H2Text> byKey(
+      Sql update, Source target, List<String> columns) {
+    return key ->
+        H2Text.of(
+            Sql.of(
+                "##",
+                update,
+                Sql.clause(
+                    "AND",
+                    " AND ",
+                    key.stream()
+                        .map(
+                            column ->
+                                Sql.of(
+                                    "# IS NOT DISTINCT FROM #",
+                                    target.column(column, Type.OTHER),
+                                    new Sql.Parameter(-1 - columns.indexOf(column))))
+                        .toList())));
+  }
+}

@@ -1,0 +1,164 @@
+package meridian.sql.bind;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import meridian.sql.lower.Sql;
+import meridian.sql.lower.Typed;
+import meridian.sql.types.CommonType;
+import meridian.sql.types.Kind;
+import meridian.sql.types.Type;
+
+/// The implicit conversions: of untyped literals and parameters, to a common type, and in
+/// assignments.
+final class Coercion {
+  /// Text that is parsed as JSON. Through JDBC any other text becomes a JSON string.
+  private static final Pattern JSON_TEXT =
+      Pattern.compile(
+          "(?s)\\s*([{\\[\"].*|true|false|null|-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?)\\s*");
+
+  private final Binder binder;
+
+  /// Values and their common type.
+  record Unified(Type type, List<Typed> values) {}
+
+  Coercion(Binder binder) {
+    this.binder = binder;
+  }
+
+  /// Converts a value, except where H2 does so correctly by itself. A cast would hide a column's
+  /// index.
+  Typed implicit(Typed value, Type target) {
+    if (value.isUnknown()) {
+      return typed(value, target);
+    }
+    Kind from = value.kind();
+    Kind to = target.kind();
+    if (from == Kind.ROW
+        && to == from
+        && value.members().size() == target.members().size()
+        && !value.members().isEmpty()) {
+      return Typed.row(
+          value.type().members().stream().map(Type.Member::name).toList(),
+          IntStream.range(0, value.members().size())
+              .mapToObj(i -> implicit(value.members().get(i), target.members().get(i).type()))
+              .toList());
+    }
+    boolean isNeeded =
+        (target.stored().isFloat() && from.isExact() && binder.followsPostgres())
+            || (from == Kind.INTERVAL
+                && target.isMixedInterval()
+                && !value.type().isMixedInterval())
+            || (from.isNamedOid() && to.isText())
+            || (target.isArray()
+                && !target.element().kind().isText()
+                && value.type().isArray()
+                && !value.members().isEmpty()
+                && value.members().stream().allMatch(Typed::isUnknown));
+    return isNeeded ? binder.casts.convert(value, target.unlimited()) : value;
+  }
+
+  private Typed typed(Typed value, Type target) {
+    binder.parameters.expect(value, target);
+    Kind kind = target.kind();
+    if (kind == Kind.UNKNOWN || kind == Kind.OTHER) {
+      return value;
+    }
+    if (value.isNull()) {
+      return kind == Kind.ROW ? value.as(target) : value.cast(target);
+    }
+    if (kind == Kind.JSON
+        && !binder.isGateway()
+        && value.literal().filter(Coercion::isJson).isEmpty()) {
+      return value.wrapped(value.literal().isPresent() ? "#" : "MERIDIAN_JSON(#)").cast(target);
+    }
+    if (value.literal().isPresent() && !target.isArray() && !kind.isNamedOid()) {
+      return implicit(Constants.read(value.literal().get(), target), target);
+    }
+    if (kind.isText()) {
+      return value.as(Type.TEXT).wrapped(kind == Kind.BPCHAR ? "RTRIM(#)" : "#").as(Type.TEXT);
+    }
+    return binder.casts.convert(
+        value,
+        target.members().isEmpty() && !kind.isInteger() ? Type.of(kind) : target.unlimited());
+  }
+
+  static boolean isJson(String text) {
+    return JSON_TEXT.matcher(text).matches();
+  }
+
+  /// Makes a value that no context has typed a text.
+  Typed resolved(Typed value) {
+    return value.isUnknown() && !value.isNull() ? value.as(Type.TEXT) : value;
+  }
+
+  Type common(List<Typed> values) {
+    Type type = Type.UNKNOWN;
+    for (Typed value : values) {
+      Type known = type;
+      // Where PostgreSQL has no common type, H2's applies.
+      type =
+          CommonType.of(known, value.type())
+              .orElseGet(
+                  () ->
+                      known.kind().isNamedOid() || value.kind().isNamedOid()
+                          ? Type.TEXT
+                          : binder
+                              .typedByH2(
+                                  "COALESCE(#, #)", List.of(Typed.parameter(1, known), value))
+                              .type());
+    }
+    return type.kind().isFloat() && binder.followsPostgres() ? Type.of(type.kind()) : type;
+  }
+
+  /// Converts values that form one result to their common type.
+  Unified unify(List<Typed> values) {
+    expectAlike(values);
+    Type common = common(values);
+    Type target = common.kind() == Kind.UNKNOWN ? Type.TEXT : common;
+    if (!values.isEmpty() && values.stream().allMatch(Typed::isNull)) {
+      return new Unified(Type.UNKNOWN, values);
+    }
+    // A literal beside a CHAR keeps its trailing blanks here, unlike in a comparison.
+    List<Typed> converted =
+        values.stream()
+            .map(
+                value ->
+                    value.isNull()
+                        ? value
+                        : implicit(value, target.kind() == Kind.BPCHAR ? Type.TEXT : target))
+            .toList();
+    return new Unified(values.isEmpty() ? target : common(converted).as(target.kind()), converted);
+  }
+
+  /// Notes that the parameters among some values are expected to have the type of the others.
+  void expectAlike(List<Typed> values) {
+    if (values.stream().anyMatch(value -> value.has(Sql.Trait.PARAMETER))) {
+      values.stream()
+          .filter(
+              value ->
+                  !value.isUnknown()
+                      && (!value.has(Sql.Trait.PARAMETER)
+                          || value.has(Sql.Trait.COLUMN)
+                          || value.has(Sql.Trait.STABLE)))
+          .map(Typed::type)
+          .reduce((a, b) -> CommonType.of(a, b).orElse(a))
+          .ifPresent(type -> values.forEach(value -> binder.parameters.expect(value, type)));
+    }
+  }
+
+  /// Makes H2 give a value a wider type. Unlike a cast, this adds no decimal places or padding.
+  static Typed widened(Typed value, Type type) {
+    return type.kind() == Kind.UNKNOWN || type.kind().isText() || !type.members().isEmpty()
+        ? value.as(type)
+        : Typed.of(type, "COALESCE(#, CAST(NULL AS #))", value, type.sql());
+  }
+
+  /// Prepares a value for a column. The table converts it, and reports errors with the column's
+  /// name.
+  Typed assigned(Typed value, Type column) {
+    binder.parameters.expect(value, column);
+    boolean isParsed = column.kind() == Kind.BOOL || column.isArray();
+    return value.isUnknown() && isParsed ? implicit(value, column) : value;
+  }
+}

@@ -1,0 +1,199 @@
+package meridian.sql.bind;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.sql.lower.Place;
+import meridian.sql.lower.Sql;
+import meridian.sql.lower.Typed;
+import meridian.sql.types.CommonType;
+import meridian.sql.types.Kind;
+import meridian.sql.types.Type;
+
+/// Comparisons and other predicates, and the keys by which values are compared and sorted.
+final class Comparisons {
+  static final Set<String> OPERATORS =
+      Set.of("=", "<>", "<", "<=", ">", ">=", "IS DISTINCT FROM", "IS NOT DISTINCT FROM");
+
+  private final Binder binder;
+
+  Comparisons(Binder binder) {
+    this.binder = binder;
+  }
+
+  static Typed not(Typed condition) {
+    return Typed.of(Type.BOOL, "(NOT #)", condition);
+  }
+
+  static Typed connect(String connective, List<Typed> conditions) {
+    return conditions.size() == 1
+        ? conditions.getFirst()
+        : Typed.of(Type.BOOL, "(#)", Sql.join(" " + connective + " ", conditions));
+  }
+
+  static boolean isEquality(String operator) {
+    return operator.equals("=") || operator.equals("<>") || operator.startsWith("IS");
+  }
+
+  /// Returns a value that H2 finds equal to another exactly if PostgreSQL does. H2 compares JSON as
+  /// text.
+  Typed equalityKey(Typed value) {
+    if (value.kind() == Kind.JSON && !binder.isIn(Place.TABLE)) {
+      return Typed.of(Type.BYTEA, "MERIDIAN_JSON_KEY(#)", value);
+    }
+    return value.type().isMixedInterval()
+        ? binder.library("interval_length", Type.NUMERIC, value)
+        : value;
+  }
+
+  Typed sortKey(Typed value) {
+    if (value.kind() != Kind.JSON) {
+      return equalityKey(value);
+    }
+    return binder.followsPostgres() ? Typed.of(Type.BYTEA, "MERIDIAN_JSON_ORDER(#)", value) : value;
+  }
+
+  /// Converts values so that H2 compares them with each other correctly.
+  List<Typed> comparable(List<Typed> values, boolean isEquality) {
+    if (areRows(values)) {
+      List<List<Typed>> columns =
+          IntStream.range(0, values.getFirst().members().size())
+              .mapToObj(
+                  i ->
+                      comparable(
+                          values.stream().map(row -> row.members().get(i)).toList(), isEquality))
+              .toList();
+      return IntStream.range(0, values.size())
+          .mapToObj(
+              i -> Typed.row(List.of(), columns.stream().map(column -> column.get(i)).toList()))
+          .toList();
+    }
+    binder.coercion.expectAlike(values);
+    Type common = comparedAs(values.stream().map(Typed::type).toList());
+    return values.stream().map(value -> comparable(value, common, isEquality)).toList();
+  }
+
+  Type comparedAs(List<Type> types) {
+    Type common =
+        types.stream()
+            .reduce(
+                Type.UNKNOWN,
+                (a, b) ->
+                    CommonType.of(a, b).orElse(a.kind().isText() || a.kind().isInteger() ? b : a));
+    boolean isDouble =
+        common.kind().isFloat()
+            && binder.followsPostgres()
+            && types.stream().anyMatch(type -> type.kind().isExact());
+    // PostgreSQL resolves a list to one type, but has operators for a REAL and a DOUBLE PRECISION.
+    return isDouble ? (types.size() > 2 ? Type.of(common.kind()) : Type.FLOAT8) : common;
+  }
+
+  Typed comparable(Typed value, Type common, boolean isEquality) {
+    if (value.isUnknown()
+        && common.kind().isNumber()
+        && !binder.isGateway()
+        && value.literal().filter(text -> !Constants.isNumber(text)).isPresent()) {
+      return value; // as in H2, this is an error only if there is a value to compare it with
+    }
+    boolean keepsIndex = value.isColumn() && value.kind().isInteger() && common.kind().isFloat();
+    Typed converted =
+        keepsIndex
+            ? value
+            : binder.coercion.implicit(
+                common.kind() == Kind.INTERVAL ? Intervals.ofDays(value) : value, common);
+    if (common.kind() == Kind.JSON && converted.kind().isText()) {
+      converted = converted.cast(Type.JSON);
+    }
+    return isEquality ? equalityKey(converted) : sortKey(converted);
+  }
+
+  private static boolean areRows(List<Typed> values) {
+    int size = values.getFirst().members().size();
+    return size > 0
+        && values.stream()
+            .allMatch(value -> value.kind() == Kind.ROW && value.members().size() == size);
+  }
+
+  Typed compare(String operator, Typed left, Typed right) {
+    if (areRows(List.of(left, right)) && (operator.equals("=") || operator.equals("<>"))) {
+      // H2 would merge such comparisons into an IN, which is NULL if any field is.
+      return connect(
+          operator.equals("=") ? "AND" : "OR",
+          IntStream.range(0, left.members().size())
+              .mapToObj(i -> compare(operator, left.members().get(i), right.members().get(i)))
+              .toList());
+    }
+    List<Typed> both = comparable(List.of(left, right), isEquality(operator));
+    Typed a = both.getFirst();
+    Typed b = both.getLast();
+    if (a.type().isArray()
+        && b.type().isArray()
+        && !operator.startsWith("IS")
+        && binder.isIn(Place.STATEMENT)) {
+      return Typed.of(
+          Type.BOOL, "(# # 0)", binder.library("array_compare", Type.INT4, a, b), operator);
+    }
+    return Typed.of(
+        Type.BOOL, "(# # #)", b.isColumn() ? a.bare() : a, operator, a.isColumn() ? b.bare() : b);
+  }
+
+  Typed between(List<Typed> operands, boolean isSymmetric) {
+    Typed value = operands.getFirst();
+    if (!isSymmetric && (value.isColumn() || value.literal().isPresent())) {
+      return connect(
+          "AND",
+          List.of(compare(">=", value, operands.get(1)), compare("<=", value, operands.get(2))));
+    }
+    return Typed.of(
+        Type.BOOL,
+        isSymmetric ? "(# BETWEEN SYMMETRIC # AND #)" : "(# BETWEEN # AND #)",
+        comparable(operands, false).toArray());
+  }
+
+  Typed in(Typed value, List<Typed> list, boolean isFilter) {
+    List<Typed> all = Stream.concat(Stream.of(value), list.stream()).toList();
+    if (list.size() == 1 || (!list.isEmpty() && areRows(all) && !isFilter)) {
+      return connect("OR", list.stream().map(one -> compare("=", value, one)).toList());
+    }
+    var items = new ArrayList<>(comparable(all, true));
+    Typed sought = items.removeFirst();
+    if (areRows(all) && !items.isEmpty()) {
+      // In a set of constant rows, H2 converts later fields to the type of an earlier one.
+      var fields = new ArrayList<>(items.getFirst().members());
+      fields.set(
+          0,
+          fields
+              .getFirst()
+              .wrapped(
+                  fields.getFirst().has(Sql.Trait.STABLE)
+                      ? "#"
+                      : "CASE WHEN CURRENT_DATE IS NOT NULL THEN # END"));
+      items.set(0, Typed.row(List.of(), fields));
+    } else if (sought.isColumn()) {
+      // H2 would fail to convert such a constant for an index lookup.
+      if (sought.stored() == Kind.INT4
+          && items.stream().anyMatch(one -> one.stored() == Kind.INT4)
+          && binder.isIn(Place.STATEMENT)) {
+        items.removeIf(
+            one ->
+                one.kind() == Kind.INT8
+                    && one.literal().filter(text -> !text.endsWith("L")).isPresent());
+      }
+      items.replaceAll(Typed::bare);
+    }
+    return Typed.of(Type.BOOL, "(# IN (#))", sought, items);
+  }
+
+  Typed test(Typed value, String predicate) {
+    boolean isTruth = predicate.matches("IS (NOT )?(TRUE|FALSE|UNKNOWN)");
+    Typed operand = isTruth ? binder.coercion.implicit(value, Type.BOOL) : value;
+    // H2 prints `EXISTS (...) IS TRUE` without parentheses, and then cannot parse it.
+    boolean isHidden =
+        operand.kind() == Kind.BOOL
+            && operand.has(Sql.Trait.SUBQUERY)
+            && !operand.sql().startsWith("NULLIF(");
+    return Typed.of(Type.BOOL, isHidden ? "(NULLIF(#, NULL) #)" : "(# #)", operand, predicate);
+  }
+}

@@ -1,0 +1,286 @@
+package meridian.sql.bind;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.sql.lower.BoundQuery;
+import meridian.sql.lower.Field;
+import meridian.sql.lower.Place;
+import meridian.sql.lower.Sql;
+import meridian.sql.lower.Typed;
+import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
+import meridian.sql.types.Kind;
+import meridian.sql.types.Type;
+
+/// Binds expressions: resolves their names, and passes their operands to the rules for their types.
+final class ExpressionBinder {
+  private final Binder binder;
+
+  ExpressionBinder(Binder binder) {
+    this.binder = binder;
+  }
+
+  Typed bind(Expr expression, Scope scope) {
+    return bind(expression, scope, false);
+  }
+
+  List<Typed> bind(List<Expr> expressions, Scope scope) {
+    var bound = new ArrayList<Typed>(expressions.size());
+    for (Expr expression : expressions) {
+      bound.add(bind(expression, scope, false));
+    }
+    return bound;
+  }
+
+  /// Binds the condition of WHERE, ON or a similar clause.
+  Sql filter(Expr condition, Scope scope) {
+    return condition(condition, scope, true).sql();
+  }
+
+  private Typed condition(Expr condition, Scope scope, boolean isFilter) {
+    return binder.coercion.implicit(bind(condition, scope, isFilter), Type.BOOL);
+  }
+
+  /// @param isFilter whether NULL has the same effect as false
+  private Typed bind(Expr expression, Scope scope, boolean isFilter) {
+    try {
+      binder.spend(1);
+      Typed bound = dispatch(expression, scope, isFilter);
+      binder.lowering.checkSize(bound.sql().size());
+      return bound;
+    } catch (SqlError invalid) {
+      throw invalid.at(expression.at());
+    }
+  }
+
+  private Typed dispatch(Expr expression, Scope scope, boolean isFilter) {
+    return switch (expression) {
+      case Expr.Literal literal -> Constants.of(literal.token());
+      case Expr.Parameter parameter -> binder.parameters.bind(parameter.number());
+      case Expr.Name name ->
+          scope.column(name.parts()).map(Field::value).orElseGet(() -> notColumn(name, scope));
+      case Expr.Star star -> wholeRow(range(star, scope));
+      case Expr.Default any -> throw new SqlError("42000", "DEFAULT is not allowed here");
+      case Expr.Prefix prefix ->
+          binder.operators.prefix(prefix.operator(), bind(prefix.operand(), scope));
+      case Expr.Infix infix -> chain(infix, scope);
+      case Expr.Logical logical ->
+          Comparisons.connect(
+              logical.operator(),
+              logical.operands().stream().map(one -> condition(one, scope, isFilter)).toList());
+      case Expr.Test test -> binder.comparisons.test(bind(test.operand(), scope), test.predicate());
+      case Expr.Between range ->
+          binder.comparisons.between(
+              bind(List.of(range.operand(), range.low(), range.high()), scope),
+              range.isSymmetric());
+      case Expr.In in ->
+          binder.comparisons.in(bind(in.operand(), scope), bind(in.values(), scope), isFilter);
+      case Expr.Quantified some -> new QuantifiedComparison(binder, some, scope).bind(isFilter);
+      case Expr.Case choice -> choice(choice, scope);
+      case Expr.Cast cast ->
+          binder.casts.written(bind(cast.operand(), scope), cast.type(), cast.isLiteral());
+      case Expr.Row row ->
+          Typed.row(
+              List.of(),
+              row.fields().stream()
+                  .flatMap(
+                      one ->
+                          one instanceof Expr.Star star
+                              ? Field.values(range(star, scope).fields()).stream()
+                              : Stream.of(bind(one, scope)))
+                  .toList());
+      case Expr.Array array -> array(bind(array.elements(), scope));
+      case Expr.Subscript subscript -> subscript(subscript, scope);
+      case Expr.Member member -> member(bind(member.operand(), scope), member.name());
+      case Expr.Subquery query ->
+          scope.subqueries.computeIfAbsent(query.text(), any -> subquery(query, scope));
+      case Expr.Call call -> binder.calls.bind(call, scope);
+      case Expr.Keyword keyword ->
+          new SessionCalls(binder).keyword(keyword.name(), keyword.precision());
+      case Expr.Extension extension -> extension(extension, bind(extension.operands(), scope));
+      case Expr.Verbatim verbatim -> Typed.of(Type.OTHER, "#", verbatim.text());
+    };
+  }
+
+  /// Binds `a + b + c ...` without recursion.
+  private Typed chain(Expr.Infix last, Scope scope) {
+    var operations = new ArrayList<Expr.Infix>();
+    Expr first = last;
+    while (first instanceof Expr.Infix infix) {
+      operations.add(infix);
+      first = infix.left();
+    }
+    Typed result = bind(first, scope);
+    for (Expr.Infix infix : operations.reversed()) {
+      try {
+        result = binder.operators.infix(infix.operator(), result, bind(infix.right(), scope));
+        binder.lowering.checkSize(result.sql().size());
+      } catch (SqlError invalid) {
+        throw invalid.at(infix.at());
+      }
+    }
+    return result;
+  }
+
+  private Typed extension(Expr.Extension extension, List<Typed> operands) {
+    if (extension.layout().contains("VALUE FOR")) {
+      return SessionCalls.sequenceValue(
+          Typed.of(Type.INT8, extension.layout(), operands.toArray()));
+    }
+    Typed value = binder.typedByH2(extension.layout(), operands);
+    boolean isVariable = extension.operands().getFirst() instanceof Expr.Verbatim;
+    return isVariable ? value.marked(Sql.Trait.STABLE) : value;
+  }
+
+  private Typed notColumn(Expr.Name name, Scope scope) {
+    if (name.parts().size() > 1) {
+      throw Scope.noColumn(name.parts());
+    }
+    String word = name.parts().getFirst();
+    return Scope.find(scope.aliases, word)
+        .map(Field::value)
+        .or(() -> scope.range(word).map(this::wholeRow))
+        .orElseThrow(() -> Scope.noColumn(name.parts()));
+  }
+
+  static Range range(Expr.Star star, Scope scope) {
+    if (star.table().isEmpty()) {
+      throw new SqlError("42000", "* is not allowed here");
+    }
+    return scope
+        .range(star.table().getLast())
+        .orElseThrow(() -> Scope.noTable(star.table()).at(star.at()));
+  }
+
+  private Typed wholeRow(Range range) {
+    Typed row = Typed.row(Field.names(range.fields()), Field.values(range.fields()));
+    if (!range.isOptional()) {
+      return row;
+    }
+    if (range.witness().isEmpty()) {
+      binder.markedItems.add(range.at());
+    }
+    return Typed.of(
+        row.type(), "CASE WHEN # IS NOT NULL THEN # END", range.witness().orElse(row), row);
+  }
+
+  private Typed choice(Expr.Case choice, Scope scope) {
+    Optional<Typed> operand = choice.operand().map(one -> bind(one, scope));
+    var tests = new ArrayList<Typed>();
+    if (operand.isPresent()) {
+      tests.add(operand.get());
+      tests.addAll(bind(choice.tests(), scope));
+      tests = new ArrayList<>(binder.comparisons.comparable(tests, true));
+      operand = Optional.of(tests.removeFirst());
+    } else {
+      for (Expr test : choice.tests()) {
+        tests.add(condition(test, scope, true));
+      }
+    }
+    List<Typed> written = bind(choice.results(), scope);
+    choice.otherwise().ifPresent(one -> written.add(bind(one, scope)));
+    Coercion.Unified results = binder.coercion.unify(written);
+    var branches = new ArrayList<Sql>();
+    for (int i = 0; i < written.size(); i++) {
+      Typed result = results.values().get(i);
+      branches.add(
+          i < tests.size()
+              ? Sql.of("WHEN # THEN #", tests.get(i), result)
+              : Sql.of("ELSE #", result));
+    }
+    Typed whole =
+        Typed.of(
+            results.type(), "CASE # # END", operand.stream().toList(), Sql.join(" ", branches));
+    // H2 replaces a CASE whose conditions it can decide by the chosen result, with that result's
+    // type.
+    boolean isUniform =
+        choice.otherwise().isPresent()
+            && results.values().stream()
+                .allMatch(one -> one.stored() == results.type().stored() && !one.isNull());
+    return isUniform
+            || (binder.isIn(Place.TABLE) && operand.orElse(tests.getFirst()).has(Sql.Trait.COLUMN))
+        ? whole
+        : Coercion.widened(whole, results.type());
+  }
+
+  Typed array(List<Typed> elements) {
+    Coercion.Unified unified = binder.coercion.unify(elements);
+    // The members stay unconverted, for a cast of the whole array.
+    return new Typed(
+        unified.type().array(), Sql.of("ARRAY[#]", unified.values()), Optional.empty(), elements);
+  }
+
+  private Typed subscript(Expr.Subscript subscript, Scope scope) {
+    Typed value = bind(subscript.operand(), scope);
+    if (subscript.index() instanceof Expr.Call call
+        && call.name().equals("ordinal")
+        && call.arguments().size() == 1) {
+      // H2's own subscript, which counts from 1 in JSON too. Dumps use it.
+      return Typed.of(
+          value.type().isArray() ? value.type().element() : value.type(),
+          "(#)[#]",
+          value,
+          bind(call.arguments(), scope));
+    }
+    Typed index = bind(subscript.index(), scope);
+    if (value.kind() == Kind.JSON) {
+      return binder.json.subscript(value, index, subscript.isQuoted());
+    }
+    if (!value.type().isArray()) {
+      throw new SqlError("42804", "a value of type " + value.type() + " has no subscripts");
+    }
+    index =
+        binder
+            .coercion
+            .implicit(index, Type.INT4)
+            .wrapped(value.kind() == Kind.VECTOR ? "(# + 1)" : "#");
+    return binder.isIn(Place.STATEMENT)
+        ? binder.library("element", value.type().element(), value, index)
+        : Typed.of(value.type().element(), "(#)[#]", value, index);
+  }
+
+  private Typed member(Typed value, String name) {
+    if (value.kind() == Kind.JSON) {
+      return Typed.of(Type.JSON, "(#).#", value, Token.quoted(name));
+    }
+    List<Field> fields = fields(value);
+    return Scope.find(fields, name)
+        .or(() -> Scope.find(fields, name.replaceFirst("^[cC]", "f")))
+        .orElseThrow(() -> Scope.noColumn(List.of(name)))
+        .value();
+  }
+
+  List<Field> fields(Typed row) {
+    if (row.kind() != Kind.ROW) {
+      throw new SqlError("42809", "a value of type " + row.type() + " has no fields");
+    }
+    List<Type.Member> members = row.type().members();
+    return IntStream.range(0, members.size())
+        .mapToObj(
+            i ->
+                new Field(
+                    members.get(i).name(),
+                    row.members().isEmpty()
+                        ? Typed.of(members.get(i).type(), "(#).C#", row.cast(row.type()), i + 1)
+                        : row.members().get(i)))
+        .toList();
+  }
+
+  private Typed subquery(Expr.Subquery subquery, Scope scope) {
+    BoundQuery query = binder.queries.typed(subquery.query(), scope.repeated());
+    List<Field> fields = query.fields();
+    Type type =
+        fields.size() == 1
+            ? fields.getFirst().type()
+            : Typed.row(Field.names(fields), Field.values(fields)).type();
+    return switch (subquery.keyword()) {
+      case "" -> new Typed(type, query.subquery());
+      case "ARRAY" -> Typed.of(type.array(), "ARRAY#", query.subquery());
+      default -> Typed.of(Type.BOOL, "(# #)", subquery.keyword(), query.subquery());
+    };
+  }
+}

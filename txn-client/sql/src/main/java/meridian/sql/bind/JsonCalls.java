@@ -1,0 +1,137 @@
+package meridian.sql.bind;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import meridian.sql.lower.Place;
+import meridian.sql.lower.Sql;
+import meridian.sql.lower.Typed;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
+import meridian.sql.types.Kind;
+import meridian.sql.types.Type;
+
+/// The functions that build JSON, and JSON subscripts.
+final class JsonCalls {
+  private final Binder binder;
+
+  JsonCalls(Binder binder) {
+    this.binder = binder;
+  }
+
+  Optional<Typed> call(String name, List<Typed> arguments) {
+    return Optional.ofNullable(
+        switch (name) {
+          case "json_build_object" ->
+              Typed.of(Type.JSON, "JSON_OBJECT(#)", members(name, arguments));
+          // H2 would read a single subquery as the list of elements.
+          case "json_build_array" ->
+              Typed.of(
+                  Type.JSON,
+                  arguments.isEmpty() ? "JSON_ARRAY()" : "JSON_ARRAY(# NULL ON NULL)",
+                  arguments.stream()
+                      .map(
+                          one ->
+                              element(
+                                  one.sql().trait() == Sql.Trait.SUBQUERY
+                                      ? one.wrapped("NULLIF(#, NULL)")
+                                      : one))
+                      .toList());
+          case "to_json", "row_to_json", "array_to_json" ->
+              arguments.size() == 1 ? converted(arguments.getFirst()) : null;
+          case "json_extract_path", "json_extract_path_text" ->
+              arguments.size() < 2
+                  ? null
+                  : binder.operators.infix(
+                      name.endsWith("text") ? "#>>" : "#>",
+                      arguments.getFirst(),
+                      binder.expressions.array(arguments.subList(1, arguments.size())));
+          default -> null;
+        });
+  }
+
+  List<Sql> members(String function, List<Typed> arguments) {
+    if (arguments.size() % 2 != 0) {
+      throw new SqlError("22023", function + " needs a value after each key");
+    }
+    return IntStream.range(0, arguments.size() / 2)
+        .mapToObj(
+            i ->
+                Sql.of(
+                    "(#) : #",
+                    binder.casts.text(arguments.get(2 * i)),
+                    element(arguments.get(2 * i + 1))))
+        .toList();
+  }
+
+  /// Prepares a value for H2's JSON constructors, which convert only simple types correctly.
+  Typed element(Typed value) {
+    Kind stored = value.stored();
+    boolean isSimple =
+        stored.isText()
+            || stored.isExact()
+            || stored == Kind.JSON
+            || stored == Kind.BOOL
+            || value.isUnknown();
+    return !value.kind().isOid()
+            && (isSimple || (!binder.isIn(Place.STATEMENT) && stored != Kind.ROW))
+        ? value
+        : converted(value);
+  }
+
+  Typed converted(Typed value) {
+    var names = new ArrayList<Typed>();
+    addFieldNames(value.type(), names);
+    return value.kind() == Kind.JSON
+        ? value
+        : binder.library(
+            "to_json",
+            Type.JSON,
+            value.kind().isOid() ? binder.casts.text(value) : binder.casts.padded(value),
+            Sql.of("ROW(#)", names));
+  }
+
+  /// Lists the name of each field of a row, followed by a row with the same list for that field.
+  private static void addFieldNames(Type type, List<Typed> names) {
+    if (type.isArray()) {
+      addFieldNames(type.element(), names);
+      return;
+    }
+    for (Type.Member field : type.members()) {
+      var inner = new ArrayList<Typed>();
+      addFieldNames(field.type(), inner);
+      names.addAll(List.of(Typed.string(field.name()), Typed.row(List.of(), inner)));
+    }
+  }
+
+  /// Binds a subscript, which is a name, or a position from 0.
+  ///
+  /// @param isQuoted whether the value is written with a quoted column, as in a dump
+  Typed subscript(Typed value, Typed index, boolean isQuoted) {
+    if (!binder.isIn(Place.TABLE)) {
+      return Typed.of(
+          Type.JSON, "CAST(MERIDIAN_JSON_GET(#, ARRAY[#]) AS JSON)", value, index.cast(Type.TEXT));
+    }
+    String step = index.literal().orElse("");
+    // Reject duplicate names: H2 would take the first, and PostgreSQL the last.
+    Sql member =
+        Sql.of("((JSON_OBJECT('v' : # WITH UNIQUE KEYS)).\"v\").#", value, Token.quoted(step));
+    if (!index.kind().isNumber() && !step.matches("\\s*[-+]?\\d*")) {
+      return Typed.of(Type.JSON, "CAST(# AS JSON)", member);
+    }
+    if (!step.matches("0|[1-9]\\d{0,8}")) {
+      throw new SqlError(
+          "0A000",
+          "this subscript of JSON is not supported in a table definition: use a constant name or position from 0, or [ORDINAL(n)], which counts from 1");
+    }
+    if (index.kind().isNumber() && isQuoted) {
+      throw new SqlError(
+          "0A000",
+          "the JSON subscript [%1$s] of a quoted column is ambiguous in a table definition: write ['%1$s'] to count from 0, or [ORDINAL(%1$s)] to count from 1, as dumps of release 0.3.0 do"
+              .formatted(step));
+    }
+    return Typed.of(
+        Type.JSON, "CAST(COALESCE((#)[#], #) AS JSON)", value, Integer.parseInt(step) + 1, member);
+  }
+}

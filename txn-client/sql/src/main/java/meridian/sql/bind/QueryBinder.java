@@ -1,0 +1,236 @@
+package meridian.sql.bind;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import meridian.sql.lower.BoundQuery;
+import meridian.sql.lower.Field;
+import meridian.sql.lower.Relation;
+import meridian.sql.lower.Source;
+import meridian.sql.lower.Sql;
+import meridian.sql.lower.Typed;
+import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.Query;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.types.Kind;
+import meridian.sql.types.Type;
+
+/// Binds queries: set operations, VALUES and limits. [SelectBinder] binds each SELECT.
+final class QueryBinder {
+  private final Binder binder;
+
+  QueryBinder(Binder binder) {
+    this.binder = binder;
+  }
+
+  /// Binds a query whose untyped columns may still get a type from its context.
+  BoundQuery bind(Query query, Scope scope) {
+    BoundQuery bound =
+        switch (query) {
+          case Query.Select select ->
+              ordered(
+                  new Query.Ordered(
+                      select, List.of(), Optional.empty(), Optional.empty(), Query.Lock.NONE),
+                  scope);
+          case Query.Ordered ordered -> ordered(ordered, scope);
+          case Query.Values values ->
+              values(values, scope, binder.lowering.source("$values"), List.of()).selectAll();
+          case Query.SetOperation operation -> chain(operation, scope.child());
+          case Query.With with ->
+              bind(with.body(), new WithBinder(binder, scope).bind(with.queries()));
+        };
+    binder.lowering.checkSize(bound.sql().size());
+    return bound;
+  }
+
+  BoundQuery typed(Query query, Scope scope) {
+    return resolved(bind(query, scope));
+  }
+
+  BoundQuery resolved(BoundQuery query) {
+    return query.map(
+        (i, field) ->
+            new Field(field.name(), binder.coercion.resolved(field.value()), field.label()));
+  }
+
+  /// Converts the columns that a client receives. Through a gateway, integers have PostgreSQL's
+  /// sizes.
+  BoundQuery result(BoundQuery query) {
+    BoundQuery typed = resolved(query);
+    if (typed.fields().stream().anyMatch(field -> field.type().kind().isNamedOid())) {
+      typed =
+          binder.lowering.derive(typed).selectAll(); // sorts by the OIDs, and then shows the names
+    }
+    return typed.map(
+        (i, field) -> {
+          Typed value = field.value();
+          if (value.kind().isNamedOid()) {
+            return field.with(binder.casts.text(value));
+          }
+          return binder.isGateway() && value.kind().isInteger() && value.kind() != value.stored()
+              ? field.with(value.cast(Type.of(value.kind())))
+              : field;
+        });
+  }
+
+  static BoundQuery renamed(BoundQuery query, List<String> names) {
+    if (names.size() > query.fields().size()) {
+      throw columnCount();
+    }
+    return query.map((i, field) -> i < names.size() ? field.named(names.get(i)) : field);
+  }
+
+  static SqlError columnCount() {
+    return new SqlError("21S02", "Column count does not match");
+  }
+
+  private BoundQuery ordered(Query.Ordered ordered, Scope scope) {
+    Sql limit = limit(ordered.offset(), ordered.limit(), scope);
+    var select = new SelectBinder(binder, scope, ordered, limit);
+    BoundQuery query =
+        ordered.body() instanceof Query.Select body
+            ? select.bind(body)
+            : select.sort(bind(ordered.body(), scope.child()));
+    // H2 does not resolve outer columns in a limit, but an operator receives them as arguments.
+    return limit.freeColumns().isEmpty()
+        ? query
+        : binder.lowering.derive(resolved(query)).selectAll();
+  }
+
+  Sql limit(Optional<Expr> offset, Optional<Query.Limit> limit, Scope scope) {
+    var clauses = new ArrayList<Sql>();
+    offset.ifPresent(count -> clauses.add(Sql.of(" OFFSET # ROWS", count(count, "0", scope))));
+    limit.ifPresent(
+        most ->
+            clauses.add(
+                Sql.of(
+                    " FETCH FIRST ## ROWS #",
+                    count(most.count(), "2147483647", scope),
+                    most.isPercent() ? " PERCENT" : "",
+                    most.hasTies() ? "WITH TIES" : "ONLY")));
+    return clauses.isEmpty() ? Sql.empty() : Sql.join("", clauses);
+  }
+
+  private Typed count(Expr written, String ifNull, Scope scope) {
+    Typed count =
+        binder.coercion.implicit(binder.expressions.bind(written, scope.child()), Type.INT8);
+    return count.literal().isPresent()
+        ? count
+        : Typed.of(Type.INT8, "COALESCE(#, #)", count, ifNull);
+  }
+
+  Relation values(Query.Values values, Scope scope, Source source, List<String> names) {
+    List<List<Typed>> rows =
+        values.rows().stream().map(row -> binder.expressions.bind(row, scope)).toList();
+    int width = rows.getFirst().size();
+    if (rows.stream().anyMatch(row -> row.size() != width)) {
+      throw columnCount().at(values.at());
+    }
+    List<Coercion.Unified> columns =
+        IntStream.range(0, width)
+            .mapToObj(i -> binder.coercion.unify(rows.stream().map(row -> row.get(i)).toList()))
+            .toList();
+    List<Field> fields =
+        IntStream.range(0, width)
+            .mapToObj(
+                i ->
+                    new Field(
+                        (binder.isGateway() ? "column" : "C") + (i + 1),
+                        Typed.NULL.as(columns.get(i).type())))
+            .toList();
+    List<Sql> lists =
+        IntStream.range(0, rows.size())
+            .mapToObj(
+                i ->
+                    Sql.of(
+                        "ROW(#)", columns.stream().map(column -> column.values().get(i)).toList()))
+            .toList();
+    return binder.lowering.values(
+        lists, FromBinder.renamed(fields, names), source, scope.isReadOnce);
+  }
+
+  /// Binds `a UNION b UNION c ...` without recursion.
+  private BoundQuery chain(Query.SetOperation last, Scope scope) {
+    var written = new ArrayList<Query>(List.of(last.right()));
+    Query first = last.left();
+    boolean countsDuplicates = last.isAll() && !last.operator().equals("UNION");
+    while (!countsDuplicates
+        && first instanceof Query.SetOperation inner
+        && inner.operator().equals(last.operator())
+        && inner.isAll() == last.isAll()) {
+      written.add(inner.right());
+      first = inner.left();
+    }
+    written.add(first);
+    try {
+      BoundQuery.Combined all =
+          combine(
+              last.operator() + (last.isAll() ? " ALL" : ""),
+              written.reversed().stream().map(operand -> bind(operand, scope)).toList());
+      if (!countsDuplicates) {
+        return all;
+      }
+      // With their duplicates numbered, all rows are distinct.
+      Relation rows =
+          binder.lowering.derive(
+              combine(last.operator(), all.operands().stream().map(this::numbered).toList())
+                  .fenced());
+      return rows.select(rows.fields().subList(0, all.fields().size()));
+    } catch (SqlError invalid) {
+      throw invalid.at(last.at());
+    }
+  }
+
+  private BoundQuery numbered(BoundQuery query) {
+    Relation rows = binder.lowering.derive(query);
+    var fields = new ArrayList<>(rows.fields());
+    fields.add(
+        new Field(
+            "$copy",
+            Typed.of(
+                Type.INT8,
+                "ROW_NUMBER() OVER (PARTITION BY #)",
+                Field.values(fields).stream().map(binder.comparisons::equalityKey).toList())));
+    return rows.select(fields);
+  }
+
+  BoundQuery.Combined combine(String operator, List<BoundQuery> operands) {
+    List<Field> first = operands.getFirst().fields();
+    if (operands.stream().anyMatch(operand -> operand.fields().size() != first.size())) {
+      throw columnCount();
+    }
+    var fields = new ArrayList<Field>();
+    for (Field field : first) {
+      List<Typed> values =
+          operands.stream().map(operand -> operand.fields().get(fields.size()).value()).toList();
+      Type type =
+          values.stream().allMatch(Typed::isUnknown)
+              ? Type.UNKNOWN
+              : binder.coercion.unify(values).type();
+      // The value stands for those of all operands, and is never printed.
+      fields.add(
+          new Field(field.name(), new Source("").column("$" + fields.size(), type), field.label()));
+    }
+    return new BoundQuery.Combined(
+        operator,
+        operands.stream()
+            .map(
+                operand ->
+                    operand.map(
+                        (i, field) -> {
+                          Typed value =
+                              binder.coercion.implicit(field.value(), fields.get(i).type());
+                          // After a CHAR(n), trailing blanks do not count in any operand.
+                          return field.with(
+                              first.get(i).type().kind() == Kind.BPCHAR
+                                      && value.kind() == Kind.TEXT
+                                      && !value.sql().startsWith("RTRIM(")
+                                  ? value.wrapped("RTRIM(#)")
+                                  : value);
+                        }))
+            .toList(),
+        fields,
+        Sql.empty());
+  }
+}

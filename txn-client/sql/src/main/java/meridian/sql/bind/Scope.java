@@ -1,0 +1,139 @@
+package meridian.sql.bind;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import meridian.sql.lower.Field;
+import meridian.sql.lower.Relation;
+import meridian.sql.lower.Source;
+import meridian.sql.lower.Sql;
+import meridian.sql.lower.Typed;
+import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.SqlError;
+
+/// The names that an expression can see. Names match in any letter case.
+final class Scope {
+  private final Optional<Scope> parent;
+
+  /// Whether a query in this scope is evaluated once, rather than for each row of another.
+  final boolean isReadOnce;
+
+  final List<Range> ranges = new ArrayList<>();
+
+  /// The columns that `*` selects. A join with USING has fewer than its ranges.
+  final List<Field> columns = new ArrayList<>();
+
+  /// The select list, which H2 lets HAVING and QUALIFY name.
+  final List<Field> aliases = new ArrayList<>();
+
+  /// The WITH queries, each as a function that reads it under a given source.
+  final Map<String, Function<Source, Relation>> queries =
+      new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+
+  /// The subqueries by their text, so that GROUP BY recognizes a repeated one.
+  final Map<String, Typed> subqueries = new HashMap<>();
+
+  Map<String, Expr.Window> windows = Map.of();
+
+  /// The tables after FOR UPDATE OF; empty if a locking clause applies to all.
+  List<String> locked;
+
+  /// Present where set-returning functions are allowed.
+  Optional<SetCalls.InSelectList> sets = Optional.empty();
+
+  private Scope(Optional<Scope> parent, boolean isReadOnce) {
+    this.parent = parent;
+    this.locked = parent.map(outer -> outer.locked).orElse(List.of());
+    this.isReadOnce = isReadOnce;
+  }
+
+  static Scope outermost() {
+    return new Scope(Optional.empty(), true);
+  }
+
+  boolean isOutermost() {
+    return parent.isEmpty();
+  }
+
+  Scope child() {
+    return new Scope(Optional.of(this), isReadOnce);
+  }
+
+  Scope repeated() {
+    return new Scope(Optional.of(this), false);
+  }
+
+  Scope add(FromBinder.Item item) {
+    ranges.addAll(item.ranges());
+    columns.addAll(item.relation().fields());
+    return this;
+  }
+
+  Optional<Function<Source, Relation>> query(String name) {
+    return Optional.ofNullable(queries.get(name))
+        .or(() -> parent.flatMap(outer -> outer.query(name)));
+  }
+
+  Optional<Range> range(String name) {
+    return ranges.stream()
+        .filter(range -> range.name().equalsIgnoreCase(name))
+        .findFirst()
+        .or(() -> parent.flatMap(outer -> outer.range(name)));
+  }
+
+  Optional<Field> column(List<String> parts) {
+    return ownColumn(parts).or(() -> parent.flatMap(outer -> outer.column(parts)));
+  }
+
+  Optional<Field> ownColumn(List<String> parts) {
+    String name = parts.getLast();
+    if (parts.size() == 1) {
+      return find(columns, name).or(() -> find(ranges, Range::hidden, name));
+    }
+    List<Range> named =
+        ranges.stream()
+            .filter(range -> range.name().equalsIgnoreCase(parts.get(parts.size() - 2)))
+            .toList();
+    return find(named, Range::fields, name).or(() -> find(named, Range::hidden, name));
+  }
+
+  private static Optional<Field> find(
+      List<Range> ranges, Function<Range, List<Field>> part, String name) {
+    return find(ranges.stream().flatMap(range -> part.apply(range).stream()).toList(), name);
+  }
+
+  static Optional<Field> find(List<Field> fields, String name) {
+    Optional<Field> found = Optional.empty();
+    for (Field field : fields) {
+      if (field.name().equalsIgnoreCase(name)) {
+        if (found.isPresent() && !found.get().value().equals(field.value())) {
+          throw new SqlError("90059", "Ambiguous column name \"" + name + '"');
+        }
+        found = Optional.of(field);
+      }
+    }
+    return found;
+  }
+
+  /// Whether a column belongs to this query, rather than to an enclosing one.
+  boolean owns(Sql.Column column) {
+    return ranges.stream()
+        .flatMap(range -> range.fields().stream())
+        .anyMatch(
+            field ->
+                field.value().sql().freeColumns().stream()
+                    .anyMatch(own -> own.source().equals(column.source())));
+  }
+
+  static SqlError noColumn(List<String> name) {
+    return new SqlError("42S22", "Column \"" + String.join(".", name) + "\" not found");
+  }
+
+  static SqlError noTable(List<String> name) {
+    return new SqlError("42S02", "Table \"" + name.getLast() + "\" not found");
+  }
+}

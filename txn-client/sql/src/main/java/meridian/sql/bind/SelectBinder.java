@@ -1,0 +1,290 @@
+package meridian.sql.bind;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import meridian.sql.lower.BoundQuery;
+import meridian.sql.lower.Field;
+import meridian.sql.lower.Grouping;
+import meridian.sql.lower.Ordering;
+import meridian.sql.lower.Place;
+import meridian.sql.lower.Relation;
+import meridian.sql.lower.SelectBlock;
+import meridian.sql.lower.Sql;
+import meridian.sql.lower.Typed;
+import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.Query;
+import meridian.sql.syntax.SqlError;
+
+/// Binds one SELECT with its ORDER BY.
+final class SelectBinder {
+  private final Binder binder;
+  private final Scope outer;
+  private final Scope scope;
+  private final Query.Ordered tail;
+  private final SelectBlock block = new SelectBlock();
+
+  SelectBinder(Binder binder, Scope outer, Query.Ordered tail, Sql limit) {
+    this.binder = binder;
+    this.outer = outer;
+    this.scope = outer.child();
+    this.tail = tail;
+    block.limit = limit;
+    binder.locksRows |= !tail.lock().isEmpty();
+    block.lock = tail.lock().sql();
+  }
+
+  BoundQuery bind(Query.Select select) {
+    if (!select.from().isEmpty()) {
+      Scope input = outer.child();
+      input.locked = tail.lock().tables();
+      FromBinder.Item from = binder.tables.bind(select.from(), input);
+      scope.add(from);
+      block.read(from.relation());
+      input.locked.stream()
+          .filter(name -> scope.range(name).isEmpty())
+          .findFirst()
+          .ifPresent(
+              name -> {
+                throw Scope.noTable(List.of(name));
+              });
+    } else if (binder.isIn(Place.VIEW) && !outer.isReadOnce) {
+      // H2 would fold a constant subquery while it has no row yet, and store NULL.
+      block.from.add(Sql.of("(VALUES (1)) meridian_row(meridian_one)"));
+    }
+    select
+        .where()
+        .ifPresent(condition -> block.where.add(binder.expressions.filter(condition, scope)));
+    SetCalls.InSelectList sets = binder.setCalls.new InSelectList();
+    scope.sets = Optional.of(sets);
+    scope.windows = select.windows();
+    block.fields.addAll(items(binder, select.items(), scope));
+    List<List<Typed>> groups =
+        select.groupingSets().stream()
+            .map(set -> set.stream().map(this::groupingKey).toList())
+            .toList();
+    block.isDistinct = select.isDistinct();
+    select
+        .distinctOn()
+        .forEach(
+            key ->
+                block.distinctOn.add(
+                    output(key).orElseGet(() -> binder.expressions.bind(key, scope))));
+    scope.aliases.addAll(block.fields);
+    addOrder();
+    scope.sets = Optional.empty();
+    select
+        .having()
+        .ifPresent(condition -> block.having.add(binder.expressions.filter(condition, scope)));
+    select
+        .qualify()
+        .ifPresent(condition -> block.qualify.add(binder.expressions.filter(condition, scope)));
+    return lower(groups, sets);
+  }
+
+  private BoundQuery lower(List<List<Typed>> groups, SetCalls.InSelectList sets) {
+    List<Typed> keys = groups.stream().flatMap(List::stream).toList();
+    binder.spend((long) block.fields.size() * (block.order.size() + groups.size()) / 16);
+    if (binder.isGateway() && (!groups.isEmpty() || block.isGrouped())) {
+      checkGrouped(keys);
+    }
+    if (!block.lock.isEmpty()
+        && (!groups.isEmpty()
+            || block.isGrouped()
+            || block.isDistinct
+            || !block.distinctOn.isEmpty())) {
+      throw SqlError.unsupported(
+          "FOR UPDATE with DISTINCT, GROUP BY or an aggregate", "lock the rows in a subquery");
+    }
+    boolean groupsSets = !sets.calls.isEmpty() && keys.stream().anyMatch(sets::isReadBy);
+    if (groupsSets) {
+      block.read(binder.lowering.expand(sets.calls, sets.source));
+    }
+    if (!groups.isEmpty()) {
+      new Grouping(binder.lowering, binder.comparisons::equalityKey).apply(block, groups);
+    }
+    if (!sets.calls.isEmpty() && !groupsSets) {
+      new Ordering(binder.lowering, block).expand(sets.calls, sets.source);
+    }
+    BoundQuery query = finish();
+    if (query.sql().has(Sql.Trait.GROUPING)) {
+      throw new SqlError(
+          "42803", "GROUPING is allowed only in the results of a query with GROUP BY");
+    }
+    // H2 takes an outer column in a window for an ungrouped one, but an operator receives it as an
+    // argument.
+    boolean isCorrelatedWindow =
+        block.outputs().has(Sql.Trait.WINDOW)
+            && binder.isIn(Place.STATEMENT)
+            && !query.sql().freeColumns().isEmpty();
+    return isCorrelatedWindow
+        ? binder.lowering.derive(binder.queries.resolved(query)).selectAll()
+        : query;
+  }
+
+  private BoundQuery finish() {
+    return new Ordering(binder.lowering, block)
+        .finish(binder.comparisons::equalityKey, binder.comparisons::sortKey);
+  }
+
+  /// Sorts and limits a query that is not a plain SELECT.
+  BoundQuery sort(BoundQuery query) {
+    if (query instanceof BoundQuery.Combined union && union.tail().equals(Sql.empty())) {
+      block.fields.addAll(union.fields());
+      List<Typed> values = Field.values(block.fields);
+      List<Sql> positions =
+          tail.order().stream()
+              .flatMap(
+                  order ->
+                      output(unqualified(order.key()))
+                          .filter(key -> binder.comparisons.sortKey(key).equals(key))
+                          .map(key -> Sql.of("##", values.indexOf(key) + 1, order.direction()))
+                          .stream())
+              .toList();
+      if (positions.size() == tail.order().size()) {
+        var sorted =
+            new BoundQuery.Combined(
+                union.operator(),
+                union.operands(),
+                union.fields(),
+                Sql.of("###", Sql.clause("ORDER BY", ", ", positions), block.limit, block.lock));
+        return block.limit.equals(Sql.empty())
+            ? sorted
+            : sorted.fenced(); // H2 would filter before the limit
+      }
+      block.fields.clear();
+    }
+    Relation rows = binder.lowering.derive(binder.queries.resolved(query));
+    block.read(rows);
+    block.fields.addAll(rows.fields());
+    scope.columns.addAll(rows.fields());
+    addOrder();
+    return finish();
+  }
+
+  /// H2 lets the ORDER BY of a set operation qualify a column of its first operand.
+  private static Expr unqualified(Expr key) {
+    return key instanceof Expr.Name name
+        ? new Expr.Name(name.at(), List.of(name.parts().getLast()))
+        : key;
+  }
+
+  private void addOrder() {
+    for (Query.Order order : tail.order()) {
+      Typed key = output(order.key()).orElseGet(() -> binder.expressions.bind(order.key(), scope));
+      // Through JDBC a parameter is a position, as in H2.
+      block.order.add(
+          new SelectBlock.SortKey(
+              binder.isGateway() || !(order.key() instanceof Expr.Parameter) ? key : key.bare(),
+              order.direction()));
+    }
+  }
+
+  /// Resolves a key that is the position or the name of an output column.
+  private Optional<Typed> output(Expr key) {
+    if (key instanceof Expr.Name name && name.parts().size() == 1) {
+      return block.fields.stream()
+          .filter(field -> field.name().equalsIgnoreCase(name.parts().getFirst()))
+          .findFirst()
+          .map(Field::value);
+    }
+    return (key instanceof Expr.Literal literal
+            ? Constants.integer(Constants.of(literal.token()))
+            : Optional.<Integer>empty())
+        .map(
+            position -> {
+              if (position < 1 || position > block.fields.size()) {
+                throw new SqlError("90068", "position " + position + " is not in the select list")
+                    .at(key.at());
+              }
+              return block.fields.get(position - 1).value();
+            });
+  }
+
+  /// Unlike in ORDER BY, an input column takes precedence over an output column.
+  private Typed groupingKey(Expr key) {
+    boolean isInput = key instanceof Expr.Name name && scope.ownColumn(name.parts()).isPresent();
+    Typed value =
+        output(key).filter(any -> !isInput).orElseGet(() -> binder.expressions.bind(key, scope));
+    if (value.has(Sql.Trait.AGGREGATE) || value.has(Sql.Trait.WINDOW)) {
+      throw new SqlError("42803", "aggregate and window functions are not allowed in GROUP BY")
+          .at(key.at());
+    }
+    return value;
+  }
+
+  /// Requires each column outside an aggregate to be a key, or to depend on a primary key among the
+  /// keys. H2 would fail only once a group has two values.
+  private void checkGrouped(List<Typed> keys) {
+    Set<Sql> grouped = keys.stream().map(Typed::sql).collect(Collectors.toSet());
+    var ungrouped = new HashMap<Sql, String>();
+    for (Range range : scope.ranges) {
+      if (range.key().isEmpty()
+          || !range.key().stream().allMatch(field -> grouped.contains(field.value().sql()))) {
+        range
+            .fields()
+            .forEach(
+                field -> ungrouped.put(field.value().sql(), range.name() + "." + field.name()));
+      }
+    }
+    block
+        .outputs()
+        .visit(
+            node -> {
+              if (!grouped.contains(node) && ungrouped.containsKey(node)) {
+                throw new SqlError(
+                    "42803",
+                    "column \""
+                        + ungrouped.get(node)
+                        + "\" must appear in the GROUP BY clause or be used in an aggregate function");
+              }
+              return !grouped.contains(node) && node.trait() != Sql.Trait.AGGREGATE;
+            });
+  }
+
+  /// Binds a select list or a RETURNING clause.
+  static List<Field> items(Binder binder, List<Query.Item> items, Scope scope) {
+    var fields = new ArrayList<Field>();
+    for (Query.Item item : items) {
+      if (item.value() instanceof Expr.Star star) {
+        var all =
+            new ArrayList<>(
+                star.table().isEmpty()
+                    ? scope.columns
+                    : ExpressionBinder.range(star, scope).fields());
+        star.except()
+            .forEach(
+                name ->
+                    all.remove(
+                        scope
+                            .column(name.parts())
+                            .orElseThrow(() -> Scope.noColumn(name.parts()).at(name.at()))));
+        binder.spend(all.size());
+        fields.addAll(all);
+      } else if (item.value() instanceof Expr.Member member && member.name().equals("*")) {
+        fields.addAll(binder.expressions.fields(binder.expressions.bind(member.operand(), scope)));
+      } else {
+        Typed value = binder.expressions.bind(item.value(), scope);
+        fields.add(
+            item.alias()
+                .map(alias -> new Field(alias, value))
+                .orElseGet(
+                    () ->
+                        binder.isGateway()
+                            ? new Field(ColumnNames.of(item.value()), value)
+                            : withLabelOfH2(item.value(), value, scope)));
+      }
+    }
+    return fields;
+  }
+
+  private static Field withLabelOfH2(Expr written, Typed value, Scope scope) {
+    String name = ColumnNames.of(written);
+    return written instanceof Expr.Name column
+        ? new Field(scope.column(column.parts()).map(Field::name).orElse(name), value)
+        : new Field(name, value, ColumnNames.label(written, value.sql()));
+  }
+}

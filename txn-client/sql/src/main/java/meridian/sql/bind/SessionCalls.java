@@ -1,0 +1,146 @@
+package meridian.sql.bind;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.sql.lower.Place;
+import meridian.sql.lower.Sql;
+import meridian.sql.lower.Typed;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
+import meridian.sql.types.Kind;
+import meridian.sql.types.Type;
+
+/// The functions that read the session, the clock or a sequence.
+final class SessionCalls {
+  private static final Type NAME = Type.of(Kind.NAME);
+
+  private final Binder binder;
+
+  SessionCalls(Binder binder) {
+    this.binder = binder;
+  }
+
+  Typed keyword(String name, String precision) {
+    if (name.equals("rownum")) {
+      return Typed.of(Type.INT8, "ROWNUM()").marked(Sql.Trait.ROW_NUMBER);
+    }
+    return ofSession(name, List.of())
+        .orElseGet(
+            () ->
+                binder
+                    .typedByH2(
+                        Calls.checked(name) + "#", List.of(Typed.of(Type.OTHER, "#", precision)))
+                    .marked(Sql.Trait.STABLE));
+  }
+
+  static Typed sequenceValue(Typed call) {
+    return call.marked(Sql.Trait.SEQUENCE).marked(Sql.Trait.VOLATILE);
+  }
+
+  Optional<Typed> call(String name, List<Typed> arguments) {
+    return switch (name) {
+      case "now", "transaction_timestamp", "statement_timestamp" ->
+          Optional.of(
+              name.equals("now") && !binder.isGateway()
+                  ? Typed.of(Type.TIMESTAMP.as(Kind.TIMESTAMPTZ), "NOW(#)", arguments)
+                      .marked(Sql.Trait.STABLE)
+                  : keyword("current_timestamp", ""));
+      case "nextval", "currval" -> {
+        Typed call =
+            Typed.of(
+                Type.INT8,
+                "#(#)",
+                name,
+                arguments.stream().map(SessionCalls::sequenceName).toList());
+        yield Optional.of(
+            name.equals("nextval") ? sequenceValue(call) : call.marked(Sql.Trait.STABLE));
+      }
+      case "setval" ->
+          throw SqlError.unsupported(
+              "setval within another expression or statement",
+              "select it alone through a gateway, or use ALTER SEQUENCE");
+      case "set_config" -> throw placeholder(name, "use SET");
+      case "has_database_privilege", "has_schema_privilege", "has_table_privilege" ->
+          throw placeholder(name, "use SHOW GRANTS");
+      case "pg_relation_size", "pg_total_relation_size" ->
+          throw placeholder(name, "count the rows");
+      case "obj_description" -> {
+        if (binder.isGateway()) {
+          yield Optional.empty();
+        }
+        throw placeholder(name, "read the column remarks in information_schema");
+      }
+      default -> ofSession(name, arguments);
+    };
+  }
+
+  /// The error for a function that H2 accepts but does not implement.
+  private static SqlError placeholder(String name, String remedy) {
+    return SqlError.unsupported("the function " + name, remedy);
+  }
+
+  /// Without a schema, H2 would take the quotes of `'"s"'` for a part of the name.
+  private static Typed sequenceName(Typed name) {
+    return name.literal()
+        .map(
+            text ->
+                Typed.string(
+                    text.replaceFirst("^(public|\"public\")\\.", "")
+                        .replaceFirst("^\"[^\"]+\"$", "main.$0")))
+        .orElse(name);
+  }
+
+  private Optional<Typed> ofSession(String name, List<Typed> arguments) {
+    Optional<Typed> value =
+        binder
+            .environment
+            .session()
+            .map(
+                session ->
+                    switch (name) {
+                      case "user", "current_user", "session_user", "current_role" ->
+                          Typed.string(session.user()).as(NAME);
+                      case "current_database", "current_catalog" ->
+                          Typed.string(session.database()).as(NAME);
+                      case "current_schema" -> Typed.string("public").as(NAME);
+                      case "current_schemas" ->
+                          Typed.of(
+                              NAME.array(),
+                              "CASE WHEN # THEN ARRAY['pg_catalog', 'public'] ELSE ARRAY['public'] END",
+                              arguments);
+                      case "version" -> Typed.string("PostgreSQL 15.0 (Meridian)");
+                      case "pg_backend_pid" ->
+                          Constants.number(Integer.toString(session.processId()));
+                      case "pg_advisory_unlock_all" ->
+                          Typed.string(""); // connection pools call it on reset
+                      case "current_setting" ->
+                          arguments.isEmpty() ? null : setting(session, arguments);
+                      default -> null;
+                    });
+    if (value.isPresent() && !binder.isIn(Place.STATEMENT)) {
+      throw SqlError.unsupported(name + " in a definition", "use a literal, or quote the name");
+    }
+    return value;
+  }
+
+  private Typed setting(SessionFacts session, List<Typed> arguments) {
+    List<Sql> branches =
+        new TreeMap<>(session.settings())
+            .entrySet().stream()
+                .map(
+                    one ->
+                        Sql.of(
+                            "WHEN # THEN #",
+                            Token.literal(one.getKey().toLowerCase(Locale.ROOT)),
+                            Token.literal(one.getValue())))
+                .toList();
+    return Typed.of(
+        Type.TEXT,
+        "CAST(CASE LOWER(#1) #2 ELSE CASE WHEN NOT #3 THEN SIGNAL('42704', 'unrecognized configuration parameter \"' || #1 || '\"') END END AS VARCHAR)",
+        binder.casts.text(arguments.getFirst()),
+        Sql.join(" ", branches),
+        arguments.size() > 1 ? binder.coercion.implicit(arguments.get(1), Type.BOOL) : "FALSE");
+  }
+}

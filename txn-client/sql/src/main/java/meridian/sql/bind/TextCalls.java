@@ -1,0 +1,196 @@
+package meridian.sql.bind;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.sql.lower.H2Text;
+import meridian.sql.lower.Place;
+import meridian.sql.lower.Sql;
+import meridian.sql.lower.Typed;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.types.Kind;
+import meridian.sql.types.Type;
+
+/// The functions on strings that need more than a signature, and LIKE.
+final class TextCalls {
+  private final Binder binder;
+  private final String name;
+  private final List<Typed> arguments;
+  private final Typed first;
+  private final Typed last;
+
+  TextCalls(Binder binder, String name, List<Typed> arguments) {
+    this.binder = binder;
+    this.name = name;
+    this.arguments = arguments;
+    this.first = arguments.getFirst();
+    this.last = arguments.getLast();
+  }
+
+  Optional<Typed> bind() {
+    boolean isStatement = binder.isIn(Place.STATEMENT);
+    int count = arguments.size();
+    return Optional.ofNullable(
+        switch (name) {
+          case "~~", "~~*" -> count > 1 ? like(name.endsWith("*")) : null;
+          case "regexp_like", "regexp_replace", "regexp_substr" -> versioned();
+          case "concat" ->
+              Typed.of(Type.TEXT, count == 1 ? "CONCAT(#, '')" : "CONCAT(#)", outputs());
+          case "concat_ws" ->
+              isStatement
+                  ? binder.library(name, Type.TEXT, outputs())
+                  : Typed.of(
+                      Type.TEXT,
+                      first.literal().isPresent() || binder.isIn(Place.TABLE)
+                          ? "CONCAT_WS(#1)"
+                          : "CASE WHEN #2 IS NOT NULL THEN CONCAT_WS(#1) END",
+                      outputs(),
+                      first);
+          case "format" -> binder.library(name, Type.TEXT, outputs());
+          case "quote_ident" ->
+              isStatement && binder.isGateway() ? binder.library(name, Type.TEXT, outputs()) : null;
+          case "array_to_string" ->
+              isStatement && first.type().isArray() && count > 1
+                  ? binder.library(name, Type.TEXT, arguments)
+                  : null;
+          case "octet_length", "bit_length" ->
+              count == 1
+                  ? Typed.of(
+                      Type.INT8.as(Kind.INT4),
+                      Calls.template(name, 1),
+                      name.startsWith("o") ? binder.casts.padded(first) : first)
+                  : null;
+          case "substring" ->
+              count == 2
+                      && (last.kind().isText() || (last.isUnknown() && last.literal().isPresent()))
+                  ? Typed.of(Type.TEXT, "MERIDIAN_SUBSTRING(#, #)", first, last)
+                  : binder.calls.scalar("substr", arguments);
+          case "position" ->
+              binder
+                  .calls
+                  .listed(name, arguments)
+                  .orElseGet(() -> binder.calls.ofH2("locate", arguments));
+          case "left", "right" ->
+              count == 2
+                  ? end(binder.casts.text(first), binder.coercion.implicit(last, Type.INT4))
+                  : null;
+          case "trim", "btrim", "ltrim", "rtrim" -> trim(name.equals("trim") ? "btrim" : name);
+          case "hash" -> count == 3 ? iteratedHash() : null;
+          default -> null;
+        });
+  }
+
+  private List<Typed> outputs() {
+    return arguments.stream().map(binder.casts::output).toList();
+  }
+
+  /// Calls a function that has a frozen variant for the definitions of tables.
+  Typed versioned() {
+    return binder.calls.ofH2(
+        (binder.isIn(Place.TABLE) ? "meridian_stored_" : "") + name, arguments);
+  }
+
+  private Typed trim(String function) {
+    // H2 removes blanks if the set of characters is empty.
+    return arguments.size() == 2 && binder.isIn(Place.STATEMENT)
+        ? binder.library(function, Type.TEXT, arguments)
+        : Typed.of(
+            Type.TEXT,
+            Calls.template(arguments.size() == 1 ? name : function, arguments.size()),
+            arguments.toArray());
+  }
+
+  private Typed end(Typed text, Typed length) {
+    boolean isPositive = Constants.integer(length).orElse(-1) >= 0;
+    if (isPositive && name.equals("left")) {
+      return Typed.of(Type.TEXT, "SUBSTR(#, 1, #)", text, length);
+    }
+    if (!binder.isIn(Place.TABLE)) {
+      return Typed.of(Type.TEXT, Calls.template("meridian_" + name, 2), text, length);
+    }
+    return Typed.of(
+        Type.TEXT,
+        isPositive
+            ? "#3(#1, #2)"
+            : "#3(#1, CASE WHEN #2 < 0 THEN GREATEST(CHAR_LENGTH(#1) + #2, 0) ELSE #2 END)",
+        text,
+        length,
+        name);
+  }
+
+  /// H2 cannot be cancelled while it iterates, so the count is limited to seven digits.
+  private Typed iteratedHash() {
+    if (last.literal().orElse("").length() > 7) {
+      throw SqlError.unsupported(
+          "HASH with 10,000,000 iterations or more", "derive keys in the application");
+    }
+    return Typed.of(
+        Type.BYTEA, "HASH(#, #)", arguments.subList(0, 2), last.cast(Type.numeric(7, 0)));
+  }
+
+  private Typed like(boolean ignoresCase) {
+    Typed text =
+        first.isUnknown() || first.kind().isNamedOid()
+            ? binder.casts.text(first)
+            : binder.casts.padded(first);
+    Typed pattern = binder.casts.text(arguments.get(1));
+    Typed escape = arguments.size() > 2 ? binder.casts.text(last) : Typed.string("\\");
+    Sql clause = arguments.size() > 2 ? Sql.of(" ESCAPE #", escape) : Sql.empty();
+    // Only H2's operator can use an index. But its `_` matches half of a character beyond U+FFFF,
+    // and it
+    // would evaluate a subquery while it plans.
+    boolean mayUseIndex =
+        text.isColumn()
+            && !ignoresCase
+            && !pattern.has(Sql.Trait.SUBQUERY)
+            && !pattern.has(Sql.Trait.COLUMN);
+    if (binder.isIn(Place.STATEMENT)
+        && (!mayUseIndex || pattern.literal().orElse("").contains("_"))) {
+      Typed match =
+          binder.library(ignoresCase ? "ilike" : "like", Type.BOOL, text, pattern, escape);
+      return mayUseIndex && escape.literal().filter(mark -> !mark.matches("[_%]")).isPresent()
+          ? Typed.of(
+              Type.BOOL,
+              "(# LIKE ## AND #)",
+              text,
+              looser(pattern.literal().orElseThrow(), escape.literal().get()),
+              clause,
+              match)
+          : match;
+    }
+    // H2 turns ILIKE without a wildcard into a comparison with a type that no definition can
+    // contain.
+    boolean needsWildcard =
+        ignoresCase
+            && !(arguments.size() == 2
+                && H2Text.of(pattern.sql()).sql().matches("(?s).*[^\\\\][%_]'\\)")
+                && pattern.sql().trait() == Sql.Trait.CONCATENATION)
+            && pattern
+                .literal()
+                .filter(
+                    known ->
+                        arguments.size() == 2 && known.matches("(?s)([^\\\\]*|.*[^\\\\])[%_].*"))
+                .isEmpty();
+    return needsWildcard
+        ? Typed.of(
+            Type.BOOL,
+            "(# || '.' ILIKE # || ##)",
+            text,
+            pattern,
+            escape.literal().orElse("").equals("_") ? "'.%'" : "'_'",
+            clause)
+        : Typed.of(
+            Type.BOOL, "(# # ##)", text, ignoresCase ? "ILIKE" : "LIKE", pattern.bare(), clause);
+  }
+
+  /// Replaces the first wildcard of a pattern, and all that follows it, by `%`.
+  private static Typed looser(String pattern, String escape) {
+    for (int i = 0;
+        i < pattern.length();
+        i += !escape.isEmpty() && pattern.startsWith(escape, i) ? 2 : 1) {
+      if (pattern.charAt(i) == '_' || pattern.charAt(i) == '%') {
+        return Typed.string(pattern.substring(0, i) + "%");
+      }
+    }
+    return Typed.string(pattern);
+  }
+}

@@ -1,0 +1,135 @@
+package meridian.sql.h2;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.sql.bind.Environment;
+import meridian.sql.bind.SessionFacts;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
+import meridian.sql.types.Kind;
+import meridian.sql.types.Type;
+import org.h2.command.query.Query;
+import org.h2.engine.SessionLocal;
+import org.h2.expression.aggregate.Aggregate;
+import org.h2.jdbc.JdbcException;
+import org.h2.message.DbException;
+
+/// Shows the binder the tables and functions of an H2 session.
+public class H2Environment implements Environment {
+  private static final int DESCRIBED_MAX = 256;
+
+  /// The domains by which the system catalogs declare the types that H2 lacks.
+  private static final Map<String, Kind> DOMAINS =
+      Map.of(
+          "oid", Kind.OID, "name", Kind.NAME, "int2vector", Kind.VECTOR, "oidvector", Kind.VECTOR);
+
+  private final SessionLocal h2;
+  private final Profile profile;
+  private final Optional<SessionFacts> facts;
+  private final Map<String, List<Type.Member>> described = new HashMap<>();
+
+  public H2Environment(SessionLocal h2, Profile profile, Optional<SessionFacts> facts) {
+    this.h2 = h2;
+    this.profile = profile;
+    this.facts = facts;
+  }
+
+  @Override
+  public Profile profile() {
+    return profile;
+  }
+
+  @Override
+  public Optional<SessionFacts> session() {
+    return facts;
+  }
+
+  @Override
+  public Optional<Table> table(List<String> name) {
+    String written = name.size() > 1 ? name.get(name.size() - 2) : "public";
+    boolean isCurrent =
+        written.equalsIgnoreCase("public") || written.equalsIgnoreCase(Engine.SCHEMA);
+    String schema =
+        isCurrent
+            ? h2.getCurrentSchemaName()
+            : written.equalsIgnoreCase("information_schema") ? "INFORMATION_SCHEMA" : written;
+    return Optional.ofNullable(h2.getDatabase().findSchema(schema))
+        .map(found -> found.findTableOrView(h2, name.getLast()))
+        .map(table -> described(table, isCurrent ? "" : Token.quoted(schema) + "."))
+        .or(
+            () ->
+                name.getLast().equalsIgnoreCase("dual")
+                    ? Optional.of(new Table("DUAL", List.of()))
+                    : Optional.empty());
+  }
+
+  private Table described(org.h2.table.Table table, String qualifier) {
+    String sql = qualifier + Token.quoted(table.getName());
+    if (table instanceof org.h2.table.TableView view && view.isInvalid()) {
+      prepare("SELECT * FROM " + sql); // fails with the reason
+    }
+    List<org.h2.table.Column> key =
+        table.findPrimaryKey() == null ? List.of() : List.of(table.findPrimaryKey().getColumns());
+    return new Table(
+        sql,
+        Stream.of(table.getColumns())
+            .map(
+                column -> {
+                  Type type = H2Types.of(column.getType());
+                  Kind meaning =
+                      column.getDomain() != null
+                          ? DOMAINS.getOrDefault(column.getDomain().getName(), type.kind())
+                          : ViewColumns.hasFraction(column) ? Kind.NUMERIC : type.kind();
+                  return new Column(
+                      column.getName(),
+                      type.as(meaning),
+                      column.getVisible(),
+                      column.isNullable(),
+                      key.contains(column));
+                })
+            .toList());
+  }
+
+  @Override
+  public List<Type.Member> describe(String query) {
+    if (query.contains("@") || query.length() > 1_000) {
+      return prepare(query);
+    } // a variable has the type of its value
+    if (described.size() > DESCRIBED_MAX) {
+      described.clear();
+    }
+    return described.computeIfAbsent(query, this::prepare);
+  }
+
+  private List<Type.Member> prepare(String sql) {
+    try {
+      var query = (Query) h2.prepare(sql);
+      return IntStream.range(0, query.getColumnCount())
+          .mapToObj(
+              i ->
+                  new Type.Member(
+                      query.getExpressions().get(i).getAlias(h2, i),
+                      H2Types.of(query.getExpressions().get(i).getType())))
+          .toList();
+    } catch (DbException refused) {
+      String state = refused.getSQLException().getSQLState();
+      // A syntax error would quote text that the user has not written.
+      throw new SqlError(
+          state,
+          state.startsWith("4200")
+              ? "syntax error: wrong number or form of arguments"
+              : ((JdbcException) refused.getSQLException()).getOriginalMessage());
+    }
+  }
+
+  @Override
+  public boolean isAggregate(String function) {
+    return Aggregate.getAggregateType(function.toUpperCase(Locale.ROOT)) != null;
+  }
+}

@@ -1,0 +1,21 @@
+package meridian.sql.h2;
+
+import org.h2.command.Prepared;
+import org.h2.value.Value;
+
+/// The execution within which an [OperatorTable] computes its rows.
+interface OperatorHost {
+  /// A number that changes with each execution of a statement.
+  long executionId();
+
+  /// The value of a parameter of the user's statement.
+  Value parameter(int number);
+
+  /// Corrects H2's plan of a statement that is about to run.
+  void correct(Prepared statement);
+
+  /// Accounts for rows that are kept until the run ends, and fails if memory is short.
+  void retain(long bytes);
+
+  void afterRun(Runnable release);
+}

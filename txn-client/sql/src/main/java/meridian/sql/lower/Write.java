@@ -1,0 +1,22 @@
+package meridian.sql.lower;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// What the engine must know of a change in order to write its rows.
+///
+/// @param bare the change without RETURNING
+public record Write(H2Text bare, boolean returnsRows, Optional<OnConflict> conflict) {
+  /// ON CONFLICT. H2 runs the INSERT without it, and the table applies it to each row; so the rows
+  /// get exactly the conversions, defaults and checks of a plain INSERT.
+  ///
+  /// @param columns the conflict target; empty if it is a named constraint or is omitted
+  /// @param update for DO UPDATE, maps the columns of a unique key to the UPDATE of the row with
+  ///   that key; its parameter -n is column n of the proposed row
+  public record OnConflict(
+      String table,
+      List<String> columns,
+      Optional<String> constraint,
+      Optional<Function<List<String>, H2Text>> update) {}
+}

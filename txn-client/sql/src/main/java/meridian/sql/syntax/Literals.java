@@ -1,0 +1,155 @@
+package meridian.sql.syntax;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLDataException;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Parses PostgreSQL's string, array and `bytea` literals.
+public final class Literals {
+  private static final Pattern ESCAPE =
+      Pattern.compile(
+          "(?s)\\\\(?:([0-7]{1,3})|x(\\p{XDigit}{1,2})|u(\\p{XDigit}{4})|U(\\p{XDigit}{8})|(.))|''|['\\\\]");
+
+  private static final Pattern BYTE_ESCAPE = Pattern.compile("\\\\(\\\\|[0-3][0-7]{2})?");
+
+  private static final Pattern SHORT_YEAR = Pattern.compile("\\s*\\d{1,2}-\\d{1,2}-\\d");
+
+  private static final Pattern ELEMENT =
+      Pattern.compile(
+          "(?s)\\s*(?:\"((?:[^\"\\\\]|\\\\.)*+)\"\\s*|([^\"\\\\{},]++))(?:,(?!\\z)|\\z)");
+
+  private Literals() {}
+
+  /// Refuses a date such as `04-03-21`, which H2 would place in the year 4.
+  public static void checkYear(String date) throws SQLException {
+    if (SHORT_YEAR.matcher(date).lookingAt()) {
+      throw new SQLDataException(
+          "the date '" + date + "' is ambiguous: write it as YYYY-MM-DD", "22007");
+    }
+  }
+
+  /// Parses an array literal such as `{a,"b c",NULL}` into its elements.
+  public static List<Optional<String>> array(String text) throws SQLException {
+    String all = text.strip();
+    var invalid =
+        new SQLDataException("invalid array '" + text + "': write it like '{1,2,3}'", "22P02");
+    if (!all.startsWith("{") || !all.endsWith("}")) {
+      throw invalid;
+    }
+    String body = all.substring(1, all.length() - 1).strip();
+    var elements = new ArrayList<Optional<String>>();
+    Matcher element = ELEMENT.matcher(body);
+    for (int at = 0; at < body.length(); at = element.end()) {
+      if (!element.region(at, body.length()).lookingAt()) {
+        throw invalid;
+      }
+      elements.add(
+          element.group(1) != null
+              ? Optional.of(element.group(1).replaceAll("(?s)\\\\(.)", "$1"))
+              : Optional.of(element.group(2).strip()).filter(one -> !one.equalsIgnoreCase("NULL")));
+    }
+    return elements;
+  }
+
+  /// Returns the value of a dollar-quoted string, `$tag$...$tag$`.
+  public static String dollarQuoted(String token) throws SQLException {
+    String tag = token.substring(0, token.indexOf('$', 1) + 1);
+    if (token.length() < 2 * tag.length() || !token.endsWith(tag)) {
+      throw new SQLException("the closing " + tag + " is missing", "42601");
+    }
+    return token.substring(tag.length(), token.length() - tag.length());
+  }
+
+  /// Returns the value of an escape string, `E'...'`.
+  public static String escaped(String token) throws SQLException {
+    if (token.length() < 3 || !token.endsWith("'")) {
+      throw new SQLException("the closing quote of E'...' is missing", "42601");
+    }
+    String body = token.substring(2, token.length() - 1);
+    var text = new StringBuilder();
+    // Octal and hexadecimal escapes are bytes, and several in a row may be one character.
+    var bytes = new ByteArrayOutputStream();
+    int at = 0;
+    for (Matcher escape = ESCAPE.matcher(body); escape.find(); at = escape.end()) {
+      boolean isByte = escape.group(1) != null || escape.group(2) != null;
+      if (!isByte || escape.start() > at) {
+        text.append(drain(bytes)).append(body, at, escape.start());
+      }
+      if (escape.group(1) != null) {
+        bytes.write(Integer.parseInt(escape.group(1), 8));
+      } else if (escape.group(2) != null) {
+        bytes.write(Integer.parseInt(escape.group(2), 16));
+      } else {
+        text.append(character(escape));
+      }
+    }
+    return text.append(drain(bytes)).append(body, at, body.length()).toString();
+  }
+
+  private static String character(Matcher escape) throws SQLException {
+    String digits = escape.group(3) != null ? escape.group(3) : escape.group(4);
+    if (digits != null && Long.parseLong(digits, 16) <= Character.MAX_CODE_POINT) {
+      return Character.toString(Integer.parseInt(digits, 16));
+    }
+    String plain = escape.group(5);
+    if (digits != null || "u".equalsIgnoreCase(plain)) {
+      throw new SQLDataException("invalid Unicode escape: write \\uXXXX or \\UXXXXXXXX", "22025");
+    }
+    if (plain == null && escape.group().length() == 1) {
+      throw new SQLException("the closing quote of E'...' is missing", "42601");
+    }
+    return switch (plain) {
+      case null -> "'";
+      case "b" -> "\b";
+      case "f" -> "\f";
+      case "n" -> "\n";
+      case "r" -> "\r";
+      case "t" -> "\t";
+      default -> plain;
+    };
+  }
+
+  private static CharSequence drain(ByteArrayOutputStream bytes) throws SQLException {
+    try {
+      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.toByteArray()));
+    } catch (CharacterCodingException invalid) {
+      throw new SQLDataException("the byte escapes in E'...' are not UTF-8", "22021", invalid);
+    } finally {
+      bytes.reset();
+    }
+  }
+
+  /// Decodes a `bytea` literal in PostgreSQL's hex format or its escape format.
+  public static byte[] bytea(String text) throws SQLException {
+    if (text.startsWith("\\x")) {
+      try {
+        return HexFormat.of().parseHex(text.substring(2).replaceAll("\\s", ""));
+      } catch (IllegalArgumentException invalid) {
+        throw new SQLDataException(
+            "invalid bytea: \\x must be followed by pairs of hexadecimal digits", "22P02", invalid);
+      }
+    }
+    var bytes = new ByteArrayOutputStream();
+    int at = 0;
+    for (Matcher escape = BYTE_ESCAPE.matcher(text); escape.find(); at = escape.end()) {
+      String code = escape.group(1);
+      if (code == null) {
+        throw new SQLDataException(
+            "invalid bytea: write a backslash as \\\\, and a byte as \\ooo in octal", "22P02");
+      }
+      bytes.writeBytes(text.substring(at, escape.start()).getBytes(StandardCharsets.UTF_8));
+      bytes.write(code.length() == 1 ? '\\' : Integer.parseInt(code, 8));
+    }
+    bytes.writeBytes(text.substring(at).getBytes(StandardCharsets.UTF_8));
+    return bytes.toByteArray();
+  }
+}

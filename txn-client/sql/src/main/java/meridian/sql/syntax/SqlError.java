@@ -1,0 +1,89 @@
+package meridian.sql.syntax;
+
+import java.sql.SQLDataException;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLSyntaxErrorException;
+import java.util.Map;
+import java.util.OptionalInt;
+
+/// An error in a statement. It is unchecked within the front end, and leaves it as the cause of an
+/// [SQLException].
+public final class SqlError extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  /// H2's vendor codes for the SQLSTATEs that are not their own code. Frameworks test them.
+  private static final Map<String, Integer> CODES =
+      Map.of("42S02", 42_102, "42S22", 42_122, "42S21", 42_121, "21S02", 21_002);
+
+  private final String state;
+  private int offset = -1;
+  private String statement = "";
+
+  /// A computation that reports invalid input as an [SQLException].
+  public interface Checked<T> {
+    T get() throws SQLException;
+  }
+
+  public SqlError(String state, String message) {
+    super(message);
+    this.state = state;
+  }
+
+  public static SqlError unsupported(String feature, String remedy) {
+    return new SqlError("0A000", feature + " is not supported: " + remedy);
+  }
+
+  public static SqlError tooComplex(String reason) {
+    return new SqlError("54001", "the statement is " + reason + ": simplify or split it");
+  }
+
+  public static <T> T unchecked(Checked<T> computation) {
+    try {
+      return computation.get();
+    } catch (SQLException invalid) {
+      throw new SqlError(invalid.getSQLState(), String.valueOf(invalid.getMessage()));
+    }
+  }
+
+  /// Sets the offset in the statement, unless a more precise one is known.
+  public SqlError at(int position) {
+    offset = offset < 0 ? position : offset;
+    return this;
+  }
+
+  /// The text to which [#offset] refers.
+  public String statement() {
+    return statement;
+  }
+
+  public String state() {
+    return state;
+  }
+
+  public OptionalInt offset() {
+    return offset < 0 ? OptionalInt.empty() : OptionalInt.of(offset);
+  }
+
+  /// Returns the exception for the user, with the line and column of the error in `sql`.
+  public SQLException in(String sql) {
+    statement = sql;
+    String message = getMessage();
+    if (offset >= 0) {
+      String before = sql.substring(0, offset);
+      message +=
+          " (line "
+              + (1 + before.chars().filter(c -> c == '\n').count())
+              + ", column "
+              + (1 + before.codePointCount(before.lastIndexOf('\n') + 1, offset))
+              + ")";
+    }
+    int code = state.matches("\\d+") ? Integer.parseInt(state) : CODES.getOrDefault(state, 0);
+    return switch (state.substring(0, 2)) {
+      case "0A" -> new SQLFeatureNotSupportedException(message, state, code, this);
+      case "22" -> new SQLDataException(message, state, code, this);
+      case "21", "42", "90" -> new SQLSyntaxErrorException(message, state, code, this);
+      default -> new SQLException(message, state, code, this);
+    };
+  }
+}

@@ -1,0 +1,290 @@
+package meridian.sql.syntax;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import meridian.sql.syntax.Token.Category;
+
+/// The tokens of a statement, and the position up to which the parsers have read them.
+final class Tokens {
+  /// The deepest nesting of expressions and queries. Every later stage is recursive.
+  static final int DEPTH_MAX = 500;
+
+  /// The longest sequence of binary operators, other than AND and OR.
+  static final int CHAIN_MAX = 5_000;
+
+  private static final int SHOWN_CHARS_MAX = 60;
+
+  /// The words that both H2 and PostgreSQL reserve.
+  private static final Set<String> RESERVED =
+      Token.words(
+          """
+      ALL AND ANY ARRAY AS CASE CAST CHECK CONSTRAINT CROSS DEFAULT DISTINCT ELSE END EXCEPT FALSE
+      FETCH FOR FOREIGN FROM FULL GROUP HAVING IN INNER INTERSECT IS JOIN LEFT LIKE LIMIT NATURAL NOT
+      NULL OFFSET ON OR ORDER PRIMARY RIGHT SELECT SOME TABLE TO TRUE UNION UNIQUE USING WHEN WHERE
+      WINDOW WITH
+      """);
+
+  private static final Set<String> CLAUSES = Token.words("RETURNING SET VALUES INTO TABLESAMPLE");
+  private static final Set<String> QUERIES = Token.words("SELECT WITH VALUES TABLE");
+  private static final Set<String> AFTER_QUERY =
+      Token.words(") UNION EXCEPT INTERSECT ORDER LIMIT OFFSET FETCH FOR");
+
+  private final List<Token> all;
+  private final Profile profile;
+
+  /// For each opening parenthesis, the index of the closing one, or else of the last token.
+  private final int[] closing;
+
+  private int index;
+  private int depth;
+
+  Tokens(List<Token> all, Profile profile) {
+    this.all = all;
+    this.profile = profile;
+    this.closing = new int[all.size()];
+    var open = new ArrayList<Integer>();
+    for (int i = 0; i < all.size(); i++) {
+      if (all.get(i).is("(")) {
+        closing[i] = all.size() - 1;
+        open.add(i);
+        checkDepth(open.size());
+      } else if (all.get(i).is(")") && !open.isEmpty()) {
+        closing[open.removeLast()] = i;
+      }
+    }
+  }
+
+  boolean isJdbc() {
+    return profile == Profile.JDBC;
+  }
+
+  Token peek() {
+    return peek(0);
+  }
+
+  Token peek(int ahead) {
+    return all.get(Math.min(index + ahead, all.size() - 1));
+  }
+
+  Token next() {
+    if (isAtEnd()) {
+      throw unexpected();
+    }
+    return all.get(index++);
+  }
+
+  int index() {
+    return index;
+  }
+
+  int offset() {
+    return peek().start();
+  }
+
+  boolean isAtEnd() {
+    return is(Category.END);
+  }
+
+  boolean is(Category category) {
+    return peek().category() == category;
+  }
+
+  boolean is(String... keywords) {
+    for (int i = 0; i < keywords.length; i++) {
+      if (!peek(i).is(keywords[i])) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  boolean take(String... keywords) {
+    boolean isNext = is(keywords);
+    index += isNext ? keywords.length : 0;
+    return isNext;
+  }
+
+  /// Reads and returns the first of some phrases that comes next, or an empty string.
+  String takeAny(String... phrases) {
+    for (String phrase : phrases) {
+      if (phrase.startsWith(peek().key()) && take(phrase.split(" "))) {
+        return phrase;
+      }
+    }
+    return "";
+  }
+
+  String expectAny(String... phrases) {
+    String found = takeAny(phrases);
+    if (found.isEmpty()) {
+      throw expected(String.join(" or ", phrases));
+    }
+    return found;
+  }
+
+  void expect(String... keywords) {
+    for (String keyword : keywords) {
+      if (!take(keyword)) {
+        throw expected(keyword);
+      }
+    }
+  }
+
+  boolean isName() {
+    return peek().isName() && !peek().isAny(RESERVED);
+  }
+
+  String name() {
+    if (!isName()) {
+      throw expected("a name");
+    }
+    return next().value();
+  }
+
+  /// Reads a name in a position where even reserved words are names.
+  String label() {
+    return peek().isName() ? next().value() : name();
+  }
+
+  List<String> qualifiedName() {
+    var parts = new ArrayList<>(List.of(name()));
+    while (peek(1).isName() && take(".")) {
+      parts.add(label());
+    }
+    return parts;
+  }
+
+  Optional<String> alias() {
+    if (take("AS")) {
+      return Optional.of(label());
+    }
+    return isName() && !peek().isAny(CLAUSES) && !(isJdbc() && is("QUALIFY")) && !is("USE", "INDEX")
+        ? Optional.of(name())
+        : Optional.empty();
+  }
+
+  /// Reads a list of names in parentheses, if one comes next.
+  List<String> names() {
+    return is("(") ? enclosed(() -> list(this::name)) : List.of();
+  }
+
+  <T> List<T> list(Supplier<T> item) {
+    var items = new ArrayList<T>();
+    do {
+      items.add(item.get());
+    } while (take(","));
+    return items;
+  }
+
+  <T> List<T> enclosedList(Supplier<T> item) {
+    return enclosed(() -> is(")") ? List.<T>of() : list(item));
+  }
+
+  <T> T enclosed(Supplier<T> content) {
+    expect("(");
+    T result = content.get();
+    expect(")");
+    return result;
+  }
+
+  <T> Optional<T> after(String keyword, Supplier<T> content) {
+    return take(keyword) ? Optional.of(content.get()) : Optional.empty();
+  }
+
+  <T> T nested(Supplier<T> content) {
+    checkDepth(++depth);
+    T result = content.get();
+    depth--;
+    return result;
+  }
+
+  private void checkDepth(int levels) {
+    if (levels > DEPTH_MAX) {
+      throw SqlError.tooComplex("nested too deeply, by more than " + DEPTH_MAX + " levels")
+          .at(offset());
+    }
+  }
+
+  void checkChain(int length) {
+    if (length > CHAIN_MAX) {
+      throw SqlError.tooComplex(
+              "nested too deeply, with more than " + CHAIN_MAX + " operators in a row")
+          .at(offset());
+    }
+  }
+
+  /// Whether a query in parentheses comes next, as opposed to `((SELECT 1) + 2)` or a join.
+  boolean isSubquery() {
+    if (!is("(")) {
+      return false;
+    }
+    int ahead = 1;
+    for (; peek(ahead).is("("); ahead++) {
+      if (!afterGroup(ahead).isAny(AFTER_QUERY)) {
+        return false;
+      }
+    }
+    return peek(ahead).isAny(QUERIES);
+  }
+
+  /// Returns the token after the parentheses that open at a later position.
+  Token afterGroup(int ahead) {
+    return peek(closing[index + ahead] - index + 1);
+  }
+
+  /// Skips a token, or a pair of parentheses with their content.
+  void skip() {
+    index = is("(") ? closing[index] : index;
+    next();
+  }
+
+  /// Returns the tokens that were read since an [#index], without comments.
+  String textSince(int first) {
+    var text = new StringBuilder();
+    for (int i = first; i < index; i++) {
+      Token token = all.get(i);
+      boolean isApart =
+          i > first
+              && (all.get(i - 1).end() < token.start() || token.category() == Category.STRING);
+      text.append(isApart ? " " : "").append(token.sql());
+    }
+    return text.toString();
+  }
+
+  boolean hasQuotedNameSince(int first) {
+    return IntStream.range(first, index)
+        .anyMatch(
+            i ->
+                all.get(i).category() == Category.QUOTED
+                    && (i == first || !all.get(i - 1).is(".")));
+  }
+
+  SqlError unexpected() {
+    return new SqlError("42000", syntaxError()).at(offset());
+  }
+
+  SqlError expected(String what) {
+    return new SqlError("42001", syntaxError() + ": expected " + what).at(offset());
+  }
+
+  private String syntaxError() {
+    String text = peek().sql();
+    return isAtEnd()
+        ? "syntax error at end of input"
+        : "syntax error at or near \""
+            + text.substring(0, Math.min(text.length(), SHOWN_CHARS_MAX))
+            + '"';
+  }
+
+  /// Refuses a phrase by its name, if it comes next.
+  void refuse(String phrase, String remedy) {
+    int at = offset();
+    if (!takeAny(phrase).isEmpty()) {
+      throw SqlError.unsupported(phrase, remedy).at(at);
+    }
+  }
+}

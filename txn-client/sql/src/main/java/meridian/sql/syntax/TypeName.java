@@ -1,0 +1,79 @@
+package meridian.sql.syntax;
+
+import java.util.Locale;
+
+/// A type as written.
+///
+/// @param name its first word, in lower case
+/// @param element the type in H2's syntax, without array dimensions
+public record TypeName(String name, String element, int dimensions) {
+  private static final String[] FIELDS = {"YEAR", "MONTH", "DAY", "HOUR", "MINUTE", "SECOND"};
+
+  public String sql() {
+    return element + " ARRAY".repeat(dimensions);
+  }
+
+  static TypeName parse(Tokens in) {
+    if (in.peek(1).is(".")) {
+      in.name();
+      in.next();
+    }
+    boolean isQuoted = in.is(Token.Category.QUOTED);
+    int at = in.offset();
+    String name = in.name().toLowerCase(Locale.ROOT);
+    UnsupportedFeatures.checkType(name, at);
+    if (isQuoted && (name.equals("char") || !name.matches("\\w+"))) {
+      name = Token.quoted(name);
+    }
+    String element = name.equals("interval") ? "INTERVAL" + fields(in) : withModifiers(name, in);
+    int dimensions = 0;
+    for (; in.is("[") || in.is("ARRAY"); dimensions++) {
+      in.take("ARRAY");
+      if (in.take("[") && !in.take("]")) {
+        in.next(); // PostgreSQL ignores the size too
+        in.expect("]");
+      }
+    }
+    return new TypeName(name, element, dimensions);
+  }
+
+  private static String withModifiers(String name, Tokens in) {
+    int start = in.index();
+    if (name.equals("national")) {
+      in.expectAny("CHARACTER", "CHAR");
+    }
+    in.takeAny("VARYING", "PRECISION", "LARGE OBJECT", "RAW");
+    boolean hasSize = skipSize(in);
+    in.takeAny("WITH TIME ZONE", "WITHOUT TIME ZONE", "FOR BIT DATA");
+    String rest = (in.index() == start ? "" : " " + in.textSince(start)).replaceFirst("^ \\(", "(");
+    return switch (name) {
+      // H2 would round a time to whole seconds.
+      case "time" -> (hasSize ? "TIME" : "TIME(6)") + rest;
+      case "timetz" -> "TIME" + (hasSize ? rest : "(6)") + " WITH TIME ZONE";
+      case "bpchar" -> hasSize ? "CHAR" + rest : "VARCHAR";
+      default -> name.toUpperCase(Locale.ROOT) + rest;
+    };
+  }
+
+  /// Reads the fields of an interval, such as `DAY TO SECOND(3)`, and returns them after a blank.
+  static String fields(Tokens in) {
+    int start = in.index();
+    if (in.takeAny(FIELDS).isEmpty()) {
+      return "";
+    }
+    skipSize(in);
+    if (in.take("TO")) {
+      in.expectAny(FIELDS);
+      skipSize(in);
+    }
+    return " " + in.textSince(start).toUpperCase(Locale.ROOT);
+  }
+
+  private static boolean skipSize(Tokens in) {
+    boolean hasSize = in.is("(");
+    if (hasSize) {
+      in.skip();
+    }
+    return hasSize;
+  }
+}

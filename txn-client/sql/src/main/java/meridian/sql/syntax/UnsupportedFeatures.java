@@ -1,0 +1,65 @@
+package meridian.sql.syntax;
+
+import java.util.List;
+import java.util.Set;
+
+/// Refuses, by name, the features of PostgreSQL that Meridian does not have.
+final class UnsupportedFeatures {
+  static final String MANUAL = "see docs/sql/unsupported.md";
+  private static final Set<String> OBJECTS =
+      Token.words(
+          """
+      FUNCTION PROCEDURE ROUTINE LANGUAGE RULE POLICY PUBLICATION SUBSCRIPTION TABLESPACE COLLATION
+      STATISTICS SERVER OPERATOR CAST TRIGGER EXTENSION
+      """);
+  private static final Set<String> SEARCH_TYPES = Token.words("tsvector tsquery regconfig");
+  private static final Set<String> SEARCH_FUNCTIONS =
+      Token.words(
+          """
+      to_tsvector to_tsquery plainto_tsquery phraseto_tsquery websearch_to_tsquery ts_rank ts_rank_cd
+      ts_headline setweight
+      """);
+
+  private UnsupportedFeatures() {}
+
+  /// Checks the kind of object that follows CREATE, ALTER or DROP.
+  static void checkObject(String verb, Tokens in) {
+    int at = in.offset();
+    String object =
+        in.peek().isAny(OBJECTS)
+            ? in.peek().key()
+            : in.takeAny(
+                "CONSTRAINT TRIGGER",
+                "EVENT TRIGGER",
+                "TEXT SEARCH",
+                "FOREIGN TABLE",
+                "MATERIALIZED VIEW");
+    if (!object.isEmpty()) {
+      throw SqlError.unsupported(verb + " " + object, MANUAL).at(at);
+    }
+  }
+
+  static void checkTableClause(Tokens in) {
+    for (String clause :
+        List.of("PARTITION BY", "PARTITION OF", "ATTACH PARTITION", "DETACH PARTITION")) {
+      in.refuse(clause, "tables are sharded automatically");
+    }
+  }
+
+  static void checkType(String name, int at) {
+    if (SEARCH_TYPES.contains(name)) {
+      throw textSearch(name).at(at);
+    }
+  }
+
+  static void checkFunction(String name, int at) {
+    if (SEARCH_FUNCTIONS.contains(name)) {
+      throw textSearch(name).at(at);
+    }
+  }
+
+  private static SqlError textSearch(String name) {
+    return SqlError.unsupported(
+        "full-text search (" + name + ")", "use ILIKE or a regular expression");
+  }
+}

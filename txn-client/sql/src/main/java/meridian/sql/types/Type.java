@@ -1,0 +1,113 @@
+package meridian.sql.types;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import meridian.sql.syntax.SqlError;
+
+/// The type of an expression.
+///
+/// @param kind its type in PostgreSQL, which determines the meaning of operations
+/// @param stored how H2 represents its values; for example, `extract` is a NUMERIC held in an
+///   INTEGER
+/// @param precision the digits of a NUMERIC, or the length of a CHAR
+/// @param scale the decimal places of a NUMERIC, a time or a timestamp
+/// @param sql an H2 type that holds every value unchanged
+/// @param members the element of an array, or the fields of a row
+public record Type(
+    Kind kind, Kind stored, int precision, int scale, String sql, List<Member> members) {
+  private static final int DIGITS_MAX = 100_000;
+
+  public static final Type UNKNOWN = of(Kind.UNKNOWN);
+  public static final Type BOOL = of(Kind.BOOL);
+  public static final Type INT4 = of(Kind.INT4);
+  public static final Type INT8 = of(Kind.INT8);
+  public static final Type NUMERIC = of(Kind.NUMERIC);
+  public static final Type FLOAT8 = of(Kind.FLOAT8);
+  public static final Type TEXT = of(Kind.TEXT);
+  public static final Type BYTEA = of(Kind.BYTEA);
+  public static final Type DATE = of(Kind.DATE);
+  public static final Type TIMESTAMP = of(Kind.TIMESTAMP);
+  public static final Type TIMESTAMPTZ = of(Kind.TIMESTAMPTZ);
+  public static final Type INTERVAL = of(Kind.INTERVAL);
+  public static final Type JSON = of(Kind.JSON);
+  public static final Type OTHER = of(Kind.OTHER);
+
+  /// A named type: a field of a row, or a column of a result.
+  public record Member(String name, Type type) {}
+
+  /// Returns the widest scalar type of a kind or a representation.
+  public static Type of(Kind kind) {
+    return switch (kind) {
+      case INT2 -> scalar(kind, kind, 5);
+      case INT4 -> scalar(kind, kind, 10);
+      case INT8, OID, REGCLASS, REGTYPE, REGNAMESPACE -> scalar(kind, Kind.INT8, 19);
+      case NUMERIC, DECFLOAT -> scalar(Kind.NUMERIC, Kind.DECFLOAT, DIGITS_MAX);
+      case MONTHS, DAYS, HOURS -> scalar(Kind.INTERVAL, kind, 0);
+      case NAME, BPCHAR, INTERVAL -> scalar(kind, Kind.TEXT, 0);
+      default -> scalar(kind, kind, 0);
+    };
+  }
+
+  private static Type scalar(Kind kind, Kind stored, int precision) {
+    return new Type(kind, stored, precision, 0, stored.sql, List.of());
+  }
+
+  public static Type numeric(int precision, int scale) {
+    int places = Math.clamp(scale, 0, DIGITS_MAX);
+    int digits = Math.clamp(precision, Math.max(places, 1), DIGITS_MAX);
+    return new Type(
+        Kind.NUMERIC,
+        Kind.NUMERIC,
+        digits,
+        places,
+        "NUMERIC(" + digits + ", " + places + ")",
+        List.of());
+  }
+
+  public static Type row(List<Member> fields) {
+    String sql =
+        IntStream.range(0, fields.size())
+            .mapToObj(i -> "C" + (i + 1) + " " + fields.get(i).type.sql)
+            .collect(Collectors.joining(", ", "ROW(", ")"));
+    if (sql.length() > 1_000_000) {
+      throw SqlError.tooComplex("nested too deeply, with rows within rows");
+    }
+    return new Type(Kind.ROW, Kind.ROW, 0, 0, sql, fields);
+  }
+
+  public Type array() {
+    return new Type(Kind.ARRAY, Kind.ARRAY, 0, 0, sql + " ARRAY", List.of(new Member("", this)));
+  }
+
+  public boolean isArray() {
+    return stored == Kind.ARRAY;
+  }
+
+  public Type element() {
+    return members.getFirst().type;
+  }
+
+  /// Whether this is an interval that may have both months and days, and so is held as a text.
+  public boolean isMixedInterval() {
+    return kind == Kind.INTERVAL && stored == Kind.TEXT;
+  }
+
+  /// Returns the same representation with another meaning.
+  public Type as(Kind meaning) {
+    return new Type(meaning, stored, precision, scale, sql, members);
+  }
+
+  /// Returns the type without a limit on its length or digits.
+  public Type unlimited() {
+    if (isArray()) {
+      return element().unlimited().array().as(kind);
+    }
+    return kind == Kind.ROW || kind == Kind.OTHER ? this : of(stored).as(kind);
+  }
+
+  @Override
+  public String toString() {
+    return isArray() ? element() + "[]" : kind == Kind.OTHER ? sql : kind.lowerName();
+  }
+}
