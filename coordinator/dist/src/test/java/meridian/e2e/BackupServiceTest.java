@@ -156,6 +156,31 @@ class BackupServiceTest {
       assertHas("no key", restore(ExitCode.USAGE, "--prefix=orders"));
       assertHas("FOREIGN KEY", restore(0, "--table=ORDERS", "--as=earlier", "--at", early));
       restore(0, "--table=heap", "--as=pile", "--at", early);
+
+      sql("drop table heap", "create table heap(n int)", "drop table heap");
+      assertHas("created again", restore(ExitCode.USAGE, "--table=heap"));
+      db.put(COUNTER, Value.number(7));
+      assertHas("0 keys written", restore(0, "--prefix=count/", "--at", early));
+      assertEquals(Optional.of(Value.number(7)), db.get(COUNTER));
+      db.delete(COUNTER);
+      assertHas("1 keys written", restore(0, "--prefix=count/", "--at", early));
+      run(0, new AdminCommand(), "recover", "--backup", location, "--at", cluster.endpoints());
+      assertHas(
+          "SQL key",
+          run(
+              ExitCode.USAGE,
+              new AdminCommand(),
+              "split",
+              "s1",
+              "orders(id=1)",
+              "--at",
+              cluster.endpoints()));
+      assertHas(
+          "will prune",
+          start(
+                  new BackupCommand(),
+                  List.of("--to", folder.resolve("more"), "--since", location + "/full-000001"))
+              .awaitExit(ExitCode.USAGE));
     }
     assertEquals("2", sql("insert into pile values (1)", "select count(*) from pile"));
     assertThrows(SQLIntegrityConstraintViolationException.class, () -> sql("delete from city"));
@@ -197,9 +222,14 @@ class BackupServiceTest {
     assertFalse(Files.exists(Path.of(location, "full-000001")));
     try (var _ = service("1d", "7d")) {
       awaitStored(times.getLast());
+      Look.await(
+          "a single feed",
+          () ->
+              run(0, new AdminCommand(), "feed", "list", "--at", cluster.endpoints())
+                      .lines()
+                      .count()
+                  == 2);
     }
-    assertEquals(
-        2, run(0, new AdminCommand(), "feed", "list", "--at", cluster.endpoints()).lines().count());
     Instant horizon = Instant.parse(times.getLast()).minusMillis(4_500);
     for (int i = times.size() - 1; i >= 0 && Instant.parse(times.get(i)).isAfter(horizon); i--) {
       assertRestorable(times, i);

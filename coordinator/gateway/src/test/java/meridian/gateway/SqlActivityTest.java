@@ -176,6 +176,9 @@ class SqlActivityTest {
           "select query, calls, rows, errors from pg_stat_statements where query like 'insert into card%' order by total_exec_time desc limit 5";
       assertEquals("insert into card values (?)|2|2|1", run(two, query));
       assertEquals("", run(bob, query));
+      run(one, "insert into card values ('O'Brien', 'secret')");
+      run(one, "insert into card values (\"secret\")");
+      assertFalse(run(two, "select query from pg_stat_statements").contains("secret"));
       run(one, "select pg_sleep(0.2) from card where name = 'secret'");
       assertTrue(lines.getLast().endsWith("from card where name = ?"), lines.toString());
       assertFalse(lines.toString().contains("secret"));

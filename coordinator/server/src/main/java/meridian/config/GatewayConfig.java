@@ -51,6 +51,8 @@ public record GatewayConfig(
           CHILD_HEALTH,
           SLOW_STATEMENT,
           READ_COMMITTED);
+
+  /// The keys that the environment can set. `MERIDIAN_HEALTH` is a server's address.
   private static final List<String> STANDALONE_KEYS =
       List.of(
           POSTGRES,
@@ -58,7 +60,6 @@ public record GatewayConfig(
           ORIGINS,
           CONNECTIONS,
           TlsConfig.FILES,
-          HEALTH,
           SLOW_STATEMENT,
           READ_COMMITTED,
           "connect",

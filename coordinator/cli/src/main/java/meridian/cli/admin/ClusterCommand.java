@@ -8,9 +8,12 @@ import meridian.admin.MapView;
 import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.admin.Routes;
+import meridian.admin.SqlRequest;
 import meridian.directory.MapText;
 import meridian.exit.ExitCode;
 import meridian.model.ErrorReason;
+import meridian.model.Key;
+import meridian.shell.KeyArgumentParser;
 import meridian.terminal.FormatOption;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -69,6 +72,25 @@ abstract class ClusterCommand implements Callable<Integer> {
 
   MapView map() throws AdminException, InterruptedException {
     return send(Routes.MAP, new Request.None());
+  }
+
+  /// Parses a key. It refuses the displayed form of an SQL key, which would be taken as text.
+  Key parseKey(String text) throws InterruptedException {
+    if (text.matches("[^(]+\\(.*\\).*") && isTable(text.split("[(.@]", 2)[0])) {
+      throw new IllegalArgumentException(
+          text
+              + " is how an SQL key is displayed: give its bytes as 0x and hexadecimal digits, as `admin shards --format json` shows them");
+    }
+    return KeyArgumentParser.parse(text);
+  }
+
+  private boolean isTable(String name) throws InterruptedException {
+    try {
+      return send(Routes.SQL_TABLES, new SqlRequest.Tables(true)).stream()
+          .anyMatch(table -> table.name().equalsIgnoreCase(name));
+    } catch (AdminException refusedOrEarlierRelease) {
+      return false;
+    }
   }
 
   /// Prints a one-sentence result.

@@ -25,7 +25,6 @@ import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.ShardId;
 import meridian.net.HostPort;
-import meridian.shell.KeyArgumentParser;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -121,9 +120,7 @@ final class ShardCommands {
           send(
               Routes.SPLIT,
               new ClusterRequest.Split(
-                  MapFile.shard(shard).toString(),
-                  MapJson.hex(KeyArgumentParser.parse(key)),
-                  isDry)));
+                  MapFile.shard(shard).toString(), MapJson.hex(parseKey(key)), isDry)));
     }
   }
 
@@ -233,7 +230,7 @@ final class ShardCommands {
       if (!List.of(NODE, REGION).contains(survive.orElse(NODE))) {
         throw new IllegalArgumentException("--survive expects node or region");
       }
-      Key key = KeyArgumentParser.parse(prefix.get());
+      Key key = parseKey(prefix.get());
       send(
           Routes.POLICY,
           new ClusterRequest.SetPolicy(

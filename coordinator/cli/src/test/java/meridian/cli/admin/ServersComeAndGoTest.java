@@ -287,6 +287,30 @@ class ServersComeAndGoTest {
     assertTrue(refusal.contains("n1 is running: stop it first"), refusal);
   }
 
+  /// I7: it listens elsewhere, so that no server dials it, as if its number were retired.
+  @Test
+  void anEmptyFounderFindsItsClusterThroughJoin() throws Exception {
+    found(1);
+    start("n2", joining(2));
+    await(() -> node("n2").server().features().isInUse(Feature.CONFIGURATIONS));
+    loseDisk("n1");
+    start(
+        "n1",
+        "cluster: cluster.yaml, node: 1, require-init: true, replaces: auto, join: '%s', listen: '%s'"
+            .formatted(address(2), address(3)));
+    assertDismissed("n1", NodeRejectedException.Reason.EMPTY_DISK);
+  }
+
+  @Test
+  @Tag("extended")
+  void aRecoveryFencesOnlyTheServersThatItNames() throws Exception {
+    found(3);
+    stop("n2", "n3");
+    String refusal = run(new AdminCommand(), "recover --apply --fence n3");
+    assertTrue(refusal.contains("--fence n2,n3"), refusal);
+    assertTrue(node("n1").server().features().epoch().isFirst());
+  }
+
   @Test
   void aJoinThatCannotSucceedChangesNothing() throws Exception {
     found(1);

@@ -26,4 +26,8 @@ public record Fingerprint(String id, String text) {
             ? text
             : text.substring(0, half) + " … " + text.substring(text.length() - half));
   }
+
+  Fingerprint firstWord() {
+    return of(text.split("\\W", 2)[0] + " ?");
+  }
 }

@@ -2,6 +2,7 @@ package meridian.gateway.activity;
 
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.Set;
 import meridian.admin.SqlActivity;
 
 /// What one SQL session is doing. Its own thread reports; any thread may look.
@@ -10,6 +11,9 @@ public final class SessionActivity implements AutoCloseable {
   static final String IN_TRANSACTION = "idle in transaction";
   static final String ABORTED = "idle in transaction (aborted)";
   private static final int NAME_CHARS_MAX = 63;
+
+  /// A syntax error or an unknown column: what looks like a name may be a wrongly quoted value.
+  private static final Set<String> MISQUOTED = Set.of("42601", "42703");
 
   /// The properties that are fixed at login.
   public record Owner(int pid, String user, String database, String client) {}
@@ -75,6 +79,10 @@ public final class SessionActivity implements AutoCloseable {
       error = Optional.empty();
     } catch (SQLException failure) {
       error = Optional.of(control.sqlState(failure));
+      if (MISQUOTED.contains(error.get())) {
+        running = running.firstWord();
+        begin(running);
+      }
       throw failure;
     } finally {
       if (isExecution || error.isPresent()) {

@@ -1,6 +1,7 @@
 package meridian.server.http;
 
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +103,22 @@ final class SqlRoutes {
     node.pollingGateways()
         .ask(question)
         .forEach(part -> parts.add(Future.fromCompletionStage(part)));
-    return Future.all(parts).map(all -> SqlActivity.merge(all.list()));
+    Promise<SqlActivity> answer = Promise.promise();
+    if (question.cancel().isPresent()) {
+      // Only one gateway has the session, so a cancellation need not wait for dead ones.
+      parts.forEach(
+          part ->
+              part.onSuccess(
+                  found -> {
+                    if (!found.sessions().isEmpty()) {
+                      answer.tryComplete(found);
+                    }
+                  }));
+    }
+    Future.all(parts)
+        .map(all -> SqlActivity.merge(all.list()))
+        .onSuccess(answer::tryComplete)
+        .onFailure(answer::tryFail);
+    return answer.future();
   }
 }

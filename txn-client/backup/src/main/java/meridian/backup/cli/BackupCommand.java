@@ -271,6 +271,11 @@ public final class BackupCommand implements Callable<Integer> {
 
   private static Backup base(BackupLocation folder, KeyRange keys, PrintWriter err)
       throws IOException {
+    if (BackupSeries.contains(folder)) {
+      throw new BackupException(
+          ExitCode.USAGE,
+          "the backup service will prune " + folder + ": omit --since, or name a copy");
+    }
     Backup base = Backup.open(folder);
     if (!base.keys().equals(keys)) {
       throw new BackupException(

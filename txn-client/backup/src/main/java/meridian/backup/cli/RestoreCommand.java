@@ -18,6 +18,7 @@ import meridian.backup.format.Backup;
 import meridian.backup.format.BackupSeries;
 import meridian.backup.format.LogReplay;
 import meridian.backup.job.MetadataRestore;
+import meridian.backup.job.MissingKeysRestore;
 import meridian.backup.job.PinnedSnapshot;
 import meridian.backup.job.RestoreRun;
 import meridian.backup.job.TableFinder;
@@ -253,6 +254,10 @@ public final class RestoreCommand implements Callable<Integer> {
           at.isPresent() ? finder.at(at.get()) : finder.newest(PinnedSnapshot.next(database));
       String name = newName.orElse(found.sighting().table().name());
       long rows = new TableRestore(database, name, err).run(found.backup(), found.sighting());
+      if (rows == 0) {
+        err.println(
+            "warning: the table was empty at that time: for an earlier state, use --at and --as");
+      }
       err.println(
           "note: grants on the table, and views and foreign keys that refer to it, are not restored");
       err.flush();
@@ -314,7 +319,10 @@ public final class RestoreCommand implements Callable<Integer> {
         var chosen =
             new MetadataRestore(database.metadata(), rows.stream().filter(this::isChosen).toList());
         if (!skipsKeys) {
-          long keys = new RestoreRun(database, backup, mapping, err).run();
+          long keys =
+              MissingKeysRestore.appliesTo(mapping)
+                  ? MissingKeysRestore.run(database, backup, mapping, err)
+                  : new RestoreRun(database, backup, mapping, err).run();
           out.printf(Locale.ROOT, "%s is restored: %,d keys written%n", what, keys);
         }
         chosen.run(out);

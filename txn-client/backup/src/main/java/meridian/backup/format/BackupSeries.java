@@ -28,11 +28,26 @@ public record BackupSeries(BackupLocation root, String id) {
   private static final String HEADER = "meridian backup series 1 ";
   private static final int ID_BYTES = 6;
 
+  /// How many logs can overlap: the current one, a damaged successor, and its replacement.
+  private static final int OVERLAPPING_MAX = 3;
+
   /// One subdirectory of the series.
   ///
   /// @param feed the name of the change feed that its log reads
   public record Generation(long number, BackupLocation folder, String feed) {
-    /// Whether its log has begun. Until then, restores ignore it.
+    /// Whether its snapshot is complete.
+    public boolean isFinished() throws IOException {
+      try {
+        return ManifestFile.read(folder).isFinished();
+      } catch (BackupException failure) {
+        if (failure.exitCode() != ExitCode.DATA) {
+          throw failure;
+        }
+        return false;
+      }
+    }
+
+    /// Whether its log has begun. Until then, restores use it only if there is no other.
     public boolean isEstablished() throws IOException {
       return ChangeLog.existsIn(folder);
     }
@@ -131,7 +146,8 @@ public record BackupSeries(BackupLocation root, String id) {
     }
   }
 
-  /// The backups at a location, newest first: those of a series, or else the location itself.
+  /// The backups at a location: those of a series, or else the location itself. The one that
+  /// reaches furthest is first. That is not the last one taken while its log is still catching up.
   public static List<BackupLocation> backupsAt(BackupLocation location) throws IOException {
     Optional<BackupSeries> series = find(location);
     if (series.isEmpty()) {
@@ -139,11 +155,44 @@ public record BackupSeries(BackupLocation root, String id) {
     }
     List<Generation> established = series.get().established();
     if (established.isEmpty()) {
+      for (Generation generation : series.get().all().reversed()) {
+        if (generation.isFinished()) {
+          return List.of(generation.folder());
+        }
+      }
       throw new BackupException(
           ExitCode.DATA,
           location + " has no finished backup yet: see the log of the backup service");
     }
-    return established.reversed().stream().map(Generation::folder).toList();
+    var folders = new ArrayList<>(established.reversed().stream().map(Generation::folder).toList());
+    // A damaged newest backup stays first, so that it is reported.
+    Timestamp furthest = end(folders.getFirst()).orElse(Timestamp.MAX);
+    for (int i = 1; i < Math.min(folders.size(), OVERLAPPING_MAX); i++) {
+      Timestamp end = end(folders.get(i)).orElse(Timestamp.ZERO);
+      if (end.isAfter(furthest)) {
+        furthest = end;
+        folders.addFirst(folders.remove(i));
+      }
+    }
+    return folders;
+  }
+
+  /// Returns empty for a damaged backup.
+  private static Optional<Timestamp> end(BackupLocation folder) throws IOException {
+    try {
+      return Optional.of(Backup.open(folder).end());
+    } catch (BackupException failure) {
+      if (failure.exitCode() != ExitCode.DATA) {
+        throw failure;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /// Whether a backup belongs to a series, and so will be pruned.
+  public static boolean contains(BackupLocation folder) throws IOException {
+    return folder.toString().matches(".*full-\\d{6,}/?")
+        && folder.resolve("..").storage().exists(MARKER);
   }
 
   /// Opens the backup from which to restore to a time, or else the newest one.

@@ -1,6 +1,7 @@
 package meridian.backup.format;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,7 @@ public final class TableHistory {
   private final SortedSet<String> names = new TreeSet<>();
   private Optional<Sighting> current = Optional.empty();
   private Optional<Sighting> beforeDrop = Optional.empty();
+  private final List<Timestamp> drops = new ArrayList<>();
 
   /// @param end where the history ends; not beyond the backup's log
   public TableHistory(Backup backup, String name, Timestamp end) throws IOException {
@@ -80,6 +82,7 @@ public final class TableHistory {
             .map(table -> new Sighting(at, catalog, table));
     if (next.isEmpty() && current.isPresent()) {
       beforeDrop = current;
+      drops.add(current.get().at());
     }
     current = next;
   }
@@ -91,6 +94,11 @@ public final class TableHistory {
   /// The table just before it was last dropped or renamed.
   public Optional<Sighting> beforeDrop() {
     return beforeDrop;
+  }
+
+  /// The last moment of each dropped or renamed table of this name, oldest first.
+  public List<Timestamp> drops() {
+    return drops;
   }
 
   /// The names of all tables that existed at any time.

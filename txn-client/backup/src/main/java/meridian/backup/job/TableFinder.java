@@ -3,6 +3,7 @@ package meridian.backup.job;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Optional;
 import java.util.TreeSet;
 import meridian.backup.BackupException;
@@ -59,8 +60,9 @@ public record TableFinder(BackupLocation location, String name, PrintWriter err)
       Backup backup = Backup.open(folder);
       TableHistory history = history(backup, backup.end());
       Optional<Sighting> last = history.atEnd().or(history::beforeDrop);
+      refuseAmbiguity(history);
       if (history.atEnd().isPresent()) {
-        warnOfOtherStates(history, now);
+        checkEnd(backup, history.atEnd().get().at(), now);
       }
       if (last.isPresent()) {
         return new Found(backup, last.get());
@@ -69,36 +71,60 @@ public record TableFinder(BackupLocation location, String name, PrintWriter err)
     }
     throw new BackupException(
         ExitCode.USAGE,
-        "%s has no table %s; its tables include %s"
+        "%s has no table %s; its tables include %s. For an earlier backup of a chain, add --at"
             .formatted(location, name, names.stream().limit(NAMES_MAX).toList()));
   }
 
-  private void warnOfOtherStates(TableHistory history, Timestamp now) {
+  /// An application may have created the table again, empty, since the drop that is to be undone.
+  private void refuseAmbiguity(TableHistory history) {
+    var choices = new ArrayList<String>();
     history
-        .beforeDrop()
-        .ifPresent(
-            earlier ->
-                err.printf(
-                    "warning: %s was dropped and created again: for the dropped table, use --at %s%n",
-                    name, TimestampText.text(earlier.at().minusMillis(1))));
+        .drops()
+        .forEach(
+            drop ->
+                choices.add(
+                    "--at " + TimestampText.text(drop.minusMillis(1)) + " (just before a drop)"));
     history
         .atEnd()
-        .map(Sighting::at)
-        .filter(now::isAfter)
         .ifPresent(
-            end ->
-                err.printf(
-                    "warning: the backup has no changes after %s%n", TimestampText.text(end)));
+            last -> choices.add("--at " + TimestampText.text(last.at()) + " (the newest state)"));
+    if (choices.size() > 1) {
+      throw new BackupException(
+          ExitCode.USAGE,
+          "%s was dropped and created again: choose %s"
+              .formatted(
+                  name,
+                  String.join(
+                      " or ",
+                      choices.subList(Math.max(0, choices.size() - NAMES_MAX), choices.size()))));
+    }
+  }
+
+  private void checkEnd(Backup backup, Timestamp end, Timestamp now) throws IOException {
+    String time = TimestampText.text(end);
+    if (isCatchingUp(backup, end, now)) {
+      throw new BackupException(
+          ExitCode.USAGE,
+          "the backup has no changes after %1$s yet: repeat the command later, or add --at %1$s"
+              .formatted(time));
+    }
+    if (end.isBefore(now)) {
+      err.println("warning: the backup has no changes after " + time);
+    }
+  }
+
+  private static boolean isCatchingUp(Backup backup, Timestamp end, Timestamp now)
+      throws IOException {
+    return backup.isContinuous()
+        && end.isBefore(now)
+        && now.millis() - end.millis() <= LIVE.toMillis();
   }
 
   /// Right after a drop, the log does not have the table's last writes yet.
   private void awaitLog(Timestamp now) throws IOException {
     for (int polls = 0; polls < POLLS_MAX; polls++) {
       Backup backup = BackupSeries.select(location, Optional.empty());
-      Timestamp end = backup.end();
-      if (!backup.isContinuous()
-          || !end.isBefore(now)
-          || now.millis() - end.millis() > LIVE.toMillis()) {
+      if (!isCatchingUp(backup, backup.end(), now)) {
         return;
       }
       if (polls == 0) {

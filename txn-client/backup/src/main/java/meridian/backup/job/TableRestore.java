@@ -72,14 +72,35 @@ public final class TableRestore {
         copied.add(new RestoreRun(database, state, mapping, err).run());
       }
       Catalog after = database.transaction(tx -> publish(tx, table, number, counters));
-      for (String statement : table.foreignKeyStatements(after)) {
-        if (name.equalsIgnoreCase(source.table().name())) {
-          addForeignKey(statement);
-        } else {
-          err.println("note: to give the copy its foreign key, run " + statement);
-        }
+      warnOfRecreatedSequences(table, before);
+      boolean isCopy = !name.equalsIgnoreCase(source.table().name());
+      List<String> statements = table.foreignKeyStatements(after);
+      for (String statement : statements) {
+        err.println(
+            (isCopy
+                    ? "note: to give the copy its foreign key, run "
+                    : "adding a foreign key; after an interruption, run ")
+                + statement);
+      }
+      err.flush();
+      if (!isCopy) {
+        statements.forEach(this::addForeignKey);
       }
       return copied.getFirst();
+    }
+  }
+
+  private void warnOfRecreatedSequences(RestoredTable table, Catalog target) {
+    for (Definition.Sequence saved : table.sequences()) {
+      if (!saved.isOfColumn()
+          && target
+              .named(saved.name())
+              .filter(found -> found.number() != saved.number())
+              .isPresent()) {
+        err.printf(
+            "warning: the table now uses another sequence %s, which may repeat its values: advance it%n",
+            saved.name());
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import meridian.backup.format.BackupSeries.Generation;
 import meridian.backup.format.Manifest;
 import meridian.backup.job.BackupRun;
 import meridian.client.Database;
+import meridian.client.PermanentException;
 import meridian.client.RetriableException;
 import meridian.client.UnknownOutcomeException;
 import meridian.exit.ExitCode;
@@ -30,6 +32,8 @@ public final class BackupService {
   /// The intervals between two attempts at a full backup, so that a lasting fault does not keep the
   /// cluster scanning.
   private static final int RETRY_INTERVALS = 30;
+
+  private static final Duration RENEWAL_MAX = Duration.ofSeconds(10);
 
   /// @param every the time between full backups
   /// @param interval how often changes are stored
@@ -68,7 +72,7 @@ public final class BackupService {
       try (var lease =
           OwnerLease.acquire(
               series.root().storage(),
-              settings.interval(),
+              Collections.min(List.of(settings.interval(), RENEWAL_MAX)),
               () ->
                   waiting.warnOnce(
                       "another instance has been writing to "
@@ -142,15 +146,21 @@ public final class BackupService {
   private void step() throws IOException {
     if (!followers.isEmpty() && !followers.getLast().hasEnded()) {
       LogFollower newest = followers.getLast();
-      Optional<Timestamp> start = newest.start().filter(newest::hasStored);
-      if (start.isEmpty()) {
-        return;
-      }
-      retireFollowersBefore(start.get());
-      if (needsSweep) {
+      // Pruning must not wait for a write, since the disk may be full.
+      if (needsSweep && newest.generation().isEstablished()) {
         sweep(newest);
       }
+      Optional<Timestamp> start = newest.start().filter(newest::hasStored);
+      if (start.isEmpty() || needsSweep || newest.hasEnded()) {
+        return;
+      }
+      retireFollowersBefore(newest, start.get());
+
       if (database.now().millis() - start.get().millis() < settings.every().toMillis()) {
+        if (newest.hasStored(start.get().next())) {
+          // The last attempt has succeeded, so an end of its log is a new fault.
+          attemptDueNanos = System.nanoTime();
+        }
         return;
       }
     }
@@ -163,10 +173,14 @@ public final class BackupService {
     }
   }
 
-  /// An earlier log runs until it reaches the newest snapshot, so that no time lies between them.
-  private void retireFollowersBefore(Timestamp snapshot) {
+  /// An earlier log runs until it reaches the newest snapshot, so that no time lies between them,
+  /// and until the newest log has caught up with it.
+  private void retireFollowersBefore(LogFollower newest, Timestamp snapshot) {
+    long lagMillisMax = 2 * settings.interval().toMillis();
     for (LogFollower older : List.copyOf(followers.subList(0, followers.size() - 1))) {
-      if (older.hasEnded() || older.hasStored(snapshot)) {
+      if (older.hasEnded()
+          || (older.hasStored(snapshot)
+              && !older.hasStored(newest.synced().plusMillis(lagMillisMax)))) {
         older.close();
         dropFeed(older.generation());
         followers.remove(older);
@@ -185,17 +199,33 @@ public final class BackupService {
       next = series.generation(next.number() + 1);
     }
     for (int i = all.size() - 1; i >= 0 && !all.get(i).isEstablished(); i--) {
-      series.delete(all.get(i));
+      deleteIfUnfinished(all.get(i));
     }
-    Manifest written =
-        new BackupRun(
-                database, next.folder(), settings.keys(), Optional.empty(), settings.writes(), log)
-            .run(settings.withMetadata());
+    Manifest written;
+    try {
+      written =
+          new BackupRun(
+                  database,
+                  next.folder(),
+                  settings.keys(),
+                  Optional.empty(),
+                  settings.writes(),
+                  log)
+              .run(settings.withMetadata());
+    } catch (IOException failure) {
+      deleteIfUnfinished(next); // it may have filled the disk
+      throw failure;
+    }
     followed(); // the cluster may have been replaced meanwhile
-    var _ =
-        database
-            .feeds()
-            .create(next.feed(), settings.keys(), settings.keep(), written.head().moment());
+    try {
+      var _ =
+          database
+              .feeds()
+              .create(next.feed(), settings.keys(), settings.keep(), written.head().moment());
+    } catch (PermanentException refused) {
+      series.delete(next); // or each restart would add one
+      throw refused;
+    }
     log.printf(
         Locale.ROOT,
         "%s has a backup of %s: %,d keys, %,d bytes%n",
@@ -207,7 +237,24 @@ public final class BackupService {
     needsSweep = true;
   }
 
-  private void sweep(LogFollower newest) throws IOException {
+  private void deleteIfUnfinished(Generation generation) throws IOException {
+    if (!generation.isFinished()) {
+      series.delete(generation);
+    }
+  }
+
+  /// A failure must not keep the service from taking further backups.
+  private void sweep(LogFollower newest) {
+    try {
+      verifyAndPrune(newest);
+    } catch (IOException | BackupException failure) {
+      log.println(
+          "error: cannot verify or prune until the next full backup: " + failure.getMessage());
+    }
+    needsSweep = false;
+  }
+
+  private void verifyAndPrune(LogFollower newest) throws IOException {
     var sweep =
         RetentionSweep.of(series, database.now().minusMillis(settings.retain().toMillis()), log);
     if (sweep.damaged().contains(newest.generation())) {
@@ -224,11 +271,14 @@ public final class BackupService {
     for (Generation old : sweep.obsolete()) {
       if (followers.stream().noneMatch(follower -> follower.generation().equals(old))) {
         dropFeed(old);
-        series.delete(old);
-        log.println("pruned " + old);
+        try {
+          series.delete(old);
+          log.println("pruned " + old);
+        } catch (IOException failure) {
+          log.println("error: cannot prune " + old + ": " + failure);
+        }
       }
     }
-    needsSweep = false;
   }
 
   private void dropFeed(Generation generation) {

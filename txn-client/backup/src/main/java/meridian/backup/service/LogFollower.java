@@ -48,7 +48,12 @@ final class LogFollower implements AutoCloseable {
   }
 
   boolean hasStored(Timestamp time) {
-    return run.filter(running -> !running.synced().isBefore(time)).isPresent();
+    return !synced().isBefore(time);
+  }
+
+  /// The end of the log; zero until it has been extended.
+  Timestamp synced() {
+    return run.map(ContinuousBackupRun::synced).orElse(Timestamp.ZERO);
   }
 
   /// Whether the log cannot be continued.
@@ -74,7 +79,8 @@ final class LogFollower implements AutoCloseable {
   }
 
   private void resume() throws IOException {
-    if (generation.isEstablished() && database.feeds().find(generation.feed()).isEmpty()) {
+    boolean wasEstablished = generation.isEstablished();
+    if (wasEstablished && database.feeds().find(generation.feed()).isEmpty()) {
       throw new BackupException(ExitCode.GONE, "the cluster no longer has its feed");
     }
     Backup base = Backup.open(generation.folder());
@@ -88,7 +94,17 @@ final class LogFollower implements AutoCloseable {
             settings.writes().compression(),
             log);
     run = Optional.of(next);
-    next.run(generation.feed(), settings.keep(), Ticker.SYSTEM, log);
+    try {
+      next.run(generation.feed(), settings.keep(), Ticker.SYSTEM, log);
+    } catch (BackupException failure) {
+      // Another instance's append, or a refusal by the storage, leaves the log and its feed intact.
+      if (failure.exitCode() == ExitCode.DATA
+          || failure.exitCode() == ExitCode.GONE
+          || (!wasEstablished && next.synced().equals(Timestamp.ZERO))) {
+        throw failure;
+      }
+      throw new IOException(failure.getMessage(), failure);
+    }
   }
 
   private void warn(String consequence, Exception cause) {
