@@ -61,8 +61,9 @@ class ChartTest(unittest.TestCase):
         self.pods.await_probe("startup", *FOUNDERS)
         self.pods.await_probe("liveness", *FOUNDERS, GATEWAY)
         self.assertEqual([503] * 3, [self.pods.probe(pod, "readiness") for pod in FOUNDERS])
-        self.pods.start("shop-init-0")
-        self.engine.await_success("shop-init-0")
+        for _ in range(2):  # Kubernetes replaces an evicted pod of a Job
+            self.pods.start("shop-init-0")
+            self.engine.await_success("shop-init-0")
         self.pods.await_probe("readiness", *FOUNDERS, GATEWAY)
         self.pods.await_probe("liveness", *FOUNDERS)  # now with users
 

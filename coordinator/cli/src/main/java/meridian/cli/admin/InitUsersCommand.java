@@ -2,7 +2,9 @@ package meridian.cli.admin;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import meridian.admin.AdminException;
 import meridian.admin.Routes;
 import meridian.admin.UserRequest;
 import meridian.admin.client.AdminClient;
@@ -46,6 +48,9 @@ public final class InitUsersCommand implements Callable<Integer> {
   @Option(names = "--password-file", paramLabel = "FILE", description = UserCommand.PASSWORD_FILE)
   private Optional<Path> file = Optional.empty();
 
+  @Option(names = "--if-absent", description = "Succeed without a change if the cluster has users.")
+  private boolean ifAbsent;
+
   @Override
   public Integer call() throws InterruptedException {
     String password =
@@ -55,9 +60,20 @@ public final class InitUsersCommand implements Callable<Integer> {
             spec,
             () -> {
               try (AdminClient client = AdminClient.of(at, tls)) {
+                var headers = new TreeMap<>(client.loginHeaders());
+                if (ifAbsent) {
+                  // Without a login, a cluster with users always refuses in the same way.
+                  headers.remove("authorization");
+                }
                 String answer =
-                    client.send(Routes.INIT_USERS, new UserRequest.Password("root", password));
+                    client.send(
+                        Routes.INIT_USERS, new UserRequest.Password("root", password), headers);
                 spec.commandLine().getOut().println(file.isPresent() ? answer : password);
+              } catch (AdminException failure) {
+                if (!ifAbsent || !FailureReporter.needsLogin(failure)) {
+                  throw failure;
+                }
+                spec.commandLine().getErr().println("the cluster has users already");
               }
             });
     if (code == ExitCode.OUTCOME_UNKNOWN && file.isEmpty()) {

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.admin.AdminException;
 import meridian.admin.RecordJson;
 import meridian.admin.Request;
 import meridian.admin.Route;
@@ -171,6 +172,15 @@ abstract class RightsCommand<E> implements Runnable {
                 .apply(client().send(route, request))
                 .lines()
                 .forEach(spec.commandLine().getOut()::println));
+  }
+
+  /// Returns false if the list is unavailable. The request that follows reports that.
+  boolean isListed(String wanted) throws InterruptedException {
+    try {
+      return client().send(listing).stream().map(this::name).anyMatch(wanted::equals);
+    } catch (AdminException | IllegalArgumentException unavailable) {
+      return false;
+    }
   }
 
   ParameterException usage(String what) {

@@ -67,11 +67,17 @@ final class UserCommand extends RightsCommand<UserInfo> {
           List<String> roles,
       @Option(names = "--no-password", description = "Logs in by certificate or token only.")
           boolean hasNoPassword,
+      @Option(names = "--if-absent", description = "Succeed without a change if the user exists.")
+          boolean ifAbsent,
       @Option(names = "--password-file", paramLabel = "FILE", description = PASSWORD_FILE)
           Optional<Path> file)
       throws InterruptedException {
     if (hasNoPassword && file.isPresent()) {
       throw usage("specify --no-password or --password-file, not both");
+    }
+    if (ifAbsent && isListed(name)) {
+      spec.commandLine().getErr().println(name + " exists already");
+      return ExitCode.OK;
     }
     String password = hasNoPassword ? Secrets.generate() : askPassword(name, file);
     UserRequest.Allow rights = grants.request(name, orEmpty(roles));
