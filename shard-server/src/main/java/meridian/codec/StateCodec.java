@@ -248,6 +248,7 @@ final class StateCodec {
     out.optional(7, m.next(), ModelCodec::txnId);
     out.list(8, m.missing(), ModelCodec::txnId);
     out.flag(9, m.isPartial());
+    ModelCodec.ts(out, 10, m.watermark());
   }
 
   private static Inspection inspection(WireReader in) throws BadMessage {
@@ -260,7 +261,8 @@ final class StateCodec {
         in.list(6, StateCodec::committed),
         in.optional(7, ModelCodec::txnId),
         in.list(8, ModelCodec::txnId),
-        in.flag(9));
+        in.flag(9),
+        ModelCodec.ts(in, 10));
   }
 
   private static void committed(WireWriter out, Committed commit) {

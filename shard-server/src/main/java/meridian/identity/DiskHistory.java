@@ -20,6 +20,10 @@ public record DiskHistory(long run, List<Mark> marks, SortedMap<Long, Mark> othe
   public static final DiskHistory NONE = new DiskHistory(0, List.of(), new TreeMap<>());
 
   private static final int RUNS_MAX = 32;
+
+  /// The run of the mark with which an accepted copy begins. No process has it.
+  private static final long ACCEPTED = 0;
+
   private static final String FORMAT = "meridian-progress 1\n";
 
   /// A value of the counter, and the run that stored it. A copy that has run in isolation reaches
@@ -31,11 +35,19 @@ public record DiskHistory(long run, List<Mark> marks, SortedMap<Long, Mark> othe
     others = Collections.unmodifiableSortedMap(new TreeMap<>(others));
   }
 
+  /// Returns a history that supersedes all earlier ones of its disk. Its count is the time, which
+  /// no counter reaches by rising once a second.
+  public static DiskHistory accepted(long nowMillis) {
+    return new DiskHistory(ACCEPTED, List.of(new Mark(ACCEPTED, nowMillis)), new TreeMap<>());
+  }
+
   /// Whether the directory has never had a mark that its disk id has shown.
   boolean lacks(Mark shown) {
     // Greetings of one process can overtake each other, since they travel on two streams.
     boolean isOfThisRun = shown.run() == run;
-    boolean isForgotten = marks.size() == RUNS_MAX && shown.count() < marks.getFirst().count();
+    boolean isTruncated =
+        marks.size() == RUNS_MAX || marks.stream().anyMatch(mark -> mark.run() == ACCEPTED);
+    boolean isForgotten = isTruncated && shown.count() < marks.getFirst().count();
     return run != 0
         && !isOfThisRun
         && !isForgotten
@@ -98,6 +110,6 @@ public record DiskHistory(long run, List<Mark> marks, SortedMap<Long, Mark> othe
       // Reported below.
     }
     throw new StoreUnusable(
-        "The file PROGRESS in the data directory is damaged. Replace the server or, if no other has its data, delete the file.");
+        "The file PROGRESS in the data directory is damaged. Replace the server or, if no other has its data, see `meridian offline accept-copy --help`.");
   }
 }

@@ -83,6 +83,9 @@ public final class Gatekeeper {
   /// The founders (the servers of the cluster file) whose last greeting named another cluster.
   private final SortedSet<NodeId> foreign = new TreeSet<>();
 
+  /// The servers that have greeted from a rival epoch since this node started.
+  private final SortedSet<NodeId> rivals = new TreeSet<>();
+
   /// Creates a gatekeeper from a node's stored state.
   ///
   /// @param memory the result of [GatekeeperState#atStart], already durable
@@ -237,8 +240,8 @@ public final class Gatekeeper {
       noteForeign(peer);
     } else {
       foreign.remove(peer);
-      followEpoch(theirs.identity());
-      compareHistories(peer, theirs);
+      followEpoch(peer, theirs.identity());
+      compareHistories(theirs);
       keep(memory.with(learned(peer, theirs.identity())));
       peers.put(peer, theirs);
     }
@@ -262,11 +265,14 @@ public final class Gatekeeper {
 
   /// Enters a peer's later epoch, or is fenced by it. The fence is durable, or two old servers
   /// could serve clients again after each restart (rule I8).
-  private void followEpoch(NodeIdentity theirs) {
+  private void followEpoch(NodeId peer, NodeIdentity theirs) {
     if (own().isConfirmed() && theirs.epoch().adopts(self, epoch())) {
       enter(theirs.epoch());
     } else if (own().isConfirmed() && theirs.epoch().fences(self, epoch())) {
+      dismissal = Optional.of(NodeRejectedException.fenced(self)); // even if the disk is full
       keep(memory.fenced(true));
+    } else if (theirs.epoch().isRivalOf(epoch())) {
+      rivals.add(peer);
     }
   }
 
@@ -289,14 +295,22 @@ public final class Gatekeeper {
 
   /// Returns why the connected servers cannot take part in a recovery, or empty if they can.
   public Optional<String> recoveryRefusal() {
-    return enableRefusal(Feature.EPOCHS, absent());
+    return absent().stream()
+        .filter(rivals::contains)
+        .findFirst()
+        .map(
+            rival ->
+                "%1$s was recovered separately, and may have newer data: stop %2$s. To give up %1$s instead, stop it and restart %2$s"
+                    .formatted(rival, self))
+        .or(() -> enableRefusal(Feature.EPOCHS, absent()));
   }
 
-  private void compareHistories(NodeId peer, Greeting theirs) {
+  private void compareHistories(Greeting theirs) {
     if (!isOfOtherEpoch(theirs.identity())) {
       copies.onGreeting(theirs);
       if (copies.isExposedBy(theirs, own().disk())) {
-        dismissal = Optional.of(NodeRejectedException.oldCopy(self, peer));
+        dismissal = Optional.of(NodeRejectedException.oldCopy(self));
+        keep(memory.oldCopy(true)); // The next start may not reach this peer.
       }
     }
   }
@@ -398,6 +412,8 @@ public final class Gatekeeper {
   private Optional<NodeRejectedException> dismissalOfMember() {
     if (memory.isFenced()) {
       return Optional.of(NodeRejectedException.fenced(self));
+    } else if (memory.isOldCopy()) {
+      return Optional.of(NodeRejectedException.oldCopy(self));
     } else if (roster().isRetired(self)) {
       return Optional.of(
           new NodeRejectedException(

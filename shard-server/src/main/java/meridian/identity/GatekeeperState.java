@@ -15,8 +15,12 @@ import meridian.storage.StoreUnusable;
 ///
 /// @param known for each other server, the features that it knew when it was last admitted
 /// @param isFenced whether this server has learned that its cluster was recovered without it
+/// @param isOldCopy whether a peer has shown it a later state of its data directory
 public record GatekeeperState(
-    NodeIdentity identity, SortedMap<NodeId, SortedSet<String>> known, boolean isFenced) {
+    NodeIdentity identity,
+    SortedMap<NodeId, SortedSet<String>> known,
+    boolean isFenced,
+    boolean isOldCopy) {
   private static final String FORMAT = "meridian-roster 1";
   private static final int HEX = 16;
 
@@ -25,7 +29,7 @@ public record GatekeeperState(
   }
 
   public GatekeeperState(NodeIdentity identity) {
-    this(identity, new TreeMap<>(), false);
+    this(identity, new TreeMap<>(), false, false);
   }
 
   /// Returns a server's state at startup.
@@ -64,17 +68,21 @@ public record GatekeeperState(
   }
 
   GatekeeperState with(NodeIdentity other) {
-    return new GatekeeperState(other, known, isFenced);
+    return new GatekeeperState(other, known, isFenced, isOldCopy);
   }
 
   public GatekeeperState fenced(boolean fenced) {
-    return new GatekeeperState(identity, known, fenced);
+    return new GatekeeperState(identity, known, fenced, isOldCopy);
+  }
+
+  public GatekeeperState oldCopy(boolean oldCopy) {
+    return new GatekeeperState(identity, known, isFenced, oldCopy);
   }
 
   GatekeeperState knowing(NodeId server, SortedSet<String> features) {
     SortedMap<NodeId, SortedSet<String>> more = new TreeMap<>(known);
     more.put(server, features);
-    return new GatekeeperState(identity, more, isFenced);
+    return new GatekeeperState(identity, more, isFenced, isOldCopy);
   }
 
   public String encode() {
@@ -98,6 +106,9 @@ public record GatekeeperState(
             text.append("knows " + server.number() + " " + Greeting.join(labels) + "\n"));
     if (!identity.epoch().isFirst()) {
       text.append("epoch " + identity.epoch().encode() + "\n");
+    }
+    if (isOldCopy) {
+      text.append("old-copy\n");
     }
     if (isFenced) {
       text.append("fenced\n");
@@ -150,7 +161,8 @@ public record GatekeeperState(
             new Roster(hex(lines.get(1)[1]), disks),
             epoch),
         known,
-        lines.stream().anyMatch(words -> words[0].equals("fenced")));
+        lines.stream().anyMatch(words -> words[0].equals("fenced")),
+        lines.stream().anyMatch(words -> words[0].equals("old-copy")));
   }
 
   private static long hex(String digits) {

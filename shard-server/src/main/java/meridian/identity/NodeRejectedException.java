@@ -48,18 +48,20 @@ public final class NodeRejectedException extends RuntimeException {
         ? new NodeRejectedException(
             Reason.FENCED,
             ("%s is fenced: the cluster was recovered without it. Its data directory may hold commits that the"
-                    + " recovery has lost, so move it away. Then start the server with an empty one and --replaces auto.")
+                    + " recovery has lost, so move it away. Then start the server with an empty one and --replaces auto."
+                    + " If that recovery was abandoned, stop its servers instead, and run `meridian offline unfence` here.")
                 .formatted(self))
         : new NodeRejectedException(
             Reason.OTHER_CLUSTER,
             "This coordinator is fenced: the cluster was recovered since it started. Start it again.");
   }
 
-  static NodeRejectedException oldCopy(NodeId self, NodeId witness) {
+  static NodeRejectedException oldCopy(NodeId self) {
     return new NodeRejectedException(
         Reason.OLD_COPY,
-        ("The data directory of %s is an old copy: %s has seen a later state of it. Start the server with"
-                + " its current directory, or with an empty one and --replaces auto.")
-            .formatted(self, witness));
+        ("The data directory of %s is an old copy: a peer has seen a later state of it. Start the server with"
+                + " its current directory, or with an empty one and --replaces auto."
+                + " If no other server has its data, see `meridian offline accept-copy --help`.")
+            .formatted(self));
   }
 }

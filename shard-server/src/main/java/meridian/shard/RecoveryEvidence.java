@@ -79,7 +79,8 @@ final class RecoveryEvidence {
         page.stream().flatMap(outcome -> asCommit(outcome).stream()).toList(),
         page.isEmpty() ? Optional.empty() : Optional.of(page.getLast().txn()),
         missing,
-        isPartial);
+        isPartial,
+        state.watermark());
   }
 
   private List<TxnRecord> outcomesAfter(TxnId after) {

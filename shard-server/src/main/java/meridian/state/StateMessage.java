@@ -271,6 +271,7 @@ public sealed interface StateMessage extends Message {
   /// @param next where the following page of commits begins, if there is one
   /// @param missing the wanted transactions for which it has no YES
   /// @param isPartial whether a damaged record has hidden some outcomes
+  /// @param watermark it may have forgotten the outcomes of transactions that began before this
   record Inspection(
       ShardId shard,
       long id,
@@ -280,7 +281,8 @@ public sealed interface StateMessage extends Message {
       List<Committed> commits,
       Optional<TxnId> next,
       List<TxnId> missing,
-      boolean isPartial)
+      boolean isPartial,
+      Timestamp watermark)
       implements StateMessage {}
 
   /// A committed transaction of several shards.

@@ -23,7 +23,8 @@ class FencingTest {
         Optional.empty(),
         survivors[0]
             .gate()
-            .beginEpoch(new Epoch(1, Stream.of(survivors).map(Run::id).toList(), 3)));
+            .beginEpoch(
+                survivors[0].gate().epoch().next(Stream.of(survivors).map(Run::id).toList(), 3)));
   }
 
   @Test
@@ -60,6 +61,23 @@ class FencingTest {
     sides.forEach(side -> assertEquals(Optional.empty(), side.dismissed()));
   }
 
+  @Test
+  void anAbandonedRecoveryCannotFenceTheLiveCluster() {
+    world.stop(all.toArray(Run[]::new));
+    Run abandoned = world.restart(all.get(0));
+    Run live = world.restart(all.get(1));
+    recover(abandoned, live);
+    recover(live);
+    world.meet(abandoned, live);
+    assertTrue(abandoned.gate().recoveryRefusal().orElseThrow().contains("recovered separately"));
+
+    recover(abandoned);
+    Run restarted = world.restart(abandoned);
+    world.meet(restarted, live);
+    assertEquals(Optional.empty(), live.dismissed());
+    assertTrue(world.refusal(live, restarted).contains("recovered separately"));
+  }
+
   private Run restart(Run run, Optional<String> file) {
     Run next = world.restart(run);
     next.gate().copies().stored(DiskHistory.atStart(file, world.random.nextLong()));
@@ -86,9 +104,20 @@ class FencingTest {
     assertEquals(Optional.of(Reason.OLD_COPY), copy.dismissed());
     assertTrue(world.refusal(witness, copy).contains("old copy"));
 
-    Run back = restart(copy, current);
+    Run alone = restart(copy, snapshot);
+    assertEquals(Optional.of(Reason.OLD_COPY), alone.dismissed());
+
+    alone.volume().keep(alone.volume().roster.orElseThrow().oldCopy(false));
+    Run back = restart(alone, current);
     world.meet(witness, back);
     assertTrue(world.talk(witness, back));
+
+    Run accepted = restart(back, Optional.of(DiskHistory.accepted(1_000_000).encode()));
+    world.meet(witness, accepted);
+    assertTrue(world.talk(witness, accepted));
+    Run superseded = restart(accepted, current);
+    world.meet(witness, superseded);
+    assertEquals(Optional.of(Reason.OLD_COPY), superseded.dismissed());
   }
 
   @Test

@@ -81,7 +81,9 @@ public final class ClusterRecovery {
       return Optional.empty();
     }
     boolean needsEpoch = !isRecovering() || !absent.isEmpty();
-    if ((needsEpoch && !absent.equals(consent.absent())) || !present.equals(survey.present())) {
+    if ((needsEpoch && !absent.equals(consent.absent()))
+        || !present.equals(survey.present())
+        || !absent.equals(survey.absent())) {
       throw ChangeRefusedException.temporary(
           "the absent servers are now %s: start them, or run this command again for a new plan"
               .formatted(survey.absent()));
@@ -138,7 +140,7 @@ public final class ClusterRecovery {
       }
     }
     for (NodeId node : absent) {
-      if (host.isUp(plan.map().serverOf(node))) {
+      if (host.isUp(node)) {
         throw ChangeRefusedException.temporary(node + " is starting");
       }
     }
@@ -147,7 +149,7 @@ public final class ClusterRecovery {
         isRecovering()
             ? last.directorySize()
             : RecoveryState.wantedReplicas(plan.map(), ShardId.DIRECTORY);
-    var next = new Epoch(last.number() + 1, present, Math.max(owed, plan.directory().size()));
+    Epoch next = last.next(present, Math.max(owed, plan.directory().size()));
     Optional<String> refusal = host.askGatekeeper(gatekeeper -> gatekeeper.beginEpoch(next));
     if (refusal.isPresent()) {
       throw ChangeRefusedException.temporary(refusal.get());
@@ -190,7 +192,12 @@ public final class ClusterRecovery {
       if (plan.with(Fate.LOST::equals).isEmpty()) {
         throw unavailable;
       }
-      record(List.of(new RecoveryFinding("unchecked", "SQL", "its keys are unavailable")));
+      record(
+          List.of(
+              new RecoveryFinding(
+                  "unchecked",
+                  "SQL",
+                  "some keys are unavailable: reopen all SQL connections, and check the sequences")));
     }
     local.change(map -> RecoveryState.finished(map, host.epoch()));
     local.recordEvent(

@@ -62,7 +62,7 @@ final class TornTransactionSearch {
           new RecoveryFinding(
               "unchecked",
               "transactions",
-              "more may be torn: the search has reached its limit, or a damaged record"));
+              "more may be torn: the search has reached its limit, a damaged record, or outcomes that shards have forgotten"));
     }
     return all;
   }
@@ -108,6 +108,13 @@ final class TornTransactionSearch {
   private void check(Collection<Inspection> pages) throws ChangeRefusedException {
     List<Question> questions = new ArrayList<>();
     for (RecoveryPlan.Shard shard : plan.with(RecoveryPlan.Fate::isRebuilt)) {
+      isPartial |=
+          !shard.equals(plan.directory())
+              && pages.stream()
+                  .anyMatch(
+                      page ->
+                          !page.shard().equals(shard.id())
+                              && page.watermark().isAfter(shard.completeThrough()));
       List<TxnId> suspects =
           pages.stream()
               .filter(page -> !page.shard().equals(shard.id()))

@@ -95,8 +95,8 @@ class RecoveryIT {
     List<String> recovery = page.takeSection("A majority is lost");
     run(List.of(recovery.getLast())); // An empty server that starts too early waits.
     String plan = runner.output(recovery.get(0));
-    assertTrue(plan.contains("To recover, add --apply"), plan);
-    String report = runner.output(recovery.get(1));
+    assertTrue(plan.contains("To recover, add --apply --fence n4,n5"), plan);
+    String report = runner.output(recovery.get(1).replace("n2,n3", "n4,n5"));
     assertTrue(report.contains("The cluster serves again"), report);
     assertValues("7101", "after the backup");
     processes.start("n5", "server", "--data", "n5");

@@ -10,12 +10,14 @@ import meridian.directory.RecoveryFinding;
 /// @param absent the servers that a recovery would fence
 /// @param completeThroughMillis the shards to rebuild have all commits up to this time; 0 if keys
 ///   of any age are lost, and empty if no keys are affected
+/// @param newestMillis the time that the most advanced data shard has reached
 /// @param progress what the step has done
 /// @param address the answering server's client address
 public record RecoveryReport(
     boolean due,
     List<String> absent,
     Optional<Long> completeThroughMillis,
+    long newestMillis,
     Optional<String> progress,
     String address,
     List<RecoveryFinding> findings) {}

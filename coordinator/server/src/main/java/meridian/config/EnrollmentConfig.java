@@ -1,5 +1,6 @@
 package meridian.config;
 
+import java.util.List;
 import java.util.Optional;
 import meridian.net.HostPort;
 
@@ -7,9 +8,11 @@ import meridian.net.HostPort;
 ///
 /// @param advertise the address at which others reach it, if that is not where it listens
 /// @param requiresInit whether only `meridian init` may create a cluster
-
-public record EnrollmentConfig(Optional<HostPort> advertise, boolean requiresInit) {
-  public static final EnrollmentConfig DEFAULT = new EnrollmentConfig(Optional.empty(), false);
+/// @param contacts where an empty server of the cluster file looks for an existing cluster
+public record EnrollmentConfig(
+    Optional<HostPort> advertise, boolean requiresInit, List<HostPort> contacts) {
+  public static final EnrollmentConfig DEFAULT =
+      new EnrollmentConfig(Optional.empty(), false, List.of());
   public static final String ADVERTISE = "advertise";
   public static final String REQUIRE_INIT = "require-init";
 
@@ -24,6 +27,9 @@ public record EnrollmentConfig(Optional<HostPort> advertise, boolean requiresIni
           "the others reach this server at %s, its address in the cluster file: change it there"
               .formatted(listed.get()));
     }
-    return new EnrollmentConfig(advertise, top.flag(REQUIRE_INIT, false));
+    boolean requiresInit = top.flag(REQUIRE_INIT, false);
+    boolean mayJoin = requiresInit && listed.isPresent() && top.has(JoinOptions.REPLACES);
+    return new EnrollmentConfig(
+        advertise, requiresInit, mayJoin ? JoinOptions.servers(top) : List.of());
   }
 }

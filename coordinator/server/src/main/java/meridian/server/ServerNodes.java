@@ -176,8 +176,10 @@ final class ServerNodes implements AutoCloseable {
   }
 
   private void stopped(NodeId sibling, Throwable why) {
+    // If a recovery has fenced the whole server, its first node ends the process.
     if (why instanceof NodeRejectedException dismissal
-        && dismissal.reason() == NodeRejectedException.Reason.RETIRED) {
+        && (dismissal.reason() == NodeRejectedException.Reason.RETIRED
+            || dismissal.reason() == NodeRejectedException.Reason.FENCED)) {
       retired.add(sibling);
     } else {
       fatal.stopped(why);

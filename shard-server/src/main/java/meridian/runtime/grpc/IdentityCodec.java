@@ -58,7 +58,7 @@ final class IdentityCodec {
           field,
           epoch,
           (body, _) -> {
-            body.number(1, epoch.number());
+            body.list(1, epoch.ancestors(), (ancestor, digest) -> ancestor.fixed(1, digest));
             ModelCodec.nodes(body, 2, epoch.survivors());
             body.number(3, epoch.directorySize());
           });
@@ -69,7 +69,10 @@ final class IdentityCodec {
     return in.optional(
             field,
             body ->
-                new Epoch(body.smallNatural(1), ModelCodec.nodes(body, 2), body.smallNatural(3)))
+                new Epoch(
+                    body.list(1, ancestor -> ancestor.fixed(1)),
+                    ModelCodec.nodes(body, 2),
+                    body.smallNatural(3)))
         .filter(epoch -> !epoch.isFirst())
         .orElse(Epoch.FIRST);
   }

@@ -389,6 +389,11 @@ public final class NodeServer {
         });
   }
 
+  /// Looks for an existing cluster at an address, while this server's disk is unconfirmed.
+  public void probe(HostPort address) {
+    loop.runOnContext(go -> peers.probe(address));
+  }
+
   /// Refuses retired servers from now on. If this node is one of them, it stops.
   public void retirePeers(Collection<NodeId> gone) {
     loop.runOnContext(go -> peers.retired(gone));

@@ -25,6 +25,7 @@ import meridian.identity.NodeIdentity;
 import meridian.identity.StreamAdmission;
 import meridian.model.Message;
 import meridian.model.NodeId;
+import meridian.net.HostPort;
 import meridian.node.ClockStamp;
 import meridian.runtime.Cluster;
 import meridian.runtime.GatekeeperView;
@@ -79,6 +80,7 @@ final class Peers {
 
   private final SortedMap<NodeId, PeerDialler> diallers = new TreeMap<>();
   private final SortedMap<NodeId, PeerStatus> status = new ConcurrentSkipListMap<>();
+  private final List<PeerDialler> probes = new ArrayList<>();
   private final PeerAcceptor acceptor;
   private long pingTimer;
 
@@ -174,6 +176,10 @@ final class Peers {
         case AdmissionVerdict.Refuse refuse -> link.abort(refuse.why());
       }
     }
+    if (features.isConfirmed()) {
+      probes.forEach(PeerDialler::close);
+      probes.clear();
+    }
     newcomers.absent(features.apply(Gatekeeper::absent));
     features.apply(Gatekeeper::dismissal).ifPresent(this::stop);
   }
@@ -231,6 +237,18 @@ final class Peers {
     dialler.dial();
   }
 
+  /// Keeps asking who is at an address, until this node's disk is confirmed. It calls for a server
+  /// that is not there, so the one that answers is passed to [#found].
+  void probe(HostPort address) {
+    var nobody =
+        new Cluster.Member(
+            new NodeId(NodeId.SERVER_MAX), us.region(), address.host(), address.port());
+    if (!features.isConfirmed()) {
+      probes.add(new PeerDialler(this, nobody, loop, meters, certificates));
+      probes.getLast().dial();
+    }
+  }
+
   /// Dials an unexpected server that has answered at an address. A node without a shard map knows
   /// only the servers of the cluster file, which may all have been replaced.
   void found(PeerFrame.Hello them, Cluster.Member at, Optional<X509Certificate> shown) {
@@ -261,6 +279,7 @@ final class Peers {
   void close() {
     loop.owner().cancelTimer(pingTimer);
     diallers.values().forEach(PeerDialler::close);
+    probes.forEach(PeerDialler::close);
     dialled.values().forEach(PeerLink::cancel);
     accepted.values().forEach(PeerLink::cancel);
     dialled.clear();
@@ -357,6 +376,7 @@ final class Peers {
       updateGatekeeper(gatekeeper -> gatekeeper.onGreeting(peer, theirs));
       return Optional.empty();
     } catch (StoreUnusable diskFailed) {
+      features.apply(Gatekeeper::dismissal).ifPresent(this::stop);
       return Optional.of(us.node() + " cannot record a greeting: " + diskFailed.getMessage());
     }
   }

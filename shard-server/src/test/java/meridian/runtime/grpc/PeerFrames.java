@@ -42,7 +42,7 @@ public final class PeerFrames {
             new NodeAdmission.Welcome(
                 new NodeAdmission.Granted(hello.node(), "cluster: shop"),
                 5,
-                new Epoch(1, List.of(hello.node()), 3))),
+                Epoch.FIRST.next(List.of(hello.node()), 3))),
         PeerFrame.ofPing(5));
   }
 

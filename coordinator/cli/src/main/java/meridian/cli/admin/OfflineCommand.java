@@ -3,6 +3,7 @@ package meridian.cli.admin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.exit.ExitCode;
@@ -40,7 +41,8 @@ public final class OfflineCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "missing subcommand: reset-password, restore-stores or unfence");
+        spec.commandLine(),
+        "missing subcommand: accept-copy, reset-password, restore-stores or unfence");
   }
 
   @Command(
@@ -108,18 +110,42 @@ public final class OfflineCommand implements Runnable {
           Path data) {
     return repair(
         data,
-        _ -> {
-          Path siblings = data.resolve("siblings");
-          try (Stream<Path> folders =
-              Files.isDirectory(siblings) ? Files.list(siblings) : Stream.empty()) {
-            return Stream.concat(Stream.of(data), folders)
-                    .filter(NodeIdentitySetup::unfence)
-                    .toList()
-                    .isEmpty()
+        _ ->
+            nodeDirectories(data).stream().filter(NodeIdentitySetup::unfence).toList().isEmpty()
                 ? "the server is not fenced"
-                : "the server can start, apart from the recovered cluster";
+                : "the server can start, apart from the recovered cluster");
+  }
+
+  @Command(
+      name = "accept-copy",
+      description = {
+        "Lets a server start from a directory that is refused as an old copy.",
+        "Use it only if the cluster cannot do without that directory. Every shard of this server can lose commits that are later than the copy."
+      },
+      mixinStandardHelpOptions = true,
+      exitCodeOnInvalidInput = ExitCode.USAGE)
+  int acceptCopy(
+      @Option(names = "--data", required = true, paramLabel = "DIR", description = DATA) Path data,
+      @Option(names = "--force-data-loss", description = "Confirm that commits may be lost.")
+          boolean isForced) {
+    return repair(
+        data,
+        _ -> {
+          if (!isForced) {
+            throw new IllegalArgumentException(
+                "this can lose commits: prefer an empty directory, or add --force-data-loss");
           }
+          nodeDirectories(data).forEach(NodeIdentitySetup::acceptCopy);
+          return "the server can start, and its peers will refuse all other copies";
         });
+  }
+
+  private static List<Path> nodeDirectories(Path data) throws IOException {
+    Path siblings = data.resolve("siblings");
+    try (Stream<Path> folders =
+        Files.isDirectory(siblings) ? Files.list(siblings) : Stream.empty()) {
+      return Stream.concat(Stream.of(data), folders).toList();
+    }
   }
 
   private int repair(Path data, Repair repair) {

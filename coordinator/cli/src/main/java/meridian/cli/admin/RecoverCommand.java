@@ -18,9 +18,7 @@ import meridian.admin.RecoveryReport;
 import meridian.admin.Routes;
 import meridian.backup.BackupException;
 import meridian.backup.cli.StorageOptions;
-import meridian.backup.format.Backup;
-import meridian.backup.format.ChangeLog;
-import meridian.backup.format.ChangeLogSegment;
+import meridian.backup.format.BackupSeries;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.MeridianException;
@@ -43,24 +41,29 @@ import picocli.CommandLine.Option;
       "Without --apply it only shows the plan. First start every server that still has its disk. The command can be interrupted and repeated.",
       "",
       "  meridian admin recover --backup ./backup --at localhost:7101",
-      "  meridian admin recover --apply --at localhost:7101"
+      "  meridian admin recover --apply --fence n2,n3 --at localhost:7101"
     },
     exitCodeListHeading = "%nEnds with%n",
     exitCodeList = {
       "0:the plan is shown, or the cluster serves",
       "1:after --apply, the report lists damage",
-      "64:invalid arguments, or a backup is the better choice",
+      "64:invalid arguments, --fence omits an absent server, or a backup is the better choice",
       "69:no progress within --timeout; repeat the command",
       ExitCode.HELP_NO_PERMISSION
     },
     mixinStandardHelpOptions = true,
     exitCodeOnInvalidInput = ExitCode.USAGE)
 final class RecoverCommand extends ClusterCommand {
-  @Option(
-      names = "--apply",
-      description =
-          "Fence the absent servers permanently, and give up the commits that only they had.")
+  @Option(names = "--apply", description = "Carry out the plan.")
   private boolean applies;
+
+  @Option(
+      names = "--fence",
+      split = ",",
+      paramLabel = "NODE",
+      description =
+          "The servers whose disks are lost. --apply excludes them permanently, and gives up the commits that only they had.")
+  private List<String> lost = List.of();
 
   @Option(
       names = "--accept-lost-keys",
@@ -99,6 +102,12 @@ final class RecoverCommand extends ClusterCommand {
       if (advice.isBackupNewer()) {
         throw new AdminException(
             ErrorReason.INVALID_ARGUMENT, advice.text() + " To recover anyway, omit --backup.");
+      }
+      if (!lost.containsAll(plan.absent())) {
+        throw new AdminException(
+            ErrorReason.INVALID_ARGUMENT,
+            "nothing was changed: start each absent server that still has its disk. If all those disks are lost, use "
+                + advice.options());
       }
     }
     List<RecoveryFinding> findings = new ArrayList<>(plan.due() ? apply(plan) : plan.findings());
@@ -140,13 +149,8 @@ final class RecoverCommand extends ClusterCommand {
 
   private Instant restorableTime(String location) {
     try {
-      Backup opened = Backup.open(storage.folder(location));
       return Instant.ofEpochMilli(
-          new ChangeLog(opened.folder(), opened.manifest())
-              .last()
-              .map(ChangeLogSegment::through)
-              .orElse(opened.timestamp())
-              .millis());
+          BackupSeries.select(storage.folder(location), Optional.empty()).end().millis());
     } catch (IOException | BackupException unreadable) {
       throw new IllegalArgumentException("--backup: " + unreadable.getMessage(), unreadable);
     }

@@ -30,7 +30,19 @@ record RecoveryAdvice(RecoveryReport plan, Optional<Instant> restorable) {
         .toList();
   }
 
+  /// The options that carry out the plan.
+  String options() {
+    return "--apply"
+        + (plan.absent().isEmpty() ? "" : " --fence " + String.join(",", plan.absent()));
+  }
+
+  /// Whether the backup has commits that the survivors lack, and they have none that it lacks.
   boolean isBackupNewer() {
+    return isBackupAheadOfAShard()
+        && restorable.orElseThrow().toEpochMilli() >= plan.newestMillis();
+  }
+
+  private boolean isBackupAheadOfAShard() {
     return restorable.isPresent()
         && plan.completeThroughMillis()
             .map(Instant::ofEpochMilli)
@@ -41,24 +53,33 @@ record RecoveryAdvice(RecoveryReport plan, Optional<Instant> restorable) {
   String text() {
     if (plan.completeThroughMillis().isEmpty()) {
       return plan.due()
-          ? "A recovery is unfinished, and clients are turned away: add --apply."
+          ? "A recovery is unfinished, and clients are turned away: add " + options() + "."
           : "Every shard has a majority, so there is nothing to recover."
               + (plan.findings().isEmpty() ? "" : " The findings are those of the last recovery.");
     }
     Instant kept = Instant.ofEpochMilli(plan.completeThroughMillis().get());
-    if (kept.equals(Instant.EPOCH)) {
-      return "The survivors lack keys of any age, so a backup is the better choice: restore it into a new cluster.";
-    }
-    String survivors = "The survivors have every commit up to " + kept + ". ";
+    boolean lacksKeys = kept.equals(Instant.EPOCH);
+    String survivors =
+        lacksKeys
+            ? "The survivors lack keys of any age. "
+            : "The survivors have every commit up to " + kept + ". ";
     if (isBackupNewer()) {
       return survivors
           + "The backup reaches %s, and is the better choice: restore it into a new cluster."
               .formatted(restorable.orElseThrow());
     }
+    if (lacksKeys || isBackupAheadOfAShard()) {
+      return survivors
+          + restorable.map(time -> "The backup reaches " + time + ". ").orElse("")
+          + "Some shards have reached %s, so restoring a backup into a new cluster loses their later commits. To keep those, use %s, and then restore the affected tables or prefixes."
+              .formatted(Instant.ofEpochMilli(plan.newestMillis()), options());
+    }
     return survivors
         + restorable
             .map(time -> "The backup reaches " + time + ", and is better only")
             .orElse("A backup is better only if it is newer, or")
-        + " if no transaction may be torn. To recover, add --apply.";
+        + " if no transaction may be torn. To recover, add "
+        + options()
+        + ".";
   }
 }

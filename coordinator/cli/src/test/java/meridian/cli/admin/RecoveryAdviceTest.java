@@ -12,9 +12,19 @@ import org.junit.jupiter.api.Test;
 /// The choice between the survivors and a backup.
 class RecoveryAdviceTest {
   private static RecoveryAdvice advice(long survivorsMillis, long backupMillis) {
+    return advice(survivorsMillis, survivorsMillis, backupMillis);
+  }
+
+  private static RecoveryAdvice advice(long survivorsMillis, long newestMillis, long backupMillis) {
     return new RecoveryAdvice(
         new RecoveryReport(
-            true, List.of(), Optional.of(survivorsMillis), Optional.empty(), "", List.of()),
+            true,
+            List.of(),
+            Optional.of(survivorsMillis),
+            newestMillis,
+            Optional.empty(),
+            "",
+            List.of()),
         Optional.of(Instant.ofEpochMilli(backupMillis)));
   }
 
@@ -24,5 +34,14 @@ class RecoveryAdviceTest {
     assertTrue(advice(0, 30_000).isBackupNewer());
     assertFalse(advice(60_000, 30_000).isBackupNewer());
     assertFalse(advice(60_000, 60_500).isBackupNewer(), "the closed timestamp trails the commits");
+  }
+
+  @Test
+  void aBackupIsNotPreferredIfAnotherShardHasLaterCommits() {
+    for (long kept : List.of(0L, 60_000L)) {
+      RecoveryAdvice advice = advice(kept, 7_200_000, 90_000);
+      assertFalse(advice.isBackupNewer());
+      assertTrue(advice.text().contains("loses their later commits"));
+    }
   }
 }

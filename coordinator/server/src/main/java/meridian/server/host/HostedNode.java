@@ -178,6 +178,10 @@ public final class HostedNode {
   public void join(Cluster cluster) throws IOException {
     joined = cluster.members();
     await(server.join(cluster));
+    // If all servers of the cluster file are retired, no other server dials this one (rule I7).
+    config().enrollment().contacts().stream()
+        .filter(address -> joined.stream().map(Cluster.Member::address).noneMatch(address::equals))
+        .forEach(server::probe);
   }
 
   /// Returns the address at which this node dials a server. Prefers the one passed to [#join],

@@ -111,6 +111,16 @@ public final class NodeIdentitySetup {
     return fenced.isPresent();
   }
 
+  /// Makes a stopped node's directory the current one of its disk, whatever its peers have seen.
+  public static void acceptCopy(Path data) {
+    kept(data)
+        .ifPresent(
+            memory -> {
+              ProgressRecorder.supersede(data);
+              DataDirectory.writeFile(data, FILE, memory.oldCopy(false).encode());
+            });
+  }
+
   private static Optional<GatekeeperState> kept(Path data) {
     return DataDirectory.readFile(data, FILE).map(GatekeeperState::decode);
   }

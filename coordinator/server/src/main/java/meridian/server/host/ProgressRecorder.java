@@ -3,9 +3,11 @@ package meridian.server.host;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import meridian.control.PeriodicTask;
 import meridian.directory.ChangeRefusedException;
 import meridian.identity.DiskHistory;
+import meridian.identity.Gatekeeper;
 import meridian.runtime.grpc.NodeServer;
 import meridian.storage.StoreUnusable;
 import meridian.storage.lmdb.DataDirectory;
@@ -16,6 +18,10 @@ final class ProgressRecorder {
 
   /// Each mark makes every peer recheck its streams, so large clusters record marks less often.
   private static final int PEERS_PER_SECOND = 8;
+
+  /// How long the first mark waits for absent peers. One of them may expose this directory as a
+  /// copy, whose mark would then make the others refuse the original.
+  private static final int PROBATION_SECONDS = 10;
 
   private final Path data;
   private final NodeServer server;
@@ -30,6 +36,10 @@ final class ProgressRecorder {
     return DiskHistory.atStart(DataDirectory.readFile(data, FILE), run);
   }
 
+  static void supersede(Path data) {
+    DataDirectory.writeFile(data, FILE, DiskHistory.accepted(System.currentTimeMillis()).encode());
+  }
+
   PeriodicTask task() {
     return new PeriodicTask("progress-recorder", Duration.ofSeconds(1), this::advance);
   }
@@ -40,12 +50,10 @@ final class ProgressRecorder {
       return;
     }
     try {
-      DiskHistory next =
-          server
-              .ask(gatekeeper -> gatekeeper.copies().next())
-              .toCompletionStage()
-              .toCompletableFuture()
-              .get();
+      if (seconds <= PROBATION_SECONDS && !ask(Gatekeeper::absent).isEmpty()) {
+        return;
+      }
+      DiskHistory next = ask(gatekeeper -> gatekeeper.copies().next());
       DataDirectory.writeFile(data, FILE, next.encode());
       var _ =
           server.ask(
@@ -58,5 +66,9 @@ final class ProgressRecorder {
     } catch (StoreUnusable | ExecutionException failure) {
       throw ChangeRefusedException.temporary(String.valueOf(failure.getMessage()));
     }
+  }
+
+  private <T> T ask(Function<Gatekeeper, T> call) throws InterruptedException, ExecutionException {
+    return server.ask(call).toCompletionStage().toCompletableFuture().get();
   }
 }

@@ -37,6 +37,11 @@ record RecoveryRoute(HostedNode node) {
         preview.isDue(),
         preview.absent().stream().map(NodeId::toString).toList(),
         completeThrough,
+        preview.plan().shards().stream()
+            .skip(1)
+            .mapToLong(shard -> shard.completeThrough().millis())
+            .max()
+            .orElse(0),
         Optional.empty(),
         address(),
         shown(
@@ -56,6 +61,7 @@ record RecoveryRoute(HostedNode node) {
         progress.isPresent(),
         List.of(),
         Optional.empty(),
+        0,
         progress,
         address(),
         progress.isPresent() ? List.of() : shown(recovery.report(), hidesKeys));
