@@ -6,22 +6,32 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLIntegrityConstraintViolationException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import meridian.backup.BatchWriter;
+import meridian.backup.Stores;
 import meridian.backup.TimestampText;
 import meridian.backup.cli.BackupCommand;
 import meridian.backup.cli.RestoreCommand;
+import meridian.backup.job.TableFinder;
+import meridian.backup.store.BackupLocation;
 import meridian.backup.store.SeaweedFs;
 import meridian.cli.admin.AdminCommand;
 import meridian.client.Database;
@@ -29,9 +39,11 @@ import meridian.client.Meridian;
 import meridian.exit.ExitCode;
 import meridian.harness.cluster.LocalCluster;
 import meridian.jdbc.MeridianDriver;
+import meridian.model.ChangeFeed;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
+import meridian.sql.catalog.Catalog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -223,7 +235,7 @@ class BackupServiceTest {
     try (var _ = service("1d", "7d")) {
       awaitStored(times.getLast());
       Look.await(
-          "a single feed",
+          "one feed is left",
           () ->
               run(0, new AdminCommand(), "feed", "list", "--at", cluster.endpoints())
                       .lines()
@@ -235,6 +247,106 @@ class BackupServiceTest {
       assertRestorable(times, i);
     }
     restore(0, "--check");
+  }
+
+  private void backUp(Object... arguments) {
+    start(new BackupCommand(), List.of("--to", location), arguments).awaitExit(0);
+  }
+
+  @Test
+  void aRestoreFromAChainRespectsWhatWasWrittenSince() throws Exception {
+    sql(
+        "create sequence ticket",
+        "create table orders(n bigint primary key default nextval('ticket'))",
+        "insert into orders default values",
+        "create table heap(n int)");
+    Key deleted = Key.utf8("count/deleted");
+    db.put(deleted, Value.EMPTY);
+    db.put(COUNTER, Value.number(1));
+    backUp();
+    sql(
+        "drop table orders",
+        "drop sequence ticket",
+        "create sequence ticket",
+        "drop table heap",
+        "create table heap(m int)");
+    String base = location;
+    location += "-next";
+    backUp("--since", base);
+    assertHas("advanced past", restore(0, "--table=orders"));
+    assertEquals("2", sql("insert into orders default values", "select count(*) from orders"));
+    assertHas("an earlier table heap", restore(0, "--table=heap", "--as=pile"));
+
+    db.delete(deleted);
+    db.put(COUNTER, Value.number(2));
+    assertHas("1 keys were written since", restore(0, "--prefix=count/"));
+    assertEquals(Optional.of(Value.EMPTY), db.get(deleted));
+    restore(ExitCode.CANNOT_CREATE, "--prefix=s");
+    var kept = new LongAdder();
+    var writer = BatchWriter.ofAbsentKeys(db, kept);
+    Stores.put(writer, COUNTER, Value.number(1));
+    writer.finish();
+    assertEquals(1, kept.sum());
+    assertEquals(Optional.of(Value.number(2)), db.get(COUNTER));
+  }
+
+  @Test
+  @Tag("extended")
+  void aRestoreNeitherMissesTheDropNorHidesAnEarlierTable() throws Exception {
+    sql("create table orders(id int)");
+    try (var service = service("1d", "7d")) {
+      service.awaitMatch("(following)");
+    }
+    sql(
+        "insert into orders values (7)",
+        "drop table orders",
+        "create table orders(id int)",
+        "drop table orders");
+    var finder =
+        new TableFinder(
+            BackupLocation.of(Path.of(location)), "orders", new PrintWriter(Writer.nullWriter()));
+    Stores.assertExit(
+        ExitCode.GONE, () -> finder.newest(db.now().plusMillis(3_600_000), Catalog.EMPTY));
+    try (var _ = service("1d", "7d")) {
+      String said = restore(ExitCode.USAGE, "--table=orders");
+      restore(0, "--table=orders", "--at", said.replaceFirst("(?s).*first: --at (\\S+).*", "$1"));
+    }
+    assertEquals("7", sql("select * from orders"));
+  }
+
+  @Test
+  @Tag("extended")
+  void refusedAppendsAndFailedPruningDoNotStopTheService() throws Exception {
+    try (var service = service("1d", "7d")) {
+      service.awaitMatch("(following)");
+    }
+    Path partial = Files.createDirectory(Path.of(location, "full-000002"));
+    Files.createFile(partial.resolve("000001.gz"));
+    try (var lock =
+        FileChannel.open(Path.of(location, "full-000001/log/lock"), StandardOpenOption.WRITE)) {
+      var held = lock.lock();
+      try (var service = service("1d", "7d")) {
+        service.awaitMatch("(will resume)");
+        Look.await("space is freed without an append", () -> !Files.exists(partial));
+        held.release();
+        service.awaitMatch("(following)");
+        assertFalse(service.hasSaid("has a backup"));
+      }
+    }
+    Files.createDirectories(Path.of(location, "full-000001/999999.gz/undeletable"));
+    try (var service = service("1s", "1s")) {
+      service.awaitMatch("(?s)(cannot prune.*has a backup.*pruned)");
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void aClusterWithoutRoomForAFeedIsNotScanned() {
+    for (int i = 0; i < ChangeFeed.COUNT_MAX; i++) {
+      var _ = db.feeds().create("f" + i, KeyRange.ALL, Duration.ofHours(1));
+    }
+    assertHas("drop one", service("1d", "7d").awaitExit(ExitCode.UNAVAILABLE));
+    assertFalse(Files.exists(Path.of(location, "full-000001")));
   }
 
   private static void stop(InProcessCommand command) {

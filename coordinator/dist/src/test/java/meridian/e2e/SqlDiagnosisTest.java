@@ -75,6 +75,14 @@ class SqlDiagnosisTest {
         String shown = admin(0, command);
         assertTrue(shown.contains("key < orders(id=7)"), shown);
       }
+      for (String command :
+          List.of(
+              "split s1 orders(id=3)",
+              "policy orders() --replicas 1",
+              "feed create f --prefix orders()")) {
+        assertTrue(admin(ExitCode.USAGE, command).contains("names an SQL key"));
+      }
+      admin(0, "split s1 other(id=3) --dry-run");
       Look.await(
           "the hot key is named",
           () -> {

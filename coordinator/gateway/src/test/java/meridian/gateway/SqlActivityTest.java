@@ -216,4 +216,42 @@ class SqlActivityTest {
       vertx.close().await();
     }
   }
+
+  @Test
+  void wronglyQuotedValuesAreNotKept() throws Exception {
+    try (Connection ada = connect(near, "ada");
+        Connection root = connect(near, "root")) {
+      for (String sql :
+          List.of(
+              "select ('O'Brien', 'hunter2', 'O'Hara')",
+              "select \"hunter2\"",
+              "insert into absent values (hunter2)")) {
+        assertTrue(run(ada, sql).startsWith("42"));
+        for (String view : List.of("pg_stat_activity", "pg_stat_statements")) {
+          String shown = run(root, "select query from " + view);
+          assertTrue(shown.contains("<rejected>") && !shown.contains("hunter2"), shown);
+        }
+      }
+    }
+  }
+
+  @Test
+  void fetchesAreOneCallAndABatchHasACommit() throws Exception {
+    try (Connection bob = connect(near, "bob");
+        var statement = bob.createStatement()) {
+      run(bob, "create table fetched(n int)");
+      statement.addBatch("insert into fetched values (1), (2), (3)");
+      statement.addBatch("insert into fetched values (4), (5)");
+      statement.executeBatch();
+      String counts = "select calls, rows from pg_stat_statements where query = ";
+      assertEquals("1|0", run(bob, counts + "'commit'"));
+      bob.setAutoCommit(false);
+      statement.setFetchSize(2);
+      for (ResultSet rows = statement.executeQuery("select n from fetched"); rows.next(); ) {
+        assertTrue(rows.getInt(1) > 0);
+      }
+      assertEquals("1|5", run(bob, counts + "'select n from fetched'"));
+      bob.rollback();
+    }
+  }
 }

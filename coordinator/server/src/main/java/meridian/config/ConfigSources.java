@@ -23,10 +23,16 @@ public record ConfigSources(
   ///
   /// @throws BadConfig if the file cannot be read
   public Yaml.Fields merged(List<String> keys) throws BadConfig {
+    return merged(keys, Map.of());
+  }
+
+  /// @param renamed the keys whose environment variables are named after other keys
+  Yaml.Fields merged(List<String> keys, Map<String, String> renamed) throws BadConfig {
     Path here = Path.of("");
     Map<String, Yaml> given = new LinkedHashMap<>();
     for (String key : keys) {
-      String variable = PREFIX + key.replace('-', '_').toUpperCase(Locale.ROOT);
+      String variable =
+          PREFIX + renamed.getOrDefault(key, key).replace('-', '_').toUpperCase(Locale.ROOT);
       String value = environment.get(variable);
       if (value != null) {
         given.put(key, new Yaml.Text(value, new ConfigLocation(variable, 0, here)));

@@ -2,6 +2,7 @@ package meridian.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import meridian.client.Endpoint;
@@ -51,8 +52,6 @@ public record GatewayConfig(
           CHILD_HEALTH,
           SLOW_STATEMENT,
           READ_COMMITTED);
-
-  /// The keys that the environment can set. `MERIDIAN_HEALTH` is a server's address.
   private static final List<String> STANDALONE_KEYS =
       List.of(
           POSTGRES,
@@ -60,6 +59,7 @@ public record GatewayConfig(
           ORIGINS,
           CONNECTIONS,
           TlsConfig.FILES,
+          HEALTH,
           SLOW_STATEMENT,
           READ_COMMITTED,
           "connect",
@@ -122,7 +122,9 @@ public record GatewayConfig(
   /// @throws BadConfig with everything that is wrong
   public static Standalone standalone(ConfigSources given) throws BadConfig {
     List<String> complaints = new ArrayList<>();
-    ConfigSection top = new ConfigSection(given.merged(STANDALONE_KEYS), complaints);
+    // MERIDIAN_HEALTH is the address of a server, which may share the environment.
+    ConfigSection top =
+        new ConfigSection(given.merged(STANDALONE_KEYS, Map.of(HEALTH, CHILD_HEALTH)), complaints);
     List<Endpoint> cluster = cluster(top);
     String region = top.text("region", "");
     GatewayConfig ports = read(top, TlsConfig.FILES, HEALTH);

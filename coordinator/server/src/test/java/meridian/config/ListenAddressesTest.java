@@ -70,4 +70,15 @@ class ListenAddressesTest {
         Optional.of(new HostPort("127.0.0.1", 0)),
         server("listen: 127.0.0.1:0\nhealth: 127.0.0.1:0").health());
   }
+
+  @Test
+  void aGatewayLeavesAServersHealthAddressAlone() throws BadConfig {
+    var flags = Map.of("connect", "127.0.0.1:7101", "postgres", "127.0.0.1:5432");
+    for (String variable : List.of("MERIDIAN_HEALTH", "MERIDIAN_GATEWAY_HEALTH")) {
+      var sources = new ConfigSources(Optional.empty(), flags, Map.of(variable, "127.0.0.1:8101"));
+      assertEquals(
+          variable.contains("GATEWAY"),
+          GatewayConfig.standalone(sources).ports().health().isPresent());
+    }
+  }
 }

@@ -1,5 +1,6 @@
 package meridian.backup;
 
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Queue;
@@ -7,10 +8,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.RetriableException;
+import meridian.client.Transaction;
 import meridian.client.UnknownOutcomeException;
 import meridian.model.Key;
 import meridian.model.Outcome;
@@ -33,7 +36,7 @@ public final class BatchWriter {
   private static final Executor THREADS =
       task -> Thread.ofVirtual().name("meridian-batch").start(task);
 
-  private final Consumer<Batch> committer;
+  private final Consumer<Collection<Row>> committer;
   private final Executor executor;
   private final Semaphore permits = new Semaphore(BATCHES_MAX);
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
@@ -51,17 +54,49 @@ public final class BatchWriter {
   }
 
   public BatchWriter(Database database, Executor executor) {
-    this(batch -> commit(database, batch), executor);
+    this(rows -> commit(database, batchOf(rows)), executor);
   }
 
   /// @param committer commits a batch; it is called on several threads at once
   BatchWriter(Consumer<Batch> committer) {
-    this(committer, THREADS);
+    this(rows -> committer.accept(batchOf(rows)), THREADS);
   }
 
-  private BatchWriter(Consumer<Batch> committer, Executor executor) {
+  private BatchWriter(Consumer<Collection<Row>> committer, Executor executor) {
     this.committer = committer;
     this.executor = executor;
+  }
+
+  /// Returns a writer that leaves existing keys unchanged, and counts them in `kept`.
+  public static BatchWriter ofAbsentKeys(Database database, LongAdder kept) {
+    return new BatchWriter(
+        rows -> kept.add(database.transaction(tx -> putAbsent(tx, rows))), THREADS);
+  }
+
+  private static long putAbsent(Transaction tx, Collection<Row> rows) {
+    Map<Key, Value> existing = tx.getAll(rows.stream().map(Row::key).toList());
+    for (Row row : rows) {
+      if (!existing.containsKey(row.key())) {
+        Value value = row.value().orElseThrow();
+        row.deadline()
+            .ifPresentOrElse(
+                deadline -> tx.putUntil(row.key(), value, deadline),
+                () -> tx.put(row.key(), value));
+      }
+    }
+    return existing.size();
+  }
+
+  private static Batch batchOf(Collection<Row> rows) {
+    var batch = new Batch();
+    for (Row row : rows) {
+      Value value = row.value().orElseThrow();
+      row.deadline()
+          .ifPresentOrElse(
+              deadline -> batch.putUntil(row.key(), value, deadline),
+              () -> batch.put(row.key(), value));
+    }
+    return batch;
   }
 
   public void put(Row row) {
@@ -94,14 +129,7 @@ public final class BatchWriter {
 
   private void send() {
     permits.acquireUninterruptibly();
-    var full = new Batch();
-    for (Row row : batch.values()) {
-      Value value = row.value().orElseThrow();
-      row.deadline()
-          .ifPresentOrElse(
-              deadline -> full.putUntil(row.key(), value, deadline),
-              () -> full.put(row.key(), value));
-    }
+    Collection<Row> full = batch.values();
     long number = sent++;
     inFlight.put(number, batch);
     batch = new LinkedHashMap<>();

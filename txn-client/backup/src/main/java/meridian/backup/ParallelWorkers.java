@@ -1,13 +1,15 @@
 package meridian.backup;
 
 import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import meridian.exit.ExitCode;
 
-/// Runs the same task on several threads.
+/// Runs tasks on several threads.
 public final class ParallelWorkers {
   /// The task that each thread runs.
   public interface Work {
@@ -16,12 +18,17 @@ public final class ParallelWorkers {
 
   private ParallelWorkers() {}
 
+  public static void run(int threads, Work work) throws IOException {
+    run(Collections.nCopies(threads, work));
+  }
+
   /// Returns when all threads have ended. If one fails, the others are interrupted and its
   /// exception is rethrown.
-  public static void run(int threads, Work work) throws IOException {
+  public static void run(List<Work> tasks) throws IOException {
+    int threads = tasks.size();
     try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
       var ended = new ExecutorCompletionService<Boolean>(pool);
-      for (int i = 0; i < threads; i++) {
+      for (Work work : tasks) {
         ended.submit(
             () -> {
               work.run();

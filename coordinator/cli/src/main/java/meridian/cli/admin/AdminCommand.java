@@ -138,9 +138,17 @@ public final class AdminCommand implements Runnable {
           .forEach(hot -> times.merge(hot.key(), hot.times(), Long::sum));
     }
     PrintWriter out = spec.commandLine().getOut();
-    times.entrySet().stream()
-        .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
-        .forEach(entry -> out.printf("%8d  %s%n", entry.getValue(), entry.getKey()));
+    List<String> keys =
+        times.entrySet().stream()
+            .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+            .map(Map.Entry::getKey)
+            .toList();
+    List<String> names = SqlKeyCells.named(List.of(keys), () -> client(at.getFirst())).getFirst();
+    for (int i = 0; i < keys.size(); i++) {
+      String key = keys.get(i);
+      out.printf(
+          "%8d  %s%s%n", times.get(key), key, key.equals(names.get(i)) ? "" : "  " + names.get(i));
+    }
     if (times.isEmpty()) {
       out.println("no recent key contention");
     }

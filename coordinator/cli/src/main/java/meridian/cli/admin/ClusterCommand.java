@@ -3,12 +3,15 @@ package meridian.cli.admin;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import meridian.admin.AdminException;
 import meridian.admin.MapView;
 import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.admin.Routes;
 import meridian.admin.SqlRequest;
+import meridian.directory.MapJson;
 import meridian.directory.MapText;
 import meridian.exit.ExitCode;
 import meridian.model.ErrorReason;
@@ -24,6 +27,8 @@ import picocli.CommandLine.Spec;
 /// The base of the commands that show or change the cluster.
 abstract class ClusterCommand implements Callable<Integer> {
   static final String DRY_RUN = "Show the plan without changing anything.";
+
+  private static final Pattern SQL_KEY_NAME = Pattern.compile("([^(@]+)(@[^(]+)?\\((.+=.*)?\\)");
 
   @Spec CommandSpec spec;
   @ParentCommand AdminCommand admin = new AdminCommand();
@@ -74,22 +79,28 @@ abstract class ClusterCommand implements Callable<Integer> {
     return send(Routes.MAP, new Request.None());
   }
 
-  /// Parses a key. It refuses the displayed form of an SQL key, which would be taken as text.
-  Key parseKey(String text) throws InterruptedException {
-    if (text.matches("[^(]+\\(.*\\).*") && isTable(text.split("[(.@]", 2)[0])) {
+  /// Parses a key argument. The name of an SQL key, as [#show] prints it, would be misread as text.
+  Key parseKey(String text) throws AdminException, InterruptedException {
+    Key key = KeyArgumentParser.parse(text);
+    Matcher name = SQL_KEY_NAME.matcher(text);
+    if (name.matches() && hasTable(name.group(1))) {
       throw new IllegalArgumentException(
-          text
-              + " is how an SQL key is displayed: give its bytes as 0x and hexadecimal digits, as `admin shards --format json` shows them");
+          "%s names an SQL key: specify it in hexadecimal, as `admin hot-keys` and `admin shards --format csv` print it. For the text itself, use 0x%s"
+              .formatted(text, MapJson.hex(key)));
     }
-    return KeyArgumentParser.parse(text);
+    return key;
   }
 
-  private boolean isTable(String name) throws InterruptedException {
+  private boolean hasTable(String name) throws AdminException, InterruptedException {
     try {
       return send(Routes.SQL_TABLES, new SqlRequest.Tables(true)).stream()
           .anyMatch(table -> table.name().equalsIgnoreCase(name));
-    } catch (AdminException refusedOrEarlierRelease) {
-      return false;
+    } catch (AdminException failure) {
+      if (failure.reason() == ErrorReason.NOT_FOUND
+          || failure.reason() == ErrorReason.PERMISSION_DENIED) {
+        return false; // an earlier release, or a user to whom no names are shown
+      }
+      throw failure;
     }
   }
 

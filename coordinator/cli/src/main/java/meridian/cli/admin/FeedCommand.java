@@ -13,7 +13,6 @@ import meridian.admin.Request;
 import meridian.admin.Routes;
 import meridian.exit.ExitCode;
 import meridian.model.Key;
-import meridian.shell.KeyArgumentParser;
 import meridian.terminal.DurationConverter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -74,7 +73,7 @@ final class FeedCommand extends ClusterCommand {
       case create -> {
         String hex =
             HexFormat.of()
-                .formatHex(prefix.map(KeyArgumentParser::parse).orElse(Key.EMPTY).unsafeBytes());
+                .formatHex((prefix.isPresent() ? parseKey(prefix.get()) : Key.EMPTY).unsafeBytes());
         send(
             Routes.CREATE_FEED,
             new ClusterRequest.CreateFeed(

@@ -97,7 +97,9 @@ final class RecoverCommand extends ClusterCommand {
       return;
     }
     if (plan.due()) {
-      TableLayout.print(table(advice.findings()), spec.commandLine().getErr());
+      TableLayout.print(
+          SqlKeyCells.named(table(advice.findings()), () -> admin.client(at)),
+          spec.commandLine().getErr());
       spec.commandLine().getErr().flush();
       if (advice.isBackupNewer()) {
         throw new AdminException(

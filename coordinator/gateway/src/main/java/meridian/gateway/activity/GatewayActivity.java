@@ -67,17 +67,20 @@ public final class GatewayActivity {
   void record(
       SessionActivity.Owner owner,
       Fingerprint statement,
+      boolean isNewCall,
       long micros,
       long rows,
       Optional<String> error) {
-    durations.record(micros);
+    if (isNewCall) {
+      durations.record(micros);
+    }
     error.ifPresent(state -> errors.merge(state, 1L, Long::sum));
     add(
         new Statement(
             statement.id(),
             owner.user(),
             statement.text(),
-            1,
+            isNewCall ? 1 : 0,
             error.isPresent() ? 1 : 0,
             rows,
             micros,
@@ -100,6 +103,9 @@ public final class GatewayActivity {
   /// When the table is full, forgets the tenth of it that has taken the least time.
   private synchronized void add(Statement execution) {
     String identity = execution.identity();
+    if (execution.calls() == 0 && !statements.containsKey(identity)) {
+      return; // a fetch of a forgotten call
+    }
     if (statements.size() >= ROWS_MAX && !statements.containsKey(identity)) {
       statements().stream()
           .sorted(Comparator.comparingLong(Statement::totalMicros))

@@ -2,7 +2,7 @@ package meridian.gateway.activity;
 
 import java.sql.SQLException;
 import java.util.Optional;
-import java.util.Set;
+import java.util.regex.Pattern;
 import meridian.admin.SqlActivity;
 
 /// What one SQL session is doing. Its own thread reports; any thread may look.
@@ -12,8 +12,8 @@ public final class SessionActivity implements AutoCloseable {
   static final String ABORTED = "idle in transaction (aborted)";
   private static final int NAME_CHARS_MAX = 63;
 
-  /// A syntax error or an unknown column: what looks like a name may be a wrongly quoted value.
-  private static final Set<String> MISQUOTED = Set.of("42601", "42703");
+  /// The SQLSTATEs with which a statement fails before all its names are resolved.
+  private static final Pattern REJECTED = Pattern.compile("(42|0A|3F)...|25P02");
 
   /// The properties that are fixed at login.
   public record Owner(int pid, String user, String database, String client) {}
@@ -30,6 +30,12 @@ public final class SessionActivity implements AutoCloseable {
 
   public interface Work {
     void run() throws SQLException;
+  }
+
+  private enum Phase {
+    PREPARE,
+    EXECUTE,
+    FETCH
   }
 
   private final GatewayActivity gateway;
@@ -60,15 +66,20 @@ public final class SessionActivity implements AutoCloseable {
 
   /// Runs a statement, and records it.
   public void execute(String sql, Work work) throws SQLException {
-    run(sql, true, work);
+    run(sql, Phase.EXECUTE, work);
+  }
+
+  /// Continues a suspended statement. That adds to its time and rows, but not to its calls.
+  public void fetch(String sql, Work work) throws SQLException {
+    run(sql, Phase.FETCH, work);
   }
 
   /// Prepares a statement. That counts as an execution only if it fails.
   public void prepare(String sql, Work work) throws SQLException {
-    run(sql, false, work);
+    run(sql, Phase.PREPARE, work);
   }
 
-  private void run(String sql, boolean isExecution, Work work) throws SQLException {
+  private void run(String sql, Phase phase, Work work) throws SQLException {
     long startNanos = System.nanoTime();
     Fingerprint running = Fingerprint.of(sql);
     begin(running);
@@ -79,14 +90,20 @@ public final class SessionActivity implements AutoCloseable {
       error = Optional.empty();
     } catch (SQLException failure) {
       error = Optional.of(control.sqlState(failure));
-      if (MISQUOTED.contains(error.get())) {
-        running = running.firstWord();
-        begin(running);
+      if (REJECTED.matcher(error.get()).matches()) {
+        running = running.redacted();
+        show(running);
       }
       throw failure;
     } finally {
-      if (isExecution || error.isPresent()) {
-        gateway.record(owner, running, (System.nanoTime() - startNanos) / 1_000, rows, error);
+      if (phase != Phase.PREPARE || error.isPresent()) {
+        gateway.record(
+            owner,
+            running,
+            phase != Phase.FETCH,
+            (System.nanoTime() - startNanos) / 1_000,
+            rows,
+            error);
       }
     }
   }
@@ -97,6 +114,14 @@ public final class SessionActivity implements AutoCloseable {
     stateChangedMillis = System.currentTimeMillis();
     queryStartedMillis = Optional.of(stateChangedMillis);
     transactionStartedMillis = transactionStartedMillis.or(() -> queryStartedMillis);
+  }
+
+  private synchronized void show(Fingerprint shown) {
+    statement = shown;
+  }
+
+  public void suspended(long rowsSent) {
+    rows += rowsSent;
   }
 
   /// Counts the rows that a command tag, such as `UPDATE 3`, reports.

@@ -117,7 +117,7 @@ final class QueryProtocol {
         }
         channel.send(Signal.CLOSE_COMPLETE);
       }
-      case FrontendMessage.Sync() -> session.cancellable(transaction::endImplicit);
+      case FrontendMessage.Sync() -> sync();
       case FrontendMessage.Flush() -> channel.flush();
       case FrontendMessage.CopyData _,
           FrontendMessage.CopyDone _,
@@ -127,6 +127,15 @@ final class QueryProtocol {
               "the function call protocol", "use bytea instead of large objects");
       case FrontendMessage.Password _, FrontendMessage.Terminate _ ->
           throw new FatalError("unexpected message: " + message, "08P01");
+    }
+  }
+
+  private void sync() throws SQLException {
+    SessionActivity.Work commit = () -> session.cancellable(transaction::endImplicit);
+    if (transaction.hasImplicitWork()) {
+      activity.execute("commit", commit);
+    } else {
+      commit.run();
     }
   }
 
@@ -236,9 +245,13 @@ final class QueryProtocol {
     // or Flush.
     boolean awaitsData = command instanceof Command.CopyTable copy && copy.isIn();
     boolean isLast = !transaction.isExplicit() && !awaitsData && channel.peekType() == 'S';
-    activity.execute(
-        portal.statement().text(),
-        () -> session.cancellable(() -> runPortal(portal, execute, describes, isLast)));
+    SessionActivity.Work work =
+        () -> session.cancellable(() -> runPortal(portal, execute, describes, isLast));
+    if (portal.result().isEmpty()) {
+      activity.execute(portal.statement().text(), work);
+    } else {
+      activity.fetch(portal.statement().text(), work);
+    }
   }
 
   private void runPortal(
@@ -264,10 +277,12 @@ final class QueryProtocol {
       if (count == rowsMax && isFirst && !isLast) {
         names.retain(execute.portal(), result);
       }
-      channel.send(
-          count == rowsMax
-              ? Signal.PORTAL_SUSPENDED
-              : completion(statement.command(), result, count));
+      if (count == rowsMax) {
+        activity.suspended(count);
+        channel.send(Signal.PORTAL_SUSPENDED);
+      } else {
+        channel.send(completion(statement.command(), result, count));
+      }
     }
   }
 

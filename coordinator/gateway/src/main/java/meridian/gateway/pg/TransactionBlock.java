@@ -175,6 +175,11 @@ final class TransactionBlock {
     return Result.of(commits ? "COMMIT" : "ROLLBACK");
   }
 
+  /// Whether [#endImplicit] has a transaction of the store to commit.
+  boolean hasImplicitWork() {
+    return !isExplicit() && journal.isPresent();
+  }
+
   void endImplicit() throws SQLException {
     if (!isExplicit()) {
       commit();

@@ -55,7 +55,7 @@ class GatewayActivityTest {
     var owner = new SessionActivity.Owner(1, "ada", "shop", "127.0.0.1");
     for (int i = 0; i < 3 * GatewayActivity.ROWS_MAX; i++) {
       activity.record(
-          owner, Fingerprint.of("table t" + i), i == 0 ? 1_000 : 1, 0, Optional.empty());
+          owner, Fingerprint.of("table t" + i), true, i == 0 ? 1_000 : 1, 0, Optional.empty());
     }
     var kept =
         activity

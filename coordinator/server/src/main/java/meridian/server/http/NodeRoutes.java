@@ -21,10 +21,7 @@ final class NodeRoutes {
             VirtualThreads.call(
                 () ->
                     node.view().wanted().stream()
-                        .map(
-                            hot ->
-                                new HotKey(
-                                    hot.times(), node.sqlSchema().rewrite(hot.key().toString())))
+                        .map(hot -> new HotKey(hot.times(), hot.key().toString()))
                         .toList()));
     handlers.async(
         Routes.PIN_LEADER,

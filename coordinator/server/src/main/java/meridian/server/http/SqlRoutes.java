@@ -103,22 +103,25 @@ final class SqlRoutes {
     node.pollingGateways()
         .ask(question)
         .forEach(part -> parts.add(Future.fromCompletionStage(part)));
+    return question.cancel().isPresent() ? firstWithSession(parts) : merged(parts);
+  }
+
+  /// Only one gateway has the session to cancel, so its answer need not wait for silent ones.
+  static Future<SqlActivity> firstWithSession(List<Future<SqlActivity>> parts) {
     Promise<SqlActivity> answer = Promise.promise();
-    if (question.cancel().isPresent()) {
-      // Only one gateway has the session, so a cancellation need not wait for dead ones.
-      parts.forEach(
-          part ->
-              part.onSuccess(
-                  found -> {
-                    if (!found.sessions().isEmpty()) {
-                      answer.tryComplete(found);
-                    }
-                  }));
+    for (Future<SqlActivity> part : parts) {
+      part.onSuccess(
+          found -> {
+            if (!found.sessions().isEmpty()) {
+              answer.tryComplete(found);
+            }
+          });
     }
-    Future.all(parts)
-        .map(all -> SqlActivity.merge(all.list()))
-        .onSuccess(answer::tryComplete)
-        .onFailure(answer::tryFail);
+    merged(parts).onSuccess(answer::tryComplete).onFailure(answer::tryFail);
     return answer.future();
+  }
+
+  private static Future<SqlActivity> merged(List<Future<SqlActivity>> parts) {
+    return Future.all(parts).map(all -> SqlActivity.merge(all.list()));
   }
 }

@@ -1,6 +1,7 @@
 package meridian.server.http;
 
 import io.vertx.core.WorkerExecutor;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import meridian.admin.NodeStats;
 import meridian.admin.Routes;
@@ -29,6 +30,10 @@ public final class StatsRoutes {
 
   /// Returns the node's statistics, with only the keys that the user may read. May block briefly.
   public static NodeStats stats(HostedNode node, User user) {
+    return stats(node, user, UnaryOperator.identity());
+  }
+
+  static NodeStats stats(HostedNode node, User user, UnaryOperator<String> keyNames) {
     NodeView view = node.view();
     boolean hidesKeys = hasOnlyHealthToken(node, user);
     return node.telemetry()
@@ -40,7 +45,7 @@ public final class StatsRoutes {
                 .collect(
                     Collectors.toMap(
                         ContentionStats.ContendedKey::key, ContentionStats.ContendedKey::times)),
-            key -> node.sqlSchema().rewrite(key.toString()));
+            key -> keyNames.apply(key.toString()));
   }
 
   /// Whether the caller has only the health token, which does not replace the login or certificate

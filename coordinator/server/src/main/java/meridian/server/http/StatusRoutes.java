@@ -78,7 +78,7 @@ final class StatusRoutes {
             new NodeReport(
                 Version.CURRENT,
                 HealthRoutes.report(node),
-                StatsRoutes.stats(node, user),
+                StatsRoutes.stats(node, user, node.sqlSchema()::rewrite),
                 node.history().recent(),
                 node.history().select(request),
                 Optional.of(node.failingTasks()),

@@ -190,6 +190,7 @@ public final class BackupCommand implements Callable<Integer> {
     checkServiceOptions();
     var keys = KeyRange.prefix(KeyUtils.prefix(prefix, err));
     BackupLocation folder = storage.folder(location);
+    BackupSeries.refuseGeneration(folder);
     Optional<Backup> base =
         since.isPresent()
             ? Optional.of(base(storage.folder(since.get()), keys, err))
@@ -271,11 +272,7 @@ public final class BackupCommand implements Callable<Integer> {
 
   private static Backup base(BackupLocation folder, KeyRange keys, PrintWriter err)
       throws IOException {
-    if (BackupSeries.contains(folder)) {
-      throw new BackupException(
-          ExitCode.USAGE,
-          "the backup service will prune " + folder + ": omit --since, or name a copy");
-    }
+    BackupSeries.refuseGeneration(folder);
     Backup base = Backup.open(folder);
     if (!base.keys().equals(keys)) {
       throw new BackupException(

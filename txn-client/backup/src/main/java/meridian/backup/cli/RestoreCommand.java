@@ -18,17 +18,18 @@ import meridian.backup.format.Backup;
 import meridian.backup.format.BackupSeries;
 import meridian.backup.format.LogReplay;
 import meridian.backup.job.MetadataRestore;
-import meridian.backup.job.MissingKeysRestore;
 import meridian.backup.job.PinnedSnapshot;
 import meridian.backup.job.RestoreRun;
 import meridian.backup.job.TableFinder;
 import meridian.backup.job.TableRestore;
 import meridian.backup.store.BackupLocation;
 import meridian.client.Database;
+import meridian.client.ReadOptions;
 import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
+import meridian.sql.catalog.Catalog;
 import meridian.terminal.FormatOption;
 import meridian.terminal.OutputFormat;
 import meridian.txn.MetadataRow;
@@ -55,7 +56,7 @@ import picocli.CommandLine.Spec;
       "69:the cluster is unreachable or refuses the request",
       "73:the cluster has other data there; nothing was written",
       "74:a file could not be read",
-      "75:the cluster has lost restored keys; run the same command again",
+      "75:the cluster has lost restored keys, or the backup lacks the drop of the --table; run the same command again",
       ExitCode.HELP_NO_PERMISSION
     },
     footerHeading = "%nExamples:%n",
@@ -251,7 +252,10 @@ public final class RestoreCommand implements Callable<Integer> {
       throws IOException {
     try (Database database = connection.open(err)) {
       TableFinder.Found found =
-          at.isPresent() ? finder.at(at.get()) : finder.newest(PinnedSnapshot.next(database));
+          at.isPresent()
+              ? finder.at(at.get())
+              : finder.newest(
+                  PinnedSnapshot.next(database), database.read(ReadOptions.STRICT, Catalog::read));
       String name = newName.orElse(found.sighting().table().name());
       long rows = new TableRestore(database, name, err).run(found.backup(), found.sighting());
       if (rows == 0) {
@@ -319,10 +323,8 @@ public final class RestoreCommand implements Callable<Integer> {
         var chosen =
             new MetadataRestore(database.metadata(), rows.stream().filter(this::isChosen).toList());
         if (!skipsKeys) {
-          long keys =
-              MissingKeysRestore.appliesTo(mapping)
-                  ? MissingKeysRestore.run(database, backup, mapping, err)
-                  : new RestoreRun(database, backup, mapping, err).run();
+          var run = new RestoreRun(database, backup, mapping, err);
+          long keys = selected.isPresent() ? run.runBesideWriters() : run.run();
           out.printf(Locale.ROOT, "%s is restored: %,d keys written%n", what, keys);
         }
         chosen.run(out);

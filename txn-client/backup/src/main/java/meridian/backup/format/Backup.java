@@ -142,6 +142,11 @@ public final class Backup {
     return newestFirst.getFirst().folder();
   }
 
+  /// The locations of this backup and its bases, newest first.
+  public List<BackupLocation> chain() {
+    return newestFirst.stream().map(Layer::folder).toList();
+  }
+
   public Timestamp timestamp() {
     return manifest().head().moment();
   }

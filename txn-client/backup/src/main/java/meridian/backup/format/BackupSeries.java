@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import meridian.backup.BackupException;
+import meridian.backup.TimestampText;
 import meridian.backup.store.BackupLocation;
 import meridian.backup.store.LocalStorage;
 import meridian.backup.store.Storage;
@@ -28,28 +29,20 @@ public record BackupSeries(BackupLocation root, String id) {
   private static final String HEADER = "meridian backup series 1 ";
   private static final int ID_BYTES = 6;
 
-  /// How many logs can overlap: the current one, a damaged successor, and its replacement.
-  private static final int OVERLAPPING_MAX = 3;
-
   /// One subdirectory of the series.
   ///
   /// @param feed the name of the change feed that its log reads
   public record Generation(long number, BackupLocation folder, String feed) {
-    /// Whether its snapshot is complete.
-    public boolean isFinished() throws IOException {
-      try {
-        return ManifestFile.read(folder).isFinished();
-      } catch (BackupException failure) {
-        if (failure.exitCode() != ExitCode.DATA) {
-          throw failure;
-        }
-        return false;
-      }
+    public boolean hasLog() throws IOException {
+      return ChangeLog.existsIn(folder);
     }
 
-    /// Whether its log has begun. Until then, restores use it only if there is no other.
-    public boolean isEstablished() throws IOException {
-      return ChangeLog.existsIn(folder);
+    /// Whether its snapshot was completed. It may have been damaged since.
+    public boolean isFinished() throws IOException {
+      return hasLog()
+          || unlessDamaged(() -> ManifestFile.read(folder))
+              .filter(Manifest::isFinished)
+              .isPresent();
     }
 
     @Override
@@ -120,101 +113,128 @@ public record BackupSeries(BackupLocation root, String id) {
   }
 
   /// The generations that can be restored, oldest first.
-  public List<Generation> established() throws IOException {
-    var established = new ArrayList<Generation>();
+  public List<Generation> finished() throws IOException {
+    var finished = new ArrayList<Generation>();
     for (Generation generation : all()) {
-      if (generation.isEstablished()) {
-        established.add(generation);
+      if (generation.isFinished()) {
+        finished.add(generation);
       }
     }
-    return established;
+    return finished;
   }
 
-  /// Deletes the snapshot before the log, so that an interruption leaves nothing that looks whole.
+  /// Deletes the files that the service has written, in reverse order, so that an interruption
+  /// leaves a backup with a shorter log, or an unfinished one.
   public void delete(Generation generation) throws IOException {
     Storage files = generation.folder.storage();
-    for (Storage folder : List.of(files, files.resolve(ChangeLog.FOLDER))) {
-      for (String name : folder.list()) {
-        if (!name.matches(ChangeLog.FOLDER + "/?")) {
-          folder.delete(name);
-        }
+    files.delete(ChangeLog.MARKER);
+    deleteMatching(files.resolve(ChangeLog.FOLDER), "\\d{12}");
+    files.delete(ManifestFile.NAME);
+    deleteMatching(files, ManifestFile.CONTENT_NAMES);
+  }
+
+  private static void deleteMatching(Storage folder, String names) throws IOException {
+    for (String name : folder.list().reversed()) {
+      if (name.matches(names + "|lock|incomplete")) {
+        folder.delete(name);
       }
     }
-    if (files instanceof LocalStorage(Path directory)) {
-      files.delete(ChangeLog.FOLDER);
+    if (folder instanceof LocalStorage(Path directory) && folder.list().isEmpty()) {
       Files.deleteIfExists(directory);
     }
   }
 
-  /// The backups at a location: those of a series, or else the location itself. The one that
-  /// reaches furthest is first. That is not the last one taken while its log is still catching up.
+  /// Refuses a generation's directory as the target or the base of another backup.
+  public static void refuseGeneration(BackupLocation folder) throws IOException {
+    Storage files = folder.storage();
+    if (files.resolve(".").toString().matches(".*/full-\\d{6,18}")
+        && files.resolve("..").exists(MARKER)) {
+      throw new BackupException(
+          ExitCode.USAGE,
+          folder
+              + " belongs to a backup service, which will prune it: take a full backup elsewhere, or copy that directory");
+    }
+  }
+
+  /// The backups at a location, newest first: those of a series, or else the location itself.
   public static List<BackupLocation> backupsAt(BackupLocation location) throws IOException {
     Optional<BackupSeries> series = find(location);
     if (series.isEmpty()) {
       return List.of(location);
     }
-    List<Generation> established = series.get().established();
-    if (established.isEmpty()) {
-      for (Generation generation : series.get().all().reversed()) {
-        if (generation.isFinished()) {
-          return List.of(generation.folder());
-        }
-      }
+    List<Generation> finished = series.get().finished();
+    if (finished.isEmpty()) {
       throw new BackupException(
           ExitCode.DATA,
           location + " has no finished backup yet: see the log of the backup service");
     }
-    var folders = new ArrayList<>(established.reversed().stream().map(Generation::folder).toList());
-    // A damaged newest backup stays first, so that it is reported.
-    Timestamp furthest = end(folders.getFirst()).orElse(Timestamp.MAX);
-    for (int i = 1; i < Math.min(folders.size(), OVERLAPPING_MAX); i++) {
-      Timestamp end = end(folders.get(i)).orElse(Timestamp.ZERO);
-      if (end.isAfter(furthest)) {
-        furthest = end;
-        folders.addFirst(folders.remove(i));
-      }
-    }
-    return folders;
+    return finished.reversed().stream().map(Generation::folder).toList();
   }
 
-  /// Returns empty for a damaged backup.
-  private static Optional<Timestamp> end(BackupLocation folder) throws IOException {
+  /// Opens the backup from which to restore to a time, or else the one that reaches furthest. That
+  /// is not the newest one until its log has caught up with its predecessor's.
+  public static Backup select(BackupLocation location, Optional<Timestamp> time)
+      throws IOException {
+    if (find(location).isEmpty()) {
+      Backup backup = Backup.open(location);
+      return time.isPresent() ? backup.baseFor(time.get()) : backup;
+    }
+    List<BackupLocation> folders = backupsAt(location);
+    return time.isPresent() ? covering(folders, time.get()) : furthest(folders);
+  }
+
+  private record Coverage(Backup backup, Timestamp end) {
+    static Coverage of(BackupLocation folder) throws IOException {
+      Backup backup = Backup.open(folder);
+      return new Coverage(backup, backup.end());
+    }
+  }
+
+  /// Damage to the newest backup is an error, since an earlier one may lack its writes.
+  private static Backup furthest(List<BackupLocation> newestFirst) throws IOException {
+    Coverage best = Coverage.of(newestFirst.getFirst());
+    for (BackupLocation folder : newestFirst.subList(1, newestFirst.size())) {
+      Coverage other = unlessDamaged(() -> Coverage.of(folder)).orElse(best);
+      best = other.end.isAfter(best.end) ? other : best;
+    }
+    return best.backup;
+  }
+
+  private static Backup covering(List<BackupLocation> newestFirst, Timestamp time)
+      throws IOException {
+    Optional<Backup> withDamagedLog = Optional.empty();
+    for (BackupLocation folder : newestFirst) {
+      Optional<Backup> backup =
+          unlessDamaged(() -> Backup.open(folder)).filter(one -> !one.timestamp().isAfter(time));
+      if (backup.isPresent()) {
+        Optional<Timestamp> end = unlessDamaged(backup.get()::end);
+        if (end.isEmpty()) {
+          withDamagedLog = withDamagedLog.or(() -> backup); // the damage may lie after that time
+        } else if (end.get().millis() >= time.millis()) {
+          return backup.get();
+        }
+      }
+    }
+    return withDamagedLog.orElseThrow(
+        () ->
+            new BackupException(
+                ExitCode.USAGE,
+                "no intact backup covers %s: choose a time that `restore --list` shows, or omit --at"
+                    .formatted(TimestampText.text(time))));
+  }
+
+  private interface Read<T> {
+    T get() throws IOException;
+  }
+
+  private static <T> Optional<T> unlessDamaged(Read<T> read) throws IOException {
     try {
-      return Optional.of(Backup.open(folder).end());
+      return Optional.of(read.get());
     } catch (BackupException failure) {
       if (failure.exitCode() != ExitCode.DATA) {
         throw failure;
       }
       return Optional.empty();
     }
-  }
-
-  /// Whether a backup belongs to a series, and so will be pruned.
-  public static boolean contains(BackupLocation folder) throws IOException {
-    return folder.toString().matches(".*full-\\d{6,}/?")
-        && folder.resolve("..").storage().exists(MARKER);
-  }
-
-  /// Opens the backup from which to restore to a time, or else the newest one.
-  public static Backup select(BackupLocation location, Optional<Timestamp> time)
-      throws IOException {
-    List<BackupLocation> folders = backupsAt(location);
-    if (time.isEmpty()) {
-      return Backup.open(folders.getFirst());
-    }
-    for (BackupLocation folder : folders.subList(0, folders.size() - 1)) {
-      try {
-        Backup backup = Backup.open(folder);
-        if (!backup.timestamp().isAfter(time.get())) {
-          return backup;
-        }
-      } catch (BackupException failure) {
-        // Skipping a damaged backup is safe: an earlier one refuses a time beyond its log.
-        if (failure.exitCode() != ExitCode.DATA) {
-          throw failure;
-        }
-      }
-    }
-    return Backup.open(folders.getLast()).baseFor(time.get());
   }
 }

@@ -36,7 +36,7 @@ public final class ChangeLog {
 
   /// The name of an empty file beside the manifest that marks a backup as continuous. Without it, a
   /// copy that lacks the log's directory would be mistaken for an ordinary backup.
-  private static final String MARKER = "continuous";
+  static final String MARKER = "continuous";
 
   private final BackupLocation backup;
   private final BackupLocation folder;

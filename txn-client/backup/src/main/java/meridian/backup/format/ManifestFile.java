@@ -19,7 +19,10 @@ import meridian.exit.ExitCode;
 /// an interrupted backup resumes after the last line. No other command can write to the backup
 /// meanwhile.
 public final class ManifestFile implements Closeable {
-  private static final String NAME = "manifest.jsonl";
+  static final String NAME = "manifest.jsonl";
+
+  /// Matches the names of the files that a manifest can list.
+  static final String CONTENT_NAMES = "\\d{6,}\\.(gz|zst)|\\d*metadata\\.jsonl";
 
   private final BackupLocation folder;
   private final Storage.Journal file;
@@ -137,7 +140,7 @@ public final class ManifestFile implements Closeable {
     finished.parts().forEach(part -> unlisted.remove(part.file()));
     finished.head().metadata().ifPresent(metadata -> unlisted.remove(metadata.file()));
     for (String name : unlisted) {
-      if (name.matches("\\d{6,}\\.(gz|zst)|\\d*metadata\\.jsonl")) {
+      if (name.matches(CONTENT_NAMES)) {
         folder.storage().delete(name);
       }
     }

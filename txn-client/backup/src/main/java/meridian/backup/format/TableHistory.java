@@ -1,13 +1,15 @@
 package meridian.backup.format;
 
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import meridian.backup.ProgressReporter;
 import meridian.backup.Row;
 import meridian.backup.RowIterator;
@@ -25,12 +27,15 @@ public final class TableHistory {
   /// A table and the whole schema at one time.
   public record Sighting(Timestamp at, Catalog catalog, TableDefinition table) {}
 
+  private static final int REPLACED_MAX = 20;
+
   private final String name;
   private final Map<Key, Value> definitions = new TreeMap<>();
   private final SortedSet<String> names = new TreeSet<>();
   private Optional<Sighting> current = Optional.empty();
-  private Optional<Sighting> beforeDrop = Optional.empty();
-  private final List<Timestamp> drops = new ArrayList<>();
+  private final Deque<Sighting> replaced = new ArrayDeque<>();
+  private final Optional<Long> firstNumber;
+  private boolean wasRecreated;
 
   /// @param end where the history ends; not beyond the backup's log
   public TableHistory(Backup backup, String name, Timestamp end) throws IOException {
@@ -45,6 +50,8 @@ public final class TableHistory {
         apply(row.get());
       }
     }
+    look(backup.timestamp());
+    firstNumber = number(current);
     var log = new ChangeLog(backup.folder(), backup.manifest());
     Timestamp changed = backup.timestamp();
     Timestamp reached = changed;
@@ -80,25 +87,38 @@ public final class TableHistory {
             .named(name)
             .flatMap(named -> catalog.table(named.number()))
             .map(table -> new Sighting(at, catalog, table));
-    if (next.isEmpty() && current.isPresent()) {
-      beforeDrop = current;
-      drops.add(current.get().at());
+    if (current.isPresent() && !number(next).equals(number(current))) {
+      replaced.addFirst(current.get());
+      if (replaced.size() > REPLACED_MAX) {
+        replaced.removeLast();
+      }
     }
+    wasRecreated |= current.isEmpty() && next.isPresent() && !replaced.isEmpty();
     current = next;
+  }
+
+  /// Whether the name was unused for a time between two tables.
+  public boolean wasRecreated() {
+    return wasRecreated;
+  }
+
+  private static Optional<Long> number(Optional<Sighting> sighting) {
+    return sighting.map(one -> one.table().number());
+  }
+
+  /// The table's number in the snapshot.
+  public Optional<Long> firstNumber() {
+    return firstNumber;
   }
 
   public Optional<Sighting> atEnd() {
     return current;
   }
 
-  /// The table just before it was last dropped or renamed.
-  public Optional<Sighting> beforeDrop() {
-    return beforeDrop;
-  }
-
-  /// The last moment of each dropped or renamed table of this name, oldest first.
-  public List<Timestamp> drops() {
-    return drops;
+  /// The last state of each recent table of that name, newest first. A table ends when it is
+  /// dropped or renamed, or gets a new number from `TRUNCATE` or `ALTER TABLE`.
+  public List<Sighting> lastStates() {
+    return Stream.concat(current.stream(), replaced.stream()).toList();
   }
 
   /// The names of all tables that existed at any time.

@@ -80,6 +80,15 @@ public final class BackupRun {
   /// @param wantsMetadata whether a new backup includes users, settings and procedures
   /// @return the manifest of the finished backup
   public Manifest run(boolean wantsMetadata) throws IOException {
+    return run(wantsMetadata, _ -> {});
+  }
+
+  /// Runs when all keys are copied, while the snapshot is still pinned and the backup unfinished.
+  public interface LastStep {
+    void run(Timestamp snapshot) throws IOException;
+  }
+
+  public Manifest run(boolean wantsMetadata, LastStep lastStep) throws IOException {
     Optional<Base> link = link();
     try (ManifestFile file = ManifestFile.open(folder)) {
       Optional<Manifest> before = file.begun();
@@ -101,6 +110,7 @@ public final class BackupRun {
                   effort.codec());
           copy(file.begin(head), moment, file);
         }
+        lastStep.run(moment.at());
         moment.confirm();
       }
       file.finish();

@@ -4,8 +4,11 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import meridian.backup.BackupException;
 import meridian.backup.BatchWriter;
 import meridian.backup.ClusterRowScanner;
@@ -25,6 +28,7 @@ import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
+import meridian.sql.catalog.SqlKeyLayout;
 
 /// Writes a backup into a cluster. The target range must be empty or hold part of the same backup,
 /// which lets a run resume an interrupted one.
@@ -68,6 +72,37 @@ public final class RestoreRun {
 
   /// @return how many rows were written
   public long run() throws IOException {
+    return write(io.writer(), RestoreRun::refuseOther, true);
+  }
+
+  /// Like [#run], but safe while other clients write to the target. In place, the target may have
+  /// other data, unless it overlaps SQL's keys: a mix of two states would corrupt tables.
+  public long runBesideWriters() throws IOException {
+    boolean merges =
+        mapping.from().equals(mapping.to())
+            && !target.overlaps(KeyRange.prefix(SqlKeyLayout.root()));
+    var differing = new LongAdder();
+    var overtaken = new LongAdder();
+    long sent =
+        write(
+            BatchWriter.ofAbsentKeys(database, overtaken),
+            merges ? _ -> differing.increment() : RestoreRun::refuseOther,
+            !merges);
+    long kept = differing.sum() + overtaken.sum();
+    if (kept > 0) {
+      err.printf(
+          Locale.ROOT,
+          "warning: %,d keys were written since that time, and keep their values: use --as to see the earlier state%n",
+          kept);
+      err.flush();
+    }
+    return sent - overtaken.sum();
+  }
+
+  /// @param onOtherData receives each key of the target that differs from the backup
+  /// @param comparesFirst whether to refuse such keys before writing anything
+  private long write(BatchWriter writer, Consumer<Change> onOtherData, boolean comparesFirst)
+      throws IOException {
     refuseLongKeys();
     // Witnesses are keys that are reread at the end, to detect that the cluster was replaced during
     // the restore. They are the first non-expiring key found in the target, and the first one
@@ -76,15 +111,20 @@ public final class RestoreRun {
     boolean isEmpty = database.scan(target).limit(1).stream().findAny().isEmpty();
     if (!isEmpty) {
       firstPermanentKey().ifPresent(witnesses::add);
-      refuseOtherData();
+      if (comparesFirst) {
+        refuseOtherData();
+      }
     }
     int found = witnesses.size();
     var progress = new ProgressReporter(err, "written");
-    BatchWriter writer = io.writer();
+
     long written = 0;
     try (RowDiff changes = changes(!isEmpty, ProgressReporter.silent())) {
       for (var change = changes.next(); change.isPresent(); change = changes.next()) {
-        refuseOther(change.get()); // another client may have written there since the comparison
+        if (change.get().before().isPresent()) {
+          onOtherData.accept(change.get());
+          continue;
+        }
         Row row = change.get().after().orElseThrow();
         writer.put(row);
         if (witnesses.size() == found && row.deadline().isEmpty()) {

@@ -2,6 +2,7 @@ package meridian.backup.job;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.math.BigInteger;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.RestoredTable;
 import meridian.sql.catalog.SqlKeyLayout;
@@ -71,36 +73,65 @@ public final class TableRestore {
             new KeyMapping(SqlKeyLayout.index(old, index), SqlKeyLayout.index(number, index));
         copied.add(new RestoreRun(database, state, mapping, err).run());
       }
-      Catalog after = database.transaction(tx -> publish(tx, table, number, counters));
-      warnOfRecreatedSequences(table, before);
       boolean isCopy = !name.equalsIgnoreCase(source.table().name());
-      List<String> statements = table.foreignKeyStatements(after);
-      for (String statement : statements) {
+      Catalog current = database.read(ReadOptions.STRICT, Catalog::read);
+      List<String> foreignKeys = table.foreignKeyStatements(withTable(current, table, number));
+      for (int i = 0; i < counters.size(); i++) {
+        Definition.Sequence saved = table.sequences().get(i);
+        long taken = counters.get(i).asNumber().orElseThrow();
+        if (taken > 0
+            && !table.isIdentity(saved)
+            && current.named(saved.name()).orElse(null) instanceof Definition.Sequence live) {
+          reconcile(live, saved, taken, isCopy);
+        }
+      }
+      // Print these first: once the table is published, the command cannot be repeated.
+      for (String statement : foreignKeys) {
         err.println(
             (isCopy
                     ? "note: to give the copy its foreign key, run "
-                    : "adding a foreign key; after an interruption, run ")
+                    : "note: if this command is interrupted after the table appears, run ")
                 + statement);
       }
       err.flush();
+      database.transact(
+          tx -> {
+            publish(tx, table, number, counters);
+          });
       if (!isCopy) {
-        statements.forEach(this::addForeignKey);
+        foreignKeys.forEach(this::addForeignKey);
       }
       return copied.getFirst();
     }
   }
 
-  private void warnOfRecreatedSequences(RestoredTable table, Catalog target) {
-    for (Definition.Sequence saved : table.sequences()) {
-      if (!saved.isOfColumn()
-          && target
-              .named(saved.name())
-              .filter(found -> found.number() != saved.number())
-              .isPresent()) {
+  /// Keeps an existing sequence from repeating the restored values. A copy leaves it unchanged, as
+  /// does a restore that would exhaust it.
+  private void reconcile(
+      Definition.Sequence live, Definition.Sequence saved, long taken, boolean isCopy) {
+    long used =
+        saved.first()
+            + (saved.count().min(BigInteger.valueOf(taken)).longValue() - 1) * saved.step();
+    boolean hasRoom =
+        saved.step() > 0
+            ? live.step() > 0 && used < live.last()
+            : live.step() < 0 && used > live.last();
+    if (!isCopy && hasRoom) {
+      if (CatalogFence.advancePast(database, live, used)) {
         err.printf(
-            "warning: the table now uses another sequence %s, which may repeat its values: advance it%n",
-            saved.name());
+            "warning: the sequence %s was advanced past %s: reopen the connections that have used it, since they cache values%n",
+            live.name(), used);
       }
+    } else if (!live.equals(saved)
+        || database
+                .get(SqlKeyLayout.counter(live.number()))
+                .orElse(Value.number(0))
+                .asNumber()
+                .orElseThrow()
+            < taken) {
+      err.printf(
+          "warning: the existing sequence %s may repeat values of %s, which reach %s: change the column's default before you insert%n",
+          live.name(), name, used);
     }
   }
 
@@ -131,7 +162,7 @@ public final class TableRestore {
     return stored.numberLast() + 1;
   }
 
-  private Catalog publish(Transaction tx, RestoredTable table, long number, List<Value> counters) {
+  private void publish(Transaction tx, RestoredTable table, long number, List<Value> counters) {
     if (!tx.get(claim).equals(Optional.of(Value.number(number)))) {
       throw new BackupException(
           ExitCode.CANNOT_CREATE, "another restore of table " + name + " has replaced this one");
@@ -145,7 +176,6 @@ public final class TableRestore {
         tx.put(SqlKeyLayout.counter(number + i), counters.get(i - 1));
       }
     }
-    return next;
   }
 
   /// Loads the result into an SQL engine: a catalog that cannot be loaded would stop all sessions.

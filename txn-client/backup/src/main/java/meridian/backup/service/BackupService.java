@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import meridian.backup.BackupException;
+import meridian.backup.ParallelWorkers;
 import meridian.backup.ProgressReporter;
 import meridian.backup.Ticker;
 import meridian.backup.TimestampText;
@@ -18,7 +18,7 @@ import meridian.backup.format.BackupSeries.Generation;
 import meridian.backup.format.Manifest;
 import meridian.backup.job.BackupRun;
 import meridian.client.Database;
-import meridian.client.PermanentException;
+import meridian.client.MeridianException;
 import meridian.client.RetriableException;
 import meridian.client.UnknownOutcomeException;
 import meridian.exit.ExitCode;
@@ -32,8 +32,6 @@ public final class BackupService {
   /// The intervals between two attempts at a full backup, so that a lasting fault does not keep the
   /// cluster scanning.
   private static final int RETRY_INTERVALS = 30;
-
-  private static final Duration RENEWAL_MAX = Duration.ofSeconds(10);
 
   /// @param every the time between full backups
   /// @param interval how often changes are stored
@@ -51,18 +49,24 @@ public final class BackupService {
   private final BackupSeries series;
   private final Settings settings;
   private final PrintWriter log;
+  private final RetentionSweep sweep;
 
   /// One for each generation that has a feed, oldest first.
   private final List<LogFollower> followers = new ArrayList<>();
 
   private long attemptDueNanos = System.nanoTime();
-  private boolean needsSweep = true;
+  private long verificationDueNanos = System.nanoTime();
+  private boolean isNewestVerified;
+
+  /// The last generation that an earlier owner began, and may still be writing to.
+  private long inheritedNumber;
 
   public BackupService(Database database, BackupSeries series, Settings settings, PrintWriter log) {
     this.database = database;
     this.series = series;
     this.settings = settings;
     this.log = new PrintWriter(log, true);
+    this.sweep = new RetentionSweep(series, this.log);
   }
 
   /// Runs until it is interrupted, or a failure needs an operator.
@@ -72,13 +76,14 @@ public final class BackupService {
       try (var lease =
           OwnerLease.acquire(
               series.root().storage(),
-              Collections.min(List.of(settings.interval(), RENEWAL_MAX)),
+              settings.interval(),
               () ->
                   waiting.warnOnce(
                       "another instance has been writing to "
                           + series.root()
                           + ": standing by until it stops"))) {
-        serve(lease);
+        // The loss of the lease interrupts the work.
+        ParallelWorkers.run(List.of(lease::keep, () -> serve(lease)));
       } catch (IOException | RetriableException outage) {
         log.println("warning: will retry: " + outage.getMessage());
       }
@@ -88,16 +93,18 @@ public final class BackupService {
 
   private void serve(OwnerLease lease) throws IOException {
     try {
-      for (Generation generation : followed()) {
-        followers.add(new LogFollower(database, generation, settings, log));
-      }
-      while (lease.isHeld()) {
+      followNewGenerations();
+      inheritedNumber = lastNumber();
+      prune(lease);
+      while (true) {
         try {
-          step();
+          step(lease);
         } catch (IOException | RetriableException | UnknownOutcomeException outage) {
           log.println("warning: will retry: " + outage.getMessage());
         } catch (BackupException failure) {
-          if (failure.exitCode() != ExitCode.GONE && lease.isHeld()) {
+          if (failure.exitCode() != ExitCode.GONE) {
+            lease.renew(); // a replaced owner stands by instead
+
             throw failure;
           }
           log.println("warning: will retry: " + failure.getMessage());
@@ -110,11 +117,24 @@ public final class BackupService {
     }
   }
 
+  /// @return whether there were any
+  private boolean followNewGenerations() throws IOException {
+    int before = followers.size();
+    for (Generation generation : followed()) {
+      if (followers.isEmpty() || generation.number() > followers.getLast().generation().number()) {
+        followers.add(new LogFollower(database, generation, settings, log));
+        isNewestVerified = false;
+        verificationDueNanos = System.nanoTime();
+      }
+    }
+    return followers.size() > before;
+  }
+
   /// Returns the generations whose feeds exist. A feed is dropped only after a later generation is
-  /// established, so a cluster with none is not the one that was backed up. Backing it up would
-  /// hide, and later prune, the backups of a cluster that has just been lost.
+  /// finished, so a cluster with none is not the one that was backed up. Backing it up would hide,
+  /// and later prune, the backups of a cluster that has just been lost.
   private List<Generation> followed() throws IOException {
-    List<Generation> established = series.established();
+    List<Generation> finished = series.finished();
     var followed = new ArrayList<Generation>();
     for (Generation generation : series.all()) {
       Optional<ChangeFeed> feed = database.feeds().find(generation.feed());
@@ -127,13 +147,11 @@ public final class BackupService {
         followed.add(generation);
       }
     }
-    if (followed.isEmpty()
-        && !established.isEmpty()
-        && !hasFeedOfLostGeneration(established.getLast())) {
+    if (followed.isEmpty() && !finished.isEmpty() && !hasFeedOfLostGeneration(finished.getLast())) {
       throw new BackupException(
           ExitCode.CANNOT_CREATE,
           "%s has the backups of another cluster, or the feed %s was dropped: keep them for restores, and give --to a new location"
-              .formatted(series.root(), established.getLast().feed()));
+              .formatted(series.root(), finished.getLast().feed()));
     }
     return followed;
   }
@@ -143,67 +161,106 @@ public final class BackupService {
     return database.feeds().find(series.generation(last.number() + 1).feed()).isPresent();
   }
 
-  private void step() throws IOException {
+  private void step(OwnerLease lease) throws IOException {
     if (!followers.isEmpty() && !followers.getLast().hasEnded()) {
       LogFollower newest = followers.getLast();
-      // Pruning must not wait for a write, since the disk may be full.
-      if (needsSweep && newest.generation().isEstablished()) {
-        sweep(newest);
-      }
-      Optional<Timestamp> start = newest.start().filter(newest::hasStored);
-      if (start.isEmpty() || needsSweep || newest.hasEnded()) {
+      Optional<Timestamp> start = newest.start();
+      if (start.isEmpty() || newest.isStarting()) {
         return;
       }
-      retireFollowersBefore(newest, start.get());
-
+      if (!isNewestVerified && System.nanoTime() - verificationDueNanos >= 0) {
+        verify(newest);
+      }
+      if (isNewestVerified && retireFollowersBefore(newest, start.get())) {
+        prune(lease);
+      }
       if (database.now().millis() - start.get().millis() < settings.every().toMillis()) {
-        if (newest.hasStored(start.get().next())) {
+        if (isNewestVerified && newest.synced().isAfter(start.get())) {
           // The last attempt has succeeded, so an end of its log is a new fault.
           attemptDueNanos = System.nanoTime();
         }
         return;
       }
     }
-    if (System.nanoTime() - attemptDueNanos >= 0) {
-      attemptDueNanos =
-          System.nanoTime()
-              + Math.min(
-                  settings.every().toNanos(), RETRY_INTERVALS * settings.interval().toNanos());
-      takeFullBackup();
+    // An attempt that seemed to fail may have finished its backup.
+    if (System.nanoTime() - attemptDueNanos >= 0 && !followNewGenerations()) {
+      attemptDueNanos = retryTimeNanos();
+      takeFullBackup(lease);
+    }
+  }
+
+  private long retryTimeNanos() {
+    return System.nanoTime()
+        + Math.min(settings.every().toNanos(), RETRY_INTERVALS * settings.interval().toNanos());
+  }
+
+  private void verify(LogFollower newest) throws IOException {
+    switch (sweep.verify(newest.generation())) {
+      case INTACT -> {
+        dropFeedsOfLostGenerations(newest.generation());
+        isNewestVerified = true;
+        tryTo("verify an earlier backup", () -> sweep.verifyOneBefore(newest.generation()));
+      }
+      case DAMAGED -> newest.close();
+      case UNREADABLE -> verificationDueNanos = retryTimeNanos();
     }
   }
 
   /// An earlier log runs until it reaches the newest snapshot, so that no time lies between them,
-  /// and until the newest log has caught up with it.
-  private void retireFollowersBefore(LogFollower newest, Timestamp snapshot) {
-    long lagMillisMax = 2 * settings.interval().toMillis();
-    for (LogFollower older : List.copyOf(followers.subList(0, followers.size() - 1))) {
+  /// and until the newest log has caught up, so that new writes stay protected.
+  ///
+  /// @return whether any was retired
+  private boolean retireFollowersBefore(LogFollower newest, Timestamp snapshot) {
+    int before = followers.size();
+    for (LogFollower older : List.copyOf(followers.subList(0, before - 1))) {
       if (older.hasEnded()
-          || (older.hasStored(snapshot)
-              && !older.hasStored(newest.synced().plusMillis(lagMillisMax)))) {
+          || canHandOver(older.synced(), snapshot, newest.synced(), settings.interval())) {
         older.close();
         dropFeed(older.generation());
         followers.remove(older);
       }
     }
+    return followers.size() < before;
   }
 
-  private void takeFullBackup() throws IOException {
-    if (!BackupSeries.find(series.root()).equals(Optional.of(series))) {
-      throw series.root().incomplete("the backups that this service was continuing");
-    }
-    followed();
-    List<Generation> all = series.all();
-    Generation next = series.generation(all.isEmpty() ? 1 : all.getLast().number() + 1);
+  static boolean canHandOver(
+      Timestamp olderEnd, Timestamp snapshot, Timestamp newerEnd, Duration interval) {
+    return !olderEnd.isBefore(snapshot)
+        && newerEnd.isAfter(snapshot)
+        && olderEnd.millis() - newerEnd.millis() <= 2 * interval.toMillis();
+  }
+
+  private long lastNumber() throws IOException {
+    return series.all().stream().mapToLong(Generation::number).max().orElse(0);
+  }
+
+  private Generation nextGeneration() throws IOException {
+    Generation next = series.generation(Math.max(inheritedNumber, lastNumber()) + 1);
     while (database.feeds().find(next.feed()).isPresent()) { // its directory was deleted
       next = series.generation(next.number() + 1);
     }
-    for (int i = all.size() - 1; i >= 0 && !all.get(i).isEstablished(); i--) {
-      deleteIfUnfinished(all.get(i));
+    return next;
+  }
+
+  private void takeFullBackup(OwnerLease lease) throws IOException {
+    if (!BackupSeries.find(series.root()).equals(Optional.of(series))) {
+      throw series.root().incomplete("the backups that this service was continuing");
     }
-    Manifest written;
+    prune(lease);
+    // If the cluster refuses another feed, fail before the scan.
+    database
+        .feeds()
+        .drop(
+            database
+                .feeds()
+                .create(
+                    "backup-" + series.id() + "-probe",
+                    settings.keys(),
+                    Duration.ofMillis(ChangeFeed.KEEP_MILLIS_MIN)));
+    lease.renew(); // after an outage, a standby may be about to take over
+    Generation next = nextGeneration();
     try {
-      written =
+      Manifest written =
           new BackupRun(
                   database,
                   next.folder(),
@@ -211,72 +268,83 @@ public final class BackupService {
                   Optional.empty(),
                   settings.writes(),
                   log)
-              .run(settings.withMetadata());
-    } catch (IOException failure) {
-      deleteIfUnfinished(next); // it may have filled the disk
-      throw failure;
+              .run(settings.withMetadata(), snapshot -> createFeed(next, snapshot));
+      log.printf(
+          Locale.ROOT,
+          "%s has a backup of %s: %,d keys, %,d bytes%n",
+          next,
+          TimestampText.text(written.head().moment()),
+          written.rows(),
+          written.bytes());
+    } finally {
+      deleteIfUnfinished(next, lease);
     }
-    followed(); // the cluster may have been replaced meanwhile
-    try {
-      var _ =
-          database
-              .feeds()
-              .create(next.feed(), settings.keys(), settings.keep(), written.head().moment());
-    } catch (PermanentException refused) {
-      series.delete(next); // or each restart would add one
-      throw refused;
-    }
-    log.printf(
-        Locale.ROOT,
-        "%s has a backup of %s: %,d keys, %,d bytes%n",
-        next,
-        TimestampText.text(written.head().moment()),
-        written.rows(),
-        written.bytes());
-    followers.add(new LogFollower(database, next, settings, log));
-    needsSweep = true;
+    followNewGenerations();
   }
 
-  private void deleteIfUnfinished(Generation generation) throws IOException {
-    if (!generation.isFinished()) {
-      series.delete(generation);
-    }
+  /// Runs just before the manifest is sealed. Any earlier, the cluster would report the backup as
+  /// restorable during the scan; any later, a crash would make it look like another cluster's.
+  private void createFeed(Generation generation, Timestamp snapshot) throws IOException {
+    followed(); // the cluster may have been replaced during the scan
+    var _ = database.feeds().create(generation.feed(), settings.keys(), settings.keep(), snapshot);
   }
 
-  /// A failure must not keep the service from taking further backups.
-  private void sweep(LogFollower newest) {
-    try {
-      verifyAndPrune(newest);
-    } catch (IOException | BackupException failure) {
-      log.println(
-          "error: cannot verify or prune until the next full backup: " + failure.getMessage());
-    }
-    needsSweep = false;
-  }
-
-  private void verifyAndPrune(LogFollower newest) throws IOException {
-    var sweep =
-        RetentionSweep.of(series, database.now().minusMillis(settings.retain().toMillis()), log);
-    if (sweep.damaged().contains(newest.generation())) {
-      newest.close();
-    }
-    // The feeds of generations whose directories are gone would hold back garbage collection.
+  /// Such feeds would hold back garbage collection.
+  private void dropFeedsOfLostGenerations(Generation newest) throws IOException {
     List<Generation> all = series.all();
-    long last = newest.generation().number();
-    LongStream.iterate(last - 1, number -> number > 0, number -> number - 1)
+    LongStream.iterate(newest.number() - 1, number -> number > 0, number -> number - 1)
         .limit(ChangeFeed.COUNT_MAX)
         .mapToObj(series::generation)
         .takeWhile(gone -> !all.contains(gone))
         .forEach(this::dropFeed);
-    for (Generation old : sweep.obsolete()) {
-      if (followers.stream().noneMatch(follower -> follower.generation().equals(old))) {
-        dropFeed(old);
-        try {
-          series.delete(old);
-          log.println("pruned " + old);
-        } catch (IOException failure) {
-          log.println("error: cannot prune " + old + ": " + failure);
-        }
+  }
+
+  private void prune(OwnerLease lease) {
+    tryTo(
+        "prune " + series.root(),
+        () -> {
+          series.all().forEach(generation -> deleteIfUnfinished(generation, lease));
+          for (Generation old :
+              sweep.obsolete(database.now().minusMillis(settings.retain().toMillis()))) {
+            if (!isFollowed(old)) {
+              tryTo(
+                  "prune " + old,
+                  () -> {
+                    delete(old, lease);
+                    log.println("pruned " + old);
+                  });
+            }
+          }
+        });
+  }
+
+  private void deleteIfUnfinished(Generation generation, OwnerLease lease) {
+    tryTo(
+        "clean up " + generation,
+        () -> {
+          if (!isFollowed(generation) && !generation.isFinished()) {
+            delete(generation, lease);
+          }
+        });
+  }
+
+  private boolean isFollowed(Generation generation) {
+    return followers.stream().anyMatch(follower -> follower.generation().equals(generation));
+  }
+
+  private void delete(Generation generation, OwnerLease lease) throws IOException {
+    lease.renew(); // a replaced owner must not delete its successor's work
+    dropFeed(generation);
+    series.delete(generation);
+  }
+
+  /// Runs maintenance whose failure must not stop the backups.
+  private void tryTo(String what, ParallelWorkers.Work work) {
+    try {
+      work.run();
+    } catch (IOException | BackupException | MeridianException failure) {
+      if (!Thread.currentThread().isInterrupted()) {
+        log.printf("error: cannot %s: %s%n", what, failure.getMessage());
       }
     }
   }

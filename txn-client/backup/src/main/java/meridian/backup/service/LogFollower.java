@@ -28,6 +28,7 @@ final class LogFollower implements AutoCloseable {
   private volatile Optional<ContinuousBackupRun> run = Optional.empty();
   private volatile Optional<Timestamp> start = Optional.empty();
   private volatile boolean isClosed;
+  private volatile boolean hasFailed;
 
   LogFollower(
       Database database, Generation generation, BackupService.Settings settings, PrintWriter log) {
@@ -47,13 +48,14 @@ final class LogFollower implements AutoCloseable {
     return start;
   }
 
-  boolean hasStored(Timestamp time) {
-    return !synced().isBefore(time);
-  }
-
-  /// The end of the log; zero until it has been extended.
+  /// The end of the log; zero until the current attempt has extended it.
   Timestamp synced() {
     return run.map(ContinuousBackupRun::synced).orElse(Timestamp.ZERO);
+  }
+
+  /// Whether the first attempt has yet to store a change or to fail.
+  boolean isStarting() {
+    return !hasFailed && start.filter(synced()::isAfter).isEmpty();
   }
 
   /// Whether the log cannot be continued.
@@ -67,6 +69,7 @@ final class LogFollower implements AutoCloseable {
         try {
           resume();
         } catch (IOException | RetriableException | UnknownOutcomeException outage) {
+          hasFailed = true;
           warn("will resume", outage);
           Ticker.SYSTEM.pause(settings.interval());
         }
@@ -78,9 +81,27 @@ final class LogFollower implements AutoCloseable {
     }
   }
 
+  /// A missing permission, or an append of a replaced owner, is an outage like any other: the feed
+  /// still has the changes.
   private void resume() throws IOException {
-    boolean wasEstablished = generation.isEstablished();
-    if (wasEstablished && database.feeds().find(generation.feed()).isEmpty()) {
+    try {
+      extend();
+    } catch (BackupException failure) {
+      if (failure.exitCode() == ExitCode.NO_PERMISSION
+          || (failure.exitCode() == ExitCode.CANNOT_CREATE && generation.hasLog())) {
+        throw new IOException(failure.getMessage(), failure);
+      }
+      throw failure;
+    } catch (PermanentException failure) {
+      if (ExitCode.of(failure) == ExitCode.NO_PERMISSION) {
+        throw new IOException(failure.getMessage(), failure);
+      }
+      throw failure;
+    }
+  }
+
+  private void extend() throws IOException {
+    if (database.feeds().find(generation.feed()).isEmpty()) {
       throw new BackupException(ExitCode.GONE, "the cluster no longer has its feed");
     }
     Backup base = Backup.open(generation.folder());
@@ -94,17 +115,7 @@ final class LogFollower implements AutoCloseable {
             settings.writes().compression(),
             log);
     run = Optional.of(next);
-    try {
-      next.run(generation.feed(), settings.keep(), Ticker.SYSTEM, log);
-    } catch (BackupException failure) {
-      // Another instance's append, or a refusal by the storage, leaves the log and its feed intact.
-      if (failure.exitCode() == ExitCode.DATA
-          || failure.exitCode() == ExitCode.GONE
-          || (!wasEstablished && next.synced().equals(Timestamp.ZERO))) {
-        throw failure;
-      }
-      throw new IOException(failure.getMessage(), failure);
-    }
+    next.run(generation.feed(), settings.keep(), Ticker.SYSTEM, log);
   }
 
   private void warn(String consequence, Exception cause) {

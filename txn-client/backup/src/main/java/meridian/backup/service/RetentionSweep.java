@@ -2,8 +2,8 @@ package meridian.backup.service;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import meridian.backup.BackupException;
 import meridian.backup.ProgressReporter;
 import meridian.backup.format.Backup;
@@ -12,37 +12,63 @@ import meridian.backup.format.BackupSeries.Generation;
 import meridian.exit.ExitCode;
 import meridian.model.Timestamp;
 
-/// The result of verifying a series against its retention period.
-///
-/// @param obsolete the generations that are older than an intact one which begins before that
-///   period
-record RetentionSweep(List<Generation> damaged, List<Generation> obsolete) {
-  /// Reads every file of the generations that stay.
+/// Verifies generations, and finds those that the retention period no longer needs. A generation
+/// that cannot be read is logged, and does not stop the sweep.
+record RetentionSweep(BackupSeries series, PrintWriter log) {
+  enum Verdict {
+    INTACT,
+    DAMAGED,
+    UNREADABLE
+  }
+
+  /// Reads every file of a generation.
+  Verdict verify(Generation generation) {
+    try {
+      Backup backup = Backup.open(generation.folder());
+      var progress = new ProgressReporter(log, "verified");
+      backup.verify(progress);
+      backup.verifyLogs(progress);
+      log.println("verified " + generation);
+      return Verdict.INTACT;
+    } catch (IOException | BackupException failure) {
+      report(generation, failure);
+      return failure instanceof BackupException known && known.exitCode() == ExitCode.DATA
+          ? Verdict.DAMAGED
+          : Verdict.UNREADABLE;
+    }
+  }
+
+  /// Verifies one earlier generation, at random. Reading all could outlast the schedule.
+  void verifyOneBefore(Generation newest) throws IOException {
+    List<Generation> earlier =
+        series.finished().stream().filter(one -> one.number() < newest.number()).toList();
+    if (!earlier.isEmpty()) {
+      verify(earlier.get(ThreadLocalRandom.current().nextInt(earlier.size())));
+    }
+  }
+
+  /// Returns the finished generations before the newest intact one that begins by the horizon.
   ///
   /// @param horizon the oldest time that must remain restorable
-  static RetentionSweep of(BackupSeries series, Timestamp horizon, PrintWriter log)
-      throws IOException {
-    var damaged = new ArrayList<Generation>();
-    for (Generation generation : series.established().reversed()) {
+  List<Generation> obsolete(Timestamp horizon) throws IOException {
+    List<Generation> finished = series.finished();
+    for (int i = finished.size() - 1; i > 0; i--) {
+      Generation generation = finished.get(i);
       try {
-        Backup backup = Backup.open(generation.folder());
-        var progress = new ProgressReporter(log, "verified");
-        backup.verify(progress);
-        backup.verifyLogs(progress);
-        log.println("verified " + generation);
-        if (!backup.timestamp().isAfter(horizon)) {
-          return new RetentionSweep(
-              damaged,
-              series.all().stream().filter(older -> older.number() < generation.number()).toList());
+        if (!Backup.open(generation.folder()).timestamp().isAfter(horizon)
+            && verify(generation) == Verdict.INTACT) {
+          return finished.subList(0, i);
         }
-      } catch (BackupException failure) {
-        if (failure.exitCode() != ExitCode.DATA) {
-          throw failure;
-        }
-        log.println("error: " + failure.getMessage());
-        damaged.add(generation);
+      } catch (IOException | BackupException failure) {
+        report(generation, failure);
       }
     }
-    return new RetentionSweep(damaged, List.of());
+    return List.of();
+  }
+
+  private void report(Generation generation, Exception failure) {
+    if (!Thread.currentThread().isInterrupted()) {
+      log.printf("error: cannot verify %s: %s%n", generation, failure.getMessage());
+    }
   }
 }

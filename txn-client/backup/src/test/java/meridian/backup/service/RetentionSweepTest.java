@@ -1,16 +1,18 @@
 package meridian.backup.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import meridian.backup.Stores;
-import meridian.backup.format.Backup;
 import meridian.backup.format.BackupSeries;
 import meridian.backup.format.ChangeLog;
 import meridian.backup.format.ChangeLogSegment;
@@ -38,28 +40,29 @@ class RetentionSweepTest {
         BackupLocation folder = series.generation(number).folder();
         var manifest = Stores.backUp(db, folder, Optional.empty(), 1, CompressionCodec.gzip);
         second = manifest.head().moment();
-        assertEquals(
-            List.of(series.generation(1).folder()),
-            BackupSeries.backupsAt(series.root()),
-            "a backup without a log counts only if there is no other");
         new ChangeLog(folder, manifest)
             .append(new ChangeLogSegment(second, "token", Optional.empty(), List.of()), 1);
       }
     }
-    assertEquals(List.of(), RetentionSweep.of(series, second.minusMillis(1), log).obsolete());
-    assertEquals(List.of(series.generation(1)), RetentionSweep.of(series, second, log).obsolete());
-    // The first log has kept running during the second backup.
-    Backup first = Backup.open(series.generation(1).folder());
-    new ChangeLog(first.folder(), first.manifest())
-        .append(
-            new ChangeLogSegment(second.plusMillis(9), "token", Optional.empty(), List.of()), 1);
-    for (var time : List.of(Optional.<Timestamp>empty(), Optional.of(second.plusMillis(5)))) {
-      assertEquals(first.folder(), BackupSeries.select(series.root(), time).folder());
-    }
+    var sweep = new RetentionSweep(series, log);
+    assertEquals(List.of(), sweep.obsolete(second.minusMillis(1)));
+    assertEquals(List.of(series.generation(1)), sweep.obsolete(second));
+    Path segment = Files.writeString(root.resolve("full-000002/log/000000000001"), "damaged");
+    assertEquals(RetentionSweep.Verdict.DAMAGED, sweep.verify(series.generation(2)));
+    assertEquals(List.of(), sweep.obsolete(second));
+    Files.delete(segment);
+    Files.createDirectory(segment);
+    assertEquals(RetentionSweep.Verdict.UNREADABLE, sweep.verify(series.generation(2)));
+    assertEquals(List.of(), sweep.obsolete(second));
+  }
 
-    Files.writeString(root.resolve("full-000002/log/000000000001"), "damaged");
-    assertEquals(
-        new RetentionSweep(List.of(series.generation(2)), List.of()),
-        RetentionSweep.of(series, second, log));
+  @Test
+  void aLogRunsUntilItsSuccessorHasCaughtUp() {
+    Timestamp snapshot = Timestamp.ofMillis(1_000_000);
+    Timestamp now = snapshot.plusMillis(60_000);
+    Duration interval = Duration.ofSeconds(10);
+    assertFalse(BackupService.canHandOver(now, snapshot, snapshot.plusMillis(1), interval));
+    assertFalse(BackupService.canHandOver(snapshot.minusMillis(1), snapshot, now, interval));
+    assertTrue(BackupService.canHandOver(now, snapshot, now.minusMillis(10_000), interval));
   }
 }

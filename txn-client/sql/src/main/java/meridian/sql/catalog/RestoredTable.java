@@ -48,7 +48,7 @@ public final class RestoredTable {
             .toList();
   }
 
-  private boolean isIdentity(Definition.Sequence sequence) {
+  public boolean isIdentity(Definition.Sequence sequence) {
     return table.columns().stream()
         .anyMatch(
             column ->

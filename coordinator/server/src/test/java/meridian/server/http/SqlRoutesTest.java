@@ -1,0 +1,31 @@
+package meridian.server.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.List;
+import java.util.Optional;
+import meridian.admin.SqlActivity;
+import org.junit.jupiter.api.Test;
+
+class SqlRoutesTest {
+  @Test
+  void aCancellationWaitsOnlyUntilItsSessionIsFound() {
+    Promise<SqlActivity> silent = Promise.promise();
+    Promise<SqlActivity> owner = Promise.promise();
+    var answer =
+        SqlRoutes.firstWithSession(
+            List.of(
+                silent.future(),
+                Future.succeededFuture(SqlActivity.warning("down")),
+                owner.future()));
+    assertFalse(answer.isComplete());
+    var session =
+        new SqlActivity.Session(
+            1, "", "", "", "", "", "", "", "", 0, Optional.empty(), Optional.empty(), 0, 0);
+    owner.complete(new SqlActivity(List.of(session), List.of(), List.of()));
+    assertEquals(List.of(session), answer.result().sessions());
+  }
+}
