@@ -281,7 +281,7 @@ class BackupServiceTest {
     db.put(COUNTER, Value.number(2));
     assertHas("1 keys were written since", restore(0, "--prefix=count/"));
     assertEquals(Optional.of(Value.EMPTY), db.get(deleted));
-    restore(ExitCode.CANNOT_CREATE, "--prefix=s");
+    assertHas("overlaps the keys of SQL", restore(ExitCode.CANNOT_CREATE, "--prefix=s"));
     var kept = new LongAdder();
     var writer = BatchWriter.ofAbsentKeys(db, kept);
     Stores.put(writer, COUNTER, Value.number(1));

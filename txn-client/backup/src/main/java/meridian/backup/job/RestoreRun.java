@@ -76,11 +76,16 @@ public final class RestoreRun {
   }
 
   /// Like [#run], but safe while other clients write to the target. In place, the target may have
-  /// other data, unless it overlaps SQL's keys: a mix of two states would corrupt tables.
+  /// other data.
   public long runBesideWriters() throws IOException {
-    boolean merges =
-        mapping.from().equals(mapping.to())
-            && !target.overlaps(KeyRange.prefix(SqlKeyLayout.root()));
+    if (target.overlaps(KeyRange.prefix(SqlKeyLayout.root()))) {
+      // A table would be writable before its indexes have arrived.
+      throw new BackupException(
+          ExitCode.CANNOT_CREATE,
+          "the prefix %s overlaps the keys of SQL, which begin with sql: use --table, a longer prefix, --as, or a full restore"
+              .formatted(mapping.to()));
+    }
+    boolean merges = mapping.from().equals(mapping.to());
     var differing = new LongAdder();
     var overtaken = new LongAdder();
     long sent =
@@ -89,7 +94,12 @@ public final class RestoreRun {
             merges ? _ -> differing.increment() : RestoreRun::refuseOther,
             !merges);
     long kept = differing.sum() + overtaken.sum();
-    if (kept > 0) {
+    if (kept > 0 && !merges) {
+      throw new BackupException(
+          ExitCode.CANNOT_CREATE,
+          "other clients wrote %d keys under %s during the restore: choose an unused prefix with --as"
+              .formatted(kept, mapping.to()));
+    } else if (kept > 0) {
       err.printf(
           Locale.ROOT,
           "warning: %,d keys were written since that time, and keep their values: use --as to see the earlier state%n",

@@ -32,9 +32,7 @@ record RetentionSweep(BackupSeries series, PrintWriter log) {
       return Verdict.INTACT;
     } catch (IOException | BackupException failure) {
       report(generation, failure);
-      return failure instanceof BackupException known && known.exitCode() == ExitCode.DATA
-          ? Verdict.DAMAGED
-          : Verdict.UNREADABLE;
+      return verdictOf(failure);
     }
   }
 
@@ -47,7 +45,8 @@ record RetentionSweep(BackupSeries series, PrintWriter log) {
     }
   }
 
-  /// Returns the finished generations before the newest intact one that begins by the horizon.
+  /// Returns the finished generations before the newest intact one that begins by the horizon,
+  /// except those whose logs are still needed.
   ///
   /// @param horizon the oldest time that must remain restorable
   List<Generation> obsolete(Timestamp horizon) throws IOException {
@@ -55,15 +54,32 @@ record RetentionSweep(BackupSeries series, PrintWriter log) {
     for (int i = finished.size() - 1; i > 0; i--) {
       Generation generation = finished.get(i);
       try {
-        if (!Backup.open(generation.folder()).timestamp().isAfter(horizon)
-            && verify(generation) == Verdict.INTACT) {
-          return finished.subList(0, i);
+        Backup backup = Backup.open(generation.folder());
+        if (!backup.timestamp().isAfter(horizon) && verify(generation) == Verdict.INTACT) {
+          Timestamp covered = Timestamp.max(backup.end(), horizon);
+          return finished.subList(0, i).stream().filter(old -> !mayEndAfter(old, covered)).toList();
         }
       } catch (IOException | BackupException failure) {
         report(generation, failure);
       }
     }
     return List.of();
+  }
+
+  /// A log can outlast its successor's, if the service stopped before that had caught up.
+  private boolean mayEndAfter(Generation generation, Timestamp time) {
+    try {
+      return Backup.open(generation.folder()).end().isAfter(time);
+    } catch (IOException | BackupException failure) {
+      report(generation, failure);
+      return verdictOf(failure) == Verdict.UNREADABLE;
+    }
+  }
+
+  private static Verdict verdictOf(Exception failure) {
+    return failure instanceof BackupException known && known.exitCode() == ExitCode.DATA
+        ? Verdict.DAMAGED
+        : Verdict.UNREADABLE;
   }
 
   private void report(Generation generation, Exception failure) {

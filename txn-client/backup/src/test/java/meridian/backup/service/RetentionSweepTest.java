@@ -17,6 +17,7 @@ import meridian.backup.format.BackupSeries;
 import meridian.backup.format.ChangeLog;
 import meridian.backup.format.ChangeLogSegment;
 import meridian.backup.format.CompressionCodec;
+import meridian.backup.format.ManifestFile;
 import meridian.backup.store.BackupLocation;
 import meridian.client.Database;
 import meridian.model.Key;
@@ -47,13 +48,19 @@ class RetentionSweepTest {
     var sweep = new RetentionSweep(series, log);
     assertEquals(List.of(), sweep.obsolete(second.minusMillis(1)));
     assertEquals(List.of(series.generation(1)), sweep.obsolete(second));
+    BackupLocation first = series.generation(1).folder();
+    Timestamp later = second.plusMillis(60_000);
+    new ChangeLog(first, ManifestFile.read(first))
+        .append(new ChangeLogSegment(later, "token", Optional.empty(), List.of()), 1);
+    assertEquals(List.of(), sweep.obsolete(second), "only the first log reaches the later time");
+    assertEquals(List.of(series.generation(1)), sweep.obsolete(later));
     Path segment = Files.writeString(root.resolve("full-000002/log/000000000001"), "damaged");
     assertEquals(RetentionSweep.Verdict.DAMAGED, sweep.verify(series.generation(2)));
-    assertEquals(List.of(), sweep.obsolete(second));
+    assertEquals(List.of(), sweep.obsolete(later));
     Files.delete(segment);
     Files.createDirectory(segment);
     assertEquals(RetentionSweep.Verdict.UNREADABLE, sweep.verify(series.generation(2)));
-    assertEquals(List.of(), sweep.obsolete(second));
+    assertEquals(List.of(), sweep.obsolete(later));
   }
 
   @Test
