@@ -9,9 +9,11 @@ import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import meridian.client.Version;
 import meridian.sql.SqlSession;
+import meridian.sql.bind.Translation;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.Engine;
 import meridian.sql.lower.H2Text;
+import meridian.sql.types.Type;
 import org.jspecify.annotations.Nullable;
 
 /// Provides JDBC metadata: H2's results, corrected where they describe H2 instead of this driver.
@@ -73,26 +75,31 @@ final class JdbcMetadata {
     }
   }
 
-  /// Describes parameters, numbered as in the user's statement. A parameter that is absent from
-  /// H2's text has no known type.
-  ///
-  /// @param text the form of the user's statement from which H2 can infer the most parameter types
+  /// Describes parameters, numbered as in the user's statement.
   static ParameterMetaData ofParameters(
-      SqlSession session, H2Text text, Parameters all, int count) {
+      SqlSession session, Translation statement, Parameters all, int count) {
+    H2Text text = statement.returning().orElse(statement.text());
     return Proxies.of(
         ParameterMetaData.class,
         (self, method, arguments) -> {
           if (method.getName().equals("getParameterCount")) {
             return count;
           }
-          int position = -1;
+          String sql = "SELECT ?";
           if (arguments != null && arguments[0] instanceof Integer number) {
             all.checkNumber(number);
-            position = text.parameters().indexOf(number);
-            arguments[0] = Math.max(position, 0) + 1;
+            int position = text.parameters().indexOf(number) + 1;
+            Type expected = statement.expected().get(number);
+            arguments[0] = 1;
+            // H2 describes a parameter by the column beside it, and so not within a cast.
+            if (position > 0 && !text.sql().contains("CAST(?" + position + " ")) {
+              sql = text.sql();
+              arguments[0] = position;
+            } else if (expected != null) {
+              sql = "SELECT c = ? FROM (VALUES (CAST(NULL AS " + expected.sql() + "))) t(c)";
+            }
           }
-          try (PreparedStatement h2 =
-              session.h2().prepareStatement(position < 0 ? "SELECT ?" : text.sql())) {
+          try (PreparedStatement h2 = session.h2().prepareStatement(sql)) {
             return Proxies.delegate(method, h2.getParameterMetaData(), arguments);
           }
         });

@@ -19,7 +19,6 @@ import meridian.jdbc.StatementExecution.Result;
 import meridian.sql.SqlSession;
 import meridian.sql.bind.Translation;
 import meridian.sql.dialect.Script;
-import meridian.sql.lower.H2Text;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.tools.SimpleResultSet;
 import org.jspecify.annotations.Nullable;
@@ -162,7 +161,13 @@ final class StatementHandler implements InvocationHandler {
               .proxy();
       case "getMetaData" -> JdbcMetadata.ofResult(session, statements.getFirst().plan(parameters));
       case "getParameterMetaData" ->
-          JdbcMetadata.ofParameters(session, described(), parameters, script.parameters());
+          JdbcMetadata.ofParameters(
+              session,
+              statements.size() > 1
+                  ? Translation.plain("")
+                  : statements.getFirst().plan(parameters).translation(),
+              parameters,
+              script.parameters());
       case "getQueryTimeout" -> timeoutSeconds;
       case "getConnection" -> connection.proxy();
       default -> change(method, given);
@@ -189,14 +194,6 @@ final class StatementHandler implements InvocationHandler {
       }
     }
     return null;
-  }
-
-  private H2Text described() throws SQLException {
-    if (statements.size() > 1) {
-      return H2Text.plain("");
-    }
-    Translation translation = statements.getFirst().plan(parameters).translation();
-    return translation.returning().orElse(translation.text());
   }
 
   // --- running ---

@@ -46,6 +46,17 @@ class QueriesAsPostgresTest {
     assertEquals(0, wrong.size(), "statements with an unexpected outcome, printed above");
   }
 
+  @Test
+  void anErrorHasItsPositionInTheClientsMessage() throws IOException, SQLException {
+    try (var gateway = new TestGateway();
+        Connection ours = gateway.connect("&preferQueryMode=simple")) {
+      assertEquals(
+          List.of("42703", "ERROR: Column \"missing\" not found\n  Position: 32"),
+          answer(ours, "select 'é';  SELECT /* x */ 1, Missing"));
+      assertEquals("0A000", answer(ours, "create table t(a text default current_user)").getFirst());
+    }
+  }
+
   /// Returns the text to compare, followed by the message of any error.
   private static List<String> answer(Connection connection, String sql) {
     try (Statement statement = connection.createStatement()) {

@@ -296,3 +296,7 @@ select interval '1 month' / 2, interval '1 day' / (id + 6), 1.5 * interval '1 mo
 select 'a' || interval '1 month 2 days', '1 month 2 days'::interval::text
 select * from doc order by 2 limit 1
 with s as (select id from dept order by id for update skip locked limit 1) update dept set name = 'x' from s where s.id = dept.id returning dept.id
+select id, generate_series(1, 10) from dept order by -id limit 4
+create table bag(id int, n int)
+insert into bag select id, 0 from dept
+update bag set n = e.id from emp e, dept d where d.id = e.dept and e.id = bag.id and d.id = 1 returning bag.*

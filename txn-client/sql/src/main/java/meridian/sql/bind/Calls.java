@@ -86,6 +86,8 @@ final class Calls {
           arguments.size() == 2
               ? Optional.of(nullIf(first, arguments.getLast()))
               : Optional.empty();
+      // A dump has the calls of the library, each within the cast that gives its type.
+      case "meridian_call" -> Optional.of(Typed.of(Type.OTHER, "MERIDIAN_CALL(#)", arguments));
       case "grouping" ->
           Optional.of(
               new Typed(

@@ -53,6 +53,9 @@ final class Casts {
     }
     Type type = resolve(name);
     binder.parameters.expect(value, type);
+    if (value.sql().startsWith("MERIDIAN_CALL(")) {
+      return value.cast(type);
+    }
     if (type.kind() == Kind.BYTEA && !name.name().equals("bytea")) {
       return value.cast(type, name.sql()); // H2's binary types encode a text, rather than parse it
     }

@@ -197,13 +197,20 @@ final class ChangeBinder {
     if (!isReturned && !(needsOneTable && tables.isJoin())) {
       return new Joined(tables, Sql.join(" AND ", rows.conditions()));
     }
-    if (key().isEmpty()) {
+    var inner = new InnerQuery(binder.lowering);
+    if (key().isEmpty() && isReturned) {
       throw SqlError.unsupported(
-          "in a table without a primary key, UPDATE ... FROM with several tables, or RETURNING their columns,",
-          "add a primary key");
+          "RETURNING the columns of FROM or USING for a table without a primary key",
+          "add a primary key, or return only the table's own columns, as in RETURNING t.*");
+    }
+    if (key().isEmpty()) {
+      Sql condition = inner.selectParts(rows.conditions().getLast(), sources, any -> false);
+      return new Joined(
+          tables.map(inner::select, () -> inner.table(tables.relation().select(inner.fields()))),
+          condition);
     }
     // Compute the whole join first, with one row for each key of the target.
-    var inner = new InnerQuery(binder.lowering);
+
     Sql sameKey =
         Sql.join(
             " AND ",

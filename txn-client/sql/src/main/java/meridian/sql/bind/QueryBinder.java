@@ -190,8 +190,11 @@ final class QueryBinder {
             "$copy",
             Typed.of(
                 Type.INT8,
-                "ROW_NUMBER() OVER (PARTITION BY #)",
-                Field.values(fields).stream().map(binder.comparisons::equalityKey).toList())));
+                "ROW_NUMBER() OVER (#)",
+                Sql.clause(
+                    "PARTITION BY",
+                    ", ",
+                    Field.values(fields).stream().map(binder.comparisons::equalityKey).toList()))));
     return rows.select(fields);
   }
 

@@ -18,6 +18,7 @@ import meridian.sql.lower.Typed;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.types.Type;
 
 /// Binds one SELECT with its ORDER BY.
 final class SelectBinder {
@@ -108,6 +109,13 @@ final class SelectBinder {
     }
     if (!sets.calls.isEmpty() && !groupsSets) {
       new Ordering(binder.lowering, block).expand(sets.calls, sets.source);
+      // Under a limit H2's sort is unstable, and would take any of a set's rows instead of the
+      // first.
+      if (!block.order.isEmpty()
+          && !block.isDistinct
+          && tail.limit().filter(limit -> !limit.hasTies()).isPresent()) {
+        block.order.add(new SelectBlock.SortKey(sets.source.column("ordinality", Type.INT8), ""));
+      }
     }
     BoundQuery query = finish();
     if (query.sql().has(Sql.Trait.GROUPING)) {

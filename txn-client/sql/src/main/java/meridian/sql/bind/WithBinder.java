@@ -43,6 +43,16 @@ final class WithBinder {
 
   /// Returns a scope with the queries.
   Scope bind(List<Query.Named> queries) {
+    for (Query.Named later : queries.stream().skip(1).filter(Query.Named::mayRecurse).toList()) {
+      // RECURSIVE makes later queries visible too, so their names must not mean tables.
+      scope.queries.put(
+          later.name(),
+          any -> {
+            throw SqlError.unsupported(
+                "reading the WITH query " + later.name() + " before its definition",
+                "define it first");
+          });
+    }
     for (Query.Named named : queries) {
       try {
         scope.queries.put(
@@ -81,7 +91,10 @@ final class WithBinder {
   private Function<Source, Relation> query(Query.Named named, Query query, Scope inner) {
     if (named.mayRecurse()) {
       if (query instanceof Query.With with) {
-        return query(named, with.body(), new WithBinder(binder, inner).bind(with.queries()));
+        // The inner queries hide this one if they have its name.
+        return with.queries().stream().anyMatch(one -> one.name().equalsIgnoreCase(named.name()))
+            ? plain(QueryBinder.renamed(binder.queries.typed(query, inner), named.columns()))
+            : query(named, with.body(), new WithBinder(binder, inner).bind(with.queries()));
       }
       inner.queries.put(
           named.name(),

@@ -33,7 +33,8 @@ final class UnsupportedFeatures {
                 "EVENT TRIGGER",
                 "TEXT SEARCH",
                 "FOREIGN TABLE",
-                "MATERIALIZED VIEW");
+                "MATERIALIZED VIEW",
+                "RECURSIVE VIEW");
     if (!object.isEmpty()) {
       throw SqlError.unsupported(verb + " " + object, MANUAL).at(at);
     }

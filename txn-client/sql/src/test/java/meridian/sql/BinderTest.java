@@ -1,0 +1,176 @@
+package meridian.sql;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import meridian.model.KeyRange;
+import meridian.model.Value;
+import meridian.sql.catalog.ViewDefinition;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Tests what the comparisons with PostgreSQL cannot: errors, limits, parameters and stored
+/// definitions.
+class BinderTest extends Cases {
+  @BeforeEach
+  void createTable() throws SQLException {
+    run(
+        "create table t(id int primary key, s text)",
+        "create index on t(s)",
+        "insert into t values (1, 'a'), (2, 'b')");
+  }
+
+  @Test
+  void errorsPointToTheUsersText() {
+    fails(
+        "42S22",
+        "\"x.missing\" not found (line 2, column 19)",
+        "select 1 from t x\nwhere '😀' = s and x.missing");
+    fails("42001", "near \")\": expected an expression (line 1, column 12)", "select (1 +) from t");
+    fails("42883", "[text, int4]: add a cast (line 1, column 10)", "select s & id from t");
+    fails("22012", "select 1 / (id - 1) from t", "select 1 / (id - 1) from t");
+  }
+
+  @Test
+  void missingFeaturesAreNamed() {
+    Map.of(
+            "create trigger g after insert on t execute function f()",
+            "CREATE TRIGGER",
+            "create or replace function f() returns int as $$ select 1; $$ language sql",
+            "CREATE FUNCTION",
+            "do $$ begin end $$",
+            "DO",
+            "create table p(a int) partition by range (a)",
+            "PARTITION BY",
+            "create table p(a tsvector)",
+            "full-text search",
+            "select to_tsvector(s) from t",
+            "full-text search",
+            "select s <-> s from t",
+            "<->",
+            "create view v as select k from t, lateral (select id k) x",
+            "LATERAL",
+            "alter table t add check (format('%s', s) <> '')",
+            "format")
+        .forEach((sql, name) -> fails("0A000", name, sql));
+  }
+
+  @Test
+  void theLimitsAreNamed() {
+    fails("54001", "500 levels", "select " + "(".repeat(501) + "1" + ")".repeat(501));
+    fails("54001", "5000 operators", "select 1" + " + 1".repeat(5_001));
+    fails(
+        "54001",
+        "4096 grouping sets",
+        "select 1 from t group by cube(id" + ", id".repeat(12) + ")");
+  }
+
+  @Test
+  void operatorsSeeEachExecutionsParametersAndRows() throws SQLException {
+    try (PreparedStatement query =
+        c.prepareStatement(
+            "with recursive r(n) as (select 1 union select n + 1 from r where n < ?) select sum(k) from r, lateral (select id * ? k from t where id = n) x")) {
+      for (int bound = 2; bound <= 4; bound++) {
+        query.setInt(1, bound);
+        query.setInt(2, 2);
+        assertEquals(List.of("" + bound * (bound + 1)), Local.rows(query.executeQuery()));
+        run("insert into t(id) values (" + (bound + 1) + ")");
+      }
+      query.setObject(2, new BigDecimal("0.25"));
+      assertEquals(List.of("2.50"), Local.rows(query.executeQuery()));
+    }
+    gives("1", "select id from t where jsonb_build_array(s) ?? ?", "a");
+  }
+
+  @Test
+  void changesWithinWithAreOneAtomicStatement() throws SQLException {
+    fails("0A000", "only once", "with w as (update t set s = 'x') update t set s = 'y'");
+    run("begin read only");
+    fails("25006", "READ ONLY", "with w as (delete from t) select 1");
+    run("rollback");
+    gives("a;b", "with w as (update t set s = s || s) select s from t where s >= 'a' order by s");
+    gives(
+        "2 changed", "with w as (delete from t returning *) insert into t select id + 2, s from w");
+    gives("3 aa;4 bb", "select * from t order by id");
+    isIntact("t");
+  }
+
+  @Test
+  void theStoredTextOfAViewCanBeLoadedAgain() throws SQLException {
+    run(
+        "create view v as with recursive r(n) as (select 1 union all select n + 1 from r where n < 3) select n, format('<%s>', s) f, to_jsonb(t) j from r full join t on id = n");
+    run(
+        "create view w as "
+            + ((ViewDefinition) c.unwrap(SqlSession.class).catalog().named("v").orElseThrow())
+                .query());
+    try (Connection later = local.connect()) {
+      for (String view : List.of("v", "w")) {
+        assertEquals(
+            "2 <b> {\"id\":2,\"s\":\"b\"};3 <> null",
+            Local.rows(later, "select * from " + view + " where n > 1 order by n"));
+      }
+    }
+  }
+
+  /// Edits the stored definitions, as if another release had written them.
+  private void replaceInDefinitions(String pattern, String replacement) {
+    for (var entry : local.database().scan(KeyRange.ALL).list()) {
+      String old = new String(entry.value().unsafeBytes(), StandardCharsets.ISO_8859_1);
+      local
+          .database()
+          .put(
+              entry.key(),
+              Value.wrap(
+                  old.replaceAll(pattern, replacement).getBytes(StandardCharsets.ISO_8859_1)));
+    }
+  }
+
+  @Test
+  void checkTableReportsTheRowsOfAnEarlierMeaning() throws SQLException {
+    run(
+        "create table g(id int primary key, s text check (octet_length(s) > 1), n int generated always as (octet_length(s)) stored, r float generated always as (random()) stored)",
+        "insert into g(id, s) values (1, 'ab'), (2, 'aé'), (3, 'é')");
+    replaceInDefinitions("OCTET_LENGTH", "CHAR_LENGTH");
+    try (Connection later = local.connect()) {
+      String problems = Local.problems(later, "g");
+      assertTrue(
+          problems.matches(
+                  ".*row 2 has a value.*UPDATE \"g\" SET \"n\" = DEFAULT.*row 3 does not fit CHECK: correct the row.*")
+              && !problems.contains("row 1"),
+          problems);
+      Local.each(later, "delete from g where id = 3", "update g set n = default");
+      assertEquals("", Local.problems(later, "g"));
+    }
+  }
+
+  @Test
+  void aDefinitionOfALaterDialectIsNotEvaluated() throws SQLException {
+    run("create view v as select 1 n");
+    replaceInDefinitions("(?s)(SELECT.*)\\x02\\z", "$1c");
+    try (Connection later = local.connect()) {
+      assertEquals("0A000", Local.state(later, "select * from v"));
+      assertEquals("2", Local.rows(later, "select count(*) from t"));
+    }
+  }
+
+  @Test
+  void parametersAreDescribedByTheirContexts() throws SQLException {
+    try (PreparedStatement query =
+        c.prepareStatement("select 1 from t where id = ? and s = ? and current_date > ?")) {
+      var types = query.getParameterMetaData();
+      assertEquals(
+          List.of("INTEGER", "CHARACTER VARYING", "DATE"),
+          List.of(
+              types.getParameterTypeName(1),
+              types.getParameterTypeName(2),
+              types.getParameterTypeName(3)));
+    }
+  }
+}
