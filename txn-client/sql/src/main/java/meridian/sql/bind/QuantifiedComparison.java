@@ -111,7 +111,10 @@ final class QuantifiedComparison {
             ? Field.values(binder.expressions.fields(value))
             : List.of(value);
     if (fields.size() != given.fields().size()) {
-      throw QueryBinder.columnCount();
+      throw new SqlError(
+          "90110",
+          "the subquery has %d columns, and is compared with %d"
+              .formatted(given.fields().size(), fields.size()));
     }
     boolean isEquality = Comparisons.isEquality(operator);
     var types = new ArrayList<Type>();
