@@ -173,4 +173,57 @@ class BinderTest extends Cases {
               types.getParameterTypeName(3)));
     }
   }
+
+  @Test
+  void aChangeWithinWithRunsOnlyWithItsStatement() throws SQLException {
+    String move = "with w as (delete from t returning *) select * from w";
+    run("explain " + move, "begin", "explain " + move, "commit");
+    fails("0A000", "IF NOT EXISTS", "create table if not exists t as " + move);
+    fails("0A000", "WITH NO DATA", "create table u as " + move + " with no data");
+    gives("2", "select count(*) from t");
+    run("begin", "explain analyze " + move);
+    gives("0", "select count(*) from t");
+    run("rollback", "create table u as " + move);
+    gives("0 2", "select (select count(*) from t), count(*) from u");
+  }
+
+  @Test
+  void repeatedVolatileCallsHaveTheirOwnValues() throws SQLException {
+    run("create sequence q");
+    String two = "gen_random_uuid() a, gen_random_uuid() b";
+    gives(
+        "FALSE;FALSE", "select a = b from (select " + two + ", nextval('q') from t order by s) x");
+    gives(
+        "FALSE;FALSE",
+        "select a = b from (select distinct on (s) " + two + " from t order by s, id) x");
+  }
+
+  @Test
+  void volatileInputIsNotComputedTwice() throws SQLException {
+    run("create sequence q");
+    gives(
+        "1;2;3",
+        "select sum(n) from (select nextval('q') n from t) x group by rollup(n) order by 1");
+    fails(
+        "0A000", "grouping sets", "select count(*) from t where random() < 0.5 group by rollup(s)");
+    fails("0A000", "FULL JOIN", "select 1 from t a full join t b on random() < 0.5");
+  }
+
+  @Test
+  void forUpdateOfAcceptsColumns() throws SQLException {
+    gives("a", "select s from t where id = 1 for update of s");
+    gives("a", "select s from t x where id = 1 for update of x.s, x.id");
+    fails("42S02", "missing", "select s from t for update of missing");
+  }
+
+  @Test
+  void storedGreatestAndLeastCanBeLoadedAgain() throws SQLException {
+    run(
+        "create view v as select greatest(id, nullif(id, 1)) a, least(id, nullif(id, 1)) respect nulls b from t");
+    String stored =
+        ((ViewDefinition) c.unwrap(SqlSession.class).catalog().named("v").orElseThrow()).query();
+    assertTrue(stored.contains("IGNORE NULLS"), stored);
+    run("create view w as " + stored);
+    gives("1 null;2 2", "select * from w order by a");
+  }
 }

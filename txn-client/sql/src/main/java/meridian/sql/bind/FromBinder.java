@@ -351,6 +351,10 @@ final class FromBinder {
   /// A FULL JOIN is a LEFT JOIN, followed by the rows on the right that have no match.
   private static BoundQuery fullJoin(
       Item left, Item right, List<Sql> on, List<Field> fields, int leftColumns) {
+    if (Sql.of("###", left.relation.sql(), right.relation.sql(), on).has(Sql.Trait.VOLATILE)) {
+      throw SqlError.unsupported(
+          "a volatile condition in a FULL JOIN", "compute its value in a subquery");
+    }
     BoundQuery matches =
         left.relation
             .where(Sql.join(" AND ", on))

@@ -40,9 +40,15 @@ final class SelectBinder {
 
   BoundQuery bind(Query.Select select) {
     if (!select.from().isEmpty()) {
-      Scope input = outer.child();
+      // Each grouping set reads the input again.
+      Scope input = select.groupingSets().size() > 1 ? outer.repeated() : outer.child();
       input.locked = tail.lock().tables();
       FromBinder.Item from = binder.tables.bind(select.from(), input);
+      if (!binder.isGateway() && namesColumn(input.locked, from)) {
+        // In H2, FOR UPDATE OF lists columns, and locks the rows of all tables.
+        input.locked = List.of();
+        from = binder.tables.bind(select.from(), input);
+      }
       scope.add(from);
       block.read(from.relation());
       input.locked.stream()
@@ -62,7 +68,7 @@ final class SelectBinder {
     SetCalls.InSelectList sets = binder.setCalls.new InSelectList();
     scope.sets = Optional.of(sets);
     scope.windows = select.windows();
-    block.fields.addAll(items(binder, select.items(), scope));
+    items(binder, select.items(), scope).forEach(this::addOutput);
     List<List<Typed>> groups =
         select.groupingSets().stream()
             .map(set -> set.stream().map(this::groupingKey).toList())
@@ -84,6 +90,23 @@ final class SelectBinder {
         .qualify()
         .ifPresent(condition -> block.qualify.add(binder.expressions.filter(condition, scope)));
     return lower(groups, sets);
+  }
+
+  private static boolean namesColumn(List<String> names, FromBinder.Item from) {
+    return names.stream()
+        .filter(name -> from.ranges().stream().map(Range::name).noneMatch(name::equalsIgnoreCase))
+        .anyMatch(
+            name ->
+                Field.names(from.relation().fields()).stream().anyMatch(name::equalsIgnoreCase));
+  }
+
+  /// Lowerings take equal trees for one value, so a repeated volatile call gets a tree of its own.
+  private void addOutput(Field field) {
+    Typed value = field.value();
+    while (value.has(Sql.Trait.VOLATILE) && Field.values(block.fields).contains(value)) {
+      value = value.with(Sql.node(Sql.Trait.NONE, List.of(value.sql())));
+    }
+    block.fields.add(new Field(field.name(), value, field.label()));
   }
 
   private BoundQuery lower(List<List<Typed>> groups, SetCalls.InSelectList sets) {

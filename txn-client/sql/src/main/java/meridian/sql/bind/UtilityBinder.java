@@ -8,6 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.sql.lower.BoundQuery;
 import meridian.sql.lower.Field;
+import meridian.sql.lower.Operator;
 import meridian.sql.lower.Place;
 import meridian.sql.lower.Source;
 import meridian.sql.lower.Sql;
@@ -23,6 +24,10 @@ import meridian.sql.types.Type;
 final class UtilityBinder {
   private static final Pattern SEQUENCE =
       Pattern.compile("(?:(?:main|public)\\.)?(\\w+|\"[^\"]+\")");
+
+  /// The clauses with which CREATE TABLE AS may not run its query.
+  private static final Pattern SKIPS_QUERY =
+      Pattern.compile("(?i)\\b(IF NOT EXISTS|WITH NO DATA)\\b");
 
   private final Binder binder;
   private final Statement.Utility statement;
@@ -96,6 +101,17 @@ final class UtilityBinder {
   private Sql body(Statement.Body body) {
     binder.lowering.setPlace(body.isView() ? Place.VIEW : Place.STATEMENT);
     BoundQuery query = binder.queries.typed(body.query(), Scope.outermost());
+    if (binder.lowering.operators().stream().anyMatch(one -> one.rows() instanceof Operator.Step)
+        && statement.parts().stream()
+            .anyMatch(
+                part ->
+                    part instanceof Statement.Words(String text)
+                        && SKIPS_QUERY.matcher(text).find())) {
+      // The change would run even if no table received its rows.
+      throw SqlError.unsupported(
+          "a change within WITH under IF NOT EXISTS or WITH NO DATA",
+          "create the table first, and fill it with INSERT");
+    }
     if (query.fields().stream().anyMatch(field -> field.type().isMixedInterval())) {
       throw SqlError.unsupported(
           "a column for an interval that may have both months and days",

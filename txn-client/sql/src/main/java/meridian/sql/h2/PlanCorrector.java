@@ -15,6 +15,7 @@ import meridian.sql.h2.function.JsonFunctions;
 import meridian.sql.h2.function.JsonOrder;
 import org.h2.api.DatabaseEventListener;
 import org.h2.command.CommandContainer;
+import org.h2.command.CommandInterface;
 import org.h2.command.Parser;
 import org.h2.command.Prepared;
 import org.h2.command.ddl.CreateTable;
@@ -117,7 +118,9 @@ final class PlanCorrector implements DatabaseEventListener {
                       });
           default -> {}
         }
-        engine.operators().runSteps();
+        if (command.getCommandType() != CommandInterface.EXPLAIN) {
+          engine.operators().runSteps();
+        }
       } catch (RuntimeException failed) {
         failure = Optional.of(failed);
       }

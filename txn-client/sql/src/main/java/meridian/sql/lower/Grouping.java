@@ -80,6 +80,10 @@ public final class Grouping {
 
   /// Computes the keys and aggregates in a union with one operand for each set.
   private void bySets(SelectBlock block, List<List<Typed>> sets) {
+    if (sets.size() > 1 && Sql.of("##", block.from, block.where).has(Sql.Trait.VOLATILE)) {
+      throw SqlError.unsupported(
+          "a volatile condition with several grouping sets", "filter the rows in a subquery");
+    }
     var keys = new HashMap<Sql, Typed>();
     sets.forEach(set -> set.forEach(key -> keys.put(key.sql(), key)));
     Set<Source> sources = Sql.join("", block.from).sources();

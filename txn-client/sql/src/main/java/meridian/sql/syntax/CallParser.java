@@ -93,6 +93,12 @@ final class CallParser {
     in.refuse("=>", "pass the arguments by position");
     List<Query.Order> order = queries.order();
     in.expect(")");
+    // Dumps have these clauses. Ignoring NULL is the default.
+    if ((name.equals("greatest") || name.equals("least"))
+        && in.takeAny("IGNORE NULLS", "RESPECT NULLS").startsWith("RESPECT")) {
+      String operands = String.join(", ", Collections.nCopies(arguments.size(), "#"));
+      return new Expr.Extension(at, name + "(" + operands + ") RESPECT NULLS", arguments);
+    }
     List<Query.Order> within = in.take("WITHIN", "GROUP") ? in.enclosed(queries::order) : List.of();
     Optional<Expr> filter = Optional.empty();
     if (in.take("FILTER", "(", "WHERE")) {
