@@ -73,6 +73,12 @@ record Fingerprint(long high, long low) {
           "meridian.ledger.Ledger",
           "meridian.ledger.ChainArchives",
           "meridian.participant.maintenance.LedgerChainStarter",
+          // Sheds only with more requests in flight than any exploration has.
+          "meridian.coordinate.commit.LoadShedder",
+          // No exploration claims a turn.
+          "meridian.participant.turn.TurnQueues",
+          "meridian.participant.turn.TurnMaintenance",
+          "meridian.coordinate.read.TurnRouter",
           // No exploration uses watches.
           "meridian.watch.replica.ChangeRequestHandler",
           "meridian.participant.maintenance.WatchTimestampCloser",
