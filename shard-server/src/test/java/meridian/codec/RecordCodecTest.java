@@ -20,6 +20,7 @@ import meridian.storage.ShardMetadata;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
 import meridian.wire.BadMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RecordCodecTest {
@@ -61,6 +62,7 @@ class RecordCodecTest {
   }
 
   @Test
+  @Tag("slow")
   void aRecordThatIsCutShortIsNeverTakenForAWholeOne() {
     for (int i = 0; i < SAMPLES; i++) {
       var entry = samples.of(LogEntry.class);

@@ -15,6 +15,7 @@ import meridian.identity.World.Run;
 import meridian.identity.World.Volume;
 import meridian.model.NodeId;
 import meridian.storage.Feature;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Seeded schedules of restarts, partitions, delayed greetings, and disks that are lost or return.
@@ -30,11 +31,13 @@ class IdentityScheduleTest {
   }
 
   @Test
+  @Tag("slow")
   void foundersAgreeOnOneIdentityWhateverHappensMeanwhile() {
     run(Kind.FOUNDING);
   }
 
   @Test
+  @Tag("slow")
   void aServerVotesOnlyWithTheDiskThatMadeItsPromises() {
     List<Schedule> all = run(Kind.LOST_DISKS);
     assertTrue(all.stream().anyMatch(one -> one.hasReplacedDisk));

@@ -13,6 +13,7 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests how cluster time follows the majority of wall clocks, so that one wrong clock cannot move
@@ -161,6 +162,7 @@ class ClusterClockTest {
   /// Cluster time slows down instead of going back, so that the timestamps already issued stay in
   /// the past.
   @Test
+  @Tag("slow")
   void clocksThatWereAheadWhenAClusterBeganAreCaughtUpWith() {
     Servers three = new Servers(HOUR, HOUR, HOUR).run(10 * SECOND);
     Arrays.fill(three.wallErrors, 0);

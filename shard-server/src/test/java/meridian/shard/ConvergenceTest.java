@@ -30,6 +30,7 @@ import meridian.state.StateMessage;
 import meridian.storage.CorruptRecord;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Whatever transfers and repairs a replica goes through, it shows the committed writes at every
@@ -104,6 +105,7 @@ class ConvergenceTest {
   }
 
   @Test
+  @Tag("slow")
   void replicasShowTheCommittedWritesThroughAbsencesRestartsAndDamage() {
     long pieces = 0;
     long repairs = 0;

@@ -14,6 +14,7 @@ import meridian.model.Timestamp;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
 import meridian.storage.LogWrite;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// All servers restart after each message of a member change in turn, and one finds its log
@@ -24,6 +25,7 @@ class InterruptedChangeTest {
   private static final List<NodeId> NEXT = List.of(B, C, D);
 
   @Test
+  @Tag("slow")
   void aChangeEndsWhenOneLogIsDamagedAtAnyStep() {
     for (NodeId damaged : ALL) {
       boolean isOver = false;

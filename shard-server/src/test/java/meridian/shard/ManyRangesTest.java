@@ -26,6 +26,7 @@ import meridian.model.TxnPart;
 import meridian.model.Write;
 import meridian.node.Input;
 import meridian.state.ShardState;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The work of a transaction does not grow with the square of its ranges, nor with the product of
@@ -89,6 +90,7 @@ class ManyRangesTest {
   }
 
   @Test
+  @Tag("slow")
   void manyFloorsAreRaisedSearchedAndRecovered() {
     assertIsQuick(
         () -> {

@@ -17,6 +17,7 @@ import meridian.node.Input;
 import meridian.shard.TransferFixture.Letter;
 import meridian.state.ShardState;
 import meridian.state.StateMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A transfer that is disturbed while it copies outcomes ends, and loses none (rules M5, M13).
@@ -36,6 +37,7 @@ class OutcomeTransferTest {
   }
 
   @Test
+  @Tag("slow")
   void faultsDuringTheCopyLoseNoOutcomeWhileOldOnesAreCollected() {
     for (int seed = 0; seed < SEEDS; seed++) {
       transferWithFaults(TransferFixture.FORGETFUL, seed);

@@ -36,6 +36,7 @@ import meridian.storage.ShardMetadata;
 import meridian.wire.BadMessage;
 import meridian.wire.WireReader;
 import meridian.wire.WireWriter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests that a shard's metadata stays bounded under any mix of transactions, since it must fit
@@ -142,6 +143,7 @@ class TablesSizeTest {
 
   /// The keys have 8.4 MB in all, but no message may have that many list elements.
   @Test
+  @Tag("slow")
   void manyShortKeysCountWithTheirFraming() throws BadMessage {
     int keys = Limits.TXN_KEYS_MAX - 1;
     assertTablesAreReadable(21, List.of(SHARD, new ShardId(2)), i -> deletions(i * keys, keys));

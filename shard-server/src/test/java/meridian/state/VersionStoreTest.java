@@ -28,6 +28,7 @@ import meridian.storage.TxnRecord;
 import meridian.storage.Version;
 import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryDisk;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares the version store with a plain map while its versions are in memory, being flushed, or
@@ -249,6 +250,7 @@ class VersionStoreTest {
 
   /// Compares every order of storing, discarding and flushing outcomes with a plain map.
   @Test
+  @Tag("slow")
   void outcomesAreRememberedUntilTheyAreForgottenWhereverTheyAre() {
     ExhaustiveChoices.forEveryChoice(
         given -> {

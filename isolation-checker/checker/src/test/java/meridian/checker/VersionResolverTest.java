@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests how versions identify the writer that a read saw when the same value is written
@@ -27,6 +28,7 @@ class VersionResolverTest {
   }
 
   @Test
+  @Tag("slow")
   void aThousandReadsOfTheSameValueAreDecided() {
     for (int at = 1; at <= 1_000; at++) {
       builder.begin("t" + at, at % 7, 10L * at).timestamp(at);

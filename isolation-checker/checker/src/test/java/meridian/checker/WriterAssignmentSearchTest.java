@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests ambiguous reads: several transactions wrote the value, and the read names no version.
@@ -163,6 +164,7 @@ class WriterAssignmentSearchTest {
   /// The definitions require each read's writer to be known. A level therefore holds if it holds
   /// for at least one assignment of writers.
   @Test
+  @Tag("slow")
   void agreeWithTheDefinitionsForSomeWayToSayWhoseWriteWasRead() {
     int ambiguous = 0;
     for (int seed = 0; seed < HISTORIES; seed++) {

@@ -216,6 +216,7 @@ class RangeTombstoneTest {
   }
 
   @Test
+  @Tag("slow")
   void overlappingTombstonesShareAScan() {
     putKeys("b5", 5_000, "dead");
     List<Timestamp> deletions = new ArrayList<>();

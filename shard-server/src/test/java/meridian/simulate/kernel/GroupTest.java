@@ -28,6 +28,7 @@ import meridian.paxos.StateMachine;
 import meridian.paxos.Timing;
 import meridian.simulate.kernel.SimNetwork.Rule;
 import meridian.storage.RecoveredLog;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs one Paxos group under every kind of injected fault, and checks that chosen entries never
@@ -175,6 +176,7 @@ class GroupTest {
   }
 
   @Test
+  @Tag("slow")
   void aGroupNeverChangesItsMindAndGoesOnOnceItIsLeftInPeace() {
     long first = Long.getLong("meridian.seed", 0);
     for (long seed = first; seed < first + Long.getLong("meridian.seeds", 20); seed++) {

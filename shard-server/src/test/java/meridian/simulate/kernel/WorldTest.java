@@ -21,6 +21,7 @@ import meridian.node.Input;
 import meridian.node.Node;
 import meridian.node.Now;
 import meridian.simulate.kernel.SimNetwork.Rule;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WorldTest {
@@ -109,6 +110,7 @@ class WorldTest {
   }
 
   @Test
+  @Tag("slow")
   void nobodyHearsWhatACrashCouldStillUndo() {
     for (long seed = 0; seed < 50; seed++) {
       assertTrue(countsNeverHeardTooEarly(seed, false), "seed " + seed);

@@ -22,6 +22,7 @@ import meridian.storage.StateFlush;
 import meridian.storage.StateModel;
 import meridian.storage.StateStore;
 import meridian.storage.Version;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -145,6 +146,7 @@ class DeadSpaceTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void whatIsDeadCostsBoundedRoom(Use use, @TempDir Path folder) {
     Writes writes = new Writes();
     long pagesEarly = 0;

@@ -39,6 +39,7 @@ import meridian.storage.TxnRecord;
 import meridian.storage.Version;
 import meridian.storage.cells.CellStateStore;
 import meridian.storage.lmdb.WireRecordFormat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -61,6 +62,7 @@ class BlockLayoutDifferentialTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void bothLayoutsAnswerAlike(long seed) {
     random.setSeed(seed);
     for (int i = 0; i < 12; i++) {

@@ -23,6 +23,7 @@ import meridian.storage.StateStore;
 import meridian.storage.StoreUnusable;
 import meridian.storage.cells.CellNames;
 import meridian.storage.lmdb.WireRecordFormat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests that a damaged record key (the name of a cell) never changes the result of a read (rule
@@ -66,6 +67,7 @@ class NameDamageTest {
 
   /// Nothing has read the damaged cell before the flush writes around it.
   @Test
+  @Tag("slow")
   void aFlushBesideADamagedNameLosesNothing() {
     StateStore twin = whole.copy().openState();
     content.write(twin, 3);

@@ -30,6 +30,7 @@ import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryDisk;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Backlogs that are much larger than the index (rule W11).
@@ -85,6 +86,7 @@ class ChangeIndexTest {
   }
 
   @RepeatedTest(10)
+  @Tag("slow")
   void writesAndRangeDeletionsDuringScansAreFoundInOrder(RepetitionInfo repetition) {
     var random = new SplittableRandom(repetition.getCurrentRepetition());
     index = index(random.nextInt(60));

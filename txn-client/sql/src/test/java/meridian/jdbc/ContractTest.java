@@ -28,6 +28,7 @@ import meridian.model.Isolation;
 import meridian.sql.Cases;
 import meridian.sql.Local;
 import meridian.sql.SqlSession;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests statements and result sets against the JDBC specification.
@@ -303,6 +304,7 @@ class ContractTest extends Cases {
   }
 
   @Test
+  @Tag("slow")
   void aLargeSortLeavesTheApplicationItsHeap() throws IOException, InterruptedException {
     Process child =
         new ProcessBuilder(

@@ -13,6 +13,7 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.SqlDumpWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests that loading a dump restores the same tables, with the same rows and behaviour.
@@ -176,6 +177,7 @@ class DumpTest {
 
   /// Together, the rows exceed a transaction's write limit.
   @Test
+  @Tag("slow")
   void largeRowsComeBackToo() throws SQLException {
     each(a, "create table big(id int primary key, fill text)");
     for (int i = 0; i < 15; i += 5) {

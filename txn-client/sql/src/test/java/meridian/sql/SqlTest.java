@@ -20,6 +20,7 @@ import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.codec.TupleWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests common table operations from two connections.
@@ -274,6 +275,7 @@ class SqlTest {
 
   /// The table exceeds a transaction's read limit.
   @Test
+  @Tag("slow")
   void indexesATableThatDoesNotFitATransaction() throws SQLException {
     each(a, "create table big(id int primary key, n int, fill text)");
     for (int i = 0; i < 72; i += 8) {

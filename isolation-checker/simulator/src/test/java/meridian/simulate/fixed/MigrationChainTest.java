@@ -37,6 +37,7 @@ import meridian.txn.Moment;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
 import meridian.txn.TxnResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Seven migrations in a row, two of them withdrawn. During each, a server restarts, and so does a
@@ -196,6 +197,7 @@ class MigrationChainTest {
   }
 
   @Test
+  @Tag("slow")
   void eachCallHappensOnceAndAKeptSnapshotStays() {
     for (int client = 0; client < 8; client++) {
       call(client % 2);

@@ -30,6 +30,7 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -169,6 +170,7 @@ class SqlShellTest {
   }
 
   @Test
+  @Tag("slow")
   void importsAFileAndGoesOnWhereItStopped(@TempDir Path folder) throws IOException {
     var text = new StringBuilder("\uFEFFname,ID\r\n\"a, \"\"b\"\"\n\",10\r\n,11\r\n\"\",12\r\n");
     for (int i = 13; i < 2_500; i++) {
@@ -210,6 +212,7 @@ class SqlShellTest {
   }
 
   @Test
+  @Tag("slow")
   void anImportBetweenOtherRowsFindsTheOneThatIsThereAlready(@TempDir Path folder)
       throws IOException {
     run("create table n(id int primary key, old boolean)");
