@@ -122,6 +122,20 @@ class DumpTest {
     }
   }
 
+  @Test
+  void dateFieldsKeepTheirMeaning() throws SQLException {
+    each(
+        a,
+        "create table t(d timestamp check (month(d) / 2 = 1), g numeric(5, 1) generated always as (year(d) / 10))",
+        "insert into t(d) values ('2024-03-09 10:11:12.5')",
+        "create view v as select g, second(d) s, iso_year(d) / 10 y, (extract(year from d) / 10)::float e, 'EXTRACT(DAY FROM d)' x from t");
+    try (var other = new Local(2);
+        Connection c = other.connect()) {
+      load(dump(a), c);
+      assertEquals("202.0 12 202 202.4 EXTRACT(DAY FROM d)", rows(c, "select * from v"));
+    }
+  }
+
   /// Identity columns keep their counters, even if the table was renamed.
   @Test
   void numbersGoOnWhereTheyWere() throws SQLException {

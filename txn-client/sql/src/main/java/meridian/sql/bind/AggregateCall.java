@@ -244,7 +244,7 @@ final class AggregateCall {
             : Constants.number("1");
     boolean isBackward = Constants.integer(offset).orElse(0) < 0;
     Coercion.Unified both =
-        binder.coercion.unify(
+        binder.coercion.unifyAlternatives(
             List.of(arguments.getFirst(), arguments.size() > 2 ? arguments.get(2) : Typed.NULL));
     Typed value = both.values().getFirst();
     // H2 converts the default to the type of the value.

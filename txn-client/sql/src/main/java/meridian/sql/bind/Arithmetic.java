@@ -131,6 +131,13 @@ final class Arithmetic {
           ? Optional.of(apply("%", given.getFirst(), given.getLast()))
           : Optional.empty();
     }
+    if (name.startsWith("trunc")
+        && given.getFirst().isUnknown()
+        && given.getFirst().literal().orElse("").matches("\\s*\\d{4}-\\d.*")) {
+      // H2 truncates a timestamp to its day.
+      return Optional.of(
+          binder.calls.ofH2(name, given.stream().map(binder.coercion::resolved).toList()));
+    }
     boolean hasPlaces = given.size() == 2 && (name.equals("round") || name.startsWith("trunc"));
     Typed value = number(given.getFirst(), hasPlaces ? Type.NUMERIC : Type.FLOAT8);
     if (!value.kind().isNumber()) {

@@ -179,7 +179,7 @@ final class Calls {
     if (values.size() == 1 && values.getFirst().parameter().isPresent()) {
       return values.getFirst();
     }
-    Coercion.Unified unified = binder.coercion.unify(arguments);
+    Coercion.Unified unified = binder.coercion.unifyAlternatives(arguments);
     if (unified.type().isMixedInterval() && (name.equals("greatest") || name.equals("least"))) {
       return binder.library(
           "interval_" + name, Type.INTERVAL, Sql.of("ARRAY[#]", unified.values()));

@@ -133,10 +133,7 @@ final class ChangeBinder {
           limit(update.limit()));
     }
     Joined from = join(update.from(), update.where(), true);
-    if (returned.isPresent()
-        && update.assignments().stream()
-            .flatMap(one -> one.columns().stream())
-            .anyMatch(name -> Scope.find(key(), name.parts().getLast()).isPresent())) {
+    if (returned.isPresent() && !hasStableKey()) {
       throw SqlError.unsupported(
           "RETURNING a column of FROM when the primary key changes",
           "return only the table's own columns");
@@ -171,6 +168,17 @@ final class ChangeBinder {
     return target.ranges().getFirst().key();
   }
 
+  /// Whether a primary key links each changed row to its row of FROM or USING. Otherwise `RETURNING
+  /// *` has only the target's columns.
+  private boolean hasStableKey() {
+    boolean changesKey =
+        change.action() instanceof Statement.Update update
+            && update.assignments().stream()
+                .flatMap(one -> one.columns().stream())
+                .anyMatch(name -> Scope.find(key(), name.parts().getLast()).isPresent());
+    return !key().isEmpty() && !changesKey;
+  }
+
   /// @param needsOneTable whether H2 accepts only one table in this place
   private Joined join(List<From> from, Optional<Expr> where, boolean needsOneTable) {
     FromBinder.Item tables = binder.tables.bind(from, outer.repeated());
@@ -182,8 +190,10 @@ final class ChangeBinder {
     Set<Source> sources = rows.sql().sources();
     // Through JDBC, an unqualified name of both sides is the target's.
     boolean isReturned =
-        change.returning().stream()
-                .anyMatch(item -> item.value() instanceof Expr.Star star && star.table().isEmpty())
+        (hasStableKey()
+                && change.returning().stream()
+                    .anyMatch(
+                        item -> item.value() instanceof Expr.Star star && star.table().isEmpty()))
             || Sql.join(
                     "",
                     Field.values(

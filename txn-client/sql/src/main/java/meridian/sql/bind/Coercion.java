@@ -1,10 +1,13 @@
 package meridian.sql.bind;
 
 import java.util.List;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import meridian.sql.lower.H2Text;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
+import meridian.sql.syntax.SqlError;
 import meridian.sql.types.CommonType;
 import meridian.sql.types.Kind;
 import meridian.sql.types.Type;
@@ -129,6 +132,43 @@ final class Coercion {
                         : implicit(value, target.kind() == Kind.BPCHAR ? Type.TEXT : target))
             .toList();
     return new Unified(values.isEmpty() ? target : common(converted).as(target.kind()), converted);
+  }
+
+  /// Unifies the results of CASE or COALESCE. As in H2, a string that does not fit their type is an
+  /// error only if a row needs it.
+  Unified unifyAlternatives(List<Typed> values) {
+    Type type = common(values);
+    List<Typed> fitting = values.stream().map(one -> fits(one, type) ? one : Typed.NULL).toList();
+    Unified unified = unify(fitting);
+    return new Unified(
+        unified.type(),
+        IntStream.range(0, values.size())
+            .mapToObj(i -> (fitting.get(i).isNull() ? values : unified.values()).get(i))
+            .toList());
+  }
+
+  private boolean fits(Typed value, Type type) {
+    boolean isConvertedByH2 =
+        type.kind().isNumber()
+            || type.kind().hasDate()
+            || switch (type.kind()) {
+              case BOOL, TIME, UUID -> true;
+              case INTERVAL -> !type.isMixedInterval();
+              default -> false;
+            };
+    if (!value.isUnknown() || value.literal().isEmpty() || !isConvertedByH2) {
+      return true;
+    }
+    if (type.kind().hasDate()) {
+      implicit(value, type); // refuses an ambiguous date, which H2 would misread
+    }
+    try {
+      // H2 evaluates the cast of a constant while it prepares a statement.
+      binder.environment.describe(H2Text.of(Sql.of("SELECT #", implicit(value, type))).sql());
+      return true;
+    } catch (SqlError invalid) {
+      return !invalid.state().startsWith("22");
+    }
   }
 
   /// Notes that the parameters among some values are expected to have the type of the others.

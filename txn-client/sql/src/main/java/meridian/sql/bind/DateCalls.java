@@ -46,6 +46,8 @@ final class DateCalls {
     return Optional.ofNullable(
         switch (name + "/" + arguments.size()) {
           case "extract/2", "date_part/2" -> extract(field(), Intervals.ofDays(timestamp(last)));
+          case "year/1", "month/1", "day/1", "hour/1", "minute/1", "second/1" ->
+              binder.calls.ofH2(name, List.of(Intervals.ofDays(last)));
           case "date_trunc/2" -> truncate(timestamp(last));
           case "date_trunc/3" ->
               binder.calls.scalar(

@@ -68,6 +68,11 @@ final class ExpressionBinder {
       case Expr.Prefix prefix ->
           binder.operators.prefix(prefix.operator(), bind(prefix.operand(), scope));
       case Expr.Infix infix -> chain(infix, scope);
+      case Expr.Ambiguous both ->
+          switch (bind(both.ofPostgres().left(), scope).kind()) {
+            case BOOL, UNKNOWN -> bind(both.ofPostgres(), scope);
+            default -> bind(both.ofH2(), scope);
+          };
       case Expr.Logical logical ->
           Comparisons.connect(
               logical.operator(),
@@ -143,7 +148,11 @@ final class ExpressionBinder {
     String word = name.parts().getFirst();
     return Scope.find(scope.aliases, word)
         .map(Field::value)
-        .or(() -> scope.range(word).map(this::wholeRow))
+        .or(
+            () ->
+                name.mayBeUser()
+                    ? Optional.of(new SessionCalls(binder).keyword("current_user", ""))
+                    : scope.range(word).map(this::wholeRow))
         .orElseThrow(() -> Scope.noColumn(name.parts()));
   }
 
@@ -183,7 +192,7 @@ final class ExpressionBinder {
     }
     List<Typed> written = bind(choice.results(), scope);
     choice.otherwise().ifPresent(one -> written.add(bind(one, scope)));
-    Coercion.Unified results = binder.coercion.unify(written);
+    Coercion.Unified results = binder.coercion.unifyAlternatives(written);
     var branches = new ArrayList<Sql>();
     for (int i = 0; i < written.size(); i++) {
       Typed result = results.values().get(i);
@@ -271,7 +280,10 @@ final class ExpressionBinder {
   }
 
   private Typed subquery(Expr.Subquery subquery, Scope scope) {
-    BoundQuery query = binder.queries.typed(subquery.query(), scope.repeated());
+    BoundQuery query =
+        binder.queries.typed(
+            subquery.query(),
+            binder.isIn(Place.STATEMENT) ? scope.repeated() : scope.storedSubquery());
     List<Field> fields = query.fields();
     Type type =
         fields.size() == 1

@@ -94,7 +94,8 @@ final class FromBinder {
             case From.Functions functions ->
                 new FunctionTable(binder, functions, lateral.repeated()).bind();
             case From.Changed changed -> changed(changed, outer);
-            case From.Join join -> join(join, outer.isReadOnce ? outer.repeated() : outer, lateral);
+            case From.Join join ->
+                join(join, outer.mayBeVolatile ? outer.repeated() : outer, lateral);
             case From.Renamed renamed -> {
               Item join = bind(renamed.join(), outer, lateral);
               Item named = item(from.at(), "", join.relation, renamed.alias(), List.of());
@@ -231,7 +232,7 @@ final class FromBinder {
     return item(
         derived.at(),
         "",
-        binder.lowering.derive(query, source, scope.isReadOnce),
+        binder.lowering.derive(query, source, scope.mayBeVolatile),
         derived.alias(),
         List.of());
   }
@@ -265,7 +266,7 @@ final class FromBinder {
     From.Side side = join.side();
     boolean keepsLeft = side == From.Side.LEFT || side == From.Side.FULL;
     boolean keepsRight = side == From.Side.RIGHT || side == From.Side.FULL;
-    Item left = bind(join.left(), outer, lateral.isReadOnce ? lateral.repeated() : lateral);
+    Item left = bind(join.left(), outer, lateral.mayBeVolatile ? lateral.repeated() : lateral);
     Item right =
         bind(join.right(), outer, keepsRight ? lateral.repeated() : lateral.repeated().add(left));
     var on = new ArrayList<Sql>();

@@ -147,7 +147,7 @@ final class QueryBinder {
                         "ROW(#)", columns.stream().map(column -> column.values().get(i)).toList()))
             .toList();
     return binder.lowering.values(
-        lists, FromBinder.renamed(fields, names), source, scope.isReadOnce);
+        lists, FromBinder.renamed(fields, names), source, scope.mayBeVolatile);
   }
 
   /// Binds `a UNION b UNION c ...` without recursion.

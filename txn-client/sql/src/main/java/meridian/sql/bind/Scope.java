@@ -22,6 +22,9 @@ final class Scope {
   /// Whether a query in this scope is evaluated once, rather than for each row of another.
   final boolean isReadOnce;
 
+  /// Whether H2 may evaluate a volatile subquery in FROM, because no join repeats it.
+  final boolean mayBeVolatile;
+
   final List<Range> ranges = new ArrayList<>();
 
   /// The columns that `*` selects. A join with USING has fewer than its ranges.
@@ -45,14 +48,15 @@ final class Scope {
   /// Present where set-returning functions are allowed.
   Optional<SetCalls.InSelectList> sets = Optional.empty();
 
-  private Scope(Optional<Scope> parent, boolean isReadOnce) {
+  private Scope(Optional<Scope> parent, boolean isReadOnce, boolean mayBeVolatile) {
     this.parent = parent;
     this.locked = parent.map(outer -> outer.locked).orElse(List.of());
     this.isReadOnce = isReadOnce;
+    this.mayBeVolatile = mayBeVolatile;
   }
 
   static Scope outermost() {
-    return new Scope(Optional.empty(), true);
+    return new Scope(Optional.empty(), true, true);
   }
 
   boolean isOutermost() {
@@ -60,11 +64,16 @@ final class Scope {
   }
 
   Scope child() {
-    return new Scope(Optional.of(this), isReadOnce);
+    return new Scope(Optional.of(this), isReadOnce, mayBeVolatile);
   }
 
   Scope repeated() {
-    return new Scope(Optional.of(this), false);
+    return new Scope(Optional.of(this), false, false);
+  }
+
+  /// The scope of a subquery in a stored expression, which H2 evaluates as a whole for each use.
+  Scope storedSubquery() {
+    return new Scope(Optional.of(this), false, true);
   }
 
   Scope add(FromBinder.Item item) {

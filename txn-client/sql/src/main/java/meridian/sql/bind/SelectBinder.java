@@ -314,6 +314,11 @@ final class SelectBinder {
 
   private static Field withLabelOfH2(Expr written, Typed value, Scope scope) {
     String name = ColumnNames.of(written);
+    if (written instanceof Expr.Name word
+        && word.mayBeUser()
+        && scope.column(word.parts()).isEmpty()) {
+      return new Field("current_user", value);
+    }
     return written instanceof Expr.Name column
         ? new Field(scope.column(column.parts()).map(Field::name).orElse(name), value)
         : new Field(name, value, ColumnNames.label(written, value.sql()));

@@ -6,6 +6,7 @@ import meridian.sql.lower.H2Text;
 import meridian.sql.lower.Place;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
+import meridian.sql.syntax.Literals;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.types.Kind;
 import meridian.sql.types.Type;
@@ -147,7 +148,9 @@ final class TextCalls {
         && (!mayUseIndex || pattern.literal().orElse("").contains("_"))) {
       Typed match =
           binder.library(ignoresCase ? "ilike" : "like", Type.BOOL, text, pattern, escape);
-      return mayUseIndex && escape.literal().filter(mark -> !mark.matches("[_%]")).isPresent()
+      return mayUseIndex
+              && escape.literal().filter(mark -> !mark.matches("[_%]")).isPresent()
+              && !Literals.endsWithEscape(pattern.literal().orElseThrow(), escape.literal().get())
           ? Typed.of(
               Type.BOOL,
               "(# LIKE ## AND #)",

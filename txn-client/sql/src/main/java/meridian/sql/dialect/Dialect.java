@@ -23,6 +23,11 @@ public final class Dialect {
   private static final Pattern MAY_NEED_FENCE =
       Pattern.compile("\\b(QUALIFY|ROWNUM|OFFSET|FETCH)\\b");
 
+  /// Matches the start of an EXTRACT whose field H2 also has a function for, or else quoted text.
+  private static final Pattern EXTRACT_OR_QUOTED =
+      Pattern.compile(
+          "\\bEXTRACT\\((YEAR|QUARTER|MONTH|DAY|DAY_OF_YEAR|HOUR|MINUTE|SECOND|ISO_\\w+) FROM |'[^']*+'|\"[^\"]*+\"");
+
   private Dialect() {}
 
   /// Translates a transaction control statement to H2's syntax. Returns empty for any other
@@ -33,9 +38,19 @@ public final class Dialect {
         : Optional.empty();
   }
 
+  /// Rewrites a stored definition so that it keeps its meaning in a new statement. H2 stores
+  /// `year(d)` as an EXTRACT, which would follow PostgreSQL's rules for fractions and time zones.
+  public static String reloadable(String stored) {
+    return EXTRACT_OR_QUOTED
+        .matcher(withOrdinals(stored))
+        .replaceAll(
+            found ->
+                found.group(1) == null ? "$0" : found.group(1).replace("WEEK_YEAR", "YEAR") + "(");
+  }
+
   /// Rewrites the subscripts of a stored definition as `[ORDINAL(n)]`, so that they still count
   /// from 1 in a new statement.
-  public static String withOrdinals(String stored) {
+  private static String withOrdinals(String stored) {
     var sql = new StringBuilder(stored);
     var areSubscripts = new ArrayList<Boolean>();
     boolean followsArray = false;

@@ -79,7 +79,7 @@ public final class SchemaPrinter {
                 .formatted(
                     name(view.name()),
                     names(view.columns()),
-                    Dialect.withOrdinals(unqualified(view.query()))));
+                    Dialect.reloadable(unqualified(view.query()))));
         comment("VIEW", name(view.name()), view.comment()).ifPresent(all::add);
         yield all;
       }
@@ -108,7 +108,7 @@ public final class SchemaPrinter {
       }
     }
     return "CREATE TABLE %s(\n  %s\n)"
-        .formatted(name(table.name()), Dialect.withOrdinals(String.join(",\n  ", parts)));
+        .formatted(name(table.name()), Dialect.reloadable(String.join(",\n  ", parts)));
   }
 
   /// Returns the COMMENT statements for a table and its columns.
@@ -141,7 +141,7 @@ public final class SchemaPrinter {
                 .filter(SchemaPrinter::readsTables)
                 .map(key -> "ADD " + constraint(table, key)))
         .map(action -> "ALTER TABLE %s %s".formatted(name(table.name()), action))
-        .map(Dialect::withOrdinals)
+        .map(Dialect::reloadable)
         .toList();
   }
 

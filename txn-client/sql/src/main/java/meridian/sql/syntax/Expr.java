@@ -15,7 +15,14 @@ public sealed interface Expr {
   record Parameter(int at, int number) implements Expr {}
 
   /// A column or a whole row, with its qualifiers.
-  record Name(int at, List<String> parts) implements Expr {}
+  ///
+  /// @param mayBeUser whether it is an unquoted `user`, which means CURRENT_USER if no column has
+  ///   that name
+  record Name(int at, List<String> parts, boolean mayBeUser) implements Expr {
+    public Name(int at, List<String> parts) {
+      this(at, parts, false);
+    }
+  }
 
   /// `*` or `t.*`, without the columns of H2's EXCEPT.
   record Star(int at, List<String> table, List<Name> except) implements Expr {}
@@ -25,6 +32,10 @@ public sealed interface Expr {
 
   /// A prefix operator, including NOT.
   record Prefix(int at, String operator, Expr operand) implements Expr {}
+
+  /// `a = b IN (c)` or a similar text. It has PostgreSQL's meaning, `a = (b IN (c))`, if `a` can be
+  /// a boolean, and otherwise H2's, `(a = b) IN (c)`.
+  record Ambiguous(int at, Infix ofPostgres, Expr ofH2) implements Expr {}
 
   /// A binary operator. LIKE and ILIKE are `~~` and `~~*`.
   record Infix(int at, String operator, Expr left, Expr right) implements Expr {}

@@ -3,7 +3,9 @@ package meridian.sql.syntax;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /// Parses operators, with PostgreSQL's precedence.
 final class ExpressionParser {
@@ -190,7 +192,9 @@ final class ExpressionParser {
 
   private Expr infix(int at, String operator, Expr left, Level level) {
     if (!in.peek().isAny(QUANTIFIERS) || !in.peek(1).is("(")) {
-      return new Expr.Infix(at, operator, left, above(level));
+      return level == Level.COMPARISON
+          ? comparison(at, operator, left)
+          : new Expr.Infix(at, operator, left, above(level));
     }
     boolean isAll = in.next().is("ALL");
     return new Expr.Quantified(
@@ -199,6 +203,41 @@ final class ExpressionParser {
         left,
         isAll,
         in.isSubquery() ? operands.subquery("") : in.enclosed(this::expression));
+  }
+
+  private Expr comparison(int at, String operator, Expr left) {
+    // An operator before this offset is a prefix, or is within parentheses.
+    int outside = (in.is("(") ? in.afterGroup(0) : in.peek(1)).start();
+    var whole = new Expr.Infix(at, operator, left, above(Level.COMPARISON));
+    return whole.right().at() < outside
+        ? whole
+        : withOperand(whole.right(), right -> new Expr.Infix(at, operator, left, right))
+            .<Expr>map(ofH2 -> new Expr.Ambiguous(at, whole, ofH2))
+            .orElse(whole);
+  }
+
+  /// Changes the left operand of IN or BETWEEN. Returns empty for other expressions.
+  private static Optional<Expr> withOperand(Expr match, UnaryOperator<Expr> change) {
+    int at = match.at();
+    return switch (match) {
+      case Expr.In list ->
+          Optional.of(new Expr.In(at, change.apply(list.operand()), list.values()));
+      case Expr.Quantified some ->
+          Optional.of(
+              new Expr.Quantified(
+                  at, some.operator(), change.apply(some.operand()), some.isAll(), some.set()));
+      case Expr.Between range ->
+          Optional.of(
+              new Expr.Between(
+                  at,
+                  change.apply(range.operand()),
+                  range.low(),
+                  range.high(),
+                  range.isSymmetric()));
+      case Expr.Prefix not when not.operator().equals("NOT") ->
+          withOperand(not.operand(), change).map(one -> new Expr.Prefix(at, "NOT", one));
+      default -> Optional.empty();
+    };
   }
 
   private Expr test(int at, Expr left) {

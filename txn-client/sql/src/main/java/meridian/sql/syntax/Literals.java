@@ -37,6 +37,16 @@ public final class Literals {
     }
   }
 
+  /// Whether a LIKE pattern ends with an escape character that escapes nothing.
+  public static boolean endsWithEscape(String pattern, String escape) {
+    int count = 0;
+    while (!escape.isEmpty()
+        && pattern.startsWith(escape, pattern.length() - (count + 1) * escape.length())) {
+      count++;
+    }
+    return count % 2 == 1;
+  }
+
   /// Parses an array literal such as `{a,"b c",NULL}` into its elements.
   public static List<Optional<String>> array(String text) throws SQLException {
     String all = text.strip();

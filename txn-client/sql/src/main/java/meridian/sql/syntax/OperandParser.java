@@ -187,7 +187,7 @@ final class OperandParser {
     if (in.is("(")) {
       return calls.call(at, name.getLast().toLowerCase(Locale.ROOT));
     }
-    return in.take(".", "*") ? star(at, name) : new Expr.Name(at, name);
+    return in.take(".", "*") ? star(at, name) : new Expr.Name(at, name, in.peek(-1).is("USER"));
   }
 
   private Expr keyword(int at) {
@@ -218,7 +218,14 @@ final class OperandParser {
   }
 
   private Expr typedLiteral(int at) {
-    TypeName type = TypeName.parse(in);
+    // H2 accepts JDBC's escapes without their braces.
+    TypeName type =
+        switch (in.takeAny("D", "T", "TS")) {
+          case "D" -> new TypeName("date", "DATE", 0);
+          case "T" -> new TypeName("time", "TIME(6)", 0);
+          case "TS" -> new TypeName("timestamp", "TIMESTAMP", 0);
+          default -> TypeName.parse(in);
+        };
     boolean isNegative = in.takeAny("-", "+").equals("-");
     if (!in.is(Category.STRING) && !in.is(Category.BYTES)) {
       throw in.expected("a string");

@@ -123,6 +123,7 @@ public final class StatementParser {
     if (!in.peek().isAny(CHANGES)) {
       return new Statement.Read(queries.query(with));
     }
+    in.reserveReturning();
     String verb = in.expectAny("INSERT INTO", "MERGE INTO", "UPDATE", "DELETE");
     Optional<Query.Limit> top = verb.endsWith("INTO") ? Optional.empty() : queries.top();
     if (verb.equals("DELETE")) {
@@ -141,13 +142,27 @@ public final class StatementParser {
           case "INSERT INTO" -> insert(columns());
           case "UPDATE" ->
               new Statement.Update(
-                  assignments(), queries.tablesAfter("FROM"), where(), top.or(queries::limit));
+                  assignments(), queries.tablesAfter("FROM"), where(), updateLimit(top));
           case "DELETE" ->
               new Statement.Delete(queries.tablesAfter("USING"), where(), top.or(queries::limit));
           default -> merge();
         };
     return new Statement.Change(
         with, target, action, in.take("RETURNING") ? queries.items() : List.of());
+  }
+
+  /// H2 ignores the ORDER BY of an UPDATE, so with a limit it would change the wrong rows.
+  private Optional<Query.Limit> updateLimit(Optional<Query.Limit> top) {
+    int at = in.offset();
+    boolean isOrdered = !queries.order().isEmpty();
+    Optional<Query.Limit> limit = top.or(queries::limit);
+    if (isOrdered && limit.isPresent()) {
+      throw SqlError.unsupported(
+              "UPDATE with ORDER BY and LIMIT",
+              "write WHERE id IN (SELECT ... ORDER BY ... LIMIT ...)")
+          .at(at);
+    }
+    return limit;
   }
 
   private Optional<Expr> where() {

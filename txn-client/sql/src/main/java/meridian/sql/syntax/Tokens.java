@@ -1,6 +1,7 @@
 package meridian.sql.syntax;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -28,7 +29,7 @@ final class Tokens {
       WINDOW WITH
       """);
 
-  private static final Set<String> CLAUSES = Token.words("RETURNING SET VALUES INTO TABLESAMPLE");
+  private static final Set<String> CLAUSES = Token.words("SET VALUES INTO TABLESAMPLE");
   private static final Set<String> QUERIES = Token.words("SELECT WITH VALUES TABLE");
   private static final Set<String> AFTER_QUERY =
       Token.words(") UNION EXCEPT INTERSECT ORDER LIMIT OFFSET FETCH FOR");
@@ -38,6 +39,9 @@ final class Tokens {
 
   /// For each opening parenthesis, the index of the closing one, or else of the last token.
   private final int[] closing;
+
+  /// The indexes at which RETURNING starts a clause. Elsewhere it can be an alias.
+  private final BitSet returningClauses = new BitSet();
 
   private int index;
   private int depth;
@@ -158,11 +162,22 @@ final class Tokens {
     return parts;
   }
 
+  /// Reserves the word RETURNING in the change that comes next, except within its parentheses.
+  void reserveReturning() {
+    for (int i = index; i < all.size() && !all.get(i).is(")"); i = Math.max(i, closing[i]) + 1) {
+      returningClauses.set(i, all.get(i).is("RETURNING"));
+    }
+  }
+
   Optional<String> alias() {
     if (take("AS")) {
       return Optional.of(label());
     }
-    return isName() && !peek().isAny(CLAUSES) && !(isJdbc() && is("QUALIFY")) && !is("USE", "INDEX")
+    return isName()
+            && !peek().isAny(CLAUSES)
+            && !returningClauses.get(index)
+            && !(isJdbc() && is("QUALIFY"))
+            && !is("USE", "INDEX")
         ? Optional.of(name())
         : Optional.empty();
   }

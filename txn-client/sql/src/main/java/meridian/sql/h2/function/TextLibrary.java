@@ -93,9 +93,16 @@ final class TextLibrary {
     return text.isEmpty() ? -1 : text.codePointAt(0);
   }
 
-  /// Matches from left to right. After a mismatch, the last `%` takes one more character.
-  private static boolean like(Arguments in, String text, String pattern) {
+  /// As with H2's operator, the result is NULL if the pattern ends with its escape character.
+  private static Optional<Boolean> like(Arguments in, String text, String pattern) {
     int escape = escape(in.text(2));
+    return Literals.endsWithEscape(pattern, in.text(2))
+        ? Optional.empty()
+        : Optional.of(isLike(text, pattern, escape));
+  }
+
+  /// Matches from left to right. After a mismatch, the last `%` takes one more character.
+  private static boolean isLike(String text, String pattern, int escape) {
     int at = 0;
     int next = 0;
     int retryAt = 0;
@@ -105,10 +112,6 @@ final class TextLibrary {
       next += Character.charCount(wanted);
       boolean isEscaped = wanted == escape;
       if (isEscaped && at < text.length()) {
-        if (next == pattern.length()) {
-          throw DbException.fromUser(
-              "22025", "a LIKE pattern must not end with its escape character");
-        }
         wanted = pattern.codePointAt(next);
         next += Character.charCount(wanted);
       }
