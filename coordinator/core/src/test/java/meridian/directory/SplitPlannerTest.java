@@ -178,15 +178,18 @@ class SplitPlannerTest {
     assertTrue(nextStep(9 * MINUTE).isPresent(), "a shard far above the limit");
 
     map = map.with(new Automation(Duration.ZERO, false, LIMIT, 0, Duration.ofSeconds(1)));
-    int pauses = 0;
+    long lastMerge = 20 * MINUTE;
+long longestPause = 0;
     for (long now = 20 * MINUTE; shards().size() > 1; now += 10_000) {
       report(0, 0, "q9");
       int before = shards().size();
       settle(map, now);
-      pauses += now > 20 * MINUTE && shards().size() == before ? 1 : 0;
+      if (shards().size() < before) {
+longestPause = Math.max(longestPause, now - lastMerge);
+lastMerge = now;}
       assertTrue(now < 30 * MINUTE, "merges resume after the pause");
     }
-    assertTrue(pauses > 0, "the first keys would have moved eight times in a row");
+    assertEquals(2 * MINUTE, longestPause, "the retention period and the margin");
   }
 
   @Test
