@@ -1,5 +1,5 @@
 {{- if and .Values.init .Release.IsInstall }}
-{{- $steps := list (dict "name" "cluster" "args" (list "init" "--timeout=30m")) }}
+{{- $steps := list (dict "name" "cluster" "args" (list "init" "--ignore-unreachable" "--timeout=30m")) }}
 {{- $steps = append $steps (dict "name" "root" "args" (list "init-users" "--if-absent" "--password-file=/etc/passwords/root")) }}
 {{- range $i, $user := .Values.initialUsers }}
   {{- $args := list "admin" "user" "add" .name "--if-absent" (print "--password-file=/etc/passwords/" .name) }}

@@ -69,6 +69,7 @@ public final class Gatekeeper {
   private final FeatureNegotiation features;
   private final LegacyCoordinatorGuard earlier = new LegacyCoordinatorGuard();
   private final OldCopyDetector copies = new OldCopyDetector();
+  private final SplitBrainDetector splitBrain = new SplitBrainDetector();
   private final Set<Feature> requested = EnumSet.noneOf(Feature.class);
   private GatekeeperState memory;
   private Greeting greeting;
@@ -82,9 +83,6 @@ public final class Gatekeeper {
 
   /// The founders (the servers of the cluster file) whose last greeting named another cluster.
   private final SortedSet<NodeId> foreign = new TreeSet<>();
-
-  /// The servers that have greeted from a rival epoch since this node started.
-  private final SortedSet<NodeId> rivals = new TreeSet<>();
 
   /// Creates a gatekeeper from a node's stored state.
   ///
@@ -116,8 +114,11 @@ public final class Gatekeeper {
     // Features are only ever added, so their number tells whether they have changed.
     if (!greeting.identity().equals(own())
         || !greeting.history().equals(copies.shown())
+        || greeting.recovery() != splitBrain.phase(epoch())
         || greeting.inUse().size() != features.inUse().size()) {
-      greeting = Greeting.of(features.inUse(), isNew, own()).with(copies.shown());
+      greeting =
+          Greeting.of(features.inUse(), isNew, own())
+              .with(copies.shown(), splitBrain.phase(epoch()));
     }
     return greeting;
   }
@@ -136,8 +137,13 @@ public final class Gatekeeper {
 
   /// Proposes a new cluster, unless one exists or a server of the cluster file is absent (rule I7).
   ///
+  /// @param ignoresUnreachable whether to proceed although a `--join` address does not answer
   /// @return why there is no cluster yet, or empty if this server belongs to one
-  public Optional<String> initialize() {
+  public Optional<String> initialize(boolean ignoresUnreachable) {
+    Optional<String> refusal = splitBrain.initRefusal(ignoresUnreachable);
+    if (own().isBlank() && refusal.isPresent()) {
+      return refusal;
+    }
     if (self.isServer() && dismissal.isEmpty()) {
       keep(memory.with(confirmation().proposing(own())));
       reevaluate();
@@ -147,6 +153,16 @@ public final class Gatekeeper {
 
   public OldCopyDetector copies() {
     return copies;
+  }
+
+  public SplitBrainDetector splitBrain() {
+    return splitBrain;
+  }
+
+  /// Returns an error message while this node must turn clients away, because another part of its
+  /// cluster serves different data (rule I10).
+  public Optional<String> conflict() {
+    return splitBrain.conflict(self, own());
   }
 
   public Epoch epoch() {
@@ -199,7 +215,15 @@ public final class Gatekeeper {
                   identity.roster().name(),
                   identity.isLegacy() ? ", or upgrade " + peer + " if it is new" : ""));
     } else if (isOfOtherEpoch(identity)) {
-      return epoch().refusalReason(self, peer, identity.epoch());
+      return epoch()
+          .refusalReason(self, peer, identity.epoch())
+          .map(
+              why ->
+                  theirs.recovery() == RecoveryPhase.SUSPENDED
+                          && identity.epoch().fences(self, epoch())
+                      ? peer
+                          + " is in an interrupted recovery: finish that, or start it with an empty data directory"
+                      : why);
     } else if (copies.isOldCopy(theirs)) {
       return Optional.of(peer + " runs on an old copy of its data directory: stop it");
     } else if (roster().isRetired(peer) && identity.isConfirmed()) {
@@ -240,7 +264,8 @@ public final class Gatekeeper {
       noteForeign(peer);
     } else {
       foreign.remove(peer);
-      followEpoch(peer, theirs.identity());
+      followEpoch(theirs);
+      splitBrain.onGreeting(epoch(), peer, theirs);
       compareHistories(theirs);
       keep(memory.with(learned(peer, theirs.identity())));
       peers.put(peer, theirs);
@@ -263,16 +288,25 @@ public final class Gatekeeper {
     }
   }
 
+  /// Processes the result of a probe, which opens no stream.
+  public void onProbe(String address, Optional<SplitBrainDetector.Answer> answer) {
+    splitBrain.onProbe(address, answer);
+    answer
+        .filter(found -> !isForeign(found.server(), found.greeting().identity()))
+        .ifPresent(found -> splitBrain.onGreeting(epoch(), found.server(), found.greeting()));
+  }
+
   /// Enters a peer's later epoch, or is fenced by it. The fence is durable, or two old servers
   /// could serve clients again after each restart (rule I8).
-  private void followEpoch(NodeId peer, NodeIdentity theirs) {
-    if (own().isConfirmed() && theirs.epoch().adopts(self, epoch())) {
-      enter(theirs.epoch());
-    } else if (own().isConfirmed() && theirs.epoch().fences(self, epoch())) {
+  private void followEpoch(Greeting theirs) {
+    Epoch other = theirs.identity().epoch();
+    if (own().isConfirmed() && other.adopts(self, epoch())) {
+      enter(other);
+    } else if (own().isConfirmed()
+        && other.fences(self, epoch())
+        && theirs.recovery() != RecoveryPhase.SUSPENDED) {
       dismissal = Optional.of(NodeRejectedException.fenced(self)); // even if the disk is full
       keep(memory.fenced(true));
-    } else if (theirs.epoch().isRivalOf(epoch())) {
-      rivals.add(peer);
     }
   }
 
@@ -289,19 +323,33 @@ public final class Gatekeeper {
       return Optional.of("another recovery has just begun");
     }
     enter(next);
+    splitBrain.resume(next);
     retired(others().stream().filter(other -> !next.survivors().contains(other)).toList());
     return Optional.empty();
+  }
+
+  /// Lets an unfinished recovery fence servers again after a restart (rule I10).
+  ///
+  /// @param losesKeys whether the operator gives up what those servers have committed since
+  /// @return the reason for a refusal, or empty on success
+  public Optional<String> resumeRecovery(boolean losesKeys) {
+    Optional<String> refusal = splitBrain.resumeRefusal(epoch()).filter(_ -> !losesKeys);
+    if (refusal.isEmpty()) {
+      splitBrain.resume(epoch());
+    }
+    return refusal;
   }
 
   /// Returns why the connected servers cannot take part in a recovery, or empty if they can.
   public Optional<String> recoveryRefusal() {
     return absent().stream()
-        .filter(rivals::contains)
+        .filter(splitBrain::isRival)
         .findFirst()
         .map(
             rival ->
                 "%1$s was recovered separately, and may have newer data: stop %2$s. To give up %1$s instead, stop it and restart %2$s"
                     .formatted(rival, self))
+        .or(this::conflict)
         .or(() -> enableRefusal(Feature.EPOCHS, absent()));
   }
 

@@ -19,7 +19,8 @@ public record Greeting(
     SortedSet<String> inUse,
     boolean isNew,
     NodeIdentity identity,
-    DiskHistory history) {
+    DiskHistory history,
+    RecoveryPhase recovery) {
   /// The labels of all features that this release supports.
   static final SortedSet<String> ALL =
       Collections.unmodifiableSortedSet(labels(EnumSet.allOf(Feature.class)));
@@ -52,11 +53,11 @@ public record Greeting(
 
   public Greeting(
       SortedSet<String> known, SortedSet<String> inUse, boolean isNew, NodeIdentity identity) {
-    this(known, inUse, isNew, identity, DiskHistory.NONE);
+    this(known, inUse, isNew, identity, DiskHistory.NONE, RecoveryPhase.FINISHED);
   }
 
-  Greeting with(DiskHistory other) {
-    return new Greeting(known, inUse, isNew, identity, other);
+  Greeting with(DiskHistory other, RecoveryPhase phase) {
+    return new Greeting(known, inUse, isNew, identity, other, phase);
   }
 
   /// Returns the greeting of a node of this release.
@@ -94,7 +95,7 @@ public record Greeting(
     labels(OPTIONAL_FOR_COORDINATORS).stream()
         .filter(optional -> !theirs.known().contains(optional))
         .forEach(rest::remove);
-    return new Greeting(known, rest, isNew, identity, history);
+    return new Greeting(known, rest, isNew, identity, history, recovery);
   }
 
   public boolean knows(Feature feature) {

@@ -20,6 +20,7 @@ public final class GatekeeperView {
   private volatile Greeting greeting;
   private volatile Set<Feature> inUse;
   private volatile Optional<String> obstacle;
+  private volatile Optional<String> conflict = Optional.empty();
 
   public GatekeeperView(Gatekeeper gatekeeper) {
     this.gatekeeper = gatekeeper;
@@ -65,6 +66,11 @@ public final class GatekeeperView {
     return obstacle;
   }
 
+  /// See [Gatekeeper#conflict].
+  public Optional<String> conflict() {
+    return conflict;
+  }
+
   /// Records a feature that the cluster is known to use. Only before the node's loop starts.
   public void useAtStart(Feature feature) {
     var _ =
@@ -85,6 +91,7 @@ public final class GatekeeperView {
       inUse = inUse(gatekeeper.greeting());
       greeting = gatekeeper.greeting();
       obstacle = gatekeeper.obstacle();
+      conflict = gatekeeper.conflict();
     }
   }
 

@@ -21,7 +21,7 @@ class ExplicitInitTest {
   private static List<Run> create(World world) {
     List<Run> all = world.found();
     assertTrue(all.stream().noneMatch(run -> run.identity().isConfirmed()));
-    var _ = all.getLast().gate().initialize();
+    var _ = all.getLast().gate().initialize(false);
     world.settle();
     return all;
   }
@@ -32,7 +32,7 @@ class ExplicitInitTest {
       List<Run> all = create(world(size));
       long cluster = all.getFirst().cluster();
       for (Run run : all) {
-        assertEquals(Optional.empty(), run.gate().initialize());
+        assertEquals(Optional.empty(), run.gate().initialize(false));
         assertEquals(cluster, run.cluster());
       }
     }
@@ -43,7 +43,7 @@ class ExplicitInitTest {
     World world = world(5);
     List<Run> four = Stream.of(1, 2, 3, 4).map(world::startEmpty).toList();
     world.meet(four);
-    assertEquals(Optional.of("it is waiting for [n5]"), four.getFirst().gate().initialize());
+    assertEquals(Optional.of("it is waiting for [n5]"), four.getFirst().gate().initialize(false));
     world.settle();
     assertEquals(0, four.getFirst().cluster());
   }

@@ -1,6 +1,7 @@
 package meridian.identity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -76,6 +77,46 @@ class FencingTest {
     world.meet(restarted, live);
     assertEquals(Optional.empty(), live.dismissed());
     assertTrue(world.refusal(live, restarted).contains("recovered separately"));
+  }
+
+  @Test
+  void aSuspendedRecoveryFencesOnlyWithNewConsent() {
+    world.stop(all.toArray(Run[]::new));
+    Run interrupted = world.restart(all.get(0));
+    recover(interrupted);
+    Run survivor = world.restart(interrupted);
+    Run live = world.restart(all.get(1));
+    world.meet(survivor, live);
+    assertEquals(Optional.empty(), live.dismissed());
+    assertTrue(world.refusal(live, survivor).contains("interrupted recovery"));
+    assertTrue(survivor.gate().resumeRecovery(false).orElseThrow().contains("[n2] have run"));
+    assertEquals(Optional.empty(), survivor.gate().resumeRecovery(true));
+    world.meet(survivor, live);
+    assertEquals(Optional.of(Reason.FENCED), live.dismissed());
+  }
+
+  @Test
+  void clientsAreRefusedWhileAnotherHistoryIsServed() {
+    world.stop(all.toArray(Run[]::new));
+    Run one = world.restart(all.get(0));
+    Run rival = world.restart(all.get(1));
+    Run old = world.restart(all.get(2));
+    recover(one);
+    recover(rival);
+    assertFalse(conflicts(one, rival), "an unfinished recovery serves no client");
+    rival.gate().splitBrain().finished(1);
+    assertTrue(conflicts(one, rival));
+    assertFalse(conflicts(one, old), "it will dial the survivor, and be fenced");
+    old.gate().retired(List.of(one.id()));
+    assertTrue(conflicts(one, old));
+  }
+
+  private static boolean conflicts(Run node, Run probed) {
+    node.gate()
+        .onProbe(
+            "host:7101",
+            Optional.of(new SplitBrainDetector.Answer(probed.id(), probed.gate().greeting())));
+    return node.gate().conflict().isPresent();
   }
 
   private Run restart(Run run, Optional<String> file) {

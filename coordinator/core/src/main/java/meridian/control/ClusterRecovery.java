@@ -89,6 +89,11 @@ public final class ClusterRecovery {
               .formatted(survey.absent()));
     }
     checkLosses(plan, consent);
+    Optional<String> refusal =
+        host.askGatekeeper(gatekeeper -> gatekeeper.resumeRecovery(consent.losesKeys()));
+    if (refusal.isPresent()) {
+      throw new ChangeRefusedException(refusal.get());
+    }
     if (needsEpoch) {
       return Optional.of(beginEpoch(plan, present, absent));
     }

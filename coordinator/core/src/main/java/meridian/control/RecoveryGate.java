@@ -12,9 +12,13 @@ import meridian.rights.RequestAuthorizer;
 import meridian.txn.ClientMessage;
 
 /// Turns clients away during a recovery. They would otherwise act on rebuilt shards with cached SQL
-/// definitions and sequence values that the rebuild has lost (rule N28).
+/// definitions and sequence values that the rebuild has lost (rule N28). It also does so while
+/// another part of the cluster serves different data (rule I10).
 public record RecoveryGate(
-    RequestAuthorizer rights, Supplier<Epoch> epoch, Supplier<ClusterMap> map)
+    RequestAuthorizer rights,
+    Supplier<Epoch> epoch,
+    Supplier<Optional<String>> conflict,
+    Supplier<ClusterMap> map)
     implements RequestAuthorizer {
   public static final String MESSAGE =
       "the cluster is being recovered: try again. If `meridian admin recover --apply` was interrupted, repeat it";
@@ -23,8 +27,9 @@ public record RecoveryGate(
   public Optional<Complaint> refusal(NodeId client, ClientMessage.Request request) {
     Epoch present = epoch.get();
     boolean isClosed = !present.isFirst() && RecoveryState.isRecovering(map.get(), present);
-    return isClosed && !isExempt(client, request)
-        ? Optional.of(new Complaint(ErrorReason.UNAVAILABLE, MESSAGE))
+    Optional<String> reason = isClosed ? Optional.of(MESSAGE) : conflict.get();
+    return reason.isPresent() && !isExempt(client, request)
+        ? Optional.of(new Complaint(ErrorReason.UNAVAILABLE, reason.get()))
         : rights.refusal(client, request);
   }
 

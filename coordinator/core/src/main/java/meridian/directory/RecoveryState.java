@@ -24,6 +24,11 @@ public final class RecoveryState {
     return number(map, FINISHED) < epoch.number();
   }
 
+  /// The number of the last epoch whose recovery has finished.
+  public static int finishedEpoch(ClusterMap map) {
+    return number(map, FINISHED);
+  }
+
   static boolean hasRecovered(ClusterMap map) {
     return number(map, FINISHED) > 0;
   }

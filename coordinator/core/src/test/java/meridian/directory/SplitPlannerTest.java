@@ -179,14 +179,15 @@ class SplitPlannerTest {
 
     map = map.with(new Automation(Duration.ZERO, false, LIMIT, 0, Duration.ofSeconds(1)));
     long lastMerge = 20 * MINUTE;
-long longestPause = 0;
+    long longestPause = 0;
     for (long now = 20 * MINUTE; shards().size() > 1; now += 10_000) {
       report(0, 0, "q9");
       int before = shards().size();
       settle(map, now);
       if (shards().size() < before) {
-longestPause = Math.max(longestPause, now - lastMerge);
-lastMerge = now;}
+        longestPause = Math.max(longestPause, now - lastMerge);
+        lastMerge = now;
+      }
       assertTrue(now < 30 * MINUTE, "merges resume after the pause");
     }
     assertEquals(2 * MINUTE, longestPause, "the retention period and the margin");

@@ -87,6 +87,9 @@ public sealed interface ClusterRequest extends Request {
       @QueryParameters.Flag boolean dry)
       implements ClusterRequest {}
 
+  /// Creates the cluster.
+  record Init(@QueryParameters.Flag boolean ignoreUnreachable) implements ClusterRequest {}
+
   /// Splits a shard.
   ///
   /// @param at the first key of the new shard

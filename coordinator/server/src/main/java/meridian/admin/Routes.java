@@ -127,13 +127,13 @@ public final class Routes {
           ClusterRequest.PinLeader.class,
           ResponseFormat.TEXT,
           "Pin leader");
-  public static final Route<Request.None, String> INIT =
+  public static final Route<ClusterRequest.Init, String> INIT =
       add(
           "POST",
           "/init",
           RouteAccess.ADMIN,
           AUDITED,
-          Request.None.class,
+          ClusterRequest.Init.class,
           ResponseFormat.TEXT,
           "Create the cluster");
   public static final Route<Request.None, String> FINISH_UPGRADE =

@@ -17,6 +17,7 @@ import java.net.BindException;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
@@ -391,7 +392,19 @@ public final class NodeServer {
 
   /// Looks for an existing cluster at an address, while this server's disk is unconfirmed.
   public void probe(HostPort address) {
-    loop.runOnContext(go -> peers.probe(address));
+    loop.runOnContext(go -> peers.probes().findCluster(address));
+  }
+
+  /// Applies what the cluster map says about recoveries.
+  ///
+  /// @param finishedEpoch the number of the last epoch whose recovery has finished
+  /// @param servers the addresses of all servers, including retired ones
+  public void followRecovery(int finishedEpoch, Map<NodeId, HostPort> servers) {
+    loop.runOnContext(
+        go -> {
+          peers.updateGatekeeper(gatekeeper -> gatekeeper.splitBrain().finished(finishedEpoch));
+          peers.probes().watchRetired(servers);
+        });
   }
 
   /// Refuses retired servers from now on. If this node is one of them, it stops.

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import meridian.client.grpc.Dial;
 import meridian.runtime.Cluster;
 import meridian.runtime.Meters;
@@ -37,6 +38,11 @@ final class PeerDialler {
   private Optional<Attempt> attempt = Optional.empty();
   private boolean closed;
 
+  /// The unexpected server that has answered the current attempt.
+  private Optional<PeerFrame.Hello> found = Optional.empty();
+
+  private Consumer<Optional<PeerFrame.Hello>> observer = _ -> {};
+
   /// Whether a stream to the server was ever open. Until then, a refused connection may only mean
   /// that the server is still starting.
   private boolean wasConnected;
@@ -54,10 +60,17 @@ final class PeerDialler {
     this.certificates = certificates;
   }
 
+  /// Starts dialling, and reports after each attempt which other server has answered, if any.
+  void probe(Consumer<Optional<PeerFrame.Hello>> results) {
+    observer = results;
+    dial();
+  }
+
   void dial() {
     if (closed) {
       return;
     }
+    found = Optional.empty();
     Dial dial =
         new Dial(
             loop.owner(),
@@ -115,6 +128,7 @@ final class PeerDialler {
           .setTimer(1 + ThreadLocalRandom.current().nextLong(TURN_MILLIS_MAX), id -> dial());
       return;
     }
+    observer.accept(found);
     peers.unreachable(member.id(), why);
     long jittered = pauseMillis / 2 + ThreadLocalRandom.current().nextLong(pauseMillis);
     pauseMillis = Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX);
@@ -162,7 +176,10 @@ final class PeerDialler {
 
     private Optional<String> complaintAbout(PeerFrame.Hello them) {
       if (!them.node().equals(member.id())) {
-        peers.found(them, member, stream.certificate());
+        if (peers.isAuthenticServer(them, stream.certificate())) {
+          found = Optional.of(them);
+          peers.found(them, member);
+        }
         return Optional.of(
             "%s should be at %s:%d, but %s is"
                 .formatted(member.id(), member.host(), member.port(), them.node()));

@@ -8,6 +8,7 @@ import meridian.codec.MessageCodec;
 import meridian.identity.DiskHistory;
 import meridian.identity.Greeting;
 import meridian.identity.NodeIdentity;
+import meridian.identity.RecoveryPhase;
 import meridian.model.Limits;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -251,6 +252,12 @@ record PeerFrame(
     if (!hello.greeting().history().equals(DiskHistory.NONE)) {
       out.message(13, hello.greeting().history(), IdentityCodec::history);
     }
+    if (hello.greeting().recovery() != RecoveryPhase.FINISHED) {
+      out.message(
+          14,
+          hello.greeting().recovery(),
+          (body, phase) -> body.flag(1, phase == RecoveryPhase.SUSPENDED));
+    }
   }
 
   private static Hello hello(WireReader in) throws BadMessage {
@@ -275,7 +282,9 @@ record PeerFrame(
             inUse,
             isNew,
             identity,
-            in.optional(13, IdentityCodec::history).orElse(DiskHistory.NONE));
+            in.optional(13, IdentityCodec::history).orElse(DiskHistory.NONE),
+            in.optional(14, body -> body.flag(1) ? RecoveryPhase.SUSPENDED : RecoveryPhase.RUNNING)
+                .orElse(RecoveryPhase.FINISHED));
     return new Hello(protocol, node, cluster, region, greeting, proof, life, callee, siblingOf);
   }
 }

@@ -25,7 +25,6 @@ import meridian.identity.NodeIdentity;
 import meridian.identity.StreamAdmission;
 import meridian.model.Message;
 import meridian.model.NodeId;
-import meridian.net.HostPort;
 import meridian.node.ClockStamp;
 import meridian.runtime.Cluster;
 import meridian.runtime.GatekeeperView;
@@ -80,7 +79,7 @@ final class Peers {
 
   private final SortedMap<NodeId, PeerDialler> diallers = new TreeMap<>();
   private final SortedMap<NodeId, PeerStatus> status = new ConcurrentSkipListMap<>();
-  private final List<PeerDialler> probes = new ArrayList<>();
+  private final AddressProbes probes;
   private final PeerAcceptor acceptor;
   private long pingTimer;
 
@@ -119,6 +118,17 @@ final class Peers {
     this.newcomers = new NewServerWaiter(loop.owner());
     this.fatal = fatal;
     this.acceptor = new PeerAcceptor(this, handshake, loop, meters);
+    this.probes =
+        new AddressProbes(
+            features,
+            this::updateGatekeeper,
+            at ->
+                new PeerDialler(
+                    this,
+                    new Cluster.Member(AddressProbes.CALLEE, us.region(), at.urlHost(), at.port()),
+                    loop,
+                    meters,
+                    certificates));
   }
 
   void start() {
@@ -177,8 +187,7 @@ final class Peers {
       }
     }
     if (features.isConfirmed()) {
-      probes.forEach(PeerDialler::close);
-      probes.clear();
+      probes.onConfirmed();
     }
     newcomers.absent(features.apply(Gatekeeper::absent));
     features.apply(Gatekeeper::dismissal).ifPresent(this::stop);
@@ -237,24 +246,19 @@ final class Peers {
     dialler.dial();
   }
 
-  /// Keeps asking who is at an address, until this node's disk is confirmed. It calls for a server
-  /// that is not there, so the one that answers is passed to [#found].
-  void probe(HostPort address) {
-    var nobody =
-        new Cluster.Member(
-            new NodeId(NodeId.SERVER_MAX), us.region(), address.host(), address.port());
-    if (!features.isConfirmed()) {
-      probes.add(new PeerDialler(this, nobody, loop, meters, certificates));
-      probes.getLast().dial();
-    }
+  AddressProbes probes() {
+    return probes;
+  }
+
+  boolean isAuthenticServer(PeerFrame.Hello them, Optional<X509Certificate> shown) {
+    return them.node().isServer() && handshake.complaintAbout(them, shown).isEmpty();
   }
 
   /// Dials an unexpected server that has answered at an address. A node without a shard map knows
   /// only the servers of the cluster file, which may all have been replaced.
-  void found(PeerFrame.Hello them, Cluster.Member at, Optional<X509Certificate> shown) {
-    if (them.node().isServer()
-        && !diallers.containsKey(them.node())
-        && handshake.complaintAbout(them, shown).isEmpty()) {
+  void found(PeerFrame.Hello them, Cluster.Member at) {
+    boolean isRetiredAddress = at.id().equals(AddressProbes.CALLEE) && features.isConfirmed();
+    if (!isRetiredAddress && !diallers.containsKey(them.node())) {
       updateGatekeeper(gatekeeper -> gatekeeper.onUnexpectedGreeting(them.node(), them.greeting()));
       dial(new Cluster.Member(them.node(), them.region(), at.host(), at.port()));
     }
@@ -279,7 +283,7 @@ final class Peers {
   void close() {
     loop.owner().cancelTimer(pingTimer);
     diallers.values().forEach(PeerDialler::close);
-    probes.forEach(PeerDialler::close);
+    probes.close();
     dialled.values().forEach(PeerLink::cancel);
     accepted.values().forEach(PeerLink::cancel);
     dialled.clear();

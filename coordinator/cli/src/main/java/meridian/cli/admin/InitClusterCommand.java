@@ -3,6 +3,7 @@ package meridian.cli.admin;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import meridian.admin.AdminException;
+import meridian.admin.ClusterRequest;
 import meridian.admin.Routes;
 import meridian.admin.client.AdminClient;
 import meridian.exit.ExitCode;
@@ -17,7 +18,7 @@ import picocli.CommandLine.Spec;
     name = "init",
     description = {
       "Creates a new, empty cluster from servers started with --require-init.",
-      "It waits for all servers of the cluster file, and changes nothing if one has data.",
+      "It waits for all servers of the cluster file and of --join, and changes nothing if one has data.",
       "",
       "  meridian init --at localhost:7101"
     },
@@ -54,6 +55,12 @@ public final class InitClusterCommand implements Callable<Integer> {
       description = "How long to wait for the servers (default: 2m).")
   private Duration timeout = Duration.ofMinutes(2);
 
+  @Option(
+      names = "--ignore-unreachable",
+      description =
+          "Do not wait for --join addresses outside the cluster file, such as a load balancer without healthy servers.")
+  private boolean ignoresUnreachable;
+
   @Override
   public Integer call() throws InterruptedException {
     return FailureReporter.report(
@@ -67,7 +74,7 @@ public final class InitClusterCommand implements Callable<Integer> {
   private String create() throws AdminException, InterruptedException {
     // A new client for each attempt: only a running server shows whether its port uses TLS.
     try (AdminClient client = AdminClient.of(at, tls)) {
-      return client.send(Routes.INIT);
+      return client.send(Routes.INIT, new ClusterRequest.Init(ignoresUnreachable));
     } catch (AdminException failure) {
       if (FailureReporter.needsLogin(failure)) {
         return "the cluster exists, and has users";

@@ -67,7 +67,8 @@ final class RecoverCommand extends ClusterCommand {
 
   @Option(
       names = "--accept-lost-keys",
-      description = "Proceed even if a shard is lost or incomplete.")
+      description =
+          "Proceed even if a shard is lost or incomplete, or if lost servers have run since an interrupted recovery.")
   private boolean acceptsLostKeys;
 
   @Option(

@@ -36,6 +36,7 @@ import meridian.admin.client.AdminClient;
 import meridian.client.Database;
 import meridian.client.Login;
 import meridian.client.Meridian;
+import meridian.client.MeridianException;
 import meridian.client.ReadOptions;
 import meridian.config.BadConfig;
 import meridian.config.ConfigSources;
@@ -299,6 +300,49 @@ class ServersComeAndGoTest {
         "cluster: cluster.yaml, node: 1, require-init: true, replaces: auto, join: '%s', listen: '%s'"
             .formatted(address(2), address(3)));
     assertDismissed("n1", NodeRejectedException.Reason.EMPTY_DISK);
+  }
+
+  @Test
+  void initWaitsForAJoinAddress() throws Exception {
+    found(1);
+    loseDisk("n1");
+    start(
+        "n1",
+        "cluster: cluster.yaml, node: 1, require-init: true, replaces: auto, join: '%s'"
+            .formatted(address(2)));
+    String refusal = run(new InitClusterCommand(), "--timeout 1ms");
+    assertTrue(refusal.contains(address(2) + " does not answer"), refusal);
+    assertEquals(
+        "the cluster is created", run(new InitClusterCommand(), "--ignore-unreachable").strip());
+  }
+
+  @Test
+  @Tag("extended")
+  void separatelyRecoveredServersRefuseClientsUntilOneStops() throws Exception {
+    found(3);
+    stop("n2", "n3");
+    run(new AdminCommand(), "recover --apply --fence n2,n3");
+    put("new");
+    stop("n1");
+    founder(2);
+    Files.createFile(folder.resolve("n2/ALLOW_REBUILD"));
+    assertEquals(
+        0,
+        new CommandLine(new AdminCommand())
+            .execute("recover", "--apply", "--fence", "n1,n3", "--at", address(2)));
+    founder(1);
+    await(
+        () ->
+            running.values().stream()
+                .allMatch(node -> node.server().features().conflict().isPresent()));
+    try (Database db = Meridian.connect("meridian://" + address(2))) {
+      var refusal =
+          assertThrows(
+              MeridianException.class, () -> db.withTimeout(Duration.ofSeconds(1)).get(KEY));
+      assertTrue(refusal.getMessage().contains("recovered separately"), refusal::getMessage);
+    }
+    stop("n2");
+    assertValue(1, "new");
   }
 
   @Test

@@ -278,7 +278,8 @@ final class HostedNodeFactory {
             gatekeeper::isInUse,
             serverOf,
             () -> gatekeeper.greeting().identity().roster().cluster(),
-            new RecoveryGate(directory.logins(), gatekeeper::epoch, controlPlane::map),
+            new RecoveryGate(
+                directory.logins(), gatekeeper::epoch, gatekeeper::conflict, controlPlane::map),
             directory::answer));
   }
 

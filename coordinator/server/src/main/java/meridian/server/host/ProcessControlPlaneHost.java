@@ -15,6 +15,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import meridian.client.Database;
 import meridian.config.ClusterFile;
 import meridian.config.LeaderConfig;
@@ -27,6 +28,7 @@ import meridian.control.LocalReplica;
 import meridian.control.ReplicaCensus;
 import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap;
+import meridian.directory.RecoveryState;
 import meridian.directory.SiblingMapOperations;
 import meridian.identity.Epoch;
 import meridian.identity.Gatekeeper;
@@ -213,6 +215,11 @@ final class ProcessControlPlaneHost implements ControlPlaneHost {
             .filter(any -> any.state() == ClusterMap.State.RETIRED)
             .map(ClusterMap.Node::id)
             .toList());
+    server.followRecovery(
+        RecoveryState.finishedEpoch(now),
+        now.nodes().values().stream()
+            .filter(any -> any.address().port() != 0)
+            .collect(Collectors.toMap(ClusterMap.Node::id, ClusterMap.Node::address)));
     LeaderConfig leaders =
         LiveSettings.leaders(config.cluster().leaders(), now.wishes().settings());
     server.learn(

@@ -140,6 +140,10 @@ public final class HealthRoutes {
     if (RecoveryState.isRecovering(node.map().map(), node.server().features().epoch())) {
       return Optional.of(RecoveryGate.MESSAGE);
     }
+    Optional<String> conflict = node.server().features().conflict();
+    if (conflict.isPresent()) {
+      return conflict;
+    }
     DirectoryServices directory = node.directory();
     if (directory.logins().isStale()) {
       return Optional.of("its list of users is stale");

@@ -7,7 +7,6 @@ import meridian.admin.HotKey;
 import meridian.admin.Routes;
 import meridian.config.MapFile;
 import meridian.directory.ChangeRefusedException;
-import meridian.identity.Gatekeeper;
 import meridian.server.host.HostedNode;
 
 /// Admin routes that work without the directory: creation, hot keys, leader pins and upgrades.
@@ -29,13 +28,13 @@ final class NodeRoutes {
             answer(pin(node, request).map(ChangeRefusedException::new), Handlers.ACCEPTED));
     handlers.async(
         Routes.INIT,
-        (_, _) -> {
+        (_, request) -> {
           String success =
               node.server().features().isConfirmed()
                   ? "the cluster exists"
                   : "the cluster is created";
           return node.server()
-              .askWithAll(Gatekeeper::initialize)
+              .askWithAll(gatekeeper -> gatekeeper.initialize(request.ignoreUnreachable()))
               .compose(error -> answer(error.map(ChangeRefusedException::temporary), success));
         });
     handlers.async(

@@ -42,6 +42,7 @@ import meridian.identity.Epoch;
 import meridian.identity.Gatekeeper;
 import meridian.identity.NodeIdentity;
 import meridian.identity.NodeRejectedException;
+import meridian.identity.RecoveryPhase;
 import meridian.identity.UnconfirmedDiskGuard;
 import meridian.ledger.LedgerMessage;
 import meridian.model.Message;
@@ -195,7 +196,8 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
             this::isInUse,
             cluster::serverOf,
             () -> peer.identity().roster().cluster(),
-            new RecoveryGate(RequestAuthorizer.OPEN, this::epoch, local::map),
+            new RecoveryGate(
+                RequestAuthorizer.OPEN, this::epoch, () -> peer.features().conflict(), local::map),
             this::answer));
   }
 
@@ -583,6 +585,10 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
   @Override
   public void retireInRoster(NodeId server) {
     peer.tell(gatekeeper -> gatekeeper.retired(List.of(server)));
+  }
+
+  public RecoveryPhase recoveryPhase() {
+    return peer.features().greeting().recovery();
   }
 
   /// Does the work of `admin finish-upgrade`.

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import meridian.directory.ClusterMap;
+import meridian.directory.RecoveryState;
 import meridian.identity.AdmissionVerdict;
 import meridian.identity.Gatekeeper;
 import meridian.identity.Greeting;
@@ -142,6 +143,7 @@ public final class SimTransport {
         gatekeeper -> {
           gatekeeper.servers(dialled.keySet());
           gatekeeper.retired(retired);
+          gatekeeper.splitBrain().finished(RecoveryState.finishedEpoch(map));
         });
   }
 

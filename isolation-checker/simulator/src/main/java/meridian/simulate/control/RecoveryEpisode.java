@@ -10,6 +10,7 @@ import meridian.directory.RecoveryFinding;
 import meridian.directory.RecoveryState;
 import meridian.identity.Gatekeeper;
 import meridian.identity.NodeRejectedException;
+import meridian.identity.RecoveryPhase;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.simulate.cluster.ConvergenceChecks;
@@ -142,7 +143,20 @@ final class RecoveryEpisode {
             cluster.peers(), machine, gatekeeper, new ClusterMap(0, running, map.shards()));
     operator.await(
         "a dismissal of " + id + " as " + reason,
-        () -> process.dismissal().filter(why -> why.reason() == reason).isPresent());
+        () ->
+            process.dismissal().filter(why -> why.reason() == reason).isPresent() || isSuspended());
     process.leave();
+  }
+
+  /// Whether all survivors have restarted since the last step, and so fence no server until the
+  /// next (rule I10).
+  private boolean isSuspended() {
+    return cluster.servers().stream()
+        .allMatch(
+            id ->
+                cluster
+                    .process(id)
+                    .filter(server -> server.recoveryPhase() == RecoveryPhase.SUSPENDED)
+                    .isPresent());
   }
 }

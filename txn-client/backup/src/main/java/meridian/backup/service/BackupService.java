@@ -150,7 +150,7 @@ public final class BackupService {
     if (followed.isEmpty() && !finished.isEmpty() && !hasFeedOfLostGeneration(finished.getLast())) {
       throw new BackupException(
           ExitCode.CANNOT_CREATE,
-          "%s has the backups of another cluster, or the feed %s was dropped: keep them for restores, and give --to a new location"
+          "%s has the backups of another cluster, or the feed %s was dropped or lost in a recovery: keep them for restores, and give --to a new location"
               .formatted(series.root(), finished.getLast().feed()));
     }
     return followed;
