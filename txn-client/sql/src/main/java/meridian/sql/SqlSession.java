@@ -18,6 +18,7 @@ import meridian.model.Limits;
 import meridian.model.Value;
 import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.dialect.Grant;
 import meridian.sql.dialect.SequenceRestart;
@@ -181,6 +182,11 @@ public final class SqlSession implements AutoCloseable {
 
   private static boolean isAboutSyntax(SQLException error) {
     return error.getSQLState() != null && error.getSQLState().startsWith("4260");
+  }
+
+  /// Resolves names in the [#knownCatalog].
+  public SearchPath searchPath() {
+    return engine.searchPath();
   }
 
   public Profile profile() {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /// later format.
 class FormatTest {
   private static final String DIALECT = "1502";
+  private static final String UPGRADED = "1502";
 
   private static final String[] STATEMENTS = {
     "create table city(id int primary key, name varchar(20), area decimal(8,2), seen timestamp)",
@@ -58,6 +59,7 @@ class FormatTest {
       assertEquals(
           stored()
               .replaceAll(view, "")
+              .replaceAll("(?m)^73716c1400\\n.*", "$0" + UPGRADED)
               .replaceAll("(?m)^73716c141.*\\n  150102.*0200$", "$0" + DIALECT),
           dump(local.database()).replaceAll(view, ""));
     }

@@ -186,6 +186,15 @@ public final class TableRestore {
           "%s exists in the cluster, and a restore replaces nothing: use --as %s_restored"
               .formatted(name, name));
     }
+    table
+        .conflictingEnum(stored)
+        .ifPresent(
+            type -> {
+              throw new BackupException(
+                  ExitCode.CANNOT_CREATE,
+                  "table %s needs the enum %s to have the labels %s, in this order: add them, or rename the existing type"
+                      .formatted(name, type.name(), type.labels()));
+            });
     Catalog next = table.addTo(stored, number);
     try (var engine = new RowDecoder()) {
       engine.install(next);

@@ -1,6 +1,5 @@
 package meridian.sql.catalog;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.ReadTransaction;
@@ -66,6 +66,10 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
         : Optional.empty();
   }
 
+  public Optional<TableDefinition> table(String name) {
+    return named(name).flatMap(found -> table(found.number()));
+  }
+
   /// Returns the table that owns the named index, ignoring case.
   public Optional<TableDefinition> tableWithIndex(String name) {
     return all(TableDefinition.class).stream()
@@ -73,11 +77,63 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
         .findFirst();
   }
 
-  /// Returns a copy with one table's definition replaced, and the same version.
-  public Catalog with(TableDefinition table) {
+  /// Whether a table, view, sequence or index has a name.
+  public boolean hasRelation(String name) {
+    return named(name).isPresent() || tableWithIndex(name).isPresent();
+  }
+
+  public <T extends Definition.Auxiliary> Optional<T> find(Class<T> kind, String name) {
+    return all(kind).stream().filter(one -> one.name().equalsIgnoreCase(name)).findFirst();
+  }
+
+  public Optional<Definition.EnumType> enumType(String name) {
+    return find(Definition.EnumType.class, name);
+  }
+
+  /// Returns the exact name of a schema, if it exists.
+  public Optional<String> schema(String name) {
+    return QualifiedName.isDefault(name)
+        ? Optional.of(QualifiedName.DEFAULT_SCHEMA)
+        : find(Definition.Schema.class, name).map(Definition.Schema::name);
+  }
+
+  /// Splits a stored name.
+  public QualifiedName qualified(String stored) {
+    int dot = stored.indexOf('.');
+    Optional<Definition.Schema> schema =
+        dot < 0 ? Optional.empty() : find(Definition.Schema.class, stored.substring(0, dot));
+    return schema
+        .map(found -> new QualifiedName(found.name(), stored.substring(dot + 1)))
+        .orElse(new QualifiedName(QualifiedName.DEFAULT_SCHEMA, stored));
+  }
+
+  /// Returns the stored form of a name in the schema of another object.
+  public String sibling(String stored, String name) {
+    return new QualifiedName(qualified(stored).schema(), name).stored();
+  }
+
+  /// Returns a copy with one definition added or replaced, and the same version.
+  public Catalog with(Definition definition) {
     var changed = new TreeMap<>(definitions);
-    changed.put(table.number(), table);
+    changed.put(definition.number(), definition);
+    return new Catalog(version, Math.max(numberLast, definition.number()), changed);
+  }
+
+  public Catalog mapTables(UnaryOperator<TableDefinition> change) {
+    var changed = new TreeMap<>(definitions);
+    changed.replaceAll(
+        (number, one) -> one instanceof TableDefinition table ? change.apply(table) : one);
     return new Catalog(version, numberLast, changed);
+  }
+
+  /// Returns a copy with other tables, views and sequences, and the same version.
+  public Catalog withRelations(List<Definition.Named> named, long highestNumber) {
+    var changed = new TreeMap<>(definitions);
+    changed
+        .values()
+        .removeIf(one -> one instanceof Definition.Named && !(one instanceof Definition.Unknown));
+    named.forEach(definition -> changed.put(definition.number(), definition));
+    return new Catalog(version, highestNumber, changed);
   }
 
   /// Returns the next catalog version, with one table's definition replaced.
@@ -104,12 +160,32 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
         definitions.put(number, DefinitionCodec.decode(number, row.getValue()));
       }
     }
-    return new Catalog(counts[0], counts[1], definitions);
+    return DistinctNames.of(new Catalog(counts[0], counts[1], definitions));
   }
 
   /// The version of the definitions in the store.
   public static long version(ReadTransaction tx) {
     return tx.get(SqlKeyLayout.VERSION).map(value -> counts(value)[0]).orElse(0L);
+  }
+
+  /// Whether existing tables may change to format 2. A mark after the version allows it. A new
+  /// catalog has the mark, and a schema change by an earlier driver removes it.
+  public static boolean isUpgraded(ReadTransaction tx) {
+    return tx.get(SqlKeyLayout.VERSION)
+        .map(value -> value.equals(versionValue(counts(value)[0], counts(value)[1], true)))
+        .orElse(true);
+  }
+
+  public static void upgrade(Transaction tx) {
+    tx.get(SqlKeyLayout.VERSION)
+        .map(Catalog::counts)
+        .ifPresent(
+            counts -> tx.put(SqlKeyLayout.VERSION, versionValue(counts[0], counts[1], true)));
+  }
+
+  private static Value versionValue(long version, long numberLast, boolean isUpgraded) {
+    TupleWriter out = new TupleWriter().integer(version).integer(numberLast);
+    return Value.wrap((isUpgraded ? out.integer(DefinitionCodec.FORMAT_LAST) : out).toBytes());
   }
 
   private static long[] counts(Value value) {
@@ -123,12 +199,14 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
   ///
   /// @param numberLast the highest number assigned to a definition
   public Catalog nextVersion(List<Definition.Named> named, long numberLast) {
+    return nextVersion(withRelations(named, numberLast));
+  }
+
+  /// Makes an edited copy of this catalog its next version.
+  public Catalog nextVersion(Catalog edited) {
     long next = version + 1;
-    var after = new TreeMap<Long, Definition>();
-    all(Definition.Dropped.class).forEach(dropped -> after.put(dropped.number(), dropped));
-    all(Definition.Unknown.class).forEach(unknown -> after.put(unknown.number(), unknown));
-    named.forEach(definition -> after.put(definition.number(), definition));
-    long last = numberLast;
+    var after = new TreeMap<>(edited.definitions);
+    long last = edited.numberLast;
     for (TableDefinition old : all(TableDefinition.class)) {
       long table = old.number();
       if (!(after.get(table) instanceof TableDefinition now)) {
@@ -157,10 +235,17 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
     var concerned = new TreeSet<Long>();
     var numbers = new TreeSet<>(definitions.keySet());
     numbers.addAll(after.keySet());
+    Set<Long> wereSecond = TableFormats.second(definitions.values());
+    Set<Long> areSecond = TableFormats.second(after.values());
     for (long number : numbers) {
       Optional<Definition> before = Optional.ofNullable(definitions.get(number));
       Optional<Definition> now = Optional.ofNullable(after.get(number));
-      if (!before.equals(now)) {
+      if (now.orElse(null) instanceof Definition.Named named
+          && !(before.orElse(null) instanceof Definition.Named old
+              && old.name().equals(named.name()))) {
+        concerned.addAll(shadowedBy(named));
+      }
+      if (!before.equals(now) || wereSecond.contains(number) != areSecond.contains(number)) {
         concerned.add(number);
         Stream.of(before, now)
             .flatMap(Optional::stream)
@@ -170,17 +255,28 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
     return concerned;
   }
 
-  private static List<Long> referencedTables(Definition definition) {
+  /// Returns the tables of other schemas that a new name may hide in a session's search path.
+  private List<Long> shadowedBy(Definition.Named added) {
+    String name = qualified(added.name()).name();
+    return all(Definition.Named.class).stream()
+        .filter(one -> qualified(one.name()).name().equalsIgnoreCase(name))
+        .flatMap(
+            one ->
+                one instanceof ViewDefinition view
+                    ? view.tables().stream()
+                    : Stream.of(one.number()))
+        .toList();
+  }
+
+  private List<Long> referencedTables(Definition definition) {
     return switch (definition) {
-      case TableDefinition table -> {
-        var parents = new ArrayList<Long>();
-        for (ConstraintDefinition constraint : table.constraints()) {
-          if (constraint instanceof ConstraintDefinition.ForeignKey key) {
-            parents.add(key.parent());
-          }
-        }
-        yield parents;
-      }
+      case TableDefinition table -> table.parents();
+      case Definition.EnumType type ->
+          all(TableDefinition.class).stream()
+              .filter(type::isUsedBy)
+              .map(TableDefinition::number)
+              .toList();
+      case Definition.Auxiliary other -> List.of();
       case ViewDefinition view -> view.tables();
       case Definition.Sequence sequence -> List.of();
       case Definition.Unknown unknown -> List.of();
@@ -224,13 +320,14 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
 
   /// Writes this catalog's differences from `before` to the store.
   public void write(Transaction tx, Catalog before) {
-    tx.put(
-        SqlKeyLayout.VERSION,
-        Value.wrap(new TupleWriter().integer(version).integer(numberLast).toBytes()));
+    tx.put(SqlKeyLayout.VERSION, versionValue(version, numberLast, isUpgraded(tx)));
+    Set<Long> second = TableFormats.second(definitions.values());
     definitions.forEach(
         (number, definition) -> {
           if (!definition.equals(before.definitions.get(number))) {
-            tx.put(SqlKeyLayout.definition(number), DefinitionCodec.encode(definition));
+            tx.put(
+                SqlKeyLayout.definition(number),
+                DefinitionCodec.encode(definition, second.contains(number)));
             if (definition instanceof TableDefinition table) {
               tx.put(SqlKeyLayout.stamp(number), Value.number(table.stamp()));
             } else if (definition instanceof Definition.Dropped gone && gone.index() == 0) {

@@ -1,6 +1,7 @@
 package meridian.sql.catalog;
 
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.model.Value;
 
 /// The definition of a column.
@@ -19,7 +20,33 @@ public record ColumnDefinition(
     Filling filling,
     Optional<String> onUpdate,
     String comment,
-    Optional<Value> added) {
+    Optional<Value> added,
+    ColumnDeclaration declared) {
+  public boolean isArray() {
+    return type.contains(" ARRAY");
+  }
+
+  public ColumnDefinition with(ColumnDeclaration other) {
+    return new ColumnDefinition(
+        name, place, type, isNullable, filling, onUpdate, comment, added, other);
+  }
+
+  public ColumnDefinition with(Filling other) {
+    return new ColumnDefinition(
+        name, place, type, isNullable, other, onUpdate, comment, added, declared);
+  }
+
+  Stream<String> expressions() {
+    return Stream.concat(
+        onUpdate.stream(),
+        switch (filling) {
+          case Filling.Default(String expression) -> Stream.of(expression);
+          case Filling.Generated(String expression) -> Stream.of(expression);
+          case Filling.Identity identity -> Stream.empty();
+          case Filling.Nothing nothing -> Stream.empty();
+        });
+  }
+
   /// The source of a column's value when a statement supplies none.
   public sealed interface Filling {
     /// No default: the value is NULL.

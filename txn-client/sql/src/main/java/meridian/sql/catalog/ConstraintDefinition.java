@@ -6,14 +6,39 @@ import java.util.List;
 public sealed interface ConstraintDefinition {
   String name();
 
+  default ConstraintDefinition named(String other) {
+    return switch (this) {
+      case Check check -> new Check(other, check.expression);
+      case Unique key -> new Unique(other, key.places, key.index, key.isPrimary);
+      case ForeignKey key ->
+          new ForeignKey(
+              other,
+              key.places,
+              key.index,
+              key.parent,
+              key.parentPlaces,
+              key.key,
+              key.onDelete,
+              key.onUpdate);
+    };
+  }
+
   /// A UNIQUE or PRIMARY KEY constraint.
   ///
   /// @param index the number of the index that enforces it
   /// @param isPrimary whether it is the primary key
   record Unique(String name, List<Integer> places, int index, boolean isPrimary)
       implements ConstraintDefinition {
+    public static final String IMPLIED_PREFIX = "implied#";
+
     public Unique {
       places = List.copyOf(places);
+    }
+
+    /// Whether it exists only because a foreign key references a unique index, for which H2 needs a
+    /// constraint.
+    public boolean isImplied() {
+      return name.startsWith(IMPLIED_PREFIX);
     }
   }
 

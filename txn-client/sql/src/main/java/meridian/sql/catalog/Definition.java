@@ -1,6 +1,8 @@
 package meridian.sql.catalog;
 
 import java.math.BigInteger;
+import java.util.List;
+import java.util.regex.Pattern;
 import meridian.model.KeyRange;
 import meridian.sql.codec.TupleWriter;
 
@@ -32,6 +34,47 @@ public sealed interface Definition {
           .subtract(BigInteger.valueOf(first))
           .divide(BigInteger.valueOf(step))
           .add(BigInteger.ONE);
+    }
+  }
+
+  /// An object that H2 does not know. Each kind has its own namespace.
+  sealed interface Auxiliary extends Definition {
+    String name();
+  }
+
+  /// A schema other than the default one; see [QualifiedName].
+  record Schema(long number, String name) implements Auxiliary {}
+
+  /// The record of a CREATE EXTENSION. Its functions are built in.
+  record Extension(long number, String name, String schema) implements Auxiliary {}
+
+  /// An enum, with its labels in sort order. Rows and indexes store the labels as text.
+  record EnumType(long number, String name, List<String> labels) implements Auxiliary {
+    private static final Pattern CALL =
+        Pattern.compile("MERIDIAN_ENUM\\w*\\((U&)?('(?:[^']|'')*+')");
+
+    public EnumType {
+      labels = List.copyOf(labels);
+    }
+
+    static boolean isAnyUsedIn(String storedSql) {
+      return CALL.matcher(storedSql).find();
+    }
+
+    /// Whether stored SQL may name this type. A name that H2 has escaped matches every type.
+    public boolean isUsedIn(String storedSql) {
+      return CALL.matcher(storedSql)
+          .results()
+          .anyMatch(call -> call.group(1) != null || call.group(2).equals(Ddl.literal(name)));
+    }
+
+    public boolean isTypeOf(ColumnDeclaration column) {
+      return column.enumType().filter(name::equalsIgnoreCase).isPresent();
+    }
+
+    public boolean isUsedBy(TableDefinition table) {
+      return table.columns().stream().anyMatch(column -> isTypeOf(column.declared()))
+          || table.expressions().anyMatch(this::isUsedIn);
     }
   }
 

@@ -19,8 +19,8 @@ import meridian.sql.codec.TupleWriter;
 /// The encoding is permanent: every later release must read it, and a new layout needs a new format
 /// number.
 final class DefinitionCodec {
-  /// The format that this release writes, for definitions and for the rows of their tables.
-  static final long FORMAT = 1;
+  /// The latest format. A definition has format 1 unless it needs this one; see [TableFormats].
+  static final long FORMAT_LAST = 2;
 
   /// The meaning of the SQL text in a table or a view. It follows their other fields, where earlier
   /// releases ignore it. A definition without one has dialect 1, the meaning of release 0.3.0.
@@ -31,6 +31,9 @@ final class DefinitionCodec {
   private static final int VIEW = 2;
   private static final int SEQUENCE = 3;
   private static final int DROPPED = 4;
+  private static final int SCHEMA = 5;
+  private static final int ENUM = 6;
+  private static final int EXTENSION = 7;
 
   private static final int NOTHING = 0;
   private static final int DEFAULT = 1;
@@ -43,16 +46,33 @@ final class DefinitionCodec {
 
   private DefinitionCodec() {}
 
-  static Value encode(Definition definition) {
-    var out = new TupleWriter().integer(FORMAT);
+  static Value encode(Definition definition, boolean needsLastFormat) {
+    var out =
+        new TupleWriter()
+            .integer(
+                needsLastFormat || definition instanceof Definition.Auxiliary ? FORMAT_LAST : 1);
     switch (definition) {
-      case TableDefinition table -> write(out, table);
+      // An earlier driver reserves the first text as a table's name, so it is not the object's own.
+      case Definition.Schema schema ->
+          out.text("schema " + schema.name()).integer(SCHEMA).text(schema.name());
+      case Definition.Extension extension ->
+          out.text("extension " + extension.name())
+              .integer(EXTENSION)
+              .text(extension.name())
+              .text(extension.schema());
+      case Definition.EnumType type -> {
+        out.text("type " + type.name()).integer(ENUM).text(type.name());
+        writeAll(out, type.labels(), out::text);
+      }
+
+      case TableDefinition table -> write(out, table, needsLastFormat);
       case ViewDefinition view -> {
         out.text(view.name()).integer(VIEW);
         writeAll(out, view.columns(), out::text);
         out.text(view.query());
         writeAll(out, view.tables(), out::integer);
         out.text(view.comment()).integer(DIALECT);
+        view.declared().forEach(column -> write(out, column));
       }
       case Definition.Sequence sequence ->
           out.text(sequence.name())
@@ -71,7 +91,7 @@ final class DefinitionCodec {
     return Value.wrap(out.toBytes());
   }
 
-  private static void write(TupleWriter out, TableDefinition table) {
+  private static void write(TupleWriter out, TableDefinition table, boolean hasExpressions) {
     out.text(table.name()).integer(TABLE).integer(table.stamp());
     writeAll(out, table.columns(), column -> write(out, column));
     out.integer(table.placesUsed());
@@ -82,10 +102,30 @@ final class DefinitionCodec {
           out.integer(index.number()).text(index.name()).integer(index.kind().code());
           writePlaces(out, index.places());
           out.bool(index.isOfConstraint()).bool(index.isFilled());
+          if (hasExpressions) {
+            index.computed().ifPresentOrElse(computed -> write(out, computed), out::nullValue);
+          }
         });
     out.integer(table.indexesUsed());
     writeAll(out, table.constraints(), constraint -> write(out, constraint));
     out.text(table.comment()).integer(DIALECT);
+    if (table.columns().stream()
+        .anyMatch(column -> !column.declared().equals(ColumnDeclaration.NONE))) {
+      table.columns().forEach(column -> write(out, column.declared()));
+    }
+  }
+
+  private static void write(TupleWriter out, IndexExpressions index) {
+    for (List<IndexExpressions.Term> terms :
+        List.of(index.keys(), index.predicate().stream().toList())) {
+      writeAll(out, terms, term -> out.text(term.sql()).text(term.source()));
+    }
+  }
+
+  private static void write(TupleWriter out, ColumnDeclaration column) {
+    out.text(column.type());
+    column.enumType().ifPresentOrElse(out::text, out::nullValue);
+    writeAll(out, column.ownedSequences(), out::integer);
   }
 
   private static void write(TupleWriter out, ColumnDefinition column) {
@@ -137,13 +177,16 @@ final class DefinitionCodec {
     var in = new TupleReader(value.unsafeBytes());
     long format = in.integer();
     String name = in.text();
-    if (format != FORMAT) {
+    if (format < 1 || format > FORMAT_LAST) {
       return new Definition.Unknown(number, name, format);
     }
     int kind = (int) in.integer();
     Definition definition =
         switch (kind) {
-          case TABLE -> table(in, number, name);
+          case TABLE -> table(in, number, name, format > 1);
+          case SCHEMA -> new Definition.Schema(number, in.text());
+          case ENUM -> new Definition.EnumType(number, in.text(), readAll(in, in::text));
+          case EXTENSION -> new Definition.Extension(number, in.text(), in.text());
           case VIEW ->
               new ViewDefinition(
                   number,
@@ -151,7 +194,8 @@ final class DefinitionCodec {
                   readAll(in, in::text),
                   in.text(),
                   readAll(in, in::integer),
-                  in.text());
+                  in.text(),
+                  List.of());
           case SEQUENCE ->
               new Definition.Sequence(
                   number, name, in.integer(), in.integer(), in.integer(), in.integer(), in.bool());
@@ -160,11 +204,35 @@ final class DefinitionCodec {
         };
     // Text of a later dialect must not be evaluated with today's meaning.
     return in.isAtEnd() || in.integer() <= DIALECT
-        ? definition
+        ? withDeclarations(definition, in)
         : new Definition.Unknown(number, name, format);
   }
 
-  private static TableDefinition table(TupleReader in, long number, String name) {
+  private static Definition withDeclarations(Definition definition, TupleReader in) {
+    if (in.isAtEnd()) {
+      return definition;
+    }
+    Supplier<ColumnDeclaration> next =
+        () ->
+            new ColumnDeclaration(
+                in.text(),
+                in.skipIfNull() ? Optional.empty() : Optional.of(in.text()),
+                readAll(in, in::integer));
+    if (definition instanceof ViewDefinition view) {
+      return view.with(view.columns().stream().map(column -> next.get()).toList());
+    }
+    return definition instanceof TableDefinition table
+        ? table.mapColumns(column -> column.with(next.get()))
+        : definition;
+  }
+
+  private static IndexExpressions expressions(TupleReader in) {
+    Supplier<IndexExpressions.Term> term = () -> new IndexExpressions.Term(in.text(), in.text());
+    return new IndexExpressions(readAll(in, term), readAll(in, term).stream().findFirst());
+  }
+
+  private static TableDefinition table(
+      TupleReader in, long number, String name, boolean hasExpressions) {
     return new TableDefinition(
         number,
         name,
@@ -180,7 +248,10 @@ final class DefinitionCodec {
                     ofCode(IndexDefinition.Kind.values(), IndexDefinition.Kind::code, in),
                     places(in),
                     in.bool(),
-                    in.bool())),
+                    in.bool(),
+                    !hasExpressions || in.skipIfNull()
+                        ? Optional.empty()
+                        : Optional.of(expressions(in)))),
         (int) in.integer(),
         readAll(in, () -> constraint(in)),
         in.text());
@@ -195,7 +266,8 @@ final class DefinitionCodec {
         filling(in),
         in.skipIfNull() ? Optional.empty() : Optional.of(in.text()),
         in.text(),
-        in.skipIfNull() ? Optional.empty() : Optional.of(Value.wrap(in.bytes())));
+        in.skipIfNull() ? Optional.empty() : Optional.of(Value.wrap(in.bytes())),
+        ColumnDeclaration.NONE);
   }
 
   private static Filling filling(TupleReader in) {

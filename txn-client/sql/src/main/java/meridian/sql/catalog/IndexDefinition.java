@@ -1,6 +1,8 @@
 package meridian.sql.catalog;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// The definition of an index: either the rows themselves, ordered by primary key, or entries that
 /// point to rows.
@@ -10,13 +12,16 @@ import java.util.List;
 /// @param isOfConstraint whether it was created for a constraint, and is dropped with it
 /// @param isFilled whether it has an entry for every row; until then, writers maintain it but
 ///   queries do not use it
+/// @param computed present for a partial or expression index, whose `places` are merely the columns
+///   that it reads
 public record IndexDefinition(
     int number,
     String name,
     Kind kind,
     List<Integer> places,
     boolean isOfConstraint,
-    boolean isFilled) {
+    boolean isFilled,
+    Optional<IndexExpressions> computed) {
   /// The number of the index that stores the rows themselves.
   public static final int ROWS = 1;
 
@@ -50,7 +55,16 @@ public record IndexDefinition(
 
   /// Returns a filled copy that uses the entries stored under the given index number.
   public IndexDefinition filledAs(int entries) {
-    return new IndexDefinition(entries, name, kind, places, isOfConstraint, true);
+    return new IndexDefinition(entries, name, kind, places, isOfConstraint, true, computed);
+  }
+
+  public IndexDefinition named(String other) {
+    return new IndexDefinition(number, other, kind, places, isOfConstraint, isFilled, computed);
+  }
+
+  public IndexDefinition mapTerms(UnaryOperator<IndexExpressions.Term> change) {
+    return new IndexDefinition(
+        number, name, kind, places, isOfConstraint, isFilled, computed.map(all -> all.map(change)));
   }
 
   public IndexDefinition {

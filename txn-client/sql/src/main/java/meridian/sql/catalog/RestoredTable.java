@@ -3,6 +3,7 @@ package meridian.sql.catalog;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
@@ -88,6 +89,13 @@ public final class RestoredTable {
   /// @param number the first of the unused numbers for the table and its [#sequences]
   public Catalog addTo(Catalog target, long number) {
     UnaryOperator<String> names = freeNames(target);
+    Catalog prepared =
+        withDependencies(
+            new Catalog(
+                target.version(),
+                Math.max(target.numberLast(), number + sequences.size()),
+                target.definitions()));
+    UnaryOperator<String> moved = old -> prepared.sibling(name, source.qualified(old).name());
     var all = new ArrayList<>(target.all(Definition.Named.class));
     var numbers = new ArrayList<>(List.of(table.number()));
     for (Definition.Sequence one : sequences) {
@@ -95,7 +103,7 @@ public final class RestoredTable {
         all.add(
             new Definition.Sequence(
                 number + numbers.size(),
-                isIdentity(one) ? names.apply(one.name()) : one.name(),
+                isIdentity(one) ? names.apply(moved.apply(one.name())) : one.name(),
                 one.first(),
                 one.step(),
                 one.least(),
@@ -114,20 +122,56 @@ public final class RestoredTable {
                 .toList(),
             table.placesUsed(),
             table.indexes().stream()
-                .map(
-                    one ->
-                        new IndexDefinition(
-                            one.number(),
-                            names.apply(one.name()),
-                            one.kind(),
-                            one.places(),
-                            one.isOfConstraint(),
-                            one.isFilled()))
+                .map(one -> one.named(names.apply(moved.apply(one.name()))))
                 .toList(),
             table.indexesUsed(),
             table.constraints().stream().map(one -> renamed(one, names, number)).toList(),
             table.comment()));
-    return target.nextVersion(all, Math.max(target.numberLast(), number + sequences.size()));
+    return target.nextVersion(prepared.withRelations(all, prepared.numberLast()));
+  }
+
+  private List<Definition.EnumType> enums() {
+    return source.all(Definition.EnumType.class).stream()
+        .filter(type -> type.isUsedBy(table))
+        .toList();
+  }
+
+  /// Returns an enum of the table that exists in `target`, but lacks some of its labels or orders
+  /// them differently.
+  public Optional<Definition.EnumType> conflictingEnum(Catalog target) {
+    return enums().stream()
+        .filter(
+            saved ->
+                target
+                    .enumType(saved.name())
+                    .filter(
+                        live ->
+                            !live.labels().stream()
+                                .filter(saved.labels()::contains)
+                                .toList()
+                                .equals(saved.labels()))
+                    .isPresent())
+        .findFirst();
+  }
+
+  /// Adds the schemas and enums that the table needs and a catalog lacks.
+  private Catalog withDependencies(Catalog target) {
+    Catalog next = target;
+    var names = new ArrayList<>(List.of(name));
+    for (Definition.EnumType type : enums()) {
+      names.add(type.name());
+      if (next.enumType(type.name()).isEmpty()) {
+        next =
+            next.with(new Definition.EnumType(next.numberLast() + 1, type.name(), type.labels()));
+      }
+    }
+    for (String stored : names) {
+      String schema = source.qualified(stored).schema();
+      if (next.schema(schema).isEmpty()) {
+        next = next.with(new Definition.Schema(next.numberLast() + 1, schema));
+      }
+    }
+    return next;
   }
 
   /// Maps each name to itself or, if the schema uses it, to the same name with a number.
@@ -152,17 +196,12 @@ public final class RestoredTable {
   }
 
   private static ColumnDefinition renumbered(ColumnDefinition column, LongUnaryOperator numbers) {
+    // A sequence of OWNED BY may be shared with the original table, so the restored one does not
+    // own it.
+    ColumnDefinition plain = column.with(column.declared().owning(List.of()));
     return column.filling() instanceof Filling.Identity(long sequence, boolean isAlways)
-        ? new ColumnDefinition(
-            column.name(),
-            column.place(),
-            column.type(),
-            column.isNullable(),
-            new Filling.Identity(numbers.applyAsLong(sequence), isAlways),
-            column.onUpdate(),
-            column.comment(),
-            column.added())
-        : column;
+        ? plain.with(new Filling.Identity(numbers.applyAsLong(sequence), isAlways))
+        : plain;
   }
 
   private static ConstraintDefinition renamed(

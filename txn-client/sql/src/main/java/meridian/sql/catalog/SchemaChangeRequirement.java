@@ -40,7 +40,10 @@ public sealed interface SchemaChangeRequirement {
 
     @Override
     public String identity() {
-      return "index " + kind().code() + index.places();
+      return "index "
+          + kind().code()
+          + index.places()
+          + index.computed().map(IndexExpressions::source).orElse("");
     }
   }
 

@@ -41,6 +41,14 @@ public sealed interface SchemaChangeStage {
       if (!own.isEmpty() && table.placesUsed() != old.placesUsed()) {
         return new Indivisible(); // a guard cannot name a column that does not exist yet
       }
+      if (!table.columns().equals(old.columns())
+          && own.stream()
+              .anyMatch(
+                  one ->
+                      one instanceof SchemaChangeRequirement.Entries entries
+                          && entries.index().computed().isPresent())) {
+        return new Indivisible(); // the index's expressions are bound to the new column types
+      }
       requirements.addAll(own);
     }
     if (!wanted.all(Definition.Sequence.class).equals(stored.all(Definition.Sequence.class))) {
@@ -107,7 +115,7 @@ public sealed interface SchemaChangeStage {
             stored.tableWithIndex(index.name()).isEmpty()
                 && !((TableDefinition) wanted.get(table.number())).isUsedByConstraint(index);
         TableDefinition next =
-            table.plusUnfilled(isUsers ? index.name() : guard, entries.kind(), index.places());
+            table.plusUnfilled(isUsers ? index.name() : guard, entries.kind(), index);
         yield isUsers
             ? new Build(stored.nextVersion(next), table.number(), next.indexes().getLast())
             : new Prove(stored.nextVersion(next), requirement, guard, true);
@@ -136,7 +144,17 @@ public sealed interface SchemaChangeStage {
                 key.key(),
                 ConstraintDefinition.Action.RESTRICT,
                 ConstraintDefinition.Action.RESTRICT);
-        yield new Prove(stored.nextVersion(next.plus(restricting)), requirement, guard, true);
+        Catalog linked = stored.with(next.plus(restricting));
+        var parent = (TableDefinition) linked.get(key.parent());
+        if (parent.constraint(key.key()).isEmpty()) { // implied by a unique index
+          linked =
+              linked.with(
+                  parent.plus(
+                      ((TableDefinition) wanted.get(key.parent()))
+                          .constraint(key.key())
+                          .orElseThrow()));
+        }
+        yield new Prove(stored.nextVersion(linked), requirement, guard, true);
       }
     };
   }

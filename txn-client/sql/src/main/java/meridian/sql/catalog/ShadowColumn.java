@@ -85,7 +85,8 @@ final class ShadowColumn {
             new Filling.Generated(Ddl.quoted(table.columnAt(change.place()).name())),
             Optional.empty(),
             comment(change, zone),
-            Optional.empty());
+            Optional.empty(),
+            ColumnDeclaration.NONE);
     return table.withColumns(Stream.concat(table.columns().stream(), Stream.of(shadow)).toList());
   }
 
@@ -113,7 +114,8 @@ final class ShadowColumn {
                     index.kind(),
                     moved.apply(index.places()),
                     index.isOfConstraint(),
-                    false));
+                    false,
+                    index.computed()));
       }
     }
     return table.constrained(
@@ -141,6 +143,7 @@ final class ShadowColumn {
         column.filling(),
         column.onUpdate(),
         column.comment(),
-        Optional.empty());
+        Optional.empty(),
+        column.declared());
   }
 }

@@ -83,6 +83,13 @@ public record SqlKeyNames(Catalog catalog) {
     if (index.isEmpty() && number != IndexDefinition.ROWS) {
       return Optional.empty();
     }
+    if (index.flatMap(IndexDefinition::computed).isPresent()) {
+      return Optional.of(
+          table.name()
+              + "@"
+              + index.orElseThrow().name()
+              + "(...)"); // only H2 knows the types of its keys
+    }
     List<ColumnDefinition> columns =
         Stream.concat(index.stream(), table.index(IndexDefinition.ROWS).stream())
             .flatMap(one -> one.places().stream())

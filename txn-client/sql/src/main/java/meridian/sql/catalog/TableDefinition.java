@@ -3,6 +3,8 @@ package meridian.sql.catalog;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// The definition of a table.
@@ -92,7 +94,7 @@ public record TableDefinition(
         number, name, stamp, others, used, indexes, indexesUsed, constraints, comment);
   }
 
-  TableDefinition constrained(List<ConstraintDefinition> others) {
+  public TableDefinition constrained(List<ConstraintDefinition> others) {
     return new TableDefinition(
         number, name, stamp, columns, placesUsed, indexes, indexesUsed, others, comment);
   }
@@ -101,8 +103,10 @@ public record TableDefinition(
     return constrained(Stream.concat(constraints.stream(), Stream.of(constraint)).toList());
   }
 
-  TableDefinition plusUnfilled(String indexName, IndexDefinition.Kind kind, List<Integer> places) {
-    var index = new IndexDefinition(indexesUsed + 1, indexName, kind, places, false, false);
+  TableDefinition plusUnfilled(String indexName, IndexDefinition.Kind kind, IndexDefinition like) {
+    var index =
+        new IndexDefinition(
+            indexesUsed + 1, indexName, kind, like.places(), false, false, like.computed());
     return with(Stream.concat(indexes.stream(), Stream.of(index)).toList());
   }
 
@@ -134,5 +138,45 @@ public record TableDefinition(
   public TableDefinition stamped(long version) {
     return new TableDefinition(
         number, name, version, columns, placesUsed, indexes, indexesUsed, constraints, comment);
+  }
+
+  public TableDefinition mapColumns(UnaryOperator<ColumnDefinition> change) {
+    return withColumns(columns.stream().map(change).toList());
+  }
+
+  public <T extends ConstraintDefinition> List<T> constraints(Class<T> kind) {
+    return constraints.stream().filter(kind::isInstance).map(kind::cast).toList();
+  }
+
+  /// Returns a unique constraint on exactly these columns, in any order.
+  public Optional<ConstraintDefinition.Unique> keyOn(List<Integer> places) {
+    return constraints(ConstraintDefinition.Unique.class).stream()
+        .filter(key -> Set.copyOf(key.places()).equals(Set.copyOf(places)))
+        .findFirst();
+  }
+
+  /// The numbers of the tables that its foreign keys reference.
+  public List<Long> parents() {
+    return constraints(ConstraintDefinition.ForeignKey.class).stream()
+        .map(ConstraintDefinition.ForeignKey::parent)
+        .toList();
+  }
+
+  /// All its stored SQL.
+  public Stream<String> expressions() {
+    return Stream.of(
+            columns.stream().flatMap(ColumnDefinition::expressions),
+            constraints(ConstraintDefinition.Check.class).stream()
+                .map(ConstraintDefinition.Check::expression),
+            indexes.stream()
+                .flatMap(index -> index.computed().stream())
+                .flatMap(IndexExpressions::terms)
+                .map(IndexExpressions.Term::sql))
+        .flatMap(texts -> texts);
+  }
+
+  /// Whether one of its expressions may read a table or a view.
+  public boolean readsTables() {
+    return expressions().anyMatch(sql -> sql.contains("SELECT") && sql.contains("\"main\"."));
   }
 }

@@ -27,7 +27,8 @@ public final class Truncation {
                     view.columns(),
                     view.query(),
                     view.tables().stream().map(number::applyAsLong).sorted().toList(),
-                    view.comment());
+                    view.comment(),
+                    view.declared());
             case Definition.Sequence sequence -> sequence;
             case Definition.Unknown unknown -> unknown;
           });

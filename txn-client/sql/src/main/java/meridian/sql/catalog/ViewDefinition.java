@@ -7,11 +7,23 @@ import java.util.List;
 /// @param query the SQL text of its query
 /// @param tables the numbers of the tables and views that it reads
 /// @param comment the view's SQL comment; may be empty
+/// @param declared one entry for each column, or none if no column is an enum
 public record ViewDefinition(
-    long number, String name, List<String> columns, String query, List<Long> tables, String comment)
+    long number,
+    String name,
+    List<String> columns,
+    String query,
+    List<Long> tables,
+    String comment,
+    List<ColumnDeclaration> declared)
     implements Definition.Named {
   public ViewDefinition {
     columns = List.copyOf(columns);
     tables = List.copyOf(tables);
+    declared = List.copyOf(declared);
+  }
+
+  public ViewDefinition with(List<ColumnDeclaration> others) {
+    return new ViewDefinition(number, name, columns, query, tables, comment, others);
   }
 }

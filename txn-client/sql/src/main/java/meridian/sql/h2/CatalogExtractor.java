@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDeclaration;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.ConstraintDefinition;
@@ -207,7 +208,21 @@ final class CatalogExtractor {
         filling(column),
         Optional.ofNullable(column.getOnUpdateSQL()).map(FunctionAliases::inTable),
         orEmpty(column.getComment()),
-        added.equals(ValueNull.INSTANCE) ? Optional.empty() : Optional.of(element(column, added)));
+        added.equals(ValueNull.INSTANCE) ? Optional.empty() : Optional.of(element(column, added)),
+        declared(table, column));
+  }
+
+  /// Returns a column's earlier declaration. A rename keeps the column's position, and a rewrite of
+  /// the table keeps its name.
+  private ColumnDeclaration declared(KvTable table, Column column) {
+    Optional<TableDefinition> same = before.table(table.layout().number());
+    Optional<ColumnDefinition> old =
+        same.isPresent()
+            ? same.get().columns().stream()
+                .filter(one -> one.place() == table.place(column))
+                .findFirst()
+            : before.table(table.getName()).flatMap(one -> one.columnNamed(column.getName()));
+    return old.map(ColumnDefinition::declared).orElse(ColumnDeclaration.NONE);
   }
 
   static String type(Column column) {
@@ -256,7 +271,8 @@ final class CatalogExtractor {
         kind,
         places(table, index.getIndexColumns()),
         type.getBelongsToConstraint(),
-        index.isFilled());
+        index.isFilled(),
+        Optional.empty());
   }
 
   private static ConstraintDefinition describe(KvTable table, Constraint constraint) {
@@ -315,7 +331,10 @@ final class CatalogExtractor {
         Arrays.stream(view.getColumns()).map(Column::getName).toList(),
         FunctionAliases.inView(view.getQuerySQL()),
         List.copyOf(read(view)),
-        orEmpty(view.getComment()));
+        orEmpty(view.getComment()),
+        old.map(ViewDefinition::declared)
+            .filter(all -> all.size() == view.getColumns().length)
+            .orElse(List.of()));
   }
 
   /// Returns a view's number. H2 drops and recreates a view when it copies a table, so the view is

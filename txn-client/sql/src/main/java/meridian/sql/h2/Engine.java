@@ -18,6 +18,7 @@ import meridian.sql.bind.Environment;
 import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.dialect.Dialect;
@@ -72,6 +73,7 @@ public final class Engine implements AutoCloseable {
   private final DdlScanLimiter existingRows = new DdlScanLimiter();
   private Catalog catalog = Catalog.EMPTY;
   private long numberLast;
+  private List<String> searchedSchemas = SearchPath.DEFAULT;
 
   /// The error messages of stored expressions that cannot be compiled, by expression text.
   private SortedMap<String, String> invalid = new TreeMap<>();
@@ -173,6 +175,19 @@ public final class Engine implements AutoCloseable {
   public void setSessionFacts(SessionFacts facts) {
     if (!environment.session().equals(Optional.of(facts))) {
       environment = new H2Environment(session(), environment.profile(), Optional.of(facts));
+      invalidatePlans();
+    }
+  }
+
+  public SearchPath searchPath() {
+    return new SearchPath(catalog, searchedSchemas);
+  }
+
+  /// Sets the schemas for unqualified names. Without any, the default schema applies.
+  public void setSearchPath(List<String> schemas) {
+    List<String> next = schemas.isEmpty() ? SearchPath.DEFAULT : List.copyOf(schemas);
+    if (!next.equals(searchedSchemas)) {
+      searchedSchemas = next;
       invalidatePlans();
     }
   }

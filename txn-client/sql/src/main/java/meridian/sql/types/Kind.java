@@ -32,6 +32,8 @@ public enum Kind {
   HOURS("INTERVAL HOUR(18) TO SECOND(9)"),
   UUID("UUID"),
   JSON("JSON"),
+  /// A user-defined enum, held as its label.
+  ENUM("VARCHAR"),
   OID("BIGINT"),
   REGCLASS("BIGINT"),
   REGTYPE("BIGINT"),

@@ -1,6 +1,7 @@
 package meridian.sql.types;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.sql.syntax.SqlError;
@@ -76,6 +77,18 @@ public record Type(
     return new Type(Kind.ROW, Kind.ROW, 0, 0, sql, fields);
   }
 
+  /// @param name the enum's stored name
+  public static Type ofEnum(String name) {
+    return new Type(Kind.ENUM, Kind.TEXT, 0, 0, TEXT.sql, List.of(new Member(name, TEXT)));
+  }
+
+  /// The enum of this type or of its elements.
+  public Optional<String> enumName() {
+    return isArray()
+        ? element().enumName()
+        : kind == Kind.ENUM ? Optional.of(members.getFirst().name) : Optional.empty();
+  }
+
   public Type array() {
     return new Type(Kind.ARRAY, Kind.ARRAY, 0, 0, sql + " ARRAY", List.of(new Member("", this)));
   }
@@ -103,11 +116,13 @@ public record Type(
     if (isArray()) {
       return element().unlimited().array().as(kind);
     }
-    return kind == Kind.ROW || kind == Kind.OTHER ? this : of(stored).as(kind);
+    return kind == Kind.ROW || kind == Kind.ENUM || kind == Kind.OTHER ? this : of(stored).as(kind);
   }
 
   @Override
   public String toString() {
-    return isArray() ? element() + "[]" : kind == Kind.OTHER ? sql : kind.lowerName();
+    return isArray()
+        ? element() + "[]"
+        : kind == Kind.OTHER ? sql : enumName().orElse(kind.lowerName());
   }
 }

@@ -1,0 +1,99 @@
+package meridian.sql.catalog;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/// Keeps the names of constraints and indexes unique in the catalog, as H2 requires. A repeated
+/// name gets a suffix such as `#2`, which users need not write.
+public final class DistinctNames {
+  private static final Pattern SUFFIX = Pattern.compile("#\\d+$");
+
+  private DistinctNames() {}
+
+  public static String withoutSuffix(String stored) {
+    return SUFFIX.matcher(stored).replaceFirst("");
+  }
+
+  /// Returns the stored name for a new constraint.
+  public static String forConstraint(String name, Catalog catalog) {
+    var taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    catalog
+        .all(TableDefinition.class)
+        .forEach(table -> table.constraints().forEach(one -> taken.add(one.name())));
+    return claim(name, taken);
+  }
+
+  private static String claim(String name, Set<String> taken) {
+    String free = name;
+    for (int suffix = 2; !taken.add(free); suffix++) {
+      free = withoutSuffix(name) + "#" + suffix;
+    }
+    return free;
+  }
+
+  /// Renames the constraints and indexes of format 2 tables whose names an earlier driver has
+  /// reused, because it cannot see these tables.
+  static Catalog of(Catalog stored) {
+    Set<Long> hidden = TableFormats.second(stored.definitions().values());
+    if (hidden.isEmpty()) {
+      return stored;
+    }
+    var indexes = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    var constraints = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    var tables = new ArrayList<>(stored.all(TableDefinition.class));
+    tables.sort(Comparator.comparing(table -> hidden.contains(table.number())));
+    var definitions = new TreeMap<>(stored.definitions());
+    for (TableDefinition table : tables) {
+      definitions.put(
+          table.number(),
+          table
+              .with(
+                  table.indexes().stream()
+                      .map(one -> one.named(claim(one.name(), indexes)))
+                      .toList())
+              .constrained(
+                  table.constraints().stream()
+                      .map(one -> one.named(claim(one.name(), constraints)))
+                      .toList()));
+    }
+    return relinked(new Catalog(stored.version(), stored.numberLast(), definitions));
+  }
+
+  /// Updates the foreign keys whose referenced constraints have been renamed.
+  public static Catalog relinked(Catalog catalog) {
+    return catalog.mapTables(
+        table ->
+            table.constrained(
+                table.constraints().stream()
+                    .map(
+                        one ->
+                            one instanceof ConstraintDefinition.ForeignKey key
+                                ? relinked(key, catalog)
+                                : one)
+                    .toList()));
+  }
+
+  private static ConstraintDefinition relinked(
+      ConstraintDefinition.ForeignKey key, Catalog catalog) {
+    return catalog
+        .table(key.parent())
+        .filter(parent -> parent.constraint(key.key()).isEmpty())
+        .flatMap(parent -> parent.keyOn(key.parentPlaces()))
+        .map(
+            unique ->
+                new ConstraintDefinition.ForeignKey(
+                    key.name(),
+                    key.places(),
+                    key.index(),
+                    key.parent(),
+                    key.parentPlaces(),
+                    unique.name(),
+                    key.onDelete(),
+                    key.onUpdate()))
+        .orElse(key);
+  }
+}

@@ -1,0 +1,16 @@
+package meridian.sql.catalog;
+
+/// The name of an object within its schema. The catalog and H2 have a single namespace, in which an
+/// object outside the default schema is named `schema.name`.
+public record QualifiedName(String schema, String name) {
+  public static final String DEFAULT_SCHEMA = "public";
+
+  /// The default schema is `public` to PostgreSQL's clients, and `main` to JDBC.
+  public static boolean isDefault(String schema) {
+    return schema.equalsIgnoreCase(DEFAULT_SCHEMA) || schema.equalsIgnoreCase("main");
+  }
+
+  public String stored() {
+    return isDefault(schema) ? name : schema + "." + name;
+  }
+}

@@ -1,0 +1,61 @@
+package meridian.sql.catalog;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Decides which tables are stored in format 2, which the drivers of release 0.3.0 refuse by name.
+/// All others stay in format 1.
+public final class TableFormats {
+  private TableFormats() {}
+
+  /// Returns the numbers of the tables that use a feature of format 2, and of those connected to
+  /// them. An earlier driver would ignore the foreign key of a child that it cannot read, and could
+  /// not load a table whose parent or subquery it cannot read.
+  public static Set<Long> second(Collection<Definition> definitions) {
+    List<TableDefinition> tables =
+        definitions.stream()
+            .filter(TableDefinition.class::isInstance)
+            .map(TableDefinition.class::cast)
+            .toList();
+    var numbers = new TreeSet<Long>();
+    tables.stream().filter(TableFormats::needsSecond).forEach(table -> numbers.add(table.number()));
+    for (int known = 0; known < numbers.size(); ) {
+      known = numbers.size();
+      for (TableDefinition table : tables) {
+        if (numbers.contains(table.number())
+            || table.readsTables()
+            || table.parents().stream().anyMatch(numbers::contains)) {
+          numbers.add(table.number());
+          numbers.addAll(table.parents());
+        }
+      }
+    }
+    return numbers;
+  }
+
+  private static boolean needsSecond(TableDefinition table) {
+    return table.columns().stream()
+            .anyMatch(column -> column.isArray() || column.declared().enumType().isPresent())
+        || table.expressions().anyMatch(Definition.EnumType::isAnyUsedIn)
+        || table.indexes().stream()
+            .anyMatch(
+                index ->
+                    index.computed().isPresent()
+                        || index.places().stream()
+                            .anyMatch(
+                                place -> table.columnAt(place).type().startsWith("DECFLOAT")));
+  }
+
+  /// Returns the names of the existing tables that a change takes from format 1 to format 2.
+  public static List<String> converted(Catalog before, Catalog after) {
+    Set<Long> old = second(before.definitions().values());
+    return second(after.definitions().values()).stream()
+        .flatMap(number -> after.table(number).stream())
+        .map(TableDefinition::name)
+        .filter(
+            name -> before.named(name).filter(table -> !old.contains(table.number())).isPresent())
+        .toList();
+  }
+}
