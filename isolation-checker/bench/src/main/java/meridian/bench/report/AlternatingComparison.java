@@ -66,7 +66,10 @@ public final class AlternatingComparison {
     progress.startPhase("%s: %.2f".formatted(name, value));
   }
 
-  public Map<String, Double> figures() {
+  /// How often each side is measured after its warm-up.
+public int rounds() { return rounds; }
+
+public Map<String, Double> figures() {
     return figures;
   }
 }

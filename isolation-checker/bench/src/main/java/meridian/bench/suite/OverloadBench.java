@@ -43,10 +43,11 @@ public record OverloadBench(int clients, int connections, Duration timeout) {
               time -> Loop.run(store, RECORDS, Workload.PUT, MODERATE_CLIENTS, time).perSecond());
       results.compare("puts", List.of(overload, moderate));
     }
-    double unknown = Loops.sum(overloads, Tally::unknown);
+    List<Tally> measured = overloads.subList(overloads.size() - results.rounds(), overloads.size());
+ double unknown = Loops.sum(measured, Tally::unknown);
     // Refused puts are left out, since their number would make any share look small.
     results.put(
         "unknownPercent",
-        100 * unknown / Math.max(1, unknown + Loops.sum(overloads, Tally::committed)));
+        100 * unknown / Math.max(1, unknown + Loops.sum(measured, Tally::committed)));
   }
 }
