@@ -17,6 +17,7 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,7 +40,14 @@ public abstract class StateStoreContract {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  @Tag("extended")
+  @ValueSource(longs = {3, 4, 5, 6})
+  void readsWhatWasFlushedWithFurtherSeeds(long seed) {
+    readsWhatWasFlushedAfterEveryStep(seed);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2})
   void readsWhatWasFlushedAfterEveryStep(long seed) {
     RandomGenerator random = new Random(seed);
     StateModel model = new StateModel();

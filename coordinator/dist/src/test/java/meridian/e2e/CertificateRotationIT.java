@@ -29,6 +29,7 @@ import meridian.harness.cluster.Processes;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.tls.TlsFiles;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -51,6 +52,7 @@ class CertificateRotationIT {
   private volatile boolean isDone;
 
   @Test
+  @Tag("extended")
   void noTransactionFailsAndTheOldCertificatesStopWorking() throws Exception {
     List<String> steps = stepsOfTheManual();
     assertEquals(3, steps.size(), steps::toString);

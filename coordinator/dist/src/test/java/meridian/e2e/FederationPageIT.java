@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import meridian.harness.cluster.Processes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -19,6 +20,7 @@ class FederationPageIT {
   private Path folder;
 
   @Test
+  @Tag("extended")
   void paymentsSurviveALiarItsRemovalAndALostDisk() throws Exception {
     var page = new Page("federation/tutorial.md");
     try (var processes = new Processes(folder)) {

@@ -69,6 +69,7 @@ class LinearizationSearchTest {
 
   /// The weaker levels may stay undecided, but the check must finish quickly.
   @Test
+  @Tag("extended")
   void unknownIsSaidInTimeAndWithWhatWouldHelp() {
     for (int calls : List.of(200, 5_000)) {
       var history = history(calls, 1, calls / 2);

@@ -67,9 +67,11 @@ public final class AlternatingComparison {
   }
 
   /// How often each side is measured after its warm-up.
-public int rounds() { return rounds; }
+  public int rounds() {
+    return rounds;
+  }
 
-public Map<String, Double> figures() {
+  public Map<String, Double> figures() {
     return figures;
   }
 }

@@ -44,7 +44,7 @@ public record OverloadBench(int clients, int connections, Duration timeout) {
       results.compare("puts", List.of(overload, moderate));
     }
     List<Tally> measured = overloads.subList(overloads.size() - results.rounds(), overloads.size());
- double unknown = Loops.sum(measured, Tally::unknown);
+    double unknown = Loops.sum(measured, Tally::unknown);
     // Refused puts are left out, since their number would make any share look small.
     results.put(
         "unknownPercent",

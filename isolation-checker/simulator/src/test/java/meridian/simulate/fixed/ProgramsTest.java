@@ -319,6 +319,7 @@ class ProgramsTest {
   }
 
   @Test
+  @Tag("extended")
   void whereKeysAreFreeAProgramTakesAsLongAsATransaction() {
     Pace interactive = new Pace(MANY_KEYS);
     double usual =
@@ -334,6 +335,7 @@ class ProgramsTest {
   /// Four clients run interactive transactions while 60 others run the same transfers, either
   /// interactively or as programs. This produces the figures in `docs/benchmarks.md`.
   @Test
+  @Tag("extended")
   void besideProgramsInteractiveTransactionsComeThrough() {
     long seconds = duration(30);
     for (int keys : new int[] {HOT_KEYS, 100, 1_000}) {

@@ -30,7 +30,14 @@ class SimulationTest {
 
   /// Each run throws if it violates an invariant or makes no progress.
   @ParameterizedTest
-  @ValueSource(longs = {11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
+  @Tag("extended")
+  @ValueSource(longs = {13, 14, 15, 16, 17, 18, 19, 20})
+  void furtherHostileRunsKeepEveryPromise(long seed) {
+    aHostileRunKeepsEveryPromise(seed);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {11, 12})
   void aHostileRunKeepsEveryPromise(long seed) {
     Summary summary = run(seed);
     assertTrue(summary.commits() >= 200, summary.line());
@@ -41,6 +48,7 @@ class SimulationTest {
   /// --electorate ...` runs more.
   @ParameterizedTest
   @CsvSource({"3, 2, 21", "3, 3, 24", "5, 3, 21", "5, 5, 24"})
+  @Tag("extended")
   void everyElectorateKeepsEveryPromise(int replicas, int members, long firstSeed) {
     Optional<Electors> sizes = Optional.of(new Electors(replicas, members));
     long fast = 0;
