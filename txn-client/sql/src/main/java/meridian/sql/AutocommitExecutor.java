@@ -112,7 +112,15 @@ final class AutocommitExecutor {
 
   private <T> T transact(ClassifiedStatement plan, SqlSession.Work<T> work, StatementStats cost)
       throws SQLException {
-    var body = new TimedBody<T>(tx -> runLocking(tx, Optional.of(tx), plan, work, cost));
+    var body =
+        new TimedBody<T>(
+            tx -> {
+              T result = runLocking(tx, Optional.of(tx), plan, work, cost);
+              if (plan.kind() != ClassifiedStatement.Kind.QUERY) {
+                engine.advisoryLocks().fence(tx);
+              }
+              return result;
+            });
     try {
       return confirmed(kv.execute(body), cost);
     } catch (RetriableException failed) {

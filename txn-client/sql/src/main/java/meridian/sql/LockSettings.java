@@ -38,6 +38,10 @@ public final class LockSettings {
     timeout = limit;
   }
 
+  Duration timeout() {
+    return timeout;
+  }
+
   /// Whether the next transaction runs at READ COMMITTED.
   public boolean isReadCommitted() {
     return allowsReadCommitted && !wantsStrongerLevel;

@@ -55,6 +55,7 @@ final class Privileges {
     }
     if (!grant.isRevoke()) {
       changes.add(AccessChange.atLeast(DEFINITIONS, Access.READ));
+      changes.add(AccessChange.atLeast(SqlKeyLayout.coordination(), grant.access()));
     }
     send(grant.grantee(), changes);
   }
@@ -153,6 +154,11 @@ final class Privileges {
       if (!isOfColumn && prefixes(one).stream().anyMatch(key::startsWith)) {
         return "user " + user + " may not " + verb + " " + one.name() + remedy + one.name();
       }
+    }
+    if (key.startsWith(SqlKeyLayout.coordination())) {
+      return "user "
+          + user
+          + " may not use advisory locks or notifications: an administrator can GRANT ALL ON any table";
     }
     return reads && key.startsWith(DEFINITIONS)
         ? "user " + user + " may not read any table" + remedy + "a table"

@@ -189,6 +189,7 @@ final class SchemaChanges {
               tx -> {
                 known.forgetUncommitted();
                 T made = work.run(tx);
+                engine.advisoryLocks().fence(tx);
                 known.finish(tx);
                 return made;
               });

@@ -20,11 +20,14 @@ import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.coordination.AdvisoryLocks;
+import meridian.sql.coordination.SharedSequences;
 import meridian.sql.dialect.Grant;
 import meridian.sql.dialect.SequenceRestart;
 import meridian.sql.dialect.StatementTokenReader;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.ClassifiedStatement.Kind;
+import meridian.sql.h2.EffectFunctions;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.LastSequenceValues;
 import meridian.sql.h2.LockPolicy;
@@ -78,6 +81,7 @@ public final class SqlSession implements AutoCloseable {
             ? database
             : database.at(Isolation.STRICT_SERIALIZABLE);
     this.engine = new Engine();
+    engine.setAdvisoryLocks(new AdvisoryLocks(kv));
     this.known = new CatalogCache(kv, engine);
     this.runner = new StatementRunner(kv, engine, known);
     this.transaction = new UserTransaction(kv, engine, known, locking);
@@ -100,6 +104,16 @@ public final class SqlSession implements AutoCloseable {
 
   public LockSettings locking() {
     return locking;
+  }
+
+  public AdvisoryLocks advisoryLocks() {
+    return engine.advisoryLocks();
+  }
+
+  /// Takes sequence values from a source that other sessions use too. Call it before the first
+  /// statement.
+  public void shareSequences(SharedSequences source) {
+    engine.sequences().share(source);
   }
 
   /// Returns the underlying key-value store.
@@ -302,7 +316,34 @@ public final class SqlSession implements AutoCloseable {
     if (plan.kind() == Kind.SETTING) {
       return work.run();
     }
-    Work<T> repeatable = repeatable(work);
+    advisoryLocks().requireAlive();
+    int heldBefore = advisoryLocks().transactionHolds();
+    try (AdvisoryLocks.Scope locks = advisoryLocks().scope()) {
+      T result = runAwaitingLocks(plan, timeout, repeatable(work, locks));
+      locks.keep();
+      if (!transaction.isOpen()) {
+        advisoryLocks().keepTransactionHolds(heldBefore);
+      }
+      return result;
+    } catch (MeridianException failed) {
+      throw known.translated(failed);
+    }
+  }
+
+  private <T> T runAwaitingLocks(ClassifiedStatement plan, Duration timeout, Work<T> work)
+      throws SQLException {
+    while (true) {
+      try {
+        return runWithCurrentGrants(plan, timeout, work);
+      } catch (EffectFunctions.LockBusy busy) {
+        advisoryLocks().await(busy.key(), locking.timeout());
+        transaction.restartIfUnused();
+      }
+    }
+  }
+
+  private <T> T runWithCurrentGrants(ClassifiedStatement plan, Duration timeout, Work<T> repeatable)
+      throws SQLException {
     try {
       return run(plan, timeout, repeatable);
     } catch (SQLException failed) {
@@ -316,12 +357,13 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  /// Wraps a statement or batch so that each rerun starts with the same `lastval` and `currval` as
-  /// the first run.
-  private <T> Work<T> repeatable(Work<T> work) {
+  /// Wraps a statement or batch so that each rerun starts with the same advisory locks, `lastval`
+  /// and `currval` as the first run.
+  private <T> Work<T> repeatable(Work<T> work, AdvisoryLocks.Scope locks) {
     var numbers = new LastSequenceValues(engine);
     return () -> {
       numbers.restore();
+      locks.rewind();
       if (transaction.isOpen()) {
         return work.run();
       }
@@ -391,6 +433,7 @@ public final class SqlSession implements AutoCloseable {
           "25001");
     }
     if (!transaction.isReadOnly()) {
+      transaction.noteStatement(plan);
       try {
         return runWithin(open, Optional.of(open), plan, work);
       } catch (SQLException failed) {
@@ -529,11 +572,24 @@ public final class SqlSession implements AutoCloseable {
   }
 
   public void commit() throws SQLException {
+    try {
+      transaction.commit();
+    } finally {
+      advisoryLocks().keepTransactionHolds(0);
+    }
+  }
+
+  /// Commits the open transaction, but keeps its advisory locks until [#commit] or [#rollback].
+  public void commitSoFar() throws SQLException {
     transaction.commit();
   }
 
   public void rollback() throws SQLException {
-    transaction.rollback();
+    try {
+      transaction.rollback();
+    } finally {
+      advisoryLocks().keepTransactionHolds(0);
+    }
   }
 
   /// Returns whether a statement would run in an explicit transaction instead of autocommitting.
@@ -555,6 +611,9 @@ public final class SqlSession implements AutoCloseable {
   }
 
   public void setAutoCommit(boolean on) throws SQLException {
+    if (on && !isAutoCommit()) {
+      commit();
+    }
     transaction.setAutoCommit(on);
   }
 
@@ -609,11 +668,12 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  /// Whether the store answers.
+  /// Whether the store answers, and the session can still use it.
   public boolean isReachable(Duration within) {
     try {
-      return kv.<Boolean, RuntimeException>read(
-          ReadOptions.NEAREST.within(within), tx -> Catalog.version(tx) >= 0);
+      return !advisoryLocks().isLost()
+          && kv.<Boolean, RuntimeException>read(
+              ReadOptions.NEAREST.within(within), tx -> Catalog.version(tx) >= 0);
     } catch (MeridianException no) {
       return false;
     }
@@ -627,6 +687,7 @@ public final class SqlSession implements AutoCloseable {
     } catch (MeridianException endsByItsDeadline) {
       // The open transaction expires without writing anything.
     } finally {
+      advisoryLocks().close();
       engine.close();
     }
   }

@@ -10,6 +10,7 @@ import meridian.client.UnknownOutcomeException;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.ClassifiedStatement.Kind;
+import meridian.sql.h2.EffectFunctions;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.LockPolicy;
 import meridian.sql.h2.PassThroughException;
@@ -87,10 +88,14 @@ final class StatementRunner {
         Catalog before = engine.catalog();
         SpeculativeRun run = engine.begin(plan, tx, writer, number, cost);
         Outcome<T> outcome = run(work, defines);
+        if (outcome.error().orElse(null) instanceof EffectFunctions.LockBusy busy) {
+          undo(writer, mark, before, defines); // and read nothing that the wait would outdate
+          throw busy;
+        }
         boolean wantsNumbers = outcome.error().filter(error -> borrows(error, numbers)).isPresent();
         if (numbers.isTrial()) {
           if (!wantsNumbers) {
-            numbers.reserve(kv::add);
+            numbers.reserve(kv);
           }
           undo(writer, mark, before, defines);
           continue;

@@ -130,6 +130,8 @@ public final class TableMaintenance {
         kv.put(SqlKeyLayout.counter(sequence.number()), Value.number(taken));
       } catch (MeridianException failed) {
         throw SqlErrorTranslator.translated(failed, engine.catalog());
+      } finally {
+        engine.sequences().discardShared(sequence);
       }
     }
   }

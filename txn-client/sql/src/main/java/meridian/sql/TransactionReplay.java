@@ -3,6 +3,7 @@ package meridian.sql;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Optional;
+import meridian.sql.coordination.AdvisoryLocks;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.LastSequenceValues;
 import meridian.sql.h2.Sequences;
@@ -12,11 +13,13 @@ public final class TransactionReplay {
   private final Engine engine;
   private final UserTransaction transaction;
   private final Instant start;
+  private final Runnable rewindLocks;
   private final LastSequenceValues lastNumbers;
 
   TransactionReplay(Engine engine, UserTransaction transaction) {
     this.engine = engine;
     this.transaction = transaction;
+    this.rewindLocks = engine.advisoryLocks().mark();
     this.start = engine.time().start().orElseThrow();
     this.lastNumbers = new LastSequenceValues(engine);
   }
@@ -44,14 +47,18 @@ public final class TransactionReplay {
   /// Runs statements as one transaction, and retries it after conflicts. They must not end the
   /// transaction or change the schema. If they throw, nothing commits.
   public <T> T commit(SqlSession.Work<T> statements) throws SQLException {
-    return transaction.retrying(fromStart(statements));
+    AdvisoryLocks.Scope locks = engine.advisoryLocks().scope();
+    try (locks) {
+      return transaction.retrying(fromStart(statements));
+    }
   }
 
   /// Runs statements like [#commit], but discards their writes. The user's transaction must still
   /// be open.
   public <T> T rehearse(SqlSession.Work<T> statements) throws SQLException {
     var present = new LastSequenceValues(engine);
-    try {
+    AdvisoryLocks.Scope locks = engine.advisoryLocks().scope();
+    try (locks) {
       return transaction.rehearse(fromStart(statements));
     } finally {
       present.restore();
@@ -62,6 +69,7 @@ public final class TransactionReplay {
     return () -> {
       engine.time().begin(start);
       lastNumbers.restore();
+      rewindLocks.run();
       return statements.run();
     };
   }

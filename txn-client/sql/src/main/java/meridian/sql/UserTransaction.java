@@ -18,6 +18,7 @@ import meridian.model.ErrorReason;
 import meridian.model.Invariant;
 import meridian.model.Limits;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.LockPolicy;
 import meridian.sql.h2.RowLocks;
@@ -36,6 +37,9 @@ final class UserTransaction implements AutoCloseable {
   private boolean isReadCommitted;
 
   private boolean isRehearsing;
+
+  /// Whether the open transaction has run a statement other than a query.
+  private boolean mayHaveWritten;
 
   /// The open transaction, if any. It is an [OpenTransaction], except within [#retrying].
   private Optional<Transaction> open = Optional.empty();
@@ -65,7 +69,7 @@ final class UserTransaction implements AutoCloseable {
   /// A position in the transaction, and the catalog at that point if the transaction had changed
   /// it.
   private record Savepoint(
-      Transaction.Mark mark, Optional<Catalog> catalog, Runnable releaseRows) {}
+      Transaction.Mark mark, Optional<Catalog> catalog, Runnable releaseRows, int advisoryHolds) {}
 
   UserTransaction(Database kv, Engine engine, CatalogCache known, LockSettings locking) {
     this.locking = locking;
@@ -175,6 +179,7 @@ final class UserTransaction implements AutoCloseable {
       throw new SQLException("a transaction is already open: end it first", "25001");
     }
     isReadOnly = onlyReads;
+    mayHaveWritten = false;
     try {
       open = Optional.of(beginAtStore());
       engine.time().begin();
@@ -211,12 +216,34 @@ final class UserTransaction implements AutoCloseable {
     requiresSnapshot = on;
   }
 
+  void noteStatement(ClassifiedStatement plan) {
+    mayHaveWritten |= plan.kind() != ClassifiedStatement.Kind.QUERY;
+  }
+
+  /// Begins the open transaction again if it has neither read nor written, so that a wait does not
+  /// count towards its lifetime.
+  void restartIfUnused() {
+    if (open.orElse(null) instanceof OpenTransaction unused
+        && savepoints.isEmpty()
+        && unused.approximateSize() == 0) {
+      open = Optional.of(beginAtStore());
+      unused.close();
+    }
+  }
+
+  private void fence(Transaction tx) throws SQLException {
+    if (mayHaveWritten) {
+      engine.advisoryLocks().fence(tx);
+    }
+  }
+
   void commit() throws SQLException {
     if (open.isPresent()) {
       boolean isTooOld = isTooOld();
       boolean hasDefined = known.hasChanged();
       var ending = (OpenTransaction) leave();
-      try {
+      try (ending) {
+        fence(ending);
         known.finish(ending);
 
         known.markCommitted(ending.commit().txn());
@@ -277,7 +304,9 @@ final class UserTransaction implements AutoCloseable {
   private <T> T attempt(Transaction tx, SqlSession.Work<T> statements) throws SQLException {
     open = Optional.of(tx);
     try {
-      return statements.run();
+      T result = statements.run();
+      fence(tx);
+      return result;
     } finally {
       leave();
     }
@@ -313,7 +342,10 @@ final class UserTransaction implements AutoCloseable {
     // needs their locks.
     Runnable releaseRows = isReadCommitted ? RowLocks.savepoint(tx) : () -> {};
     savepoints.remove(name); // a reused name moves to the end of the order
-    savepoints.put(name, new Savepoint(mark, known.uncommitted(), releaseRows));
+    savepoints.put(
+        name,
+        new Savepoint(
+            mark, known.uncommitted(), releaseRows, engine.advisoryLocks().transactionHolds()));
   }
 
   void rollbackTo(String name) throws SQLException {
@@ -322,6 +354,7 @@ final class UserTransaction implements AutoCloseable {
     Savepoint to = Invariant.present(savepoints.get(name), "there is no savepoint %s", name);
     tx.undoTo(to.mark());
     to.releaseRows().run();
+    engine.advisoryLocks().keepTransactionHolds(to.advisoryHolds());
     // Later savepoints refer to writes that were just undone.
     savepoints.keySet().removeAll(later.subList(1, later.size()));
     if (to.catalog().isEmpty()) {
@@ -353,10 +386,7 @@ final class UserTransaction implements AutoCloseable {
     return new SQLException("no transaction is open: begin one", "25P01");
   }
 
-  void setAutoCommit(boolean on) throws SQLException {
-    if (on && !isAutoCommit) {
-      commit();
-    }
+  void setAutoCommit(boolean on) {
     isAutoCommit = on;
   }
 

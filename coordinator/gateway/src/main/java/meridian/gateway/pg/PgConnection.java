@@ -14,7 +14,9 @@ import meridian.gateway.activity.ClusterLink;
 import meridian.gateway.activity.SessionActivity;
 import meridian.gateway.pg.wire.BackendMessage;
 import meridian.jdbc.MeridianDriver;
+import meridian.sql.SqlSession;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.coordination.SharedSequences;
 
 /// Serves one connection, from its handshake to its last message.
 final class PgConnection implements Runnable, SessionActivity.Control {
@@ -91,12 +93,14 @@ final class PgConnection implements Runnable, SessionActivity.Control {
         Connection jdbc = MeridianDriver.connect(lease.database());
         var session =
             new PgSession(jdbc, settings, channel, canceller, server.limits().retained(), view)) {
+      jdbc.unwrap(SqlSession.class).shareSequences(SharedSequences.of(lease.database()));
       channel.send(new BackendMessage.AuthenticationOk());
       channel.send(new BackendMessage.KeyData(key));
       var protocol = new QueryProtocol(channel, session, settings, canceller, activity);
       protocol.ready();
       login.clear();
-      while (awaitMessage(protocol.isReady(), session.transaction().isExplicit(), settings)) {
+      while (awaitMessage(protocol.isReady(), session.transaction(), settings)) {
+        session.requireLocks();
         protocol.answerNext();
       }
     } finally {
@@ -106,14 +110,18 @@ final class PgConnection implements Runnable, SessionActivity.Control {
 
   /// Waits for the next message within the idle timeout, and returns false if the client has
   /// disconnected.
-  private boolean awaitMessage(boolean isReady, boolean isInTransaction, SessionSettings settings) {
+  private boolean awaitMessage(
+      boolean isReady, TransactionBlock transaction, SessionSettings settings) {
+    boolean isInTransaction = transaction.isExplicit();
     Setting timeout =
         isInTransaction
             ? Setting.IDLE_IN_TRANSACTION_SESSION_TIMEOUT
             : Setting.IDLE_SESSION_TIMEOUT;
     idle.start(isReady ? settings.duration(timeout) : Duration.ZERO);
     isBetweenTransactions = isReady && !isInTransaction;
+    transaction.listener().setIdle(isBetweenTransactions);
     int type = channel.peekType();
+    transaction.listener().setIdle(false);
     if (isTerminated) {
       throw new FatalError("terminating connection due to administrator command", "57P01");
     }

@@ -85,6 +85,11 @@ final class PgSession implements AutoCloseable {
     return describer;
   }
 
+  /// Throws if the session must end, because others may have taken its advisory locks.
+  void requireLocks() throws SQLException {
+    sql.advisoryLocks().requireAlive();
+  }
+
   ZoneId zone() {
     return zone;
   }
@@ -168,6 +173,10 @@ final class PgSession implements AutoCloseable {
               List.of(texts(settings.show(name))));
       case Command.ShowAll() -> showAll();
       case Command.DiscardAll() -> done("DISCARD ALL", this::discardAll);
+      case Command.Listen(String name) -> done("LISTEN", () -> transaction.listener().listen(name));
+      case Command.Unlisten(var name) ->
+          done("UNLISTEN", () -> transaction.listener().unlisten(name));
+      case Command.Notify(var query) -> done("NOTIFY", () -> evaluate(query, List.of(), isLast));
       case Command.Prepare prepare -> done("PREPARE", () -> define(prepare));
       case Command.Execute execute -> execute(execute, isLast);
       case Command.Deallocate(var name) ->
@@ -268,6 +277,8 @@ final class PgSession implements AutoCloseable {
     if (transaction.isExplicit()) {
       throw new SQLException("DISCARD ALL cannot run inside a transaction block", "25001");
     }
+    sql.advisoryLocks().unlockAll();
+    transaction.listener().unlisten(Optional.empty());
     names.closePortals();
     names.closeStatements();
     settings.resetAll();
@@ -317,6 +328,7 @@ final class PgSession implements AutoCloseable {
 
   @Override
   public void close() throws SQLException {
+    transaction.listener().close();
     names.close();
     planner.close();
   }

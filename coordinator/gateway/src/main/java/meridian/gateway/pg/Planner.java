@@ -190,7 +190,11 @@ final class Planner implements AutoCloseable {
       return ExecutableStatement.Effect.OTHER;
     }
     boolean hasChange =
-        SqlTree.any(nodes, (level, i) -> i == 0 && level.getFirst().isAny(PgCommandParser.CHANGES));
+        SqlTree.any(
+            nodes,
+            (level, i) ->
+                (i == 0 && level.getFirst().isAny(PgCommandParser.CHANGES))
+                    || level.get(i).isName("pg_notify"));
     return PgCommandParser.tag(nodes).equals("SELECT") && !hasChange
         ? ExecutableStatement.Effect.READS
         : ExecutableStatement.Effect.CHANGES_ROWS;

@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import meridian.client.MeridianException;
 import meridian.gateway.pg.command.Assignment;
 import meridian.gateway.pg.command.Command;
@@ -23,12 +24,14 @@ final class TransactionBlock {
     FAILED
   }
 
-  private record Savepoint(String name, SessionSettings.State settings, long portals) {}
+  private record Savepoint(
+      String name, SessionSettings.State settings, long portals, Set<String> channels) {}
 
   private final SqlSession sql;
   private final SessionSettings settings;
   private final StatementRegistry names;
   private final MessageChannel channel;
+  private final NotificationListener listener;
   private final List<Savepoint> savepoints = new ArrayList<>();
   private State state = State.IMPLICIT;
 
@@ -43,6 +46,11 @@ final class TransactionBlock {
     this.settings = settings;
     this.names = names;
     this.channel = channel;
+    this.listener = new NotificationListener(sql.database(), channel);
+  }
+
+  NotificationListener listener() {
+    return listener;
   }
 
   char status() {
@@ -202,6 +210,8 @@ final class TransactionBlock {
   private void commit() throws SQLException {
     leave();
     commitSoFar();
+    sql.commit(); // releases the advisory locks, which a replay needed
+    listener.commit();
     settings.commit();
     names.commit();
   }
@@ -215,7 +225,7 @@ final class TransactionBlock {
     Optional<ReplayJournal> ending = journal;
     journal = Optional.empty();
     try {
-      sql.commit();
+      sql.commitSoFar();
     } catch (SQLException failure) {
       ending
           .filter(_ -> settings.isOn(Setting.MERIDIAN_REPLAY))
@@ -227,6 +237,7 @@ final class TransactionBlock {
   private void rollback() throws SQLException {
     leave();
     journal = Optional.empty();
+    listener.rollback();
     settings.rollback();
     names.rollback();
     sql.rollback();
@@ -251,7 +262,7 @@ final class TransactionBlock {
           "54000");
     }
     journaled(() -> sql.savepoint(Integer.toString(depth)));
-    savepoints.add(new Savepoint(name, settings.state(), names.mark()));
+    savepoints.add(new Savepoint(name, settings.state(), names.mark(), listener.mark()));
   }
 
   void release(String name) throws SQLException {
@@ -267,6 +278,7 @@ final class TransactionBlock {
     journaled(() -> sql.rollbackTo(Integer.toString(depth)));
     savepoints.subList(depth + 1, savepoints.size()).clear();
     settings.restore(savepoints.getLast().settings());
+    listener.rollbackTo(savepoints.getLast().channels());
     names.rollbackTo(savepoints.getLast().portals());
     state = State.EXPLICIT;
   }

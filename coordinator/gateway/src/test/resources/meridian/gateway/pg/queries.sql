@@ -300,3 +300,4 @@ select id, generate_series(1, 10) from dept order by -id limit 4
 create table bag(id int, n int)
 insert into bag select id, 0 from dept
 update bag set n = e.id from emp e, dept d where d.id = e.dept and e.id = bag.id and d.id = 1 returning bag.*
+select hashtext(t), hashtextextended(t, n - 3)::text from (select n, left('Zoë names a lock with this text', n) t from generate_series(0, 30) n) texts

@@ -138,6 +138,9 @@ final class Calls {
                         : value);
               }
               String lowering = match.lowering();
+              if (lowering.equals("!")) {
+                return new SessionCalls(binder).effect(name, match.result(), converted);
+              }
               return lowering.startsWith("@")
                   ? binder.library(lowering.substring(1), match.result(), converted)
                   : Typed.of(

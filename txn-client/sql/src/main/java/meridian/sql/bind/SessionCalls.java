@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import meridian.sql.lower.Place;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
@@ -57,6 +58,13 @@ final class SessionCalls {
         yield Optional.of(
             name.equals("nextval") ? sequenceValue(call) : call.marked(Sql.Trait.STABLE));
       }
+      case "pg_advisory_lock_shared",
+          "pg_try_advisory_lock_shared",
+          "pg_advisory_xact_lock_shared",
+          "pg_try_advisory_xact_lock_shared",
+          "pg_advisory_unlock_shared" ->
+          throw SqlError.unsupported("the function " + name, "use an exclusive advisory lock");
+      case "meridian_effect" -> throw Operators.undefined(name, arguments);
       case "setval" ->
           throw SqlError.unsupported(
               "setval within another expression or statement",
@@ -74,6 +82,21 @@ final class SessionCalls {
       }
       default -> ofSession(name, arguments);
     };
+  }
+
+  /// Calls a function that locks or notifies.
+  Typed effect(String name, Type result, List<Typed> arguments) {
+    if (!binder.isIn(Place.STATEMENT)) {
+      throw SqlError.unsupported(name + " in a definition", "call it in a query");
+    }
+    binder.locksRows = true;
+    binder.changesRows |= name.equals("pg_notify");
+    return Typed.of(
+            result,
+            "MERIDIAN_EFFECT(#)",
+            Stream.concat(Stream.of(Typed.string(name)), arguments.stream()).toList())
+        .cast(result)
+        .marked(Sql.Trait.VOLATILE);
   }
 
   /// The error for a function that H2 accepts but does not implement.
@@ -113,8 +136,7 @@ final class SessionCalls {
                       case "version" -> Typed.string("PostgreSQL 15.0 (Meridian)");
                       case "pg_backend_pid" ->
                           Constants.number(Integer.toString(session.processId()));
-                      case "pg_advisory_unlock_all" ->
-                          Typed.string(""); // connection pools call it on reset
+
                       case "current_setting" ->
                           arguments.isEmpty() ? null : setting(session, arguments);
                       default -> null;

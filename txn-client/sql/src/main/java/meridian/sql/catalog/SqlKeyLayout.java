@@ -1,6 +1,7 @@
 package meridian.sql.catalog;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -9,7 +10,8 @@ import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
 
 /// The key layout of the SQL layer. Each key starts with `sql` and a number: a table's number, 0
-/// for definitions, -1 for sequence counters, or -2 for the notes of tools.
+/// for definitions, -1 for sequence counters, -2 for the notes of tools, or -3 for advisory locks
+/// and notifications.
 public final class SqlKeyLayout {
   private static final byte[] ROOT = SqlSpace.ROOT.unsafeBytes();
 
@@ -93,6 +95,22 @@ public final class SqlKeyLayout {
   public static Key notesOf(long table) {
     byte[] whole = note(table + " ").unsafeBytes();
     return Key.wrap(Arrays.copyOf(whole, whole.length - 1)); // drop the string terminator
+  }
+
+  /// Returns the prefix of advisory locks and notifications.
+  public static Key coordination() {
+    return Key.wrap(table(-3));
+  }
+
+  /// Returns the key of the advisory lock that one number or two identify.
+  public static Key advisoryLock(List<Long> numbers) {
+    TupleWriter out = of(-3).integer(numbers.size());
+    numbers.forEach(out::integer);
+    return Key.wrap(out.toBytes());
+  }
+
+  public static KeyRange notifications() {
+    return under(of(-3).integer(0).toBytes());
   }
 
   static Key definition(long number) {

@@ -21,6 +21,7 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.coordination.AdvisoryLocks;
 import meridian.sql.dialect.Dialect;
 import meridian.sql.h2.function.TextFunctions;
 import meridian.sql.syntax.Profile;
@@ -80,6 +81,7 @@ public final class Engine implements AutoCloseable {
 
   private Optional<StatementRun> run = Optional.empty();
   private Optional<RowLocks> rowLocks = Optional.empty();
+  private Optional<AdvisoryLocks> advisoryLocks = Optional.empty();
   private long executionId;
   private long rowsAdded;
   private final List<Runnable> afterRun = new ArrayList<>();
@@ -485,6 +487,15 @@ public final class Engine implements AutoCloseable {
 
   public Sequences sequences() {
     return sequences;
+  }
+
+  /// Returns the locks of the session to which this engine belongs.
+  public AdvisoryLocks advisoryLocks() {
+    return advisoryLocks.orElseThrow();
+  }
+
+  public void setAdvisoryLocks(AdvisoryLocks locks) {
+    advisoryLocks = Optional.of(locks);
   }
 
   public TransactionTime time() {

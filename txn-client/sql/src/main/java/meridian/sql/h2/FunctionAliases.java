@@ -52,6 +52,7 @@ final class FunctionAliases {
                   DateFunctions.class,
                   "MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_SHIFT MERIDIAN_SHIFT_CORRECTION"),
               of(Library.class, "MERIDIAN_CALL MERIDIAN_ARGUMENTS"),
+              of(EffectFunctions.class, EffectFunctions.ALIAS),
               of(JsonOrder.class, "MERIDIAN_JSON_ORDER=sortKey"),
               of(FrameOffset.class, FrameOffset.FUNCTION),
               of(RegexFunctions.class, "MERIDIAN_SUBSTRING"),
@@ -133,7 +134,7 @@ final class FunctionAliases {
     FunctionAlias alias =
         FunctionAlias.newInstance(
             database.getMainSchema(), database.allocateObjectId(), one.name(), one.method(), false);
-    alias.setDeterministic(true);
+    alias.setDeterministic(!one.name().equals(EffectFunctions.ALIAS));
     database.addSchemaObject(session, alias);
   }
 

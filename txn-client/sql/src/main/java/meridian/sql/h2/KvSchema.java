@@ -46,6 +46,10 @@ final class KvSchema extends Schema {
     this.engine = engine;
   }
 
+  Engine engine() {
+    return engine;
+  }
+
   /// Sets the stored definition of the next table to be created.
   void expect(Optional<TableDefinition> table) {
     known = table;

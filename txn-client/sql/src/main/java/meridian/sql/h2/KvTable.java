@@ -258,6 +258,7 @@ final class KvTable extends TableBase {
   @Override
   public void convertInsertRow(SessionLocal session, Row row, @Nullable Boolean overridingSystem) {
     TextCoercion.convert(getColumns(), row, session, engine.hasPostgresDefaults());
+    engine.sequences().supply(getColumns(), row);
     super.convertInsertRow(session, row, overridingSystem);
     TextCoercion.convertGuards(getColumns(), row, session);
   }

@@ -8,7 +8,11 @@ public final class PassThroughException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   PassThroughException(DbException error) {
-    super(DbException.toSQLException(error));
+    this(DbException.toSQLException(error));
+  }
+
+  PassThroughException(SQLException error) {
+    super(error);
   }
 
   /// Returns the carried error if this wrapper is among the causes of `thrown`, and otherwise

@@ -68,7 +68,8 @@ public final class RowLocks implements AutoCloseable {
     this.scope = tx.beginStatement();
     this.policy = policy;
     this.locker = new RowLocker(scope, policy, this::tableName);
-    if (policy.isReadCommitted()) {
+    // The nearest replica may lack the writes of an advisory lock's previous holder.
+    if (policy.isReadCommitted() || engine.advisoryLocks().isAnyHeld()) {
       scope.run(StatementReads::readAtLeaders);
     }
     if (policy.locksWrites()) {

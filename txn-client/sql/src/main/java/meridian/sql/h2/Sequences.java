@@ -1,6 +1,7 @@
 package meridian.sql.h2;
 
 import java.math.BigInteger;
+import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -8,7 +9,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.ToLongBiFunction;
+import meridian.client.Database;
 import meridian.client.Transaction;
 import meridian.model.Key;
 import meridian.model.Value;
@@ -16,7 +17,10 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.coordination.SharedSequences;
+import org.h2.result.Row;
 import org.h2.schema.Sequence;
+import org.h2.table.Column;
 
 /// Allocates a connection's sequence values, which it reserves from the store in blocks. H2's
 /// sequence object is limited to the current block. When no reserved value is left, H2 reports the
@@ -48,6 +52,11 @@ public final class Sequences {
   /// How often the reserved values were discarded.
   private int discards;
 
+  /// The source of values in place of this connection's own blocks, if any.
+  private Optional<SharedSequences> shared = Optional.empty();
+
+  private Optional<StatementAllocation> drawing = Optional.empty();
+
   /// Values of sequences that are reserved for this connection.
   public static final class ReservedValues {
     private final Map<Definition.Sequence, Block> blocks;
@@ -69,7 +78,30 @@ public final class Sequences {
   /// Forgets the saved values, since a recovery may have lost their reservation.
   void discardReserved() {
     left.clear();
+    shared.ifPresent(SharedSequences::discardAll);
     discards++;
+  }
+
+  /// Takes each statement's values from a source that other connections use too.
+  public void share(SharedSequences source) {
+    shared = Optional.of(source);
+  }
+
+  /// Discards the shared values of a sequence whose stored counter was set.
+  public void discardShared(Definition.Sequence definition) {
+    shared.ifPresent(source -> source.discard(definition.number()));
+  }
+
+  /// Supplies the first value of each identity column that a new row leaves out. This spares the
+  /// INSERT of one row a trial run.
+  void supply(Column[] columns, Row row) {
+    if (shared.isPresent() && drawing.isPresent()) {
+      for (Column column : columns) {
+        if (column.getSequence() != null && row.getValue(column.getColumnId()) == null) {
+          drawing.get().supply(column.getSequence());
+        }
+      }
+    }
   }
 
   private Map<Definition.Sequence, Block> remaining() {
@@ -203,7 +235,8 @@ public final class Sequences {
 
   /// Starts tracking the sequence values that a statement uses.
   public StatementAllocation draw() {
-    return new StatementAllocation();
+    drawing = Optional.of(new StatementAllocation());
+    return drawing.get();
   }
 
   /// The sequence values of one statement, which may run several times. Every run gets the same
@@ -220,6 +253,51 @@ public final class Sequences {
 
     /// The sequences that are exhausted in the store.
     private final Set<Definition.Sequence> ended = new HashSet<>();
+
+    /// The origin of each block of `start` whose unused values go back after the statement.
+    private final Map<Definition.Sequence, SharedSequences.Taken> taken = new HashMap<>();
+
+    private void supply(Sequence sequence) {
+      Definition.Sequence is = known.get(sequence);
+      if (is != null && !start.containsKey(is) && !borrowed.containsKey(is)) {
+        shared.orElseThrow().takeReserved(is.number(), 1).ifPresent(one -> accept(is, 1, one));
+        Optional.ofNullable(start.get(is)).ifPresent(block -> give(sequence, block));
+      }
+    }
+
+    private void accept(Definition.Sequence is, long count, SharedSequences.Taken values) {
+      block(is, count, values.end())
+          .ifPresentOrElse(
+              block -> {
+                start.put(is, block);
+                taken.put(is, values);
+              },
+              () -> ended.add(is));
+    }
+
+    /// Returns all values of the statement's block from `first` on.
+    private void giveBack(Definition.Sequence is, long first) {
+      long before =
+          BigInteger.valueOf(first)
+              .subtract(BigInteger.valueOf(is.first()))
+              .divide(BigInteger.valueOf(is.step()))
+              .longValue();
+      Optional.ofNullable(taken.remove(is))
+          .ifPresent(values -> values.returner().accept(values.end() - before));
+    }
+
+    private void takeShared(Database kv, Definition.Sequence is, long count, long blockMax)
+        throws SQLException {
+      Optional.ofNullable(start.remove(is)).ifPresent(tooFew -> giveBack(is, tooFew.first()));
+      Long end = uncommitted.computeIfPresent(is.number(), (number, used) -> used + count);
+      accept(
+          is,
+          count,
+          end == null
+              ? shared.orElseThrow().take(kv, is.number(), count, blockMax)
+              : new SharedSequences.Taken(
+                  end, unused -> uncommitted.replace(is.number(), end, end - unused)));
+    }
 
     /// Supplies unreserved values, for a trial run, to the sequence that an error reports as
     /// exhausted.
@@ -251,15 +329,13 @@ public final class Sequences {
     }
 
     /// Reserves at least as many sequence values as the trial run has used.
-    ///
-    /// @param store adds to a stored counter, and returns the sum
-    public void reserve(ToLongBiFunction<Key, Long> store) {
+    public void reserve(Database kv) throws SQLException {
       Map<Definition.Sequence, Block> after = remaining();
       for (var entry : Map.copyOf(borrowed).entrySet()) {
         Definition.Sequence is = entry.getKey();
         Block lent = entry.getValue();
         long next = after.getOrDefault(is, new Block(lent.last(), lent.last())).first();
-        int usual = blocks.getOrDefault(is.number(), BLOCK_FIRST);
+        int usual = shared.isPresent() ? 1 : blocks.getOrDefault(is.number(), BLOCK_FIRST);
         // Reserve at least twice as many values as last time: a trial run that fails early
         // underestimates the need.
         long count =
@@ -268,13 +344,14 @@ public final class Sequences {
                 2 * reserved.getOrDefault(is, 0L));
         reserved.put(is, count);
         double all = ((double) is.most() - is.least()) / Math.abs(is.step());
+        if (shared.isPresent()) {
+          takeShared(kv, is, count, (long) Math.max(1, all / BLOCKS_MIN));
+          continue;
+        }
         blocks.put(
             is.number(), (int) Math.clamp(all / BLOCKS_MIN, 1, Math.min(2 * usual, BLOCK_MAX)));
-        Long end = uncommitted.computeIfPresent(is.number(), (number, taken) -> taken + count);
-        block(
-                is,
-                count,
-                end != null ? end : store.applyAsLong(SqlKeyLayout.counter(is.number()), count))
+        Long end = uncommitted.computeIfPresent(is.number(), (number, used) -> used + count);
+        block(is, count, end != null ? end : kv.add(SqlKeyLayout.counter(is.number()), count))
             .ifPresentOrElse(block -> append(is, block), () -> ended.add(is));
       }
       rewind(false);
@@ -299,6 +376,7 @@ public final class Sequences {
       if (discardsSeen != discards) {
         discardsSeen = discards;
         start.clear();
+        taken.clear();
       }
       Set<Definition.Sequence> returned = keepsBorrowed ? Set.of() : Set.copyOf(borrowed.keySet());
       borrowed.keySet().removeAll(returned);
@@ -320,6 +398,19 @@ public final class Sequences {
         rewind(false);
       }
       drawn = start.isEmpty() ? Map.of() : used();
+      drawing = Optional.empty();
+      if (!taken.isEmpty()) {
+        left.keySet().removeAll(taken.keySet());
+        known.forEach(
+            (sequence, is) -> {
+              if (taken.containsKey(is)
+                  && sequence.isValid()
+                  && sequence.getCycle() != Sequence.Cycle.EXHAUSTED) {
+                giveBack(is, sequence.getBaseValue());
+                exhaust(sequence);
+              }
+            });
+      }
     }
 
     private Map<Definition.Sequence, Block> used() {

@@ -66,6 +66,7 @@ public final class SpeculativeRun implements StatementRun {
   /// The number of speculative reads, including repeats.
   private long timesGuessed;
 
+  private long timesConfirmed;
   private long rowsFetched;
   private boolean mustRerun;
   private boolean isChecking;
@@ -241,7 +242,16 @@ public final class SpeculativeRun implements StatementRun {
     }
   }
 
-  private Transaction writer() {
+  /// Ends this run if one of its guesses so far was wrong.
+  void requireConfirmed() {
+    if (timesGuessed > timesConfirmed && !confirm()) {
+      mustRerun = true;
+      throw DbException.get(ErrorCode.STATEMENT_WAS_CANCELED);
+    }
+    timesConfirmed = timesGuessed;
+  }
+
+  Transaction writer() {
     return writer.orElseThrow(() -> DbException.get(ErrorCode.DATABASE_IS_READ_ONLY));
   }
 

@@ -86,7 +86,10 @@ public final class PgCatalog {
   private boolean isSystemName(List<Node> level, int index) throws SQLException {
     Node node = level.get(index);
     Node before = at(level, index - 1);
-    if (!node.isName() || node.is("pg_backend_pid") || node.is("pg_advisory_unlock_all")) {
+    if (!node.isName()
+        || node.is("pg_backend_pid")
+        || node.is("pg_notify")
+        || node.text().contains("_advisory_")) {
       return false;
     }
     if (has(level, index + 1, ".")) {

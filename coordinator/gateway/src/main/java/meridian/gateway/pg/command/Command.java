@@ -38,8 +38,16 @@ public sealed interface Command {
 
   record DiscardAll() implements Command {}
 
-  /// A command that resets state which sessions here never have, such as UNLISTEN. Connection pools
-  /// send these.
+  record Listen(String channel) implements Command {}
+
+  /// UNLISTEN of the named channel, or of all if `channel` is empty.
+  record Unlisten(Optional<String> channel) implements Command {}
+
+  /// @param query the equivalent call of `pg_notify`
+  record Notify(List<Node> query) implements Command {}
+
+  /// A command that resets state which sessions here never have, such as DISCARD TEMP. Connection
+  /// pools send these.
   record NoOp(String tag) implements Command {}
 
   record Prepare(String name, List<List<Node>> types, List<Node> statement) implements Command {}

@@ -44,10 +44,10 @@ public final class PgCommandParser {
           case "reset" -> SettingCommands.reset(in);
           case "show" -> in.accept("grants") ? new Command.Sql(nodes) : SettingCommands.show(in);
           case "discard" -> discard(in);
-          case "unlisten" -> {
-            in.next();
-            yield new Command.NoOp("UNLISTEN");
-          }
+          case "listen" -> new Command.Listen(in.name());
+          case "unlisten" ->
+              new Command.Unlisten(in.accept("*") ? Optional.empty() : Optional.of(in.name()));
+          case "notify" -> notification(in);
           case "prepare" -> prepare(in);
           case "execute" -> new Command.Execute(in.name(), in.group());
           case "deallocate" -> {
@@ -107,6 +107,19 @@ public final class PgCommandParser {
       return new Command.RollbackTo(savepoint(in));
     }
     return new Command.End(commits, !in.accept("and", "no", "chain") && in.accept("and", "chain"));
+  }
+
+  private static Command notification(CommandTokenReader in) throws SQLException {
+    Node channel = Node.string(in.name());
+    boolean hasPayload = in.accept(",");
+    if (hasPayload && in.peek().kind() != Node.Kind.STRING) {
+      throw in.unexpected();
+    }
+    return new Command.Notify(
+        SqlTree.sql(
+            "select pg_notify($1, $2)",
+            List.of(channel),
+            List.of(hasPayload ? in.next() : Node.string(""))));
   }
 
   private static SQLException twoPhase() {

@@ -23,7 +23,7 @@ public final class PgDialect {
   public static Translation translate(List<Node> statement) throws SQLException {
     UnsupportedFeatures.checkCommand(statement);
     Node verb = at(statement, 0);
-    if (verb.isAny(Set.of("vacuum", "analyze", "analyse", "unlisten"))) {
+    if (verb.isAny(Set.of("vacuum", "analyze", "analyse"))) {
       return new Translation(List.of(), List.of());
     }
     if (verb.isAny(UNCHANGED)) {

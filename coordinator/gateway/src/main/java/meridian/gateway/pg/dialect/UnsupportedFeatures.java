@@ -22,11 +22,10 @@ public final class UnsupportedFeatures {
       SqlTree.words(
           """
       ( select values table with insert update delete merge explain create alter drop truncate comment
-      grant revoke reindex check show set vacuum analyze analyse unlisten
+      grant revoke reindex check show set vacuum analyze analyse
       """);
   private static final Set<String> OTHER_COMMANDS =
-      SqlTree.words(
-          "listen notify do call lock cluster checkpoint load refresh reassign security import");
+      SqlTree.words("do call lock cluster checkpoint load refresh reassign security import");
   private static final Set<String> OTHER_OBJECTS =
       SqlTree.words(
           """

@@ -53,6 +53,9 @@ public sealed interface BackendMessage {
 
   record DataRow(List<Optional<byte[]>> values) implements BackendMessage {}
 
+  record NotificationResponse(int sender, String channel, String payload)
+      implements BackendMessage {}
+
   record Complete(String tag) implements BackendMessage {}
 
   record CopyStart(boolean isIn, Format format, int columns) implements BackendMessage {}
@@ -86,6 +89,8 @@ public sealed interface BackendMessage {
         yield out.list(columns, column -> describe(column, format.next(), out)).toMessage('T');
       }
       case DataRow(var values) -> out.list(values, out::value).toMessage('D');
+      case NotificationResponse(int sender, var channel, var payload) ->
+          out.int32(sender).string(channel).string(payload).toMessage('A');
       case Complete(var tag) -> out.string(tag).toMessage('C');
       case CopyStart(boolean isIn, var format, int columns) ->
           out.int8(format.code())

@@ -47,8 +47,6 @@ class PgCatalogTest {
               "relacl",
               "select * from information_schema.table_privileges",
               "table_privileges",
-              "select pg_advisory_lock(1)",
-              "pg_advisory_lock",
               "select (count(polqual)) from pg_policy",
               "polqual",
               "select polqual from pg_policy union select relname from pg_class",

@@ -57,8 +57,8 @@ class PgDialectTest {
     Map.of(
             "create table t(a int[])",
             "int[]",
-            "listen a",
-            "LISTEN",
+            "checkpoint",
+            "CHECKPOINT",
             "create or replace function f()",
             "CREATE FUNCTION",
             "create temp table t(a int)",

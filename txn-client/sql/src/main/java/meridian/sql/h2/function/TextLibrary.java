@@ -47,6 +47,8 @@ final class TextLibrary {
     strict("btrim", in -> trim(in, true, true));
     strict("ltrim", in -> trim(in, true, false));
     strict("rtrim", in -> trim(in, false, true));
+    strict("hashtext", in -> (int) TextHash.of(in.text(0), 0));
+    strict("hashtextextended", in -> TextHash.of(in.text(0), in.get(1).getLong()));
     strict("overlay", TextLibrary::overlay);
     strict("quote_ident", in -> Identifiers.quotedIfNeeded(in.text(0)));
     strict("quote_literal", in -> literal(in.get(0)));

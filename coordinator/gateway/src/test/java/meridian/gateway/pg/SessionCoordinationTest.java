@@ -1,0 +1,243 @@
+package meridian.gateway.pg;
+
+import static meridian.sql.Local.each;
+import static meridian.sql.Local.rows;
+import static meridian.sql.Local.state;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.client.Database;
+import meridian.gateway.access.TestServer;
+import meridian.sql.SqlSession;
+import meridian.sql.catalog.SqlKeyLayout;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
+import org.postgresql.PGNotification;
+
+/// Tests advisory locks, notifications and the order of sequence values against a real server.
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SessionCoordinationTest {
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private TestServer server;
+  private TestGateway gateway;
+  private Connection first;
+  private Connection second;
+  private Connection driver;
+
+  @BeforeAll
+  void start(@TempDir Path folder) throws Exception {
+    server = new TestServer(folder);
+    gateway = new TestGateway(server.callers());
+    first = gateway.connect();
+    second = gateway.connect();
+    driver = DriverManager.getConnection("jdbc:" + server.uri());
+    each(
+        first,
+        "create table t(k int primary key, v int)",
+        "insert into t values (1, 2), (2, 3), (3, 1), (9, 0)");
+  }
+
+  @BeforeEach
+  void reset() throws SQLException {
+    each(first, "rollback", "discard all");
+    each(second, "rollback", "discard all");
+  }
+
+  @AfterAll
+  void stop() throws SQLException {
+    threads.shutdownNow();
+    for (Connection session : List.of(first, second, driver)) {
+      session.close();
+    }
+    gateway.close();
+    server.close();
+  }
+
+  private boolean isFree(String lock) throws SQLException {
+    return rows(driver, "select pg_try_advisory_xact_lock(" + lock + ")").equals("TRUE");
+  }
+
+  @Test
+  void sessionLocksAreCountedAndSurviveARollback() throws SQLException {
+    each(
+        first, "begin", "select pg_advisory_lock(1), pg_catalog.pg_advisory_lock('1')", "rollback");
+    assertTrue(isFree("0, 1"));
+    assertEquals(
+        "f null", rows(second, "select pg_advisory_unlock(1), pg_try_advisory_lock(null)"));
+    assertEquals("t", rows(first, "select pg_advisory_unlock(1)"));
+    assertFalse(isFree("1"));
+    assertEquals("t f", rows(first, "select pg_advisory_unlock(1), pg_advisory_unlock(1)"));
+    assertTrue(isFree("1"));
+    each(first, "prepare p as select pg_advisory_lock($1)", "execute p(1)");
+    assertFalse(isFree("1"));
+    each(first, "select pg_advisory_unlock_all()");
+    assertTrue(isFree("1"));
+    assertEquals("0A000", state(first, "create view v as select pg_try_advisory_lock(1)"));
+  }
+
+  @Test
+  void transactionLocksEndWithTheirSavepointOrTransaction() throws SQLException {
+    each(
+        first,
+        "begin",
+        "with w as (select 1) select pg_advisory_xact_lock(1) from w",
+        "savepoint s",
+        "select pg_advisory_xact_lock(2)",
+        "rollback to s");
+    assertFalse(isFree("1"));
+    assertTrue(isFree("2"));
+    each(first, "commit");
+    assertTrue(isFree("1"));
+  }
+
+  @Test
+  void rerunsAndReplaysLockOnce() throws SQLException {
+    assertEquals(
+        "t;t;t",
+        rows(
+            first,
+            "select pg_try_advisory_lock(coalesce((select v from t b where b.k = a.v + 6), a.k)) from t a where k < 4"));
+    assertTrue(isFree("2"));
+    assertEquals("t f", rows(first, "select pg_advisory_unlock(1), pg_advisory_unlock(1)"));
+    assertEquals("1;2", rows(second, "select k from t where pg_try_advisory_lock(k) limit 2"));
+    assertEquals("t f", rows(second, "select pg_advisory_unlock(1), pg_advisory_unlock(1)"));
+    each(
+        first,
+        "begin",
+        "select pg_advisory_lock(7)",
+        "select k from t",
+        "update t set v = v where k = 1");
+    each(second, "update t set v = v + 1 where k = 9");
+    each(first, "commit");
+    assertEquals("t f", rows(first, "select pg_advisory_unlock(7), pg_advisory_unlock(7)"));
+    each(second, "update t set v = 0 where k = 9");
+  }
+
+  @Test
+  void aWaitEndsAtATimeoutOrWhenTheHolderDisconnects() throws Exception {
+    Future<String> waiting;
+    try (Connection holder = gateway.connect()) {
+      each(holder, "select pg_advisory_lock(5)");
+      each(first, "set lock_timeout = 50");
+      assertEquals("55P03", state(first, "select pg_advisory_lock(5)"));
+      each(first, "reset lock_timeout", "set statement_timeout = 200");
+      each(second, "begin isolation level repeatable read");
+      waiting = threads.submit(() -> state(second, "select pg_advisory_xact_lock(5)"));
+      assertEquals("57014", state(first, "select pg_advisory_lock(5)"));
+      assertFalse(waiting.isDone());
+      each(holder, "insert into t values (50, 0)");
+    }
+    assertEquals("ok", waiting.get());
+    assertEquals("50", rows(second, "delete from t where k = 50 returning k"));
+    each(second, "commit");
+    assertTrue(isFree("5"));
+  }
+
+  @Test
+  void aSessionThatHasLostALockCannotWrite() throws SQLException {
+    Database kv = driver.unwrap(SqlSession.class).database();
+    for (String write :
+        List.of("insert into t values (60, 0)", "begin; insert into t values (60, 0); commit")) {
+      try (Connection holder = gateway.connect()) {
+        each(holder, "select pg_advisory_lock(6)");
+        kv.delete(SqlKeyLayout.advisoryLock(List.of(6L)));
+        assertEquals("08006", state(holder, write));
+        assertFalse(holder.isValid(5));
+      }
+    }
+    assertEquals("", rows(first, "select k from t where k = 60"));
+  }
+
+  /// Returns what `first` receives before a final notification on the channel `a`.
+  private List<String> received() throws SQLException {
+    each(driver, "select pg_notify('a', 'end')");
+    var all = new ArrayList<String>();
+    while (!all.remove("a end")) {
+      PGNotification[] next = first.unwrap(PGConnection.class).getNotifications(10_000);
+      assertNotEquals(0, next.length);
+      Stream.of(next).forEach(one -> all.add(one.getName() + " " + one.getParameter()));
+    }
+    return all;
+  }
+
+  @Test
+  void committedNotificationsArriveOnceAndInOrder() throws SQLException {
+    each(first, "listen a", "listen \"B\"", "begin", "listen c", "unlisten a", "rollback");
+    each(second, "begin", "notify a, 'lost'", "rollback", "notify c");
+    each(
+        second,
+        "begin",
+        "notify a, 'it''s'",
+        "notify \"B\"",
+        "notify a, 'it''s'",
+        "savepoint s",
+        "notify a, 'lost'",
+        "rollback to s",
+        "notify A, '2'",
+        "commit");
+    assertEquals(List.of("a it's", "B ", "a 2"), received());
+    each(first, "unlisten \"B\"", "begin");
+    each(second, "notify \"B\"", "select pg_notify('a', n::text) from generate_series(0, 199) n");
+    each(first, "select * from t");
+    assertEquals(0, first.unwrap(PGConnection.class).getNotifications().length);
+    each(first, "commit");
+    assertEquals(IntStream.range(0, 200).mapToObj(n -> "a " + n).toList(), received());
+    assertEquals("22023", state(second, "select pg_notify('a', repeat('x', 8000))"));
+    assertEquals("22023", state(second, "select pg_notify(null, '')"));
+  }
+
+  @Test
+  void sequenceValuesFollowTheOrderOfInserts() throws Exception {
+    each(
+        first,
+        "begin",
+        "create table s(id serial primary key, n int)",
+        "insert into s(n) values (1)",
+        "commit");
+    for (int n = 2; n < 60; n += 4) {
+      each(second, "insert into s(n) values (" + n + ")");
+      each(first, "insert into s(n) select " + n + " + generate_series(1, 3)");
+    }
+    assertEquals("61", rows(first, "select count(*) from s where id = n"));
+    each(first, "select setval(pg_get_serial_sequence('s', 'id'), 1000)");
+    assertEquals("1001", rows(second, "insert into s(n) values (0) returning id"));
+    List<Callable<List<String>>> clients =
+        Stream.of(first, second, driver)
+            .<Callable<List<String>>>map(
+                session ->
+                    () ->
+                        IntStream.range(0, 30)
+                            .mapToObj(
+                                i ->
+                                    state(
+                                        session,
+                                        "insert into s(n) values (0)" + ", (0)".repeat(i % 3)))
+                            .distinct()
+                            .toList())
+            .toList();
+    for (Future<List<String>> states : threads.invokeAll(clients)) {
+      assertEquals(List.of("ok"), states.get());
+    }
+  }
+}

@@ -1,0 +1,208 @@
+package meridian.sql.coordination;
+
+import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
+import java.sql.SQLTransactionRollbackException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.client.Database;
+import meridian.client.Lease;
+import meridian.client.Lock;
+import meridian.client.ReadOptions;
+import meridian.client.ReadTransaction;
+import meridian.client.Transaction;
+import meridian.client.UnknownOutcomeException;
+import meridian.client.Wanted;
+import meridian.model.Key;
+import meridian.model.Timestamp;
+import meridian.txn.Entry;
+
+/// The advisory locks of one session.
+///
+/// Statements and transactions may run several times, so their calls only change a list of *holds*,
+/// which each run resets. The store's lock is acquired with the first hold, and released once a
+/// finished statement or transaction has left none.
+public final class AdvisoryLocks implements AutoCloseable {
+  /// How long the locks of a crashed process remain.
+  private static final Duration LEASE_TTL = Duration.ofSeconds(20);
+
+  private static final int HOLDS_MAX = 10_000;
+
+  private final Database kv;
+  private final List<Hold> holds = new ArrayList<>();
+  private final Map<Key, Lock> acquired = new TreeMap<>();
+  private Optional<Lease> lease = Optional.empty();
+  private int openScopes;
+
+  private record Hold(Key key, boolean isOfSession) {}
+
+  public AdvisoryLocks(Database kv) {
+    this.kv = kv;
+  }
+
+  /// Adds a hold unless another session has the lock.
+  public boolean tryLock(Key key, boolean isOfSession) throws SQLException {
+    if (holds.size() == HOLDS_MAX) {
+      throw new SQLException(
+          "a session may hold advisory locks at most " + HOLDS_MAX + " times: release some",
+          "54000");
+    }
+    return acquire(key, Duration.ZERO) && holds.add(new Hold(key, isOfSession));
+  }
+
+  /// Waits for a lock, so that the statement's next run can take it.
+  ///
+  /// @param timeout zero for none
+  public void await(Key key, Duration timeout) throws SQLException {
+    if (!acquire(key, timeout.isZero() ? ChronoUnit.FOREVER.getDuration() : timeout)) {
+      throw new SQLException(
+          "canceling statement due to lock timeout (lock_timeout is %d ms) on an advisory lock"
+              .formatted(timeout.toMillis()),
+          "55P03");
+    }
+  }
+
+  private boolean acquire(Key key, Duration wait) throws SQLException {
+    requireAlive();
+    if (acquired.containsKey(key)) {
+      return true;
+    }
+    try {
+      if (acquired.isEmpty() && lease.filter(Lease::isAlive).isEmpty()) {
+        lease = Optional.of(kv.leases().grant(LEASE_TTL));
+      }
+      kv.tryLock(key, lease.orElseThrow(), wait).ifPresent(lock -> acquired.put(key, lock));
+      return acquired.containsKey(key);
+    } catch (UnknownOutcomeException ofLock) {
+      // The lease expires, so the lock is not held. The statement's own outcome is known.
+      throw Thread.currentThread().isInterrupted()
+          ? new SQLException("the statement was cancelled", "57014")
+          : new SQLTransactionRollbackException(
+              "timed out acquiring an advisory lock: try again", "40001");
+    }
+  }
+
+  /// Removes one session-level hold, and returns whether there was one.
+  public boolean unlock(Key key) {
+    return holds.remove(new Hold(key, true));
+  }
+
+  public void unlockAll() {
+    holds.removeIf(Hold::isOfSession);
+    releaseUnheld();
+  }
+
+  public int transactionHolds() {
+    return (int) holds.stream().filter(hold -> !hold.isOfSession()).count();
+  }
+
+  /// Removes all transaction-level holds but the first `count`.
+  public void keepTransactionHolds(int count) {
+    int seen = 0;
+    for (Iterator<Hold> all = holds.iterator(); all.hasNext(); ) {
+      if (!all.next().isOfSession() && ++seen > count) {
+        all.remove();
+      }
+    }
+    releaseUnheld();
+  }
+
+  /// Returns an action that restores the present holds.
+  public Runnable mark() {
+    List<Hold> present = List.copyOf(holds);
+    return () -> {
+      holds.clear();
+      holds.addAll(present);
+    };
+  }
+
+  /// Begins work that may run several times. Until it ends, no lock is released.
+  public Scope scope() {
+    openScopes++;
+    return new Scope();
+  }
+
+  /// Undoes its changes of the holds when it is closed, unless they are kept.
+  public final class Scope implements AutoCloseable {
+    private Runnable rewind = mark();
+
+    public void rewind() {
+      rewind.run();
+    }
+
+    public void keep() {
+      rewind = () -> {};
+    }
+
+    @Override
+    public void close() {
+      rewind();
+      openScopes--;
+      releaseUnheld();
+    }
+  }
+
+  private void releaseUnheld() {
+    // Lost locks stay listed, so that the session keeps failing.
+    if (openScopes == 0 && isAnyHeld() && !isLost()) {
+      var unheld = new TreeMap<>(acquired);
+      holds.forEach(hold -> unheld.remove(hold.key()));
+      acquired.keySet().removeAll(unheld.keySet());
+      unheld.values().forEach(Lock::close);
+    }
+  }
+
+  public boolean isAnyHeld() {
+    return !acquired.isEmpty();
+  }
+
+  /// Whether other sessions may have taken this session's locks.
+  public boolean isLost() {
+    return isAnyHeld() && !lease.orElseThrow().isAlive();
+  }
+
+  public void requireAlive() throws SQLException {
+    if (isLost()) {
+      throw new SQLNonTransientConnectionException(
+          "the session has lost its advisory locks, because its lease has ended: connect again",
+          "08006");
+    }
+  }
+
+  /// Lets a transaction commit only while the locks are held, by making it read their keys.
+  public void fence(Transaction tx) throws SQLException {
+    if (!isAnyHeld()) {
+      return;
+    }
+    // A snapshot cannot see a lock that is younger than itself.
+    long visible = tx.snapshot().map(Timestamp::packed).orElse(Long.MAX_VALUE);
+    List<Lock> locks = acquired.values().stream().filter(lock -> lock.token() <= visible).toList();
+    tx.readAhead(locks.stream().map(lock -> Wanted.key(lock.key())).toList());
+    for (Lock lock : locks) {
+      // If only the transaction's read is outdated, its commit reports a conflict.
+      if (!shows(tx, lock) && !kv.<Boolean>reading(ReadOptions.STRICT, now -> shows(now, lock))) {
+        close();
+        break;
+      }
+    }
+    requireAlive();
+  }
+
+  private static boolean shows(ReadTransaction tx, Lock lock) {
+    return tx.getEntry(lock.key())
+        .flatMap(Entry::version)
+        .equals(Optional.of(new Timestamp(lock.token())));
+  }
+
+  /// Releases all locks.
+  @Override
+  public void close() {
+    lease.ifPresent(Lease::close);
+  }
+}

@@ -1,0 +1,146 @@
+package meridian.sql.coordination;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongConsumer;
+import meridian.client.Database;
+import meridian.model.Key;
+import meridian.model.Value;
+import meridian.sql.catalog.SqlKeyLayout;
+
+/// The reserved sequence values that the sessions of one cluster connection share. Each statement
+/// takes only what it needs, so the values follow the order of the statements. Thread-safe.
+public final class SharedSequences {
+  private static final Map<Database, SharedSequences> BY_CONNECTION =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
+  /// How long a block is used without checking whether another process has changed the counter.
+  private static final long TRUSTED_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final int BLOCK_FIRST = 8;
+  private static final int BLOCK_MAX = 4_096;
+
+  private final Map<Long, Block> blocks = new ConcurrentHashMap<>();
+
+  /// The unused values of a block, as the counter's values above `used` up to `end`.
+  private static final class Block {
+    /// Held during requests, so that blocks are used in the order of their reservation.
+    final ReentrantLock requesting = new ReentrantLock();
+
+    long used;
+    long end;
+    long size = BLOCK_FIRST;
+    long checkedNanos = System.nanoTime();
+
+    boolean isTrusted() {
+      return System.nanoTime() - checkedNanos < TRUSTED_NANOS;
+    }
+
+    synchronized OptionalLong take(long count) {
+      if (end - used < count || !isTrusted()) {
+        return OptionalLong.empty();
+      }
+      used += count;
+      return OptionalLong.of(used);
+    }
+
+    /// Returns the counter's expected value, if only a check keeps the block from being used.
+    synchronized OptionalLong toCheck(long count) {
+      return end - used < count ? OptionalLong.empty() : OptionalLong.of(end);
+    }
+
+    synchronized void trust() {
+      checkedNanos = System.nanoTime();
+    }
+
+    synchronized long nextSize(long most) {
+      size = Math.clamp(isTrusted() ? 2 * size : size / 2, 1, Math.min(most, BLOCK_MAX));
+      return size;
+    }
+
+    synchronized long refillAndTake(long from, long to, long count) {
+      used = (from == end ? used : from) + count;
+      end = to;
+      trust();
+      return used;
+    }
+  }
+
+  /// Consecutive values, up to the one for which the counter is `end`.
+  ///
+  /// @param returner takes back a number of unused values at the end, unless later ones were taken
+  public record Taken(long end, LongConsumer returner) {}
+
+  public static SharedSequences of(Database connection) {
+    return BY_CONNECTION.computeIfAbsent(connection, any -> new SharedSequences());
+  }
+
+  /// Takes values if that needs no request.
+  public Optional<Taken> takeReserved(long sequence, long count) {
+    Block block = block(sequence);
+    OptionalLong end = block.take(count);
+    return end.isPresent() ? Optional.of(taken(block, end.getAsLong())) : Optional.empty();
+  }
+
+  /// @param blockMax the most values to reserve in advance
+  public Taken take(Database kv, long sequence, long count, long blockMax) throws SQLException {
+    Block block = block(sequence);
+    Key counter = SqlKeyLayout.counter(sequence);
+    try {
+      block.requesting.lockInterruptibly();
+    } catch (InterruptedException cancelled) {
+      Thread.currentThread().interrupt();
+      throw new SQLException("the statement was cancelled", "57014", cancelled);
+    }
+    try {
+      OptionalLong end = block.take(count);
+      OptionalLong expected = block.toCheck(count);
+      if (end.isEmpty()
+          && expected.isPresent()
+          && kv.get(counter).equals(Optional.of(Value.number(expected.getAsLong())))) {
+        block.trust();
+        end = block.take(count);
+      }
+      return taken(
+          block,
+          end.orElseGet(
+              () -> {
+                long size = Math.max(count, block.nextSize(blockMax));
+                long to = kv.add(counter, size);
+                return block.refillAndTake(to - size, to, count);
+              }));
+    } finally {
+      block.requesting.unlock();
+    }
+  }
+
+  private Block block(long sequence) {
+    return blocks.computeIfAbsent(sequence, any -> new Block());
+  }
+
+  private static Taken taken(Block block, long end) {
+    return new Taken(
+        end,
+        unused -> {
+          synchronized (block) {
+            block.used -= block.used == end ? unused : 0;
+          }
+        });
+  }
+
+  /// Forgets the values of a sequence that has restarted.
+  public void discard(long sequence) {
+    blocks.remove(sequence);
+  }
+
+  public void discardAll() {
+    blocks.clear();
+  }
+}
