@@ -114,11 +114,11 @@ public final class Gatekeeper {
     // Features are only ever added, so their number tells whether they have changed.
     if (!greeting.identity().equals(own())
         || !greeting.history().equals(copies.shown())
-        || greeting.recovery() != splitBrain.phase(epoch())
+        || !greeting.recovery().equals(splitBrain.progress(epoch()))
         || greeting.inUse().size() != features.inUse().size()) {
       greeting =
           Greeting.of(features.inUse(), isNew, own())
-              .with(copies.shown(), splitBrain.phase(epoch()));
+              .with(copies.shown(), splitBrain.progress(epoch()));
     }
     return greeting;
   }
@@ -219,8 +219,7 @@ public final class Gatekeeper {
           .refusalReason(self, peer, identity.epoch())
           .map(
               why ->
-                  theirs.recovery() == RecoveryPhase.SUSPENDED
-                          && identity.epoch().fences(self, epoch())
+                  theirs.recovery().isSuspended() && identity.epoch().fences(self, epoch())
                       ? peer
                           + " is in an interrupted recovery: finish that, or start it with an empty data directory"
                       : why);
@@ -267,7 +266,10 @@ public final class Gatekeeper {
       followEpoch(theirs);
       splitBrain.onGreeting(epoch(), peer, theirs);
       compareHistories(theirs);
-      keep(memory.with(learned(peer, theirs.identity())));
+      // A coordinator keeps its first epoch, so that must not be an abandoned one.
+      if (self.isServer() || !theirs.recovery().isSuspended()) {
+        keep(memory.with(learned(peer, theirs.identity())));
+      }
       peers.put(peer, theirs);
     }
     try {
@@ -288,23 +290,29 @@ public final class Gatekeeper {
     }
   }
 
-  /// Processes the result of a probe, which opens no stream.
-  public void onProbe(String address, Optional<SplitBrainDetector.Answer> answer) {
-    splitBrain.onProbe(address, answer);
-    answer
-        .filter(found -> !isForeign(found.server(), found.greeting().identity()))
-        .ifPresent(found -> splitBrain.onGreeting(epoch(), found.server(), found.greeting()));
+  /// Processes the greeting of a server that probes this one's address, and opens no stream.
+  public void onProbedBy(NodeId peer, Greeting theirs) {
+    if (!isForeign(peer, theirs.identity())
+        && !SplitBrainDetector.hasOutlived(own(), theirs.identity().epoch())) {
+      stopIfFenced(theirs);
+    }
   }
 
-  /// Enters a peer's later epoch, or is fenced by it. The fence is durable, or two old servers
-  /// could serve clients again after each restart (rule I8).
+  /// Enters a peer's later epoch, or is fenced by it. A suspended recovery takes no server away
+  /// from peers with which it may be serving (rule I10).
   private void followEpoch(Greeting theirs) {
     Epoch other = theirs.identity().epoch();
-    if (own().isConfirmed() && other.adopts(self, epoch())) {
+    if (!own().isConfirmed() || !other.adopts(self, epoch())) {
+      stopIfFenced(theirs);
+    } else if (!theirs.recovery().isSuspended() || other.survivors().containsAll(admitted())) {
       enter(other);
-    } else if (own().isConfirmed()
-        && other.fences(self, epoch())
-        && theirs.recovery() != RecoveryPhase.SUSPENDED) {
+    }
+  }
+
+  /// The fence is durable, or two old servers could serve clients again after each restart (rule
+  /// I8).
+  private void stopIfFenced(Greeting theirs) {
+    if (own().isConfirmed() && theirs.fences(self, epoch())) {
       dismissal = Optional.of(NodeRejectedException.fenced(self)); // even if the disk is full
       keep(memory.fenced(true));
     }
@@ -330,14 +338,16 @@ public final class Gatekeeper {
 
   /// Lets an unfinished recovery fence servers again after a restart (rule I10).
   ///
-  /// @param losesKeys whether the operator gives up what those servers have committed since
+  /// @param hasConsent whether the operator gives up what those servers have committed since
   /// @return the reason for a refusal, or empty on success
-  public Optional<String> resumeRecovery(boolean losesKeys) {
-    Optional<String> refusal = splitBrain.resumeRefusal(epoch()).filter(_ -> !losesKeys);
-    if (refusal.isEmpty()) {
-      splitBrain.resume(epoch());
+  public Optional<String> resumeRecovery(boolean hasConsent) {
+    if (splitBrain.progress(epoch()).isSuspended() && !hasConsent) {
+      return Optional.of(
+          "the survivors have restarted since this recovery was interrupted. If the fenced servers have served since, they have newer commits: stop %s instead. If they are still lost, add --resume"
+              .formatted(self));
     }
-    return refusal;
+    splitBrain.resume(epoch());
+    return Optional.empty();
   }
 
   /// Returns why the connected servers cannot take part in a recovery, or empty if they can.

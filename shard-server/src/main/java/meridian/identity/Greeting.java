@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import meridian.model.NodeId;
 import meridian.storage.Feature;
 
 /// A node's description of itself, sent when a stream opens and whenever it changes.
@@ -20,7 +21,7 @@ public record Greeting(
     boolean isNew,
     NodeIdentity identity,
     DiskHistory history,
-    RecoveryPhase recovery) {
+    RecoveryProgress recovery) {
   /// The labels of all features that this release supports.
   static final SortedSet<String> ALL =
       Collections.unmodifiableSortedSet(labels(EnumSet.allOf(Feature.class)));
@@ -53,10 +54,10 @@ public record Greeting(
 
   public Greeting(
       SortedSet<String> known, SortedSet<String> inUse, boolean isNew, NodeIdentity identity) {
-    this(known, inUse, isNew, identity, DiskHistory.NONE, RecoveryPhase.FINISHED);
+    this(known, inUse, isNew, identity, DiskHistory.NONE, RecoveryProgress.FINISHED);
   }
 
-  Greeting with(DiskHistory other, RecoveryPhase phase) {
+  Greeting with(DiskHistory other, RecoveryProgress phase) {
     return new Greeting(known, inUse, isNew, identity, other, phase);
   }
 
@@ -104,6 +105,14 @@ public record Greeting(
 
   public boolean uses(Feature feature) {
     return inUse.contains(feature.label());
+  }
+
+  /// Whether a node of an earlier epoch must stop. A suspended recovery fences no node, but the
+  /// finished ones before it still do (rule I10).
+  boolean fences(NodeId node, Epoch its) {
+    Epoch own = identity.epoch();
+    return own.fences(node, its)
+        && (!recovery.isSuspended() || its.number() < own.number() - recovery.openEpochs());
   }
 
   Roster roster() {

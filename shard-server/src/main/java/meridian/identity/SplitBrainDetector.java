@@ -19,9 +19,6 @@ public final class SplitBrainDetector {
   /// The servers that have greeted from a rival epoch since this node started.
   private final SortedSet<NodeId> rivals = new TreeSet<>();
 
-  /// The servers of earlier epochs that were running while the recovery was suspended.
-  private final SortedSet<NodeId> returned = new TreeSet<>();
-
   private int finishedEpoch;
   private int runningEpoch;
 
@@ -33,14 +30,12 @@ public final class SplitBrainDetector {
   /// Records that an operator is carrying out the recovery of an epoch.
   void resume(Epoch epoch) {
     runningEpoch = epoch.number();
-    returned.clear();
   }
 
-  RecoveryPhase phase(Epoch epoch) {
-    if (finishedEpoch >= epoch.number()) {
-      return RecoveryPhase.FINISHED;
-    }
-    return runningEpoch == epoch.number() ? RecoveryPhase.RUNNING : RecoveryPhase.SUSPENDED;
+  RecoveryProgress progress(Epoch epoch) {
+    return finishedEpoch >= epoch.number()
+        ? RecoveryProgress.FINISHED
+        : new RecoveryProgress(epoch.number() - finishedEpoch, runningEpoch != epoch.number());
   }
 
   /// Processes the greeting of a server of this cluster.
@@ -48,16 +43,12 @@ public final class SplitBrainDetector {
     Epoch other = theirs.identity().epoch();
     if (other.isRivalOf(own)) {
       rivals.add(peer);
-    } else if (other.equals(own) && theirs.recovery() == RecoveryPhase.RUNNING) {
+    } else if (other.equals(own) && theirs.recovery().isRunning()) {
       resume(own);
-    } else if (phase(own) == RecoveryPhase.SUSPENDED
-        && theirs.identity().isConfirmed()
-        && own.fences(peer, other)) {
-      returned.add(peer);
     }
   }
 
-  void onProbe(String address, Optional<Answer> answer) {
+  public void onProbe(String address, Optional<Answer> answer) {
     probes.put(address, answer);
   }
 
@@ -87,16 +78,6 @@ public final class SplitBrainDetector {
     return Optional.empty();
   }
 
-  /// Returns why continuing a suspended recovery may lose more than its plan has shown.
-  Optional<String> resumeRefusal(Epoch own) {
-    return phase(own) != RecoveryPhase.SUSPENDED || returned.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            ("%s have run since this recovery was interrupted, and may have newer commits. If they serve, start %s with"
-                    + " empty data directories instead. To give them up, add --accept-lost-keys")
-                .formatted(returned, own.survivors()));
-  }
-
   /// Returns an error message while a server of this cluster serves another history.
   Optional<String> conflict(NodeId self, NodeIdentity own) {
     for (var probe : probes.entrySet()) {
@@ -104,22 +85,25 @@ public final class SplitBrainDetector {
           probe.getValue().filter(answer -> servesApart(own, answer.greeting()));
       if (other.isPresent()) {
         return Optional.of(
-            "%s and %s at %s were recovered separately, and have different data: stop the servers of one side"
+            "%s and %s at %s were recovered separately, and have different data: stop the servers of one side, and move their data directories away"
                 .formatted(self, other.get().server(), probe.getKey()));
       }
     }
     return Optional.empty();
   }
 
-  /// A server of an earlier epoch is fenced when it dials a survivor, which it never does once it
-  /// has retired them all.
+  /// Whether a server of an earlier epoch has retired all survivors of a later one. It then had a
+  /// majority after that recovery began, so only an operator can choose between their data.
+  static boolean hasOutlived(NodeIdentity server, Epoch later) {
+    return server.epoch().number() < later.number()
+        && later.survivors().stream().allMatch(server.roster()::isRetired);
+  }
+
   private static boolean servesApart(NodeIdentity own, Greeting theirs) {
     Epoch other = theirs.identity().epoch();
-    boolean escapesFence =
-        other.number() < own.epoch().number()
-            && own.epoch().survivors().stream().allMatch(theirs.roster()::isRetired);
+
     return theirs.roster().cluster() == own.roster().cluster()
-        && theirs.recovery() == RecoveryPhase.FINISHED
-        && (other.isRivalOf(own.epoch()) || escapesFence);
+        && theirs.recovery().isFinished()
+        && (other.isRivalOf(own.epoch()) || hasOutlived(theirs.identity(), own.epoch()));
   }
 }

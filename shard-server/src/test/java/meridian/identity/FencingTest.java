@@ -81,15 +81,12 @@ class FencingTest {
 
   @Test
   void aSuspendedRecoveryFencesOnlyWithNewConsent() {
-    world.stop(all.toArray(Run[]::new));
-    Run interrupted = world.restart(all.get(0));
-    recover(interrupted);
-    Run survivor = world.restart(interrupted);
+    Run survivor = suspended();
     Run live = world.restart(all.get(1));
     world.meet(survivor, live);
     assertEquals(Optional.empty(), live.dismissed());
     assertTrue(world.refusal(live, survivor).contains("interrupted recovery"));
-    assertTrue(survivor.gate().resumeRecovery(false).orElseThrow().contains("[n2] have run"));
+    assertTrue(survivor.gate().resumeRecovery(false).orElseThrow().contains("--resume"));
     assertEquals(Optional.empty(), survivor.gate().resumeRecovery(true));
     world.meet(survivor, live);
     assertEquals(Optional.of(Reason.FENCED), live.dismissed());
@@ -111,8 +108,51 @@ class FencingTest {
     assertTrue(conflicts(one, old));
   }
 
+  private Run suspended() {
+    world.stop(all.toArray(Run[]::new));
+    Run first = world.restart(all.get(0));
+    recover(first);
+    return world.restart(first);
+  }
+
+  @Test
+  void aSuspendedRecoveryTakesNoServerFromTheLiveCluster() {
+    World five = new World(5, 1);
+    List<Run> old = five.found();
+    five.stop(old.toArray(Run[]::new));
+    Run first = five.restart(old.get(0));
+    List<Run> live = old.subList(1, 4).stream().map(five::restart).toList();
+    recover(first, live.get(0));
+    five.meet(live);
+    five.meet(five.restart(first), live.get(0));
+    assertTrue(five.talk(live.get(0), live.get(1)));
+  }
+
+  @Test
+  void aCoordinatorIgnoresASuspendedRecovery() {
+    Run survivor = suspended();
+    Run live = world.restart(all.get(1));
+    Run coordinator = world.startCoordinator();
+    world.meet(survivor, coordinator);
+    world.stop(survivor);
+    world.meet(live, coordinator);
+    assertTrue(world.talk(live, coordinator));
+  }
+
+  @Test
+  void aFinishedRecoveryFencesWhileTheNextIsSuspended() {
+    Run survivor = suspended();
+    recover(survivor);
+    Run again = world.restart(survivor);
+    again.gate().splitBrain().finished(1);
+    Run stale = world.restart(all.get(1));
+    world.meet(again, stale);
+    assertEquals(Optional.of(Reason.FENCED), stale.dismissed());
+  }
+
   private static boolean conflicts(Run node, Run probed) {
     node.gate()
+        .splitBrain()
         .onProbe(
             "host:7101",
             Optional.of(new SplitBrainDetector.Answer(probed.id(), probed.gate().greeting())));

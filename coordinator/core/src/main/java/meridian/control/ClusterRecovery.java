@@ -40,7 +40,8 @@ public final class ClusterRecovery {
   ///
   /// @param absent the servers to give up
   /// @param losesKeys whether to proceed although keys of any age are lost
-  public record Consent(List<NodeId> absent, boolean losesKeys) {}
+  /// @param resumes whether to continue although the survivors have restarted
+  public record Consent(List<NodeId> absent, boolean losesKeys, boolean resumes) {}
 
   private final ControlPlaneHost host;
   private final LocalClusterMap local;
@@ -90,7 +91,7 @@ public final class ClusterRecovery {
     }
     checkLosses(plan, consent);
     Optional<String> refusal =
-        host.askGatekeeper(gatekeeper -> gatekeeper.resumeRecovery(consent.losesKeys()));
+        host.askGatekeeper(gatekeeper -> gatekeeper.resumeRecovery(consent.resumes()));
     if (refusal.isPresent()) {
       throw new ChangeRefusedException(refusal.get());
     }

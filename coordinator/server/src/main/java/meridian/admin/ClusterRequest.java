@@ -84,6 +84,7 @@ public sealed interface ClusterRequest extends Request {
   record Recover(
       List<String> absent,
       @QueryParameters.Flag boolean acceptLostKeys,
+      @QueryParameters.Flag boolean resume,
       @QueryParameters.Flag boolean dry)
       implements ClusterRequest {}
 

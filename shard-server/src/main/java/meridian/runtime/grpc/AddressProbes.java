@@ -82,9 +82,11 @@ final class AddressProbes {
     boolean hadConflict = gatekeeper.conflict().isPresent();
     update.accept(
         gate ->
-            gate.onProbe(
-                address.toString(),
-                hello.map(them -> new SplitBrainDetector.Answer(them.node(), them.greeting()))));
+            gate.splitBrain()
+                .onProbe(
+                    address.toString(),
+                    hello.map(
+                        them -> new SplitBrainDetector.Answer(them.node(), them.greeting()))));
     if (!hadConflict) {
       gatekeeper
           .conflict()

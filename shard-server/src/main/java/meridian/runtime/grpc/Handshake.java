@@ -63,6 +63,14 @@ record Handshake(
                     .map(what -> refusal(them.node().toString(), what)));
   }
 
+  /// Whether a probe or its answer comes from a node with this cluster file. Its number is not
+  /// checked, because the two sides of a split brain give the same numbers to different servers.
+  boolean acceptsProbe(PeerFrame.Hello them, Optional<X509Certificate> shown) {
+    return them.protocol() == us.protocol()
+        && them.cluster() == us.cluster()
+        && complaintAboutCertificate(_ -> true, them.region(), shown).isEmpty();
+  }
+
   /// Returns why the certificate of a joining server is refused, or empty if it is accepted.
   ///
   /// @param number the requested node number, or `NodeId.NONE`

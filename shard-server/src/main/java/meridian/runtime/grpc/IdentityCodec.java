@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import meridian.identity.DiskHistory;
 import meridian.identity.Epoch;
 import meridian.identity.NodeIdentity;
+import meridian.identity.RecoveryProgress;
 import meridian.identity.Roster;
 import meridian.model.NodeId;
 import meridian.wire.BadMessage;
@@ -75,6 +76,15 @@ final class IdentityCodec {
                     body.smallNatural(3)))
         .filter(epoch -> !epoch.isFirst())
         .orElse(Epoch.FIRST);
+  }
+
+  static void recovery(WireWriter out, RecoveryProgress progress) {
+    out.number(1, progress.openEpochs());
+    out.flag(2, progress.isSuspended());
+  }
+
+  static RecoveryProgress recovery(WireReader in) throws BadMessage {
+    return new RecoveryProgress(in.smallNatural(1), in.flag(2));
   }
 
   static void history(WireWriter out, DiskHistory history) {

@@ -76,6 +76,9 @@ final class PeerAcceptor {
             .complaintAboutJoining(number, wanted, stream.certificate())
             .or(() -> peers.ask(gate -> gate.joinRefusal(frame.hello().get().greeting())))
             .ifPresentOrElse(this::refuse, () -> admit(wanted, number));
+      } else if (frame.hello().get().callee().equals(AddressProbes.CALLEE)
+          && !us.node().equals(AddressProbes.CALLEE)) {
+        answerProbe(frame.hello().get());
       } else if (isForAnother(frame.hello().get())) {
         redirect(frame.hello().get());
       } else {
@@ -83,6 +86,16 @@ final class PeerAcceptor {
         peers
             .acceptHello(them, stream.certificate())
             .ifPresentOrElse(this::refuse, () -> greeted(them));
+      }
+    }
+
+    private void answerProbe(PeerFrame.Hello them) {
+      if (handshake.acceptsProbe(them, stream.certificate())) {
+        stream.offer(PeerFrame.ofHello(peers.hello(NodeId.NONE)));
+      }
+      stream.refuse(GrpcStatus.FAILED_PRECONDITION, "a probe opens no stream");
+      if (peers.isAuthenticServer(them, stream.certificate())) {
+        peers.updateGatekeeper(gate -> gate.onProbedBy(them.node(), them.greeting()));
       }
     }
 

@@ -176,8 +176,8 @@ final class PeerDialler {
 
     private Optional<String> complaintAbout(PeerFrame.Hello them) {
       if (!them.node().equals(member.id())) {
+        found = Optional.of(them).filter(_ -> peers.acceptsProbeAnswer(them, stream.certificate()));
         if (peers.isAuthenticServer(them, stream.certificate())) {
-          found = Optional.of(them);
           peers.found(them, member);
         }
         return Optional.of(

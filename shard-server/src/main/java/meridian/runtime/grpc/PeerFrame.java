@@ -8,7 +8,7 @@ import meridian.codec.MessageCodec;
 import meridian.identity.DiskHistory;
 import meridian.identity.Greeting;
 import meridian.identity.NodeIdentity;
-import meridian.identity.RecoveryPhase;
+import meridian.identity.RecoveryProgress;
 import meridian.model.Limits;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -252,11 +252,8 @@ record PeerFrame(
     if (!hello.greeting().history().equals(DiskHistory.NONE)) {
       out.message(13, hello.greeting().history(), IdentityCodec::history);
     }
-    if (hello.greeting().recovery() != RecoveryPhase.FINISHED) {
-      out.message(
-          14,
-          hello.greeting().recovery(),
-          (body, phase) -> body.flag(1, phase == RecoveryPhase.SUSPENDED));
+    if (!hello.greeting().recovery().isFinished()) {
+      out.message(14, hello.greeting().recovery(), IdentityCodec::recovery);
     }
   }
 
@@ -283,8 +280,7 @@ record PeerFrame(
             isNew,
             identity,
             in.optional(13, IdentityCodec::history).orElse(DiskHistory.NONE),
-            in.optional(14, body -> body.flag(1) ? RecoveryPhase.SUSPENDED : RecoveryPhase.RUNNING)
-                .orElse(RecoveryPhase.FINISHED));
+            in.optional(14, IdentityCodec::recovery).orElse(RecoveryProgress.FINISHED));
     return new Hello(protocol, node, cluster, region, greeting, proof, life, callee, siblingOf);
   }
 }

@@ -250,6 +250,10 @@ final class Peers {
     return probes;
   }
 
+  boolean acceptsProbeAnswer(PeerFrame.Hello them, Optional<X509Certificate> shown) {
+    return handshake.acceptsProbe(them, shown);
+  }
+
   boolean isAuthenticServer(PeerFrame.Hello them, Optional<X509Certificate> shown) {
     return them.node().isServer() && handshake.complaintAbout(them, shown).isEmpty();
   }

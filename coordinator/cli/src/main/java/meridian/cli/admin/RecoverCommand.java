@@ -67,9 +67,14 @@ final class RecoverCommand extends ClusterCommand {
 
   @Option(
       names = "--accept-lost-keys",
-      description =
-          "Proceed even if a shard is lost or incomplete, or if lost servers have run since an interrupted recovery.")
+      description = "Proceed even if a shard is lost or incomplete.")
   private boolean acceptsLostKeys;
+
+  @Option(
+      names = "--resume",
+      description =
+          "Continue a recovery after its survivors have restarted. This gives up what the fenced servers have committed since.")
+  private boolean resumes;
 
   @Option(
       names = "--backup",
@@ -91,7 +96,7 @@ final class RecoverCommand extends ClusterCommand {
   @Override
   void run() throws AdminException, InterruptedException {
     Optional<Instant> restorable = backup.map(this::restorableTime);
-    RecoveryReport plan = ask(new ClusterRequest.Recover(List.of(), false, true));
+    RecoveryReport plan = ask(new ClusterRequest.Recover(List.of(), false, false, true));
     var advice = new RecoveryAdvice(plan, restorable);
     if (!applies) {
       print(advice.findings(), advice.text());
@@ -132,7 +137,7 @@ final class RecoverCommand extends ClusterCommand {
 
   private List<RecoveryFinding> apply(RecoveryReport plan)
       throws AdminException, InterruptedException {
-    var request = new ClusterRequest.Recover(plan.absent(), acceptsLostKeys, false);
+    var request = new ClusterRequest.Recover(plan.absent(), acceptsLostKeys, resumes, false);
     RecoveryReport step;
     do {
       step = ask(request);

@@ -303,6 +303,19 @@ class ServersComeAndGoTest {
   }
 
   @Test
+  @Tag("extended")
+  void aProbeFencesAnOldServer() throws Exception {
+    found(3);
+    stop("n2", "n3");
+    run(new AdminCommand(), "recover --apply --fence n2,n3");
+    start("n4", joining(4));
+    assertValue(4, "old");
+    stop("n1");
+    founder(2);
+    assertDismissed("n2", NodeRejectedException.Reason.FENCED);
+  }
+
+  @Test
   void initWaitsForAJoinAddress() throws Exception {
     found(1);
     loseDisk("n1");
@@ -468,7 +481,7 @@ class ServersComeAndGoTest {
     assertEquals(ExitCode.OK, new CommandLine(new OfflineCommand()).execute(reset));
     start("n1", "cluster: cluster.yaml, node: 1, rights: {audit: audit.log}");
 
-    var step = new ClusterRequest.Recover(List.of("n2", "n3"), false, false);
+    var step = new ClusterRequest.Recover(List.of("n2", "n3"), false, false, false);
     try (AdminClient stale = loggedIn("first-secret");
         AdminClient ada = loggedIn("second-secret")) {
       assertEquals(

@@ -178,9 +178,16 @@ public final class HostedNode {
   public void join(Cluster cluster) throws IOException {
     joined = cluster.members();
     await(server.join(cluster));
-    // If all servers of the cluster file are retired, no other server dials this one (rule I7).
+    probeJoinAddresses();
+  }
+
+  /// Looks for an existing cluster. If all servers of the cluster file are retired, no other server
+  /// dials this one (rule I7).
+  public void probeJoinAddresses() {
+    List<HostPort> founders =
+        config().cluster().nodes().stream().map(Cluster.Member::address).toList();
     config().enrollment().contacts().stream()
-        .filter(address -> joined.stream().map(Cluster.Member::address).noneMatch(address::equals))
+        .filter(address -> !founders.contains(address))
         .forEach(server::probe);
   }
 

@@ -29,6 +29,7 @@ final class NodeRoutes {
     handlers.async(
         Routes.INIT,
         (_, request) -> {
+          node.probeJoinAddresses(); // This request may arrive before the server has dialled.
           String success =
               node.server().features().isConfirmed()
                   ? "the cluster exists"

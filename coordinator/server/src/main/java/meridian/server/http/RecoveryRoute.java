@@ -55,7 +55,8 @@ record RecoveryRoute(HostedNode node) {
     var consent =
         new ClusterRecovery.Consent(
             request.absent().stream().map(MapFile::node).sorted().toList(),
-            request.acceptLostKeys());
+            request.acceptLostKeys(),
+            request.resume());
     Optional<String> progress = recovery.step(consent, this::fenceSql);
     return new RecoveryReport(
         progress.isPresent(),

@@ -42,7 +42,7 @@ import meridian.identity.Epoch;
 import meridian.identity.Gatekeeper;
 import meridian.identity.NodeIdentity;
 import meridian.identity.NodeRejectedException;
-import meridian.identity.RecoveryPhase;
+import meridian.identity.RecoveryProgress;
 import meridian.identity.UnconfirmedDiskGuard;
 import meridian.ledger.LedgerMessage;
 import meridian.model.Message;
@@ -587,7 +587,7 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
     peer.tell(gatekeeper -> gatekeeper.retired(List.of(server)));
   }
 
-  public RecoveryPhase recoveryPhase() {
+  public RecoveryProgress recoveryProgress() {
     return peer.features().greeting().recovery();
   }
 

@@ -10,7 +10,6 @@ import meridian.directory.RecoveryFinding;
 import meridian.directory.RecoveryState;
 import meridian.identity.Gatekeeper;
 import meridian.identity.NodeRejectedException;
-import meridian.identity.RecoveryPhase;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.simulate.cluster.ConvergenceChecks;
@@ -42,7 +41,7 @@ final class RecoveryEpisode {
   ///
   /// @param interruption runs after each step
   List<RecoveryFinding> recover(Runnable interruption) {
-    var consent = new ClusterRecovery.Consent(lost, true);
+    var consent = new ClusterRecovery.Consent(lost, true, true);
     operator.await(
         "the plan of a recovery",
         () ->
@@ -156,7 +155,7 @@ final class RecoveryEpisode {
             id ->
                 cluster
                     .process(id)
-                    .filter(server -> server.recoveryPhase() == RecoveryPhase.SUSPENDED)
+                    .filter(server -> server.recoveryProgress().isSuspended())
                     .isPresent());
   }
 }

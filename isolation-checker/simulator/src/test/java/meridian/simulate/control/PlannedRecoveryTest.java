@@ -198,6 +198,7 @@ class PlannedRecoveryTest {
     return operator.ask(
         SURVIVOR,
         server ->
-            RecoveryEpisode.on(server).step(new ClusterRecovery.Consent(absent, false), List::of));
+            RecoveryEpisode.on(server)
+                .step(new ClusterRecovery.Consent(absent, false, false), List::of));
   }
 }
