@@ -48,6 +48,7 @@ import meridian.rights.Grant;
 import meridian.rights.Right;
 import meridian.runtime.grpc.NodeServer;
 import meridian.server.auth.UserChanges;
+import meridian.sql.Local;
 import meridian.tls.Certificates;
 import meridian.tls.ForwardedCaller;
 import meridian.tls.Identity;
@@ -212,6 +213,13 @@ class SecureGatewayTest {
       root.createStatement().execute("grant select on t to eve");
       try (Connection open = plain.sql("eve", SECRET)) {
         open.createStatement().execute("select * from t");
+        String rights =
+            "select concat(has_table_privilege('t', 'select'), has_table_privilege('t', 'insert'), has_schema_privilege('public', 'create'), pg_has_role('meridian', 'member'))";
+        assertEquals(List.of("tfff"), Local.rows(open.createStatement().executeQuery(rights)));
+        assertEquals(List.of("tttt"), Local.rows(root.createStatement().executeQuery(rights)));
+        assertEquals(
+            "42501", Local.state(open, "select has_table_privilege('root', 't', 'select')"));
+        assertEquals("0A000", Local.state(open, "set role root"));
         root.createStatement().execute("revoke select on t from eve");
         assertEquals(
             "42501",

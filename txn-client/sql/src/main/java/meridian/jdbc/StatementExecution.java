@@ -83,7 +83,7 @@ record StatementExecution(
     }
     SqlSession.Work<Outcome> work = () -> statement.execute(values, request);
     boolean canStream = mayStream && session.canStream(plan);
-    if (!canStream || !isToStream || plan.mayLockRows()) {
+    if (!canStream || !(isToStream || session.holdsSnapshot()) || plan.mayLockRows()) {
       try {
         return result(session.execute(plan, timeout, work));
       } catch (SQLException error) {

@@ -23,7 +23,7 @@ import meridian.sql.h2.Engine;
 /// Maps table privileges to access rights on key prefixes. SQL runs in the client, so only the
 /// servers can enforce privileges.
 final class Privileges {
-  private static final Key DEFINITIONS = Key.wrap(SqlKeyLayout.table(0));
+  static final Key DEFINITIONS = Key.wrap(SqlKeyLayout.table(0));
 
   private final Database kv;
   private final Catalog catalog;
@@ -122,7 +122,7 @@ final class Privileges {
   /// Returns the key prefixes that a privilege on an object covers, the object's own prefix first.
   /// For a table, the list also includes its identity counters and its import progress records,
   /// because inserting or importing rows writes those keys.
-  private static List<Key> prefixes(Definition.Named named) {
+  static List<Key> prefixes(Definition.Named named) {
     return switch (named) {
       case TableDefinition table -> {
         var all =

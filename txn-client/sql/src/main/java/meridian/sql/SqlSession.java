@@ -147,7 +147,18 @@ public final class SqlSession implements AutoCloseable {
   ///
   /// @return whether the catalog may have changed
   public boolean refresh() throws SQLException {
-    return known.refresh(transaction.open());
+    return !holdsSnapshot() && known.refresh(transaction.open());
+  }
+
+  /// If the open transaction is READ ONLY and has a snapshot, lets its later queries stream from
+  /// that snapshot, without the limits of a transaction.
+  public void holdSnapshot() throws SQLException {
+    refresh();
+    transaction.holdSnapshot();
+  }
+
+  public boolean holdsSnapshot() {
+    return transaction.heldSnapshot().isPresent();
   }
 
   // --- statements ---
@@ -456,9 +467,10 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// Returns whether a statement can be streamed from a snapshot, without a size limit. Only
-  /// queries outside a transaction can.
+  /// queries outside a transaction can, and those after [#holdSnapshot].
   public boolean canStream(ClassifiedStatement plan) {
-    return plan.kind() == Kind.QUERY && !transaction.isOpen() && isAutoCommit();
+    return plan.kind() == Kind.QUERY
+        && (holdsSnapshot() ? plan.asOf().isEmpty() : !transaction.isOpen() && isAutoCommit());
   }
 
   /// Starts a query whose rows are fetched on demand, until another statement runs or its owner
@@ -466,7 +478,7 @@ public final class SqlSession implements AutoCloseable {
   public <T> T stream(Cursor owner, ClassifiedStatement plan, Work<T> work) throws SQLException {
     openQuery.displace();
     cost = new StatementStats();
-    return openQuery.open(owner, plan.asOf(), work);
+    return openQuery.open(owner, plan.asOf(), transaction.heldSnapshot(), work);
   }
 
   /// Closes the owner's streaming query, if it is still open.

@@ -27,13 +27,20 @@ final class StreamingQuery implements AutoCloseable {
   }
 
   /// Starts a query whose rows are fetched on demand until it is closed.
-  <T> T open(SqlSession.Cursor owner, Optional<String> asOf, SqlSession.Work<T> work)
+  ///
+  /// @param held the snapshot of the open transaction, if there is one
+  <T> T open(
+      SqlSession.Cursor owner,
+      Optional<String> asOf,
+      Optional<Snapshot> held,
+      SqlSession.Work<T> work)
       throws SQLException {
     try {
       Snapshot then =
           asOf.isPresent()
               ? kv.snapshotAt(AsOfTimeParser.parse(asOf.get(), kv.now(), engine.timeZone()))
-              : kv.snapshot(Duration.ZERO);
+              : held.map(one -> kv.snapshotAt(one.at()))
+                  .orElseGet(() -> kv.snapshot(Duration.ZERO));
       reader = Optional.of(new Reader(owner, then));
       known.refresh(then.reads());
       engine.stream(then);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.MeridianException;
+import meridian.client.ReadOptions;
 import meridian.client.Snapshot;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
@@ -133,6 +134,29 @@ public final class TableMaintenance {
       } finally {
         engine.sequences().discardShared(sequence);
       }
+    }
+  }
+
+  /// Returns the last value that any session has reserved from a sequence, unless there is none.
+  public Optional<Long> lastReserved(Definition.Sequence sequence) throws SQLException {
+    try {
+      long taken =
+          engine
+              .sequences()
+              .uncommittedCount(sequence)
+              .orElseGet(
+                  () ->
+                      kv.get(SqlKeyLayout.counter(sequence.number()), ReadOptions.STRICT)
+                          .map(value -> value.asNumber().orElse(0))
+                          .orElse(0L));
+      return taken == 0
+          ? Optional.empty()
+          : Optional.of(
+              sequence.first()
+                  + (BigInteger.valueOf(taken).min(sequence.count()).longValue() - 1)
+                      * sequence.step());
+    } catch (MeridianException failed) {
+      throw SqlErrorTranslator.translated(failed, engine.catalog());
     }
   }
 

@@ -13,6 +13,7 @@ import meridian.client.MeridianException;
 import meridian.client.OpenTransaction;
 import meridian.client.ReadOptions;
 import meridian.client.RetriableException;
+import meridian.client.Snapshot;
 import meridian.client.Transaction;
 import meridian.model.ErrorReason;
 import meridian.model.Invariant;
@@ -59,6 +60,10 @@ final class UserTransaction implements AutoCloseable {
   /// JDBC's `setReadOnly`, which is only a hint: a write is still accepted, and the commit then
   /// validates the reads.
   private boolean hasReadOnlyHint;
+
+  /// The snapshot that a read-only transaction reads instead of [#open], without limits of size or
+  /// time.
+  private Optional<Snapshot> held = Optional.empty();
 
   /// Whether the last commit has failed.
   private boolean lastCommitFailed;
@@ -166,6 +171,18 @@ final class UserTransaction implements AutoCloseable {
     return isReadOnly;
   }
 
+  /// Retains the snapshot of a READ ONLY transaction until it ends. Does nothing for other
+  /// transactions.
+  void holdSnapshot() {
+    if (isReadOnly && held.isEmpty()) {
+      held = open.flatMap(Transaction::snapshot).map(kv::snapshotAt);
+    }
+  }
+
+  Optional<Snapshot> heldSnapshot() {
+    return held;
+  }
+
   void setReadOnlyHint(boolean on) {
     hasReadOnlyHint = on;
   }
@@ -238,6 +255,9 @@ final class UserTransaction implements AutoCloseable {
   }
 
   void commit() throws SQLException {
+    if (held.isPresent()) {
+      rollback(); // there is nothing to commit, and the transaction may have expired
+    }
     if (open.isPresent()) {
       boolean isTooOld = isTooOld();
       boolean hasDefined = known.hasChanged();
@@ -331,6 +351,8 @@ final class UserTransaction implements AutoCloseable {
     Transaction ending = open.orElseThrow();
     open = Optional.empty();
     savepoints.clear();
+    held.ifPresent(Snapshot::close);
+    held = Optional.empty();
     engine.time().end();
     return ending;
   }
@@ -397,6 +419,7 @@ final class UserTransaction implements AutoCloseable {
   /// Discards the open transaction. It writes nothing, so the catalog need not be reloaded.
   @Override
   public void close() {
+    held.ifPresent(Snapshot::close);
     open.map(OpenTransaction.class::cast).ifPresent(OpenTransaction::close);
   }
 }

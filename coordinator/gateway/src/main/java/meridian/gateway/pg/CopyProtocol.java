@@ -133,6 +133,7 @@ record CopyProtocol(
 
   Result out(List<Node> query, CopyOptions options, ZoneId zone, boolean isLast)
       throws SQLException {
+    transaction.prepareExport();
     ExecutableStatement job = planner.job(query, List.of());
     try (Result result =
         transaction.run(job, isLast && job.effect() == ExecutableStatement.Effect.READS)) {

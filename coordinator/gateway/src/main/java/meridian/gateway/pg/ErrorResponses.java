@@ -38,7 +38,10 @@ final class ErrorResponses {
     PgError error = SqlStates.of(failure, catalog);
     var fields = new TreeMap<Character, String>();
     error.constraint().ifPresent(name -> fields.put('n', name));
-    error.table().ifPresent(name -> fields.putAll(Map.of('s', "public", 't', name)));
+    error
+        .table()
+        .map(catalog::qualified)
+        .ifPresent(name -> fields.putAll(Map.of('s', name.schema(), 't', name.name())));
     error.column().ifPresent(name -> fields.put('c', name));
     error.detail().ifPresent(text -> fields.put('D', text));
     Stream.of(failure.getSuppressed())

@@ -164,6 +164,7 @@ final class PgSession implements AutoCloseable {
         yield done(tag, () -> assign(assignments));
       }
       case Command.SetConfig config -> setConfig(config, values, isLast);
+      case Command.Lock lock -> done("LOCK TABLE", () -> lock(lock));
       case Command.ResetAll() -> done("RESET", settings::resetAll);
       case Command.Show(String name) ->
           new Result(
@@ -239,18 +240,32 @@ final class PgSession implements AutoCloseable {
 
   private Result setConfig(Command.SetConfig config, List<Value> values, boolean isLast)
       throws SQLException {
-    List<Value> arguments = evaluate(config.arguments(), values, isLast);
+    var assignments = new ArrayList<Assignment>();
+    for (List<Value> row : run(new Command.Sql(config.arguments()), values, isLast).buffer()) {
+      for (int i = 0; i < row.size(); i += 3) {
+        assignments.add(
+            new Assignment(
+                String.valueOf(row.get(i).getString()),
+                Optional.ofNullable(row.get(i + 1).getString()),
+                row.get(i + 2).isTrue()));
+      }
+    }
+    if (config.isInWith()) {
+      assign(assignments);
+      return run(new Command.Sql(config.result()), values, isLast);
+    }
     Result result = run(new Command.Sql(config.result()), values, isLast);
     result.buffer();
-    for (int i = 0; i < arguments.size(); i += 3) {
-      assign(
-          List.of(
-              new Assignment(
-                  String.valueOf(arguments.get(i).getString()),
-                  Optional.ofNullable(arguments.get(i + 1).getString()),
-                  arguments.get(i + 2).isTrue())));
-    }
+    assign(assignments);
     return result;
+  }
+
+  private void lock(Command.Lock lock) throws SQLException {
+    transaction.requireExplicit("LOCK TABLE");
+    transaction.prepareExport();
+    for (List<Node> probe : lock.probes()) {
+      run(new Command.Sql(probe), List.of(), false).close();
+    }
   }
 
   private List<Value> evaluate(List<Node> query, List<Value> values, boolean isLast)

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import meridian.gateway.pg.catalog.CatalogQuery;
 import meridian.gateway.pg.catalog.PgCatalog;
 import meridian.gateway.pg.catalog.Types;
 import meridian.gateway.pg.command.PgCommandParser;
@@ -224,9 +225,9 @@ final class Planner implements AutoCloseable {
   }
 
   private Result queryCatalog(List<Node> nodes, List<Value> values) throws SQLException {
-    PgCatalog.Query query = located(nodes, () -> catalog.prepare(nodes, values));
+    CatalogQuery query = located(nodes, () -> catalog.prepare(nodes, values));
     canceller.watch(query.statement());
-    return new Result("SELECT", true, query.columns(), query.statement().executeQuery());
+    return new Result("SELECT", true, query.columns(), query.execute());
   }
 
   /// Runs a statement in the engine's dialect for each row, atomically.

@@ -1,6 +1,5 @@
 package meridian.gateway.pg;
 
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -53,9 +52,7 @@ final class SequenceNames {
         || SqlTree.parameterCount(argument) > 0) {
       return argument;
     }
-    try (PreparedStatement query =
-            catalog.prepare(SqlTree.sql("select $1", argument), List.of()).statement();
-        ResultSet row = query.executeQuery()) {
+    try (ResultSet row = catalog.prepare(SqlTree.sql("select $1", argument), List.of()).execute()) {
       String name = row.next() ? row.getString(1) : null;
       return List.of(name == null ? Node.word("null") : Node.string(name));
     }

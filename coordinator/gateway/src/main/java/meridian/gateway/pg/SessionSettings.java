@@ -13,12 +13,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.gateway.pg.command.Assignment;
 import meridian.gateway.pg.dialect.SessionValues;
+import meridian.gateway.pg.dialect.SqlStates;
 import meridian.gateway.pg.wire.TextStyle;
 
 /// The run-time parameters of a session. Changes are transactional.
 final class SessionSettings implements SessionValues {
   private static final int CHARS_MAX = 64 << 10;
-  private static final int COUNT_MAX = 200;
+  private static final int COUNT_MAX = 250;
   private static final Pattern OPTION =
       Pattern.compile("\\G\\s*+(?:-c\\s*+|--)([\\w.-]++)=((?:[^\\s\\\\]|\\\\.)*+)");
   private static final Pattern CUSTOM = Pattern.compile("(?i)(?!meridian\\.)\\w+\\.[\\w.]+");
@@ -78,8 +79,18 @@ final class SessionSettings implements SessionValues {
         : Setting.named(name).orElseThrow(() -> unknown(name)).label();
   }
 
-  private static String canonical(String name, String value) throws SQLException {
+  private String canonical(String name, String value) throws SQLException {
     Optional<Setting> known = Setting.named(name);
+    boolean namesUser =
+        known
+            .filter(
+                one ->
+                    one == Setting.SESSION_AUTHORIZATION
+                        || (one == Setting.ROLE && !value.equals("none")))
+            .isPresent();
+    if (namesUser && !value.equals(user)) {
+      throw SqlStates.unsupported("changing the user of a session", "connect as that user");
+    }
     return known.isPresent() ? known.get().canonical(value) : value;
   }
 

@@ -26,6 +26,9 @@ enum Setting {
   MERIDIAN_READS("strict", Setting::reads),
   MERIDIAN_REPLAY("on", Setting::bool),
   SEARCH_PATH("\"$user\", public", Setting::searchPath),
+  ROLE("none", text -> text),
+  SESSION_AUTHORIZATION("", text -> text),
+  SESSION_REPLICATION_ROLE("origin", oneOf("origin", "local")),
   STANDARD_CONFORMING_STRINGS("on", oneOf("on")),
   STATEMENT_TIMEOUT("1min", Durations::canonical),
   TIMEZONE("UTC", TimeZones::canonical),
@@ -35,13 +38,28 @@ enum Setting {
 
   // The following settings have no effect, but drivers and dumps set them.
   CHECK_FUNCTION_BODIES("on", Setting::bool),
-  CLIENT_MIN_MESSAGES("notice", oneOf("debug", "log", "notice", "warning", "error")),
+  CLIENT_MIN_MESSAGES(
+      "notice", oneOf("debug", "log", "notice", "warning", "error", "fatal", "panic")),
   DEFAULT_TABLE_ACCESS_METHOD("heap", oneOf("heap")),
   DEFAULT_TABLESPACE("", oneOf("")),
+  DEFAULT_WITH_OIDS("off", text -> oneOf("off").apply(bool(text))),
+  ENABLE_BITMAPSCAN("on", Setting::bool),
+  ENABLE_HASHJOIN("on", Setting::bool),
+  ENABLE_INDEXSCAN("on", Setting::bool),
+  ENABLE_MERGEJOIN("on", Setting::bool),
+  ENABLE_NESTLOOP("on", Setting::bool),
+  ENABLE_SEQSCAN("on", Setting::bool),
+  ESCAPE_STRING_WARNING("on", Setting::bool),
   JIT("off", Setting::bool),
+  LC_MESSAGES("C", text -> text),
+  MAINTENANCE_WORK_MEM("64MB", Setting::memory),
+  PLAN_CACHE_MODE("auto", oneOf("auto", "force_generic_plan", "force_custom_plan")),
 
   ROW_SECURITY("on", Setting::bool),
+  SYNCHRONIZE_SEQSCANS("on", Setting::bool),
   SYNCHRONOUS_COMMIT("on", oneOf("on", "off", "local", "remote_write", "remote_apply")),
+  TRANSACTION_TIMEOUT("0", oneOf("0")),
+  WORK_MEM("4MB", Setting::memory),
   XMLOPTION("content", oneOf("content", "document")),
 
   // The following settings are read-only.
@@ -50,13 +68,16 @@ enum Setting {
   IS_SUPERUSER("off"),
   LC_COLLATE("C"),
   LC_CTYPE("C"),
+  LC_MONETARY("C"),
+  LC_NUMERIC("C"),
+  LC_TIME("C"),
   MAX_CONNECTIONS(""),
   MAX_IDENTIFIER_LENGTH("63"),
   MAX_INDEX_KEYS("32"),
+  MAX_PREPARED_TRANSACTIONS("0"),
   SERVER_ENCODING("UTF8"),
   SERVER_VERSION("15.0"),
-  SERVER_VERSION_NUM("150000"),
-  SESSION_AUTHORIZATION("");
+  SERVER_VERSION_NUM("150000");
 
   /// The settings whose changes are reported to the client.
   static final List<Setting> REPORTED =
@@ -165,6 +186,11 @@ enum Setting {
             .filter(text.toUpperCase(Locale.ROOT)::contains)
             .findFirst()
             .orElse("MDY");
+  }
+
+  private static String memory(String text) {
+    require(text, "\\d{1,10} *([kMGT]?B)?", "use a size, such as '64MB'");
+    return text;
   }
 
   private static String floatDigits(String text) {

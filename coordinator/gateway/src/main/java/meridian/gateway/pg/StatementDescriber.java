@@ -40,7 +40,10 @@ final class StatementDescriber {
           case Command.Sql(var own) -> own;
           case Command.Declare declare -> declare.query();
           case Command.SetConfig config ->
-              SqlTree.sql("$1, $2", config.arguments(), SqlTree.tail(config.result(), 1));
+              SqlTree.sql(
+                  "with \"$arguments\" as ($1), \"$result\" as ($2) select from \"$arguments\", \"$result\"",
+                  config.arguments(),
+                  config.result());
           default -> List.of();
         };
     int count = SqlTree.parameterCount(nodes);

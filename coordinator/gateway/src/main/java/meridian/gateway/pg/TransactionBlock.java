@@ -133,6 +133,15 @@ final class TransactionBlock {
     sql.locking().setTimeout(settings.duration(Setting.LOCK_TIMEOUT));
   }
 
+  /// Frees a READ ONLY transaction that exports tables, such as pg_dump's, from the limits of size
+  /// and time.
+  void prepareExport() throws SQLException {
+    if (isExplicit() && settings.isOn(Setting.TRANSACTION_READ_ONLY)) {
+      open().discard(); // the journal would keep each result in memory
+      sql.holdSnapshot();
+    }
+  }
+
   void forbidReplay() {
     journal.ifPresent(ReplayJournal::discard);
   }

@@ -288,6 +288,16 @@ class LimitsTest {
           "1, 2, D x, s, Z I", client.ask("> P - select left(s, 1) from t | B - - | E - 1 | S"));
       assertEquals("D x, ".repeat(70) + "C SELECT 70, Z I", client.ask("select left(s, 1) from t"));
       assertEquals("C BEGIN, E 54000, Z E", client.ask("begin; select left(s, 1) from t"));
+
+      // An export reads one snapshot, of any size.
+      client.ask("rollback; begin read only; lock t in access share mode");
+      try (var writer = WireClient.login(gateway)) {
+        assertEquals("C INSERT 0 1, Z I", writer.ask("insert into t values ('later')"));
+      }
+      assertTrue(
+          client.ask("copy (select left(s, 1) from t) to stdout").endsWith("C COPY 70, Z T"));
+      assertEquals("D 70, C SELECT 1, C COMMIT, Z I", client.ask("select count(s) from t; commit"));
+      assertEquals("D 71, C SELECT 1, Z I", client.ask("select count(s) from t"));
     }
   }
 

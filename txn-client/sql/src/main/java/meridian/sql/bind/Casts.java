@@ -22,11 +22,13 @@ final class Casts {
   Type resolve(TypeName name) {
     Type type =
         switch (name.name()) {
-          case "regclass", "regtype", "regnamespace", "oid", "name" ->
+          case "regclass", "regtype", "regnamespace", "regrole", "oid", "name" ->
               binder.isGateway()
                   ? Type.of(Kind.valueOf(name.name().toUpperCase(Locale.ROOT)))
                   : ofH2(name.element());
-          case "text", "\"char\"", "regproc" -> Type.TEXT;
+          case "text" -> Type.TEXT;
+          case "\"char\"" -> binder.isGateway() ? Type.of(Kind.CHAR) : Type.TEXT;
+          case "regproc", "regprocedure" -> binder.isGateway() ? Type.of(Kind.REGPROC) : Type.TEXT;
           case "smallserial" -> Type.of(Kind.INT2);
           case "serial" -> Type.INT4;
           case "bigserial", "identity" -> Type.INT8;
@@ -48,7 +50,7 @@ final class Casts {
     if (name.name().equals("regclass") && !binder.isGateway()) {
       return binder.typedByH2("(#::REGCLASS)", List.of(value));
     }
-    if (name.name().equals("regproc")) {
+    if (name.name().equals("regproc") && !binder.isGateway()) {
       return text(value).wrapped("REPLACE(#, 'pg_catalog.', '')");
     }
     Type type = resolve(name);

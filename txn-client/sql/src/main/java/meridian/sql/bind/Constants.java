@@ -84,7 +84,7 @@ final class Constants {
       return SqlError.unchecked(() -> timestamp(text.strip(), type));
     }
     return switch (kind) {
-      case TEXT, NAME, UNKNOWN -> Typed.string(text);
+      case TEXT, NAME, CHAR, UNKNOWN -> Typed.string(text);
       case BPCHAR -> Typed.string(text.replaceFirst("(?<! ) ++\\z", ""));
       case BYTEA ->
           Typed.of(

@@ -32,4 +32,9 @@ public interface Environment {
   List<Type.Member> describe(String query);
 
   boolean isAggregate(String function);
+
+  /// Whether the statement runs on a gateway's system catalogs, which have further functions.
+  default boolean isSystemCatalog() {
+    return false;
+  }
 }

@@ -239,6 +239,13 @@ final class ExpressionBinder {
     if (value.kind() == Kind.JSON) {
       return binder.json.subscript(value, index, subscript.isQuoted());
     }
+    if (value.kind() == Kind.NAME) {
+      return Typed.of(
+          Type.of(Kind.CHAR),
+          "SUBSTR(#, # + 1, 1)",
+          value,
+          binder.coercion.implicit(index, Type.INT4));
+    }
     if (!value.type().isArray()) {
       throw new SqlError("42804", "a value of type " + value.type() + " has no subscripts");
     }

@@ -42,6 +42,14 @@ final class FunctionTable {
   FromBinder.Item bind() {
     String function =
         written.calls().getFirst() instanceof Expr.Call call ? Calls.canonical(call.name()) : "";
+    if (function.equals("pg_get_keywords") && !written.hasOrdinality()) {
+      var table =
+          new From.Table(
+              written.at(),
+              List.of(function + "()"),
+              new From.Alias(Optional.of(name), written.alias().columns(), List.of()));
+      return FromBinder.stored(table, binder.tables.lookUp(table), source);
+    }
     if (OF_H2.contains(function)) {
       return item(ofH2((Expr.Call) written.calls().getFirst()), List.of());
     }

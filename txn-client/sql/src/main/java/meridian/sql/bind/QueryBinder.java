@@ -62,10 +62,11 @@ final class QueryBinder {
       typed =
           binder.lowering.derive(typed).selectAll(); // sorts by the OIDs, and then shows the names
     }
+    List<Field> columns = typed.fields();
     return typed.map(
         (i, field) -> {
           Typed value = field.value();
-          if (value.kind().isNamedOid()) {
+          if (columns.get(i).type().kind().isNamedOid()) {
             return field.with(binder.casts.text(value));
           }
           return binder.isGateway() && value.kind().isInteger() && value.kind() != value.stored()

@@ -47,7 +47,11 @@ final class SessionCalls {
               name.equals("now") && !binder.isGateway()
                   ? Typed.of(Type.TIMESTAMP.as(Kind.TIMESTAMPTZ), "NOW(#)", arguments)
                       .marked(Sql.Trait.STABLE)
-                  : keyword("current_timestamp", ""));
+                  // The precision changes nothing, but tells the system catalogs that `now()` was
+                  // written.
+                  : keyword(
+                      "current_timestamp",
+                      name.equals("now") && binder.isIn(Place.TABLE) ? "(6)" : ""));
       case "nextval", "currval" -> {
         Typed call =
             Typed.of(
@@ -71,15 +75,15 @@ final class SessionCalls {
               "select it alone through a gateway, or use ALTER SEQUENCE");
       case "set_config" -> throw placeholder(name, "use SET");
       case "has_database_privilege", "has_schema_privilege", "has_table_privilege" ->
-          throw placeholder(name, "use SHOW GRANTS");
-      case "pg_relation_size", "pg_total_relation_size" ->
-          throw placeholder(name, "count the rows");
-      case "obj_description" -> {
-        if (binder.isGateway()) {
-          yield Optional.empty();
-        }
-        throw placeholder(name, "read the column remarks in information_schema");
-      }
+          inCatalog(name, "use SHOW GRANTS");
+      // Sizes are unknown. A list of tables shows them as NULL.
+      case "pg_relation_size",
+          "pg_total_relation_size",
+          "pg_table_size",
+          "pg_indexes_size",
+          "pg_database_size" ->
+          inCatalog(name, "count the rows").or(() -> Optional.of(Typed.NULL.cast(Type.INT8)));
+      case "obj_description" -> inCatalog(name, "read the column remarks in information_schema");
       default -> ofSession(name, arguments);
     };
   }
@@ -97,6 +101,14 @@ final class SessionCalls {
             Stream.concat(Stream.of(Typed.string(name)), arguments.stream()).toList())
         .cast(result)
         .marked(Sql.Trait.VOLATILE);
+  }
+
+  /// Leaves a function to the gateway's system catalogs, which replace H2's.
+  private Optional<Typed> inCatalog(String name, String remedy) {
+    if (!binder.environment.isSystemCatalog()) {
+      throw placeholder(name, remedy);
+    }
+    return Optional.empty();
   }
 
   /// The error for a function that H2 accepts but does not implement.

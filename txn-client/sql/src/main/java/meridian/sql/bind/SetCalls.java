@@ -18,7 +18,8 @@ final class SetCalls {
       Token.words(
           """
       generate_series generate_subscripts unnest _pg_expandarray string_to_table regexp_split_to_table
-      regexp_matches json_array_elements json_array_elements_text json_each json_each_text json_object_keys
+      regexp_matches json_array_elements json_array_elements_text json_each json_each_text json_object_keys pg_options_to_table
+          pg_partition_ancestors
       """);
 
   private final Binder binder;
@@ -95,6 +96,16 @@ final class SetCalls {
               new Lowering.SetCall(name, json(first), List.of(value));
           case "json_each/1", "json_each_text/1" ->
               new Lowering.SetCall(name, json(first), List.of(key, value));
+          case "pg_options_to_table/1" ->
+              new Lowering.SetCall(
+                  name,
+                  unnest(first).arguments(),
+                  List.of(
+                      new Type.Member("option_name", Type.TEXT),
+                      new Type.Member("option_value", Type.TEXT)));
+          case "pg_partition_ancestors/1" ->
+              new Lowering.SetCall(
+                  name, arguments, List.of(new Type.Member("relid", Type.of(Kind.REGCLASS))));
           case "json_object_keys/1" -> call(name, json(first), Type.TEXT);
           default -> throw Operators.undefined(name, arguments);
         });

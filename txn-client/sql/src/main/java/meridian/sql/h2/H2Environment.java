@@ -24,11 +24,6 @@ import org.h2.message.DbException;
 public class H2Environment implements Environment {
   private static final int DESCRIBED_MAX = 256;
 
-  /// The domains by which the system catalogs declare the types that H2 lacks.
-  private static final Map<String, Kind> DOMAINS =
-      Map.of(
-          "oid", Kind.OID, "name", Kind.NAME, "int2vector", Kind.VECTOR, "oidvector", Kind.VECTOR);
-
   private final SessionLocal h2;
   private final Profile profile;
   private final Optional<SessionFacts> facts;
@@ -82,10 +77,7 @@ public class H2Environment implements Environment {
             .map(
                 column -> {
                   Type type = H2Types.of(column.getType());
-                  Kind meaning =
-                      column.getDomain() != null
-                          ? DOMAINS.getOrDefault(column.getDomain().getName(), type.kind())
-                          : ViewColumns.hasFraction(column) ? Kind.NUMERIC : type.kind();
+                  Kind meaning = ViewColumns.hasFraction(column) ? Kind.NUMERIC : type.kind();
                   return new Column(
                       column.getName(),
                       type.as(meaning),

@@ -187,6 +187,11 @@ public final class Sequences {
 
   // --- uncommitted sequences ---
 
+  /// Returns the number of values taken from a sequence, if the open transaction has created it.
+  public Optional<Long> uncommittedCount(Definition.Sequence sequence) {
+    return Optional.ofNullable(uncommitted.get(sequence.number()));
+  }
+
   /// Writes the counters of the sequences that a transaction has created.
   ///
   /// @param catalog the catalog that the transaction commits

@@ -8,11 +8,11 @@ import org.h2.result.Row;
 import org.h2.result.SearchRow;
 
 /// A cursor over the rows of a supplier, which returns nothing after the last one.
-final class SupplierCursor implements Cursor {
+public final class SupplierCursor implements Cursor {
   private final Supplier<Optional<Row>> source;
   private Optional<Row> current = Optional.empty();
 
-  SupplierCursor(Supplier<Optional<Row>> source) {
+  public SupplierCursor(Supplier<Optional<Row>> source) {
     this.source = source;
   }
 

@@ -13,7 +13,7 @@ public final class CommonType {
   public static Optional<Type> of(Type a, Type b) {
     Kind x = a.kind();
     Kind y = b.kind();
-    if (a.equals(b) || y == Kind.UNKNOWN) {
+    if (a.equals(b) || y == Kind.UNKNOWN || (x.isOid() && y.isOid())) {
       return Optional.of(a);
     }
     if (x == Kind.UNKNOWN) {

@@ -16,6 +16,8 @@ public enum Kind {
   /// Only a representation: a decimal number without a fixed scale.
   DECFLOAT("DECFLOAT"),
   BPCHAR("VARCHAR"),
+  /// The one-byte type `"char"` of the system catalogs.
+  CHAR("VARCHAR"),
   NAME("VARCHAR"),
   TEXT("VARCHAR"),
   BYTEA("BINARY VARYING"),
@@ -37,6 +39,8 @@ public enum Kind {
   OID("BIGINT"),
   REGCLASS("BIGINT"),
   REGTYPE("BIGINT"),
+  REGPROC("BIGINT"),
+  REGROLE("BIGINT"),
   REGNAMESPACE("BIGINT"),
   ARRAY(""),
   /// An array of the system catalogs whose subscripts start at 0.

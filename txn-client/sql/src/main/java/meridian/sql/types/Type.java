@@ -42,10 +42,11 @@ public record Type(
     return switch (kind) {
       case INT2 -> scalar(kind, kind, 5);
       case INT4 -> scalar(kind, kind, 10);
-      case INT8, OID, REGCLASS, REGTYPE, REGNAMESPACE -> scalar(kind, Kind.INT8, 19);
+      case INT8, OID, REGCLASS, REGTYPE, REGPROC, REGROLE, REGNAMESPACE ->
+          scalar(kind, Kind.INT8, 19);
       case NUMERIC, DECFLOAT -> scalar(Kind.NUMERIC, Kind.DECFLOAT, DIGITS_MAX);
       case MONTHS, DAYS, HOURS -> scalar(Kind.INTERVAL, kind, 0);
-      case NAME, BPCHAR, INTERVAL -> scalar(kind, Kind.TEXT, 0);
+      case CHAR, NAME, BPCHAR, INTERVAL -> scalar(kind, Kind.TEXT, 0);
       default -> scalar(kind, kind, 0);
     };
   }

@@ -1,28 +1,22 @@
 package meridian.gateway.pg.catalog;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Types;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import meridian.admin.SqlActivity;
 import meridian.gateway.activity.ActivityView;
 import meridian.gateway.activity.StatementNormalizer;
 import org.h2.engine.SessionLocal;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.message.DbException;
-import org.h2.tools.SimpleResultSet;
 
 /// The functions behind `pg_stat_activity`, `pg_stat_statements`, `pg_cancel_backend` and
-/// `pg_terminate_backend`. `pg_catalog.sql` declares them.
+/// `pg_terminate_backend`.
 public final class ActivityFunctions {
   /// The instance of the running statement.
   public static final ScopedValue<ActivityFunctions> CURRENT = ScopedValue.newInstance();
@@ -35,61 +29,60 @@ public final class ActivityFunctions {
   private final Consumer<String> warnings;
   private final Runnable beforeCancel;
 
-  /// One snapshot serves the whole statement, however often a join reads it.
-  private final Map<Boolean, SqlActivity> snapshots = new HashMap<>();
-
   public ActivityFunctions(ActivityView view, Consumer<String> warnings, Runnable beforeCancel) {
     this.view = view;
     this.warnings = warnings;
     this.beforeCancel = beforeCancel;
   }
 
-  public static ResultSet sessions(Connection connection) throws SQLException {
-    SimpleResultSet rows =
-        table(
-            "pid gateway usename datname application client state query id started xact queried changed");
-    for (SqlActivity.Session one : snapshot(connection, false).sessions()) {
-      add(
-          rows,
-          one.pid(),
-          one.gateway(),
-          one.user(),
-          one.database(),
-          one.application(),
-          one.client(),
-          one.state(),
-          one.query(),
-          HexFormat.fromHexDigitsToLong(one.fingerprint()),
-          time(one.startedMillis()),
-          one.transactionStartedMillis().map(ActivityFunctions::time).orElse(""),
-          one.queryStartedMillis().map(ActivityFunctions::time).orElse(""),
-          time(one.stateChangedMillis()));
-    }
-    return rows;
+  static List<Row> sessions() {
+    return show(false).sessions().stream().map(ActivityFunctions::session).toList();
   }
 
-  public static ResultSet statements(Connection connection) throws SQLException {
-    SimpleResultSet rows = table("id usename query n failed returned total longest");
-    for (SqlActivity.Statement one : snapshot(connection, true).statements()) {
-      add(
-          rows,
-          HexFormat.fromHexDigitsToLong(one.fingerprint()),
-          one.user(),
-          one.query(),
-          one.calls(),
-          one.errors(),
-          one.rows(),
-          one.totalMicros() / 1e3,
-          one.maxMicros() / 1e3);
-    }
-    return rows;
+  private static Row session(SqlActivity.Session one) {
+    Row row =
+        new Row("pg_stat_activity")
+            .set("pid", one.pid())
+            .set("gateway", one.gateway())
+            .set("usename", one.user())
+            .set("datname", one.database())
+            .set("application_name", one.application())
+            .set("client_addr", one.client())
+            .set("state", one.state())
+            .set("query", one.query())
+            .set("backend_type", "client backend")
+            .set("backend_start", Instant.ofEpochMilli(one.startedMillis()))
+            .set("state_change", Instant.ofEpochMilli(one.stateChangedMillis()));
+    one.transactionStartedMillis()
+        .ifPresent(millis -> row.set("xact_start", Instant.ofEpochMilli(millis)));
+    one.queryStartedMillis()
+        .ifPresent(millis -> row.set("query_start", Instant.ofEpochMilli(millis)));
+    long id = HexFormat.fromHexDigitsToLong(one.fingerprint());
+    return id == 0 ? row : row.set("query_id", id);
   }
 
-  public static boolean cancel(Connection connection, int pid) throws SQLException {
+  static List<Row> statements() {
+    return show(true).statements().stream()
+        .map(
+            one ->
+                new Row("pg_stat_statements")
+                    .set("queryid", HexFormat.fromHexDigitsToLong(one.fingerprint()))
+                    .set("usename", one.user())
+                    .set("query", one.query())
+                    .set("calls", one.calls())
+                    .set("errors", one.errors())
+                    .set("rows", one.rows())
+                    .set("total_exec_time", one.totalMicros() / 1e3)
+                    .set("max_exec_time", one.maxMicros() / 1e3)
+                    .set("mean_exec_time", one.totalMicros() / 1e3 / one.calls()))
+        .toList();
+  }
+
+  public static boolean pgCancelBackend(Connection connection, int pid) throws SQLException {
     return CURRENT.get().signal(connection, pid, false);
   }
 
-  public static boolean terminate(Connection connection, int pid) throws SQLException {
+  public static boolean pgTerminateBackend(Connection connection, int pid) throws SQLException {
     return CURRENT.get().signal(connection, pid, true);
   }
 
@@ -122,34 +115,13 @@ public final class ActivityFunctions {
     }
   }
 
-  private static SqlActivity snapshot(Connection connection, boolean statements)
-      throws SQLException {
-    if (connection.getMetaData().getURL().equals("jdbc:columnlist:connection")) {
-      return SqlActivity.merge(List.of()); // H2 is only asking for the columns
+  private static SqlActivity show(boolean statements) {
+    try {
+      SqlActivity activity = CURRENT.get().view.show(statements);
+      activity.warnings().forEach(CURRENT.get().warnings);
+      return activity;
+    } catch (SQLException failed) {
+      throw DbException.convert(failed);
     }
-    ActivityFunctions current = CURRENT.get();
-    SqlActivity snapshot = current.snapshots.get(statements);
-    if (snapshot == null) {
-      snapshot = current.view.show(statements);
-      snapshot.warnings().forEach(current.warnings);
-      current.snapshots.put(statements, snapshot);
-    }
-    return snapshot;
-  }
-
-  /// A table of text columns, which the views cast to their types.
-  private static SimpleResultSet table(String columns) {
-    var rows = new SimpleResultSet();
-    Stream.of(columns.split(" "))
-        .forEach(name -> rows.addColumn(name, Types.VARCHAR, Integer.MAX_VALUE, 0));
-    return rows;
-  }
-
-  private static void add(SimpleResultSet rows, Object... values) {
-    rows.addRow(Stream.of(values).map(String::valueOf).toArray());
-  }
-
-  private static String time(long millis) {
-    return Instant.ofEpochMilli(millis).toString();
   }
 }

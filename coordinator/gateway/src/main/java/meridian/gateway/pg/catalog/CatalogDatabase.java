@@ -1,21 +1,15 @@
 package meridian.gateway.pg.catalog;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.LinkedHashMap;
-import java.util.Objects;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Properties;
-import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import meridian.sql.SqlSession;
-import meridian.sql.catalog.Catalog;
 import meridian.sql.h2.PlainDatabase;
 import meridian.sql.h2.RejectingJavaObjectSerializer;
 import org.h2.engine.ConnectionInfo;
@@ -24,73 +18,64 @@ import org.h2.engine.Engine;
 import org.h2.engine.SessionLocal;
 import org.h2.jdbc.JdbcConnection;
 
-/// A read-only H2 database with the system catalogs for one version of the schema. Connections
-/// share it. It has no name, file or thread, so it is garbage-collected after its last reader.
+/// The H2 database that runs all catalog queries. It has the system functions, and no tables.
 final class CatalogDatabase {
-  private static final int CACHED_MAX = 4;
   private static final String URL =
       "jdbc:h2:mem:;DATABASE_TO_LOWER=TRUE;CASE_INSENSITIVE_IDENTIFIERS=TRUE;DEFAULT_NULL_ORDERING=HIGH;DB_CLOSE_ON_EXIT=FALSE"
           + ";BUILTIN_ALIAS_OVERRIDE=TRUE"
           + ";NON_KEYWORDS=KEY,VALUE,YEAR,MONTH,DAY,HOUR,MINUTE,SECOND;JAVA_OBJECT_SERIALIZER='"
           + RejectingJavaObjectSerializer.class.getName()
           + "'";
-  private static final SequencedMap<Key, CatalogDatabase> CACHE = new LinkedHashMap<>();
+  private static final Map<Class<?>, CatalogDatabase> BY_TEXT_CAST = new ConcurrentHashMap<>();
+
+  /// The Java methods by their names in SQL: `format_type` is `formatType`.
+  private static final Map<String, String> FUNCTIONS = new TreeMap<>();
+
+  static {
+    register(CatalogFunctions.class, "");
+    register(NameFunctions.class, "");
+    register(PrivilegeFunctions.class, "");
+    register(ActivityFunctions.class, "");
+    register(TypeFunctions.class, "_pg_");
+  }
 
   private final SessionLocal owner;
   private final AtomicInteger sessionIds = new AtomicInteger(1_000);
 
-  /// The cache key. The schema version alone is ambiguous: two open transactions can assign the
-  /// same version to different definitions.
-  private record Key(Catalog definitions, String name) {}
-
-  static CatalogDatabase of(SqlSession session, String name, Class<?> textCast)
-      throws SQLException {
-    var key = new Key(session.catalog(), name);
-    synchronized (CACHE) {
-      CatalogDatabase cached = CACHE.get(key);
-      if (cached != null) {
-        CACHE.putLast(key, cached);
-        return cached;
+  private static void register(Class<?> functions, String prefix) {
+    for (Method method : functions.getDeclaredMethods()) {
+      if (Modifier.isPublic(method.getModifiers())) {
+        FUNCTIONS.put(
+            prefix + method.getName().replaceAll("[A-Z]", "_$0").toLowerCase(Locale.ROOT),
+            functions.getName() + "." + method.getName());
       }
     }
-    var built = new CatalogDatabase(key, session.h2(), textCast);
-    synchronized (CACHE) {
-      CACHE.putLast(key, built);
-      if (CACHE.size() > CACHED_MAX) {
-        CACHE.pollFirstEntry();
-      }
-    }
-    return built;
   }
 
-  private CatalogDatabase(Key key, Connection engine, Class<?> textCast) throws SQLException {
-    // Create the session directly: H2 keeps a database that was opened through JDBC reachable until
-    // that connection is closed.
+  static boolean hasFunction(String name) {
+    return FUNCTIONS.containsKey(name) || name.equals("pg_get_keywords");
+  }
+
+  static CatalogDatabase of(Class<?> textCast) {
+    return BY_TEXT_CAST.computeIfAbsent(textCast, CatalogDatabase::new);
+  }
+
+  private CatalogDatabase(Class<?> textCast) {
     owner = Engine.createSession(new ConnectionInfo(URL, new Properties(), "owner", ""));
-    var admin = new JdbcConnection(owner, "owner", URL);
-    try (Statement statement = admin.createStatement()) {
-      for (Method function : CatalogFunctions.class.getDeclaredMethods()) {
-        if (Modifier.isPublic(function.getModifiers())) {
-          String name = function.getName().replaceAll("[A-Z]", "_$0");
-          statement.execute(
-              "create alias %s deterministic for '%s.%s'"
-                  .formatted(name, CatalogFunctions.class.getName(), function.getName()));
-        }
+    try (Statement statement = new JdbcConnection(owner, "owner", URL).createStatement()) {
+      for (var function : FUNCTIONS.entrySet()) {
+        // H2 calls a deterministic function of constants while it plans.
+        boolean hasEffect = function.getValue().startsWith(ActivityFunctions.class.getName());
+        statement.execute(
+            "create alias %s %s for '%s'"
+                .formatted(
+                    function.getKey(), hasEffect ? "" : "deterministic", function.getValue()));
       }
-      statement.execute(script("pg_catalog.sql"));
-      statement.execute(script("information_schema.sql"));
-      new CatalogRows(admin, key.definitions()).insert(key.name(), engine);
-      statement.execute("analyze");
+      statement.execute("create user reader password ''; grant select on schema public to reader");
+    } catch (SQLException invalid) {
+      throw new IllegalStateException(invalid);
     }
     PlainDatabase.initialize(owner, textCast);
-  }
-
-  private static String script(String name) {
-    try (InputStream in = Objects.requireNonNull(CatalogDatabase.class.getResourceAsStream(name))) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
-    }
   }
 
   /// A connection that cannot write, read files or run Java. It need not be closed.

@@ -1,119 +1,128 @@
 package meridian.gateway.pg.catalog;
 
-import static meridian.gateway.pg.dialect.SqlTree.at;
-
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
-import meridian.gateway.pg.dialect.Node;
-import meridian.gateway.pg.dialect.OperandBoundaries;
+import java.util.function.Predicate;
+import meridian.gateway.pg.catalog.ObjectNames.Category;
 import meridian.gateway.pg.dialect.SqlStates;
-import meridian.gateway.pg.dialect.SqlTree;
-import org.h2.value.Value;
-import org.h2.value.ValueArray;
+import meridian.sql.catalog.Definition;
 import org.jspecify.annotations.Nullable;
 
-/// Implements the PostgreSQL functions that catalog queries use; for example, H2 calls `formatType`
-/// for `format_type`. H2 supplies any `Connection` parameter itself, and passes SQL NULL as `null`.
-/// If the argument for a primitive parameter is NULL, H2 returns NULL without calling the method.
+/// The system functions that describe objects. H2 calls `pgGetExpr` for `pg_get_expr`, and passes
+/// SQL NULL as `null`. If the argument for a primitive parameter is NULL, it returns NULL without a
+/// call.
 public final class CatalogFunctions {
+  private static final int UTF8 = 6;
+
   private CatalogFunctions() {}
 
-  public static String formatType(long oid, @Nullable Integer modifier) {
-    return Types.format((int) oid, modifier == null ? -1 : modifier);
+  public static @Nullable String pgGetExpr(
+      @Nullable String expression, long relation, boolean... pretty) {
+    return expression != null && isSet(pretty) ? ExpressionPrinter.bare(expression) : expression;
   }
 
-  public static @Nullable String pgGetExpr(@Nullable String expression, String... options) {
-    return expression;
+  public static @Nullable String pgGetConstraintdef(long oid, boolean... pretty) {
+    return contents()
+        .object("pg_constraint", oid)
+        .flatMap(row -> row.definition(isSet(pretty) ? 1 : 0).or(() -> row.definition(0)))
+        .orElse(null);
   }
 
-  public static @Nullable String pgGetConstraintdef(Connection catalog, long oid, boolean... pretty)
+  public static @Nullable String pgGetViewdef(@Nullable String view, String... options)
       throws SQLException {
-    return lookUp(
-        catalog,
-        "select case when contype = 'c' and not ? then 'CHECK ((' || conbin || '))' else condefinition end from pg_constraint where oid = ?",
-        pretty.length > 0 && pretty[0],
-        oid);
+    return view == null ? null : definition("pg_rewrite", names().oid(Category.RELATION, view), 0);
   }
 
-  public static @Nullable String pgGetViewdef(
-      Connection catalog, @Nullable String view, String... options) throws SQLException {
-    return lookUp(
-        catalog,
-        "select reldefinition from pg_class where relkind = 'v' and oid = ?",
-        regclassin(catalog, view));
+  public static @Nullable String pgGetIndexdef(long oid) {
+    return definition("pg_class", oid, 0);
   }
 
-  public static @Nullable String pgGetIndexdef(Connection catalog, long oid, int... columnAndPretty)
-      throws SQLException {
-    return columnAndPretty.length == 0 || columnAndPretty[0] == 0
-        ? lookUp(catalog, "select reldefinition from pg_class where relkind = 'i' and oid = ?", oid)
-        : quoteIdent(
-            lookUp(
-                catalog,
-                "select attname from pg_attribute where attrelid = ? and attnum = ?",
-                oid,
-                columnAndPretty[0]));
+  public static @Nullable String pgGetIndexdef(long oid, int column, boolean pretty) {
+    return column == 0 && pretty
+        ? contents()
+            .table("pg_index")
+            .with("indexrelid", oid)
+            .findFirst()
+            .flatMap(row -> row.definition(0))
+            .orElse(null)
+        : definition("pg_class", oid, column);
+  }
+
+  public static @Nullable String pgGetRuledef(long oid, boolean... pretty) {
+    String query = definition("pg_rewrite", oid, 0);
+    return query == null
+        ? null
+        : "CREATE RULE \"_RETURN\" AS ON SELECT TO "
+            + names().shown(Category.RELATION, oid)
+            + " DO INSTEAD "
+            + query;
   }
 
   public static @Nullable String pgGetSerialSequence(
-      Connection catalog, @Nullable String table, @Nullable String column) throws SQLException {
-    return lookUp(
-        catalog,
-        "select 'public.' || regclassout(objid) from pg_depend join pg_attribute"
-            + " on attrelid = refobjid and attnum = refobjsubid where refobjid = ? and attname = ?",
-        regclassin(catalog, table),
-        column);
+      @Nullable String table, @Nullable String column) throws SQLException {
+    if (table == null || column == null) {
+      return null;
+    }
+    long oid = names().oid(Category.RELATION, table);
+    long number = attribute(oid, column).number("attnum");
+    return contents()
+        .table("pg_depend")
+        .with("refobjid", oid)
+        .filter(row -> row.number("refobjsubid") == number)
+        .flatMap(row -> contents().object("pg_class", row.number("objid")).stream())
+        .filter(row -> row.text("relkind").equals("S"))
+        .findFirst()
+        .map(row -> names().qualified(Category.RELATION, row))
+        .orElse(null);
   }
 
-  public static @Nullable String objDescription(Connection catalog, long oid, String... table)
-      throws SQLException {
-    return colDescription(catalog, oid, 0);
+  static Row attribute(long relation, String name) throws SQLException {
+    return contents()
+        .table("pg_attribute")
+        .with("attrelid", relation)
+        .filter(row -> row.text("attname").equals(name))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new SQLException(
+                    "column \"%s\" of relation \"%s\" does not exist"
+                        .formatted(name, names().shown(Category.RELATION, relation)),
+                    "42703"));
   }
 
-  public static @Nullable String colDescription(Connection catalog, long oid, int column)
-      throws SQLException {
-    return lookUp(
-        catalog,
-        "select description from pg_description where objoid = ? and objsubid = ?",
+  public static @Nullable Long pgSequenceLastValue(long oid) throws SQLException {
+    CatalogContext context = CatalogContext.current();
+    if (context.definition(oid).orElse(null) instanceof Definition.Sequence sequence) {
+      return context.session().upkeep().lastReserved(sequence).orElse(null);
+    }
+    throw new SQLException(
+        '"' + names().shown(Category.RELATION, oid) + "\" is not a sequence", "42809");
+  }
+
+  public static @Nullable String objDescription(long oid, String... table) {
+    return description(
         oid,
-        column);
+        0,
+        row ->
+            table.length == 0
+                || SystemRelation.named(table[0])
+                    .filter(one -> one.oid() == row.number("classoid"))
+                    .isPresent());
   }
 
-  /// Returns the name of an object's owner. All objects belong to `meridian`, which represents the
-  /// cluster and is not a user.
-  public static String pgGetUserbyid(long oid) {
-    return oid == 10 ? "meridian" : "unknown (OID=" + oid + ")";
+  public static @Nullable String shobjDescription(long oid, String table) {
+    return objDescription(oid, table);
+  }
+
+  public static @Nullable String colDescription(long oid, int column) {
+    return description(oid, column, _ -> true);
   }
 
   public static String pgEncodingToChar(int encoding) throws SQLException {
-    if (encoding != 6) {
+    if (encoding != UTF8) {
       throw SqlStates.unsupported("encoding " + encoding, "all text is UTF8");
     }
     return "UTF8";
-  }
-
-  public static @Nullable Boolean pgTableIsVisible(Connection catalog, long oid)
-      throws SQLException {
-    String schema =
-        lookUp(
-            catalog,
-            "select nspname from pg_class c join pg_namespace n on n.oid = relnamespace where c.oid = ?",
-            oid);
-    return schema == null ? null : !schema.equals("information_schema");
-  }
-
-  /// Always true, since all types and collations are in `pg_catalog`.
-  public static boolean pgTypeIsVisible(long oid) {
-    return true;
-  }
-
-  public static boolean pgCollationIsVisible(long oid) {
-    return true;
   }
 
   /// Always false, since every gateway accepts writes.
@@ -121,125 +130,59 @@ public final class CatalogFunctions {
     return false;
   }
 
-  /// Always NULL, since `pg_proc` has no rows.
-  public static @Nullable String pgGetFunctionResult(long oid) {
-    return null;
+  /// Always 0, since there are no temporary tables.
+  public static long pgMyTempSchema() {
+    return 0;
   }
 
-  /// Always NULL, since no table is a partition.
-  public static @Nullable Long pgPartitionAncestors(long oid) {
-    return null;
+  public static boolean pgIsOtherTempSchema(long oid) {
+    return false;
   }
 
-  public static @Nullable String quoteIdent(@Nullable String name) {
-    return name == null ? null : ExpressionPrinter.name(name);
+  /// Always false, since there is no logical replication.
+  public static boolean pgRelationIsPublishable(long oid) {
+    return false;
   }
 
-  public static @Nullable Long toRegclass(Connection catalog, @Nullable String name)
-      throws SQLException {
-    List<Node> parts = parse(name);
-    return oid(
-        lookUp(
-            catalog,
-            "select c.oid from pg_class c join pg_namespace n on n.oid = relnamespace"
-                + " where relname = ?1 and (nspname = ?2 or (?2 = '' and nspname <> 'information_schema'))",
-            SqlTree.last(parts).text(),
-            at(parts, parts.size() - 3).text()));
+  /// Empty, as for PostgreSQL's default tablespace.
+  public static String pgTablespaceLocation(long oid) {
+    return "";
   }
 
-  public static @Nullable Long toRegtype(Connection catalog, @Nullable String name)
-      throws SQLException {
-    List<Node> parts = parse(name);
-    return oid(
-        lookUp(
-            catalog,
-            "select oid from pg_type where typname = ?",
-            (SqlTree.last(parts).is("[") ? "_" : "") + OperandBoundaries.typeName(parts)));
+  public static String pgSizePretty(long bytes) {
+    List<String> units = List.of("bytes", "kB", "MB", "GB", "TB", "PB");
+    double size = Math.abs((double) bytes);
+    int unit = 0;
+    for (; Math.round(size) >= 10 * 1_024 && unit < units.size() - 1; unit++) {
+      size /= 1_024;
+    }
+    return Long.signum(bytes) * Math.round(size) + " " + units.get(unit);
   }
 
-  public static @Nullable Long regclassin(Connection catalog, @Nullable String name)
-      throws SQLException {
-    return isOid(name)
-        ? oid(name)
-        : require(toRegclass(catalog, name), "relation \"" + name + '"', "42P01");
-  }
-
-  public static @Nullable Long regtypein(Connection catalog, @Nullable String name)
-      throws SQLException {
-    return isOid(name)
-        ? oid(name)
-        : require(toRegtype(catalog, name), "type \"" + name + '"', "42704");
-  }
-
-  public static @Nullable Long regnamespacein(Connection catalog, @Nullable String name)
-      throws SQLException {
-    return isOid(name)
-        ? oid(name)
-        : require(
-            oid(
-                lookUp(
-                    catalog,
-                    "select oid from pg_namespace where nspname = ?",
-                    SqlTree.last(parse(name)).text())),
-            "schema \"" + name + '"',
-            "3F000");
-  }
-
-  public static String regclassout(Connection catalog, long oid) throws SQLException {
-    return nameOrOid(lookUp(catalog, "select relname from pg_class where oid = ?", oid), oid);
-  }
-
-  public static String regtypeout(long oid) {
-    return formatType(oid, -1);
-  }
-
-  public static String regnamespaceout(Connection catalog, long oid) throws SQLException {
-    return nameOrOid(lookUp(catalog, "select nspname from pg_namespace where oid = ?", oid), oid);
-  }
-
-  /// For the views of the information schema, which H2 runs without the binder.
-  public static @Nullable Integer arrayPosition(Value array, @Nullable String element) {
-    int index =
-        array instanceof ValueArray all
-            ? Stream.of(all.getList()).map(Value::getString).toList().indexOf(element)
-            : -1;
-    return index < 0 ? null : index + 1;
-  }
-
-  private static List<Node> parse(@Nullable String name) throws SQLException {
-    return SqlTree.parse(Objects.requireNonNullElse(name, "")).stream()
+  private static @Nullable String description(long oid, int column, Predicate<Row> test) {
+    return contents()
+        .table("pg_description")
+        .with("objoid", oid)
+        .filter(row -> row.number("objsubid") == column)
+        .filter(test)
         .findFirst()
-        .orElse(List.of());
+        .map(row -> row.text("description"))
+        .orElse(null);
   }
 
-  private static boolean isOid(@Nullable String text) {
-    return text == null || text.matches("\\d{1,18}");
+  private static @Nullable String definition(String table, long oid, int part) {
+    return contents().object(table, oid).flatMap(row -> row.definition(part)).orElse(null);
   }
 
-  private static @Nullable Long oid(@Nullable String digits) {
-    return digits == null ? null : Long.valueOf(digits);
+  private static boolean isSet(boolean... option) {
+    return option.length > 0 && option[0];
   }
 
-  private static String nameOrOid(@Nullable String name, long oid) {
-    return name != null ? ExpressionPrinter.name(name) : oid == 0 ? "-" : Long.toString(oid);
+  private static CatalogContents contents() {
+    return CatalogContext.current().contents();
   }
 
-  private static Long require(@Nullable Long oid, String object, String state) throws SQLException {
-    if (oid == null) {
-      throw new SQLException(object + " does not exist", state);
-    }
-    return oid;
-  }
-
-  private static @Nullable String lookUp(
-      Connection catalog, String query, @Nullable Object... parameters) throws SQLException {
-    try (PreparedStatement statement = catalog.prepareStatement(query)) {
-      for (int i = 0; i < parameters.length; i++) {
-        statement.setObject(i + 1, parameters[i]);
-      }
-      try (ResultSet rows = statement.executeQuery()) {
-        return rows.next() ? rows.getString(1) : null;
-      }
-    }
+  private static ObjectNames names() {
+    return CatalogContext.current().names();
   }
 }

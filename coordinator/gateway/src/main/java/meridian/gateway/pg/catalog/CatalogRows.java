@@ -1,16 +1,23 @@
 package meridian.gateway.pg.catalog;
 
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import meridian.gateway.pg.wire.PgType;
+import meridian.sql.SqlSession;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDeclaration;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
@@ -18,209 +25,272 @@ import meridian.sql.h2.Engine;
 import org.h2.engine.SessionLocal;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.table.Column;
-import org.h2.table.Table;
 import org.h2.util.HasSQL;
 
-/// Fills the system tables with the types, relations and columns.
+/// Adds the users' schemas, types, relations and columns to the system tables.
 final class CatalogRows {
-  /// The number of OIDs reserved for each schema object. Fixed ranges make all gateways assign the
-  /// same OIDs.
+  /// The number of OIDs reserved for each definition. Fixed ranges make all gateways assign the
+  /// same OIDs. As in PostgreSQL, an OID is unique only within its system table.
   static final int OIDS_PER_DEFINITION = 1_024;
 
   private static final int FIRST_USER_OID = 16_384;
-  private static final int PG_CATALOG = 11;
-  private static final int INFORMATION_SCHEMA = 13_000;
   private static final int HEAP = 2;
 
-  private final Connection database;
+  private final RowCollector rows;
+  private final VisibleNames names;
   private final Catalog catalog;
+  private final Map<Long, Row> types = new HashMap<>();
 
-  CatalogRows(Connection database, Catalog catalog) {
-    this.database = database;
-    this.catalog = catalog;
+  CatalogRows(RowCollector rows, VisibleNames names) {
+    this.rows = rows;
+    this.names = names;
+    this.catalog = names.catalog();
   }
 
   static long oid(Definition definition) {
     return FIRST_USER_OID + definition.number() * OIDS_PER_DEFINITION;
   }
 
-  /// Inserts all catalog rows.
-  ///
-  /// @param engine a connection to the SQL engine with the same schema, which supplies the column
-  ///   types of views
-  void insert(String databaseName, Connection engine) throws SQLException {
-    new Row("pg_database").set("datname", databaseName).insert(database);
-    types();
-    systemRelations();
-    Set<Long> linked = tablesLinkedByForeignKeys();
+  static Optional<Definition> definition(Catalog catalog, long oid) {
+    return Optional.ofNullable(
+            catalog.definitions().get((oid - FIRST_USER_OID) / OIDS_PER_DEFINITION))
+        .filter(found -> oid(found) == oid);
+  }
+
+  /// @param session one with the same definitions, which supplies the types of views
+  void addAll(SqlSession session) throws SQLException {
+    var engine = (SessionLocal) ((JdbcConnection) session.h2()).getSession();
+    catalog
+        .all(Definition.Schema.class)
+        .forEach(
+            schema ->
+                rows.add("pg_namespace").set("oid", oid(schema)).set("nspname", schema.name()));
+    extensions();
+    catalog.all(Definition.EnumType.class).forEach(this::enumType);
+    rows.of("pg_type").forEach(type -> types.put(type.oid(), type));
+    catalog.all(Definition.Sequence.class).forEach(this::sequence);
+    Set<Long> parents =
+        catalog.all(TableDefinition.class).stream()
+            .flatMap(table -> table.parents().stream())
+            .collect(Collectors.toSet());
     for (TableDefinition table : catalog.all(TableDefinition.class)) {
-      table(table, linked.contains(table.number()));
+      // PostgreSQL implements foreign keys with triggers, and clients look for them only in a table
+      // with triggers.
+      table(table)
+          .set("relhastriggers", parents.contains(table.number()) || !table.parents().isEmpty());
     }
-    for (ViewDefinition view : catalog.all(ViewDefinition.class)) {
-      view(view, session(engine));
-    }
-    for (Definition.Sequence sequence : catalog.all(Definition.Sequence.class)) {
-      if (!sequence.isOfColumn()) {
-        sequence(sequence, PgType.INT8.oid());
-      }
-    }
+    catalog.all(ViewDefinition.class).forEach(view -> view(view, engine));
   }
 
-  private static SessionLocal session(Connection h2) {
-    return (SessionLocal) ((JdbcConnection) h2).getSession();
+  private void extensions() {
+    new TreeMap<>(Map.of("pgcrypto", "1.3", "uuid-ossp", "1.1"))
+        .forEach(
+            (name, version) -> {
+              Row available =
+                  rows.add("pg_available_extensions")
+                      .set("name", name)
+                      .set("default_version", version);
+              catalog
+                  .find(Definition.Extension.class, name)
+                  .ifPresent(
+                      extension -> {
+                        available.set("installed_version", version);
+                        long schema =
+                            catalog
+                                .schema(extension.schema())
+                                .map(this::schema)
+                                .orElse((long) RowCollector.PG_CATALOG);
+                        Row row =
+                            rows.add("pg_extension")
+                                .set("oid", oid(extension))
+                                .set("extname", name)
+                                .set("extversion", version)
+                                .set("extnamespace", schema);
+                        rows.dependency(row, 'n', "pg_namespace", schema);
+                      });
+            });
   }
 
-  private void types() throws SQLException {
-    for (PgType type : PgType.values()) {
-      type(type.oid(), type.typeName(), Types.category(type))
-          .set("typarray", type.arrayOid())
-          .set("typinput", type.typeName() + "in")
-          .insert(database);
-      type(type.arrayOid(), "_" + type.typeName(), "A")
-          .set("typelem", type.oid())
-          .set("typinput", "array_in")
-          .insert(database);
-    }
+  private long schema(String name) {
+    return rows.find("pg_namespace", "nspname", name).oid();
   }
 
-  private static Row type(int oid, String name, String category) {
-    return new Row("pg_type")
-        .set("oid", oid)
-        .set("typname", name)
-        .set("typcategory", category)
-        .set("typlen", Types.size(oid))
-        .set("typstorage", Types.storage(oid))
-        .set("typcollation", Types.collation(oid));
+  private Row type(Definition definition, String stored, String category, String family) {
+    QualifiedName name = catalog.qualified(stored);
+    Row type =
+        rows.type(oid(definition), schema(name.schema()), name.name(), category, family)
+            .set("typarray", oid(definition) + 1);
+    rows.dependency(rows.arrayType(type), 'i', "pg_type", type.oid());
+    return type;
   }
 
-  private void systemRelations() throws SQLException {
-    var h2 = session(database).getDatabase();
-    for (Table table : h2.getMainSchema().getAllTablesAndViews(null)) {
-      systemRelation(Long.parseLong(table.getComment()), PG_CATALOG, table);
-    }
-    for (Table view :
-        h2.getSchema(CatalogEnvironment.INFORMATION_SCHEMA).getAllTablesAndViews(null)) {
-      systemRelation((long) INFORMATION_SCHEMA + view.getId(), INFORMATION_SCHEMA, view);
-    }
-  }
-
-  private void systemRelation(long oid, int schema, Table table) throws SQLException {
-    Row.relation(oid, table.getName(), table.isView() ? "v" : "r", table.getVisibleColumns().length)
-        .set("relnamespace", schema)
-        .insert(database);
-    columns(oid, table);
-  }
-
-  private void columns(long oid, Table table) throws SQLException {
-    for (Column column : table.getVisibleColumns()) {
-      Row.attribute(
-              oid,
-              column.getColumnId() + 1,
-              column.getName(),
-              column.getType().getSQL(HasSQL.DEFAULT_SQL_FLAGS))
-          .insert(database);
+  private void enumType(Definition.EnumType definition) {
+    Row type =
+        type(definition, definition.name(), "E", "enum")
+            .set("typtype", "e")
+            .set("typlen", 4)
+            .set("typbyval", true)
+            .set("typstorage", "p");
+    rows.dependency(type, 'n', "pg_namespace", type.number("typnamespace"));
+    for (int i = 0; i < definition.labels().size(); i++) {
+      rows.add("pg_enum")
+          .set("oid", type.oid() + i)
+          .set("enumtypid", type.oid())
+          .set("enumsortorder", i + 1)
+          .set("enumlabel", definition.labels().get(i));
     }
   }
 
-  private void view(ViewDefinition view, SessionLocal engine) throws SQLException {
-    Row.relation(oid(view), view.name(), "v", view.columns().size())
-        .set("reldefinition", " " + ExpressionPrinter.shown(view.query()) + ";")
-        .insert(database);
-    columns(
-        oid(view),
-        engine.getDatabase().getSchema(Engine.SCHEMA).getTableOrView(engine, view.name()));
-    comment(view, 0, view.comment());
-  }
-
-  private Set<Long> tablesLinkedByForeignKeys() {
-    var linked = new HashSet<Long>();
-    for (TableDefinition table : catalog.all(TableDefinition.class)) {
-      for (ConstraintDefinition constraint : table.constraints()) {
-        if (constraint instanceof ConstraintDefinition.ForeignKey key) {
-          linked.addAll(List.of(table.number(), key.parent()));
-        }
-      }
+  private Row relation(Definition.Named definition, String kind, int columns) {
+    QualifiedName name = catalog.qualified(definition.name());
+    Row row = rows.relation(oid(definition), schema(name.schema()), name.name(), kind, columns);
+    rows.dependency(row, 'n', "pg_namespace", row.number("relnamespace"));
+    if (!(definition instanceof Definition.Sequence)) {
+      row.set(
+          "reltype",
+          type(definition, definition.name(), "C", "record")
+              .set("typtype", "c")
+              .set("typrelid", row.oid())
+              .oid());
     }
-    return linked;
+    return row;
   }
 
-  /// @param isLinked whether the table takes part in a foreign key; PostgreSQL implements those
-  ///   with triggers, and psql lists them only for a table with triggers
-  private void table(TableDefinition table, boolean isLinked) throws SQLException {
-    Row.relation(oid(table), table.name(), "r", table.columns().size())
-        .set("relam", HEAP)
-        .set("relhasindex", !table.indexes().isEmpty())
-        .set("relhastriggers", isLinked)
-        .set(
-            "relchecks",
-            table.constraints().stream()
-                .filter(ConstraintDefinition.Check.class::isInstance)
-                .count())
-        .insert(database);
-    comment(table, 0, table.comment());
-    for (int i = 0; i < table.columns().size(); i++) {
-      if (!SchemaChangeGuards.isGuard(table.columns().get(i).name())) {
-        column(table, i + 1, table.columns().get(i));
-      }
-    }
-    new IndexAndConstraintRows(database, catalog, table).insert();
-  }
-
-  private void column(TableDefinition table, int number, ColumnDefinition column)
-      throws SQLException {
-    Row attribute =
-        Row.attribute(oid(table), number, column.name(), column.type())
-            .set("attnotnull", !column.isNullable());
-    Row value = new Row("pg_attrdef").set("adrelid", oid(table)).set("adnum", number);
-    switch (column.filling()) {
-      case Filling.Nothing() -> {}
-      case Filling.Default(String expression) -> {
-        attribute.set("atthasdef", true);
-        value
-            .set("adbin", ExpressionPrinter.shownAsDefault(expression, Types.oid(column.type())))
-            .insert(database);
-      }
-      case Filling.Generated(String expression) -> {
-        attribute.set("atthasdef", true).set("attgenerated", "s");
-        value.set("adbin", ExpressionPrinter.shown(expression)).insert(database);
-      }
-      case Filling.Identity identity -> {
-        attribute.set("attidentity", identity.isAlways() ? "a" : "d");
-        var sequence = (Definition.Sequence) catalog.get(identity.sequence());
-        if (sequence.isOfColumn()) {
-          sequence(sequence, Types.oid(column.type()));
-        }
-        new Row("pg_depend")
-            .set("objid", oid(sequence))
-            .set("refobjid", oid(table))
-            .set("refobjsubid", number)
-            .set("deptype", "i")
-            .insert(database);
-      }
-    }
-    attribute.insert(database);
-    comment(table, number, column.comment());
-  }
-
-  private void sequence(Definition.Sequence sequence, int type) throws SQLException {
-    Row.relation(oid(sequence), sequence.name(), "S", 0).insert(database);
-    new Row("pg_sequence")
-        .set("seqrelid", oid(sequence))
-        .set("seqtypid", type)
+  /// A sequence's type is not stored, but its bounds show it.
+  private void sequence(Definition.Sequence sequence) {
+    long bound = sequence.last() < 0 ? ~sequence.last() : sequence.last();
+    long other = Math.max(sequence.most(), ~sequence.least());
+    PgType type =
+        other > bound
+            ? PgType.INT8
+            : bound == Short.MAX_VALUE
+                ? PgType.INT2
+                : bound == Integer.MAX_VALUE ? PgType.INT4 : PgType.INT8;
+    rows.add("pg_sequence")
+        .set("seqrelid", relation(sequence, "S", 0).oid())
+        .set("seqtypid", type.oid())
         .set("seqstart", sequence.first())
         .set("seqincrement", sequence.step())
         .set("seqmin", sequence.least())
-        .set("seqmax", sequence.most())
-        .insert(database);
+        .set("seqmax", sequence.most());
   }
 
-  private void comment(Definition relation, int column, String text) throws SQLException {
-    if (!text.isEmpty()) {
-      new Row("pg_description")
-          .set("objoid", oid(relation))
-          .set("objsubid", column)
-          .set("description", text)
-          .insert(database);
+  private void view(ViewDefinition view, SessionLocal engine) {
+    Row relation = relation(view, "v", view.columns().size()).set("relhasrules", true);
+    rows.comment(relation, 0, view.comment());
+    var printer = new ExpressionPrinter(names);
+    Row rule =
+        rows.add("pg_rewrite")
+            .set("oid", relation.oid())
+            .set("ev_class", relation.oid())
+            .definedAs(List.of(" " + printer.view(view) + ";"));
+    rows.dependency(rule, 'i', "pg_class", relation.oid());
+    printer.addDependencies(rows, rule);
+    for (Column column :
+        engine
+            .getDatabase()
+            .getSchema(Engine.SCHEMA)
+            .getTableOrView(engine, view.name())
+            .getVisibleColumns()) {
+      int index = column.getColumnId();
+      attribute(
+          relation,
+          index + 1,
+          column.getName(),
+          column.getType().getSQL(HasSQL.DEFAULT_SQL_FLAGS),
+          index < view.declared().size() ? view.declared().get(index) : ColumnDeclaration.NONE);
     }
+  }
+
+  private Row table(TableDefinition table) throws SQLException {
+    List<ColumnDefinition> columns = columns(table);
+    Row relation =
+        relation(table, "r", columns.size())
+            .set("relam", HEAP)
+            .set("relreplident", "d")
+            .set("relhasindex", !table.indexes().isEmpty())
+            .set("relchecks", table.constraints(ConstraintDefinition.Check.class).size());
+    rows.comment(relation, 0, table.comment());
+    for (int i = 0; i < columns.size(); i++) {
+      column(relation, i + 1, columns.get(i));
+    }
+    new IndexAndConstraintRows(rows, this, names, table, relation).addAll();
+    return relation;
+  }
+
+  /// The columns in the order of their numbers, without those of a schema change in progress.
+  static List<ColumnDefinition> columns(TableDefinition table) {
+    return table.columns().stream()
+        .filter(column -> !SchemaChangeGuards.isGuard(column.name()))
+        .toList();
+  }
+
+  Row attribute(Row relation, int number, String name, String h2Type, ColumnDeclaration declared) {
+    Optional<Long> enumOid = declared.enumType().flatMap(catalog::enumType).map(CatalogRows::oid);
+    enumOid.ifPresent(
+        oid -> rows.dependency(relation, 'n', "pg_type", oid).set("objsubid", number));
+    long type =
+        enumOid
+            .map(oid -> h2Type.contains(" ARRAY") ? oid + 1 : oid)
+            .orElseGet(() -> (long) Types.oid(h2Type, declared.type()));
+    return rows.attribute(
+        relation,
+        number,
+        name,
+        Objects.requireNonNull(types.get(type)),
+        Types.modifier(h2Type, declared.type()));
+  }
+
+  private void column(Row table, int number, ColumnDefinition column) {
+    Row attribute =
+        attribute(table, number, column.name(), column.type(), column.declared())
+            .set("attnotnull", !column.isNullable());
+    rows.comment(table, number, column.comment());
+    var printer = new ExpressionPrinter(names);
+    var owned = new TreeMap<Long, Character>();
+    column.declared().ownedSequences().forEach(sequence -> owned.put(sequence, 'a'));
+    Optional<String> value =
+        switch (column.filling()) {
+          case Filling.Nothing() -> Optional.empty();
+          case Filling.Default(String expression) ->
+              Optional.of(printer.asDefault(expression, column));
+          case Filling.Generated(String expression) -> {
+            attribute.set("attgenerated", "s");
+            yield Optional.of(printer.stored(expression));
+          }
+          case Filling.Identity(long sequence, boolean isAlways) -> {
+            boolean isSerial = column.declared().isSerial() && !isAlways;
+            owned.put(sequence, isSerial ? 'a' : 'i');
+            attribute.set("attidentity", isSerial ? "" : isAlways ? "a" : "d");
+            yield isSerial
+                ? Optional.of(
+                    printer.sequenceCall(
+                        "nextval", ((Definition.Sequence) catalog.get(sequence)).name()))
+                : Optional.empty();
+          }
+        };
+    owned.keySet().retainAll(catalog.definitions().keySet());
+    owned.forEach(
+        (sequence, kind) ->
+            rows.dependency(
+                    new Row("pg_class").set("oid", oid(catalog.get(sequence))),
+                    kind,
+                    "pg_class",
+                    table.oid())
+                .set("refobjsubid", number));
+    value
+        .filter(text -> !text.equals("NULL") || column.filling() instanceof Filling.Generated)
+        .ifPresent(
+            text -> {
+              attribute.set("atthasdef", true);
+              Row row =
+                  rows.add("pg_attrdef")
+                      .set("oid", table.oid() + number)
+                      .set("adrelid", table.oid())
+                      .set("adnum", number)
+                      .set("adbin", text);
+              rows.dependency(row, 'a', "pg_class", table.oid()).set("refobjsubid", number);
+              printer.addDependencies(rows, row);
+            });
   }
 }

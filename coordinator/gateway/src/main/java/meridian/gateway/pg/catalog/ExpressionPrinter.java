@@ -1,53 +1,387 @@
 package meridian.gateway.pg.catalog;
 
+import java.sql.SQLException;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
-import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import meridian.gateway.pg.dialect.SqlTree;
+import meridian.gateway.pg.wire.PgType;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Ddl;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.IndexExpressions;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.Query;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Statement;
+import meridian.sql.syntax.StatementParser;
+import meridian.sql.syntax.Token;
+import meridian.sql.syntax.TypeName;
 
-/// Prints names and the engine's stored expressions in PostgreSQL's style.
+/// Prints stored expressions, which are in H2's dialect, in PostgreSQL's. Syntax that PostgreSQL
+/// lacks is kept, so that restoring a dump there fails rather than change its meaning.
 final class ExpressionPrinter {
-  private static final Pattern STRING = Pattern.compile("(?:U&)?(?:'[^']*+')++");
-  private static final Pattern TOKEN =
-      Pattern.compile(
-          "(?:X|JSON )?"
-              + STRING
-              + "|\"main\"\\.|(?:U&)?(?:\"[^\"]*+\")++|\\b(?:TRUE|FALSE)\\b"
-              + "|\\bRANDOM_UUID\\(4?\\)|NEXT VALUE FOR \"main\"\\.(?:\"[^\"]*+\")++");
+  private final VisibleNames names;
+  private final QueryPrinter queries = new QueryPrinter(this);
+  private final CallPrinter calls = new CallPrinter(this, queries);
 
-  private ExpressionPrinter() {}
+  /// The relations and types that the printed texts name.
+  private final Set<Definition> used = new LinkedHashSet<>();
 
-  /// A name, in quotes only if it needs them.
-  static String name(String name) {
-    return Identifiers.quotedIfNeeded(name);
+  /// Whether the text is the user's, and so already has PostgreSQL's meaning.
+  private final boolean isSource;
+
+  ExpressionPrinter(VisibleNames names) {
+    this(names, false);
   }
 
-  static String shown(String stored) {
-    return TOKEN.matcher(stored).replaceAll(match -> Matcher.quoteReplacement(token(match)));
+  private ExpressionPrinter(VisibleNames names, boolean isSource) {
+    this.names = names;
+    this.isSource = isSource;
   }
 
-  static String shownAsDefault(String stored, int type) {
-    return STRING.matcher(stored).matches()
-        ? stored + "::" + Types.format(type, -1)
-        : shown(stored);
+  String stored(String sql) {
+    return expression(sql, Profile.JDBC).map(this::print).orElse(sql);
   }
 
-  private static String token(MatchResult match) {
-    String text = match.group();
-    return switch (text.charAt(0)) {
-      case '"' ->
-          text.endsWith(".")
-              ? ""
-              : name(text.substring(1, text.length() - 1).replace("\"\"", "\""));
-      case 'X' -> "'\\x" + text.substring("X'".length()) + "::bytea";
-      case 'J' -> text.substring("JSON ".length()) + "::jsonb";
-      case 'R' -> "gen_random_uuid()";
-      case 'N' ->
-          "nextval(" + Ddl.literal(shown(text.substring(text.indexOf('"')))) + "::regclass)";
-      case 'T', 'F' -> text.toLowerCase(Locale.ROOT);
-      default -> text;
+  String view(ViewDefinition view) {
+    try {
+      return query(view.query(), Profile.JDBC)
+          .map(query -> queries.print(query, view.columns()))
+          .orElse(view.query());
+    } catch (SqlError unprintable) {
+      return view.query();
+    }
+  }
+
+  String term(IndexExpressions.Term term) {
+    return expression(term.source(), Profile.GATEWAY)
+        .map(new ExpressionPrinter(names, true)::print)
+        .orElseGet(() -> stored(term.sql()));
+  }
+
+  /// Only a call needs no parentheses as the key of an index.
+  String indexKey(IndexExpressions.Term term) {
+    String text = term(term);
+    return text.matches("(?s)\\w+\\(.*\\)")
+            && expression(text, Profile.GATEWAY).orElse(null) instanceof Expr.Call
+        ? text
+        : "(" + text + ")";
+  }
+
+  /// Prints a constant as a literal of its column's type, which is the form that tools parse.
+  String asDefault(String sql, ColumnDefinition column) {
+    String type =
+        column
+            .declared()
+            .enumType()
+            .map(this::enumType)
+            .orElseGet(() -> Types.literalName(column.type(), column.declared().type()));
+    return expression(sql, Profile.JDBC)
+        .map(
+            value ->
+                switch (withoutCasts(value, type)) {
+                  case Expr.Literal(_, Token token)
+                      when token.category() == Token.Category.STRING ->
+                      token.sql() + "::" + type + (column.isArray() ? "[]" : "");
+                  case Expr.Literal literal -> print(literal);
+                  case Expr.Array array when column.isArray() ->
+                      arrayText(array, type)
+                          .map(text -> Ddl.literal(text) + "::" + type + "[]")
+                          .orElseGet(() -> print(value));
+                  default -> print(value);
+                })
+        .orElse(sql);
+  }
+
+  /// Removes the casts that an assignment to a type would make anyway.
+  private Expr withoutCasts(Expr value, String type) {
+    return switch (value) {
+      case Expr.Cast cast
+          when Set.of("text", "jsonb").contains(elementType(cast.type()))
+              || elementType(cast.type()).equals(type) ->
+          withoutCasts(cast.operand(), type);
+      case Expr.Call call when call.name().equals("meridian_enum") ->
+          withoutCasts(call.arguments().getLast(), type);
+      default -> value;
     };
+  }
+
+  private Optional<String> arrayText(Expr.Array array, String type) {
+    var text = new StringJoiner(",", "{", "}");
+    for (Expr element : array.elements()) {
+      if (!(withoutCasts(element, type) instanceof Expr.Literal(_, Token token))
+          || token.category() == Token.Category.BYTES) {
+        return Optional.empty();
+      }
+      boolean isPlain =
+          token.category() != Token.Category.STRING
+              || token.value().matches("(?i)(?!null$)[\\w.:-]+");
+      text.add(
+          isPlain ? token.value() : '"' + token.value().replaceAll("[\"\\\\]", "\\\\$0") + '"');
+    }
+    return Optional.of(text.toString());
+  }
+
+  /// Removes the parentheses around a whole expression.
+  static String bare(String text) {
+    try {
+      var nodes = SqlTree.join(SqlTree.parse(text));
+      return nodes.size() == 1
+              && text.startsWith("(")
+              && text.endsWith(")")
+              && !text.startsWith("(SELECT")
+          ? text.substring(1, text.length() - 1)
+          : text;
+    } catch (SQLException tooDeep) {
+      return text;
+    }
+  }
+
+  void addDependencies(RowCollector rows, Row object) {
+    used.forEach(
+        one ->
+            rows.dependency(
+                object,
+                'n',
+                one instanceof Definition.EnumType ? "pg_type" : "pg_class",
+                CatalogRows.oid(one)));
+  }
+
+  private static Optional<Expr> expression(String sql, Profile profile) {
+    return query("SELECT " + sql, profile).orElse(null) instanceof Query.Select select
+        ? Optional.of(select.items().getFirst().value())
+        : Optional.empty();
+  }
+
+  /// Returns empty for a text that the parser refuses, since one such definition must not hide the
+  /// whole catalog.
+  private static Optional<Query> query(String sql, Profile profile) {
+    try {
+      return StatementParser.parse(sql, profile).statement() instanceof Statement.Read(Query query)
+          ? Optional.of(query)
+          : Optional.empty();
+    } catch (SqlError refused) {
+      return Optional.empty();
+    }
+  }
+
+  /// Returns an operand that needs no further parentheses.
+  String print(Expr expression) {
+    return switch (expression) {
+      case Expr.Literal literal -> literal(literal.token());
+      case Expr.Parameter parameter -> "$" + parameter.number();
+      case Expr.Name name ->
+          qualifier(name.parts().subList(0, name.parts().size() - 1))
+              + Identifiers.quotedIfNeeded(name.parts().getLast());
+      case Expr.Star star -> qualifier(star.table()) + "*";
+      case Expr.Default _ -> "DEFAULT";
+      case Expr.Prefix(_, String sign, Expr.Literal(_, Token number))
+          when sign.equals("-") && number.category() == Token.Category.NUMBER ->
+          "'-"
+              + number.value()
+              + "'::"
+              + (!number.value().matches("\\d{1,18}")
+                  ? "numeric"
+                  : Long.parseLong(number.value()) > Integer.MAX_VALUE ? "bigint" : "integer");
+      case Expr.Prefix prefix -> "(" + prefix.operator() + " " + print(prefix.operand()) + ")";
+      case Expr.Ambiguous both -> print(both.ofH2());
+      case Expr.Infix infix ->
+          "(" + print(infix.left()) + " " + infix.operator() + " " + print(infix.right()) + ")";
+      case Expr.Logical logical ->
+          logical.operands().stream()
+              .map(this::print)
+              .collect(Collectors.joining(" " + logical.operator() + " ", "(", ")"));
+      case Expr.Test test -> "(" + print(test.operand()) + " " + test.predicate() + ")";
+      case Expr.Between range ->
+          fill(
+              range.isSymmetric() ? "(# BETWEEN SYMMETRIC # AND #)" : "(# BETWEEN # AND #)",
+              List.of(range.operand(), range.low(), range.high()));
+      case Expr.In in -> "(" + print(in.operand()) + " IN (" + list(in.values()) + "))";
+      case Expr.Quantified some ->
+          "("
+              + print(some.operand())
+              + " "
+              + some.operator()
+              + (some.isAll() ? " ALL " : " ANY ")
+              + fill(
+                  some.set() instanceof Expr.Subquery query && query.keyword().isEmpty()
+                      ? "#)"
+                      : "(#))",
+                  List.of(some.set()));
+      case Expr.Case choice -> choice(choice);
+      case Expr.Cast cast -> cast(cast);
+      case Expr.Row row -> "ROW(" + list(row.fields()) + ")";
+      case Expr.Array array ->
+          array.elements().isEmpty() ? "'{}'" : "ARRAY[" + list(array.elements()) + "]";
+      case Expr.Subscript subscript -> subscript(subscript);
+      case Expr.Member member -> "(" + print(member.operand()) + ")." + Token.quoted(member.name());
+      case Expr.Subquery query ->
+          query.keyword() + "(" + queries.print(query.query(), List.of()) + ")";
+      case Expr.Call call -> calls.print(call);
+      case Expr.Keyword keyword ->
+          keyword(keyword.name().toUpperCase(Locale.ROOT) + keyword.precision().replace(" ", ""));
+      case Expr.Extension extension -> extension(extension);
+      case Expr.Verbatim verbatim -> verbatim.text();
+    };
+  }
+
+  String list(List<Expr> values) {
+    return values.stream().map(this::print).collect(Collectors.joining(", "));
+  }
+
+  /// Replaces each `#` of a layout by the next operand.
+  String fill(String layout, List<Expr> operands) {
+    String[] parts = layout.split("#", -1);
+    return parts[0]
+        + IntStream.range(1, parts.length)
+            .mapToObj(i -> print(operands.get(i - 1)) + parts[i])
+            .collect(Collectors.joining());
+  }
+
+  Catalog catalog() {
+    return names.catalog();
+  }
+
+  String relation(String stored) {
+    names.catalog().named(stored).ifPresent(used::add);
+    return names.relation(stored);
+  }
+
+  String enumType(String stored) {
+    names.catalog().enumType(stored).ifPresent(used::add);
+    return names.enumType(stored);
+  }
+
+  String sequenceCall(String function, String stored) {
+    return function + "(" + Ddl.literal(relation(stored)) + "::regclass)";
+  }
+
+  private String qualifier(List<String> table) {
+    return table.isEmpty()
+        ? ""
+        : (table.size() > 1
+                ? names.unqualified(table.getLast())
+                : Identifiers.quotedIfNeeded(table.getLast()))
+            + ".";
+  }
+
+  private static String literal(Token token) {
+    return switch (token.key()) {
+      case "TRUE", "FALSE" -> token.key().toLowerCase(Locale.ROOT);
+      case "UNKNOWN" -> "NULL::boolean";
+      case "NULL" -> "NULL";
+      default ->
+          token.category() == Token.Category.BYTES
+              ? "'\\x" + token.value() + "'::bytea"
+              : token.sql();
+    };
+  }
+
+  /// A gateway stores `now()` with a precision, so that the catalog can show what was written.
+  private static String keyword(String text) {
+    return text.equals("CURRENT_TIMESTAMP(6)") ? "now()" : text;
+  }
+
+  /// H2 counts the elements of JSON from 1, and PostgreSQL from 0. So the plain form is printed
+  /// only for what is certainly an array.
+  private String subscript(Expr.Subscript subscript) {
+    boolean mayBeJson =
+        switch (subscript.operand()) {
+          case Expr.Name name ->
+              names.catalog().all(TableDefinition.class).stream()
+                  .flatMap(table -> table.columnNamed(name.parts().getLast()).stream())
+                  .map(column -> !column.isArray())
+                  .reduce(Boolean::logicalOr)
+                  .orElse(true);
+          case Expr.Cast cast -> cast.type().dimensions() == 0;
+          case Expr.Call call -> !call.name().startsWith("array_");
+          default -> !(subscript.operand() instanceof Expr.Array);
+        };
+    return fill(
+        mayBeJson && !isSource ? "(#)[ordinal(#)]" : "(#)[#]",
+        List.of(subscript.operand(), subscript.index()));
+  }
+
+  private String choice(Expr.Case choice) {
+    return "CASE"
+        + choice.operand().map(value -> " " + print(value)).orElse("")
+        + IntStream.range(0, choice.tests().size())
+            .mapToObj(
+                i ->
+                    fill(" WHEN # THEN #", List.of(choice.tests().get(i), choice.results().get(i))))
+            .collect(Collectors.joining())
+        + choice.otherwise().map(value -> " ELSE " + print(value)).orElse("")
+        + " END";
+  }
+
+  private String cast(Expr.Cast cast) {
+    String type = elementType(cast.type()) + "[]".repeat(cast.type().dimensions());
+    if (cast.type().element().startsWith("INTERVAL ")
+        && cast.operand() instanceof Expr.Literal(_, Token text)
+        && !text.is("NULL")) {
+      // In PostgreSQL, a sign applies only to the first field.
+      String positive =
+          "INTERVAL "
+              + Ddl.literal(text.value().replaceFirst("^-", ""))
+              + cast.type().element().replaceAll("INTERVAL| ?\\([^)]*\\)", "");
+      return (text.value().startsWith("-") ? "(- " : "(") + positive + ")";
+    }
+    if (!isSource
+        && type.startsWith("numeric(")
+        && cast.operand() instanceof Expr.Literal(_, Token number)
+        && number.category() == Token.Category.NUMBER) {
+      return "(" + number.value() + ")::numeric"; // H2 has already rounded a constant
+    }
+    // H2 parses JSON only from bytes.
+    Expr value =
+        type.equals("jsonb")
+                && cast.operand() instanceof Expr.Cast inner
+                && elementType(inner.type()).equals("bytea")
+            ? inner.operand()
+            : cast.operand();
+    String operand = print(value);
+    return operand.endsWith("::" + type)
+        ? operand
+        : (value instanceof Expr.Literal ? operand : "(" + operand + ")") + "::" + type;
+  }
+
+  private String elementType(TypeName type) {
+    String h2Type = type.element().replaceAll(" (?=[,()])|(?<=\\() ", "");
+    if (!isSource) {
+      return Types.format(PgType.of(Types.oid(h2Type)).orElseThrow(), Types.modifier(h2Type));
+    }
+    List<Definition.EnumType> enums =
+        names.catalog().all(Definition.EnumType.class).stream()
+            .filter(
+                one -> names.catalog().qualified(one.name()).name().equalsIgnoreCase(type.name()))
+            .toList();
+    return enums.size() == 1 ? enumType(enums.getFirst().name()) : h2Type.toLowerCase(Locale.ROOT);
+  }
+
+  private String extension(Expr.Extension extension) {
+    if (extension.layout().contains("VALUE FOR")) {
+      String quoted = print(extension.operands().getFirst());
+      return sequenceCall(
+          extension.layout().contains("NEXT") ? "nextval" : "currval",
+          quoted.substring(1, quoted.length() - 1).replace("\"\"", "\""));
+    }
+    return fill(
+        switch (extension.layout()) {
+          case "(# AT LOCAL)" -> "#";
+          case "(# FORMAT JSON)" -> "(#)::jsonb";
+          default -> extension.layout();
+        },
+        extension.operands());
   }
 }

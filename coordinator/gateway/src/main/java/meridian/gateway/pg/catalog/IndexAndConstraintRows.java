@@ -1,30 +1,40 @@
 package meridian.gateway.pg.catalog;
 
-import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import meridian.sql.catalog.Catalog;
+import java.util.stream.Stream;
+import meridian.gateway.pg.wire.PgType;
+import meridian.sql.catalog.ColumnDeclaration;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.ConstraintDefinition.Action;
 import meridian.sql.catalog.ConstraintDefinition.Check;
 import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
 import meridian.sql.catalog.ConstraintDefinition.Unique;
+import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.ConstraintNames;
+import meridian.sql.syntax.Identifiers;
 import org.h2.util.StringUtils;
 
 /// Fills the system tables with the indexes and constraints of one table.
-record IndexAndConstraintRows(Connection database, Catalog catalog, TableDefinition table) {
+record IndexAndConstraintRows(
+    RowCollector rows,
+    CatalogRows relations,
+    VisibleNames names,
+    TableDefinition table,
+    Row relation) {
   private static final int BTREE = 403;
-  private static final int DEFAULT_OPERATOR_CLASS = 10_000;
 
-  void insert() throws SQLException {
+  void addAll() throws SQLException {
     if (table.indexes().size() + table.constraints().size() >= CatalogRows.OIDS_PER_DEFINITION) {
       throw new SQLException(
           "table %s has %d or more indexes and constraints, which pg_catalog cannot list: drop some"
@@ -32,120 +42,229 @@ record IndexAndConstraintRows(Connection database, Catalog catalog, TableDefinit
           "54000");
     }
     for (IndexDefinition index : table.indexes()) {
-      Optional<String> key =
-          table.constraints().stream()
-              .filter(one -> one instanceof Unique unique && unique.index() == index.number())
-              .map(one -> ConstraintNames.shown(table, one.name()))
-              .findFirst();
+
       // Hide the indexes of foreign keys: PostgreSQL creates none, so migration tools would try to
       // drop them.
       if (!index.isOfConstraint()) {
-        index(index, index.name());
-      } else if (key.isPresent()) {
-        index(index, key.get());
+        index(
+            index, indexOid(table, index.number()), names.catalog().qualified(index.name()).name());
       }
     }
     long oid = CatalogRows.oid(table) + CatalogRows.OIDS_PER_DEFINITION;
     for (ConstraintDefinition constraint : table.constraints()) {
+      if (constraint instanceof Unique key && key.isImplied()) {
+        continue;
+      }
       Row row =
-          switch (constraint) {
-            case Check check -> check(check);
-            case Unique key -> unique(key);
-            case ForeignKey key -> foreignKey(key);
-          };
-      row.set("oid", --oid)
-          .set("conname", ConstraintNames.shown(table, constraint.name()))
-          .set("conrelid", CatalogRows.oid(table))
-          .set("convalidated", !SchemaChangeGuards.isGuard(constraint.name()))
-          .insert(database);
+          rows.add("pg_constraint")
+              .set("oid", --oid)
+              .set("conname", ConstraintNames.shown(table, constraint.name()))
+              .set("connamespace", relation.get("relnamespace"))
+              .set("conrelid", relation.oid())
+              .set("convalidated", !SchemaChangeGuards.isGuard(constraint.name()))
+              .set("confupdtype", " ")
+              .set("confdeltype", " ")
+              .set("confmatchtype", " ");
+      rows.dependency(row, 'a', "pg_class", relation.oid());
+      switch (constraint) {
+        case Check check -> check(row, check);
+        case Unique key -> unique(row, key);
+        case ForeignKey key -> foreignKey(row, key);
+      }
     }
   }
 
-  private void index(IndexDefinition index, String name) throws SQLException {
-    long oid = indexOid(table, index.number());
-    int size = index.places().size();
-    boolean isUnique = index.kind() != IndexDefinition.Kind.PLAIN;
-    String definition =
-        "CREATE %sINDEX %s ON public.%s USING btree (%s)%s"
-            .formatted(
-                isUnique ? "UNIQUE " : "",
-                ExpressionPrinter.name(name),
-                ExpressionPrinter.name(table.name()),
-                names(table, index.places()),
-                nulls(index));
-    Row.relation(oid, name, "i", size)
-        .set("relam", BTREE)
-        .set("reldefinition", definition)
-        .insert(database);
-    new Row("pg_index")
-        .set("indexrelid", oid)
-        .set("indrelid", CatalogRows.oid(table))
-        .set("indnatts", size)
-        .set("indnkeyatts", size)
-        .set("indisunique", isUnique)
-        .set("indisprimary", index.kind() == IndexDefinition.Kind.PRIMARY)
-        .set("indnullsnotdistinct", !nulls(index).isEmpty())
-        .set("indisvalid", index.isFilled())
-        .set("indkey", numbers(table, index.places()))
-        .set("indoption", Collections.nCopies(size, 0).toArray())
-        .set("indclass", Collections.nCopies(size, DEFAULT_OPERATOR_CLASS).toArray())
-        .insert(database);
-    for (int i = 0; i < size; i++) {
-      ColumnDefinition column = table.columnAt(index.places().get(i));
-      Row.attribute(oid, i + 1, column.name(), column.type()).insert(database);
+  /// A key of an index: a column, or else an expression.
+  private record IndexKey(String text, Optional<ColumnDefinition> column) {}
+
+  private List<IndexKey> keys(IndexDefinition index) {
+    if (index.computed().isEmpty()) {
+      return index.places().stream().map(table::columnAt).map(IndexAndConstraintRows::key).toList();
     }
+    return index.computed().get().keys().stream()
+        .map(
+            term ->
+                table.columns().stream()
+                    .filter(column -> reads(term.sql()::equals, column))
+                    .findFirst()
+                    .map(IndexAndConstraintRows::key)
+                    .orElseGet(
+                        () ->
+                            new IndexKey(
+                                new ExpressionPrinter(names).indexKey(term), Optional.empty())))
+        .toList();
+  }
+
+  private static IndexKey key(ColumnDefinition column) {
+    return new IndexKey(Identifiers.quotedIfNeeded(column.name()), Optional.of(column));
+  }
+
+  private static boolean reads(Predicate<String> hasText, ColumnDefinition column) {
+    return hasText.test(StringUtils.quoteIdentifier(column.name()))
+        || hasText.test(Ddl.quoted(column.name()));
+  }
+
+  private void index(IndexDefinition index, long oid, String name) {
+    List<IndexKey> keys = keys(index);
+    List<String> texts = keys.stream().map(IndexKey::text).toList();
+    Optional<String> predicate =
+        index
+            .computed()
+            .flatMap(IndexExpressions::predicate)
+            .map(new ExpressionPrinter(names)::term);
+    boolean isUnique = index.kind() != IndexDefinition.Kind.PLAIN;
+    String head =
+        (isUnique ? "CREATE UNIQUE INDEX " : "CREATE INDEX ")
+            + Identifiers.quotedIfNeeded(name)
+            + " ON ";
+    String tail =
+        " USING btree ("
+            + String.join(", ", texts)
+            + ")"
+            + nulls(index)
+            + (predicate.isPresent() ? " WHERE " : "");
+    Row own =
+        rows.relation(oid, relation.number("relnamespace"), name, "i", keys.size())
+            .set("relam", BTREE)
+            .definedAs(
+                Stream.concat(
+                        Stream.of(
+                            head + names.qualified(table.name()) + tail + predicate.orElse("")),
+                        texts.stream())
+                    .toList());
+    rows.dependency(own, 'a', "pg_class", relation.oid());
+    var attributes = new ArrayList<Row>();
+    for (IndexKey key : keys) {
+      attributes.add(
+          relations.attribute(
+              own,
+              attributes.size() + 1,
+              key.column.map(ColumnDefinition::name).orElse("expr"),
+              key.column.map(ColumnDefinition::type).orElse("UNKNOWN"),
+              key.column.map(ColumnDefinition::declared).orElse(ColumnDeclaration.NONE)));
+    }
+    Row row =
+        rows.add("pg_index")
+            .set("indexrelid", own.oid())
+            .set("indrelid", relation.oid())
+            .set("indnatts", keys.size())
+            .set("indnkeyatts", keys.size())
+            .set("indisunique", isUnique)
+            .set("indisprimary", index.kind() == IndexDefinition.Kind.PRIMARY)
+            .set("indnullsnotdistinct", !nulls(index).isEmpty())
+            .set("indisvalid", index.isFilled())
+            .set(
+                "indkey",
+                keys.stream()
+                    .map(key -> key.column.map(column -> number(table, column)).orElse(0))
+                    .toArray())
+            .set("indoption", Collections.nCopies(keys.size(), 0).toArray())
+            .set(
+                "indcollation",
+                attributes.stream().map(one -> one.number("attcollation")).toArray())
+            .set("indclass", attributes.stream().map(this::operatorClass).toArray())
+            .definedAs(
+                List.of(
+                    head
+                        + names.relation(table.name())
+                        + tail
+                        + predicate.map(ExpressionPrinter::bare).orElse("")));
+    predicate.ifPresent(text -> row.set("indpred", text));
+    keys.stream()
+        .filter(key -> key.column.isEmpty())
+        .map(key -> ExpressionPrinter.bare(key.text))
+        .reduce((a, b) -> a + ", " + b)
+        .ifPresent(text -> row.set("indexprs", text));
+  }
+
+  private long operatorClass(Row attribute) {
+    String family =
+        attribute.number("attndims") > 0
+            ? "array"
+            : PgType.of((int) attribute.number("atttypid"))
+                .map(
+                    type ->
+                        switch (type) {
+                          case VARCHAR -> "text";
+                          case JSON -> "jsonb";
+                          default -> type.typeName();
+                        })
+                .orElse("enum");
+    return rows.find("pg_opclass", "opcname", family + "_ops").oid();
   }
 
   private static String nulls(IndexDefinition index) {
     return index.kind() == IndexDefinition.Kind.UNIQUE_WITH_NULL ? " NULLS NOT DISTINCT" : "";
   }
 
-  private Row constraint(String type, List<Integer> places, String definition) {
-    return new Row("pg_constraint")
-        .set("contype", type)
+  /// @param definitions the usual one, and the pretty one if it differs
+  private Row define(Row row, String type, List<Integer> places, String... definitions) {
+    String state = row.get("convalidated").isTrue() ? "" : " NOT VALID";
+    return row.set("contype", type)
         .set("conkey", numbers(table, places))
-        .set("condefinition", definition);
+        .definedAs(Stream.of(definitions).map(text -> text + state).toList());
   }
 
-  private Row check(Check check) {
+  private void check(Row row, Check check) {
     List<Integer> places =
         table.columns().stream()
-            .filter(
-                column -> check.expression().contains(StringUtils.quoteIdentifier(column.name())))
+            .filter(column -> reads(check.expression()::contains, column))
             .map(ColumnDefinition::place)
             .toList();
-    String condition = ExpressionPrinter.shown(check.expression());
-    return constraint("c", places, "CHECK (" + condition + ")").set("conbin", condition);
+    var printer = new ExpressionPrinter(names);
+    String condition = printer.stored(check.expression());
+    define(
+            row,
+            "c",
+            places,
+            "CHECK (" + condition + ")",
+            "CHECK (" + ExpressionPrinter.bare(condition) + ")")
+        .set("conbin", condition)
+        .set("connoinherit", false);
+    printer.addDependencies(rows, row);
   }
 
-  private Row unique(Unique key) {
+  private void unique(Row row, Unique key) {
     String kind =
         key.isPrimary() ? "PRIMARY KEY" : "UNIQUE" + nulls(table.index(key.index()).orElseThrow());
-    return constraint(
+    define(
+            row,
             key.isPrimary() ? "p" : "u",
             key.places(),
-            kind + " (" + names(table, key.places()) + ")")
-        .set("conindid", indexOid(table, key.index()));
+            kind + " (" + columnList(table, key.places()) + ")")
+        .set("conindid", keyIndex(table, key));
+    rows.dependency(
+        new Row("pg_class").set("oid", keyIndex(table, key)), 'i', "pg_constraint", row.oid());
+    index(table.index(key.index()).orElseThrow(), keyIndex(table, key), row.text("conname"));
   }
 
-  private Row foreignKey(ForeignKey key) {
-    TableDefinition parent = catalog.table(key.parent()).orElseThrow();
-    var referenced = (Unique) parent.constraint(key.key()).orElseThrow();
+  /// Each key has an index of its own in PostgreSQL, whereas several can share a stored one.
+  private static long keyIndex(TableDefinition table, Unique key) {
+    return key.isImplied()
+        ? indexOid(table, key.index())
+        : CatalogRows.oid(table) + 1 + table.indexes().size() + table.constraints().indexOf(key);
+  }
+
+  private void foreignKey(Row row, ForeignKey key) {
+    TableDefinition parent = names.catalog().table(key.parent()).orElseThrow();
+    long index = keyIndex(parent, (Unique) parent.constraint(key.key()).orElseThrow());
     String definition =
         "FOREIGN KEY (%s) REFERENCES %s(%s)%s%s"
             .formatted(
-                names(table, key.places()),
-                ExpressionPrinter.name(parent.name()),
-                names(parent, key.parentPlaces()),
+                columnList(table, key.places()),
+                names.relation(parent.name()),
+                columnList(parent, key.parentPlaces()),
                 clause("UPDATE", key.onUpdate()),
                 clause("DELETE", key.onDelete()));
-    return constraint("f", key.places(), definition)
+    define(row, "f", key.places(), definition)
         .set("confrelid", CatalogRows.oid(parent))
         .set("confkey", numbers(parent, key.parentPlaces()))
-        .set("conindid", indexOid(parent, referenced.index()))
+        .set("conindid", index)
         .set("confupdtype", code(key.onUpdate()))
         .set("confdeltype", code(key.onDelete()))
         .set("confmatchtype", "s");
+    rows.dependency(row, 'n', "pg_class", CatalogRows.oid(parent));
+    rows.dependency(row, 'n', "pg_class", index);
   }
 
   private static String clause(String event, Action action) {
@@ -166,15 +285,17 @@ record IndexAndConstraintRows(Connection database, Catalog catalog, TableDefinit
     return CatalogRows.oid(table) + 1 + table.indexes().indexOf(table.index(index).orElseThrow());
   }
 
-  private static String names(TableDefinition table, List<Integer> places) {
+  private static String columnList(TableDefinition table, List<Integer> places) {
     return places.stream()
-        .map(place -> ExpressionPrinter.name(table.columnAt(place).name()))
+        .map(place -> Identifiers.quotedIfNeeded(table.columnAt(place).name()))
         .collect(Collectors.joining(", "));
   }
 
   private static Object[] numbers(TableDefinition table, List<Integer> places) {
-    return places.stream()
-        .map(place -> table.columns().indexOf(table.columnAt(place)) + 1)
-        .toArray();
+    return places.stream().map(place -> number(table, table.columnAt(place))).toArray();
+  }
+
+  private static int number(TableDefinition table, ColumnDefinition column) {
+    return CatalogRows.columns(table).indexOf(column) + 1;
   }
 }

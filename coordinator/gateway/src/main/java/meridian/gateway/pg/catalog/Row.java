@@ -1,56 +1,66 @@
 package meridian.gateway.pg.catalog;
 
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.SQLException;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.h2.value.Value;
 
-/// A row for a system table. The columns that are not set have their defaults.
+/// A row of a system table. The columns that are not set have their defaults.
 final class Row {
-  private final String table;
-  private final Map<String, Object> values = new LinkedHashMap<>();
+  private final SystemRelation relation;
+  private final Value[] values;
+
+  /// The SQL that a function such as `pg_get_indexdef` returns for the object, and for its parts.
+  private List<String> definitions = List.of();
 
   Row(String table) {
-    this.table = table;
+    this(SystemRelation.named(table).orElseThrow());
   }
 
-  static Row relation(long oid, String name, String kind, int columns) {
-    return new Row("pg_class")
-        .set("oid", oid)
-        .set("relname", name)
-        .set("relkind", kind)
-        .set("relnatts", columns);
-  }
-
-  static Row attribute(long relation, int number, String name, String h2Type) {
-    int type = Types.oid(h2Type);
-    return new Row("pg_attribute")
-        .set("attrelid", relation)
-        .set("attnum", number)
-        .set("attname", name)
-        .set("atttypid", type)
-        .set("atttypmod", Types.modifier(h2Type))
-        .set("attlen", Types.size(type))
-        .set("attstorage", Types.storage(type))
-        .set("attcollation", Types.collation(type));
+  Row(SystemRelation relation) {
+    this.relation = relation;
+    this.values = new Value[relation.columns().size()];
+    Arrays.setAll(values, i -> relation.columns().get(i).initial());
   }
 
   Row set(String column, Object value) {
-    values.put(column, value);
+    int position = relation.position(column);
+    values[position] = relation.columns().get(position).convert(value);
     return this;
   }
 
-  void insert(Connection database) throws SQLException {
-    String text =
-        "insert into %s(%s) values (?%s)"
-            .formatted(table, String.join(", ", values.keySet()), ", ?".repeat(values.size() - 1));
-    try (PreparedStatement insert = database.prepareStatement(text)) {
-      int number = 1;
-      for (Object value : values.values()) {
-        insert.setObject(number++, value);
-      }
-      insert.execute();
-    }
+  Row definedAs(List<String> texts) {
+    definitions = texts;
+    return this;
+  }
+
+  Optional<String> definition(int part) {
+    return part >= 0 && part < definitions.size()
+        ? Optional.of(definitions.get(part))
+        : Optional.empty();
+  }
+
+  SystemRelation relation() {
+    return relation;
+  }
+
+  Value get(String column) {
+    return values[relation.position(column)];
+  }
+
+  String text(String column) {
+    return get(column).getString();
+  }
+
+  long number(String column) {
+    return get(column).getLong();
+  }
+
+  long oid() {
+    return number("oid");
+  }
+
+  org.h2.result.Row forH2() {
+    return org.h2.result.Row.get(values, 1);
   }
 }

@@ -19,14 +19,14 @@ public final class Types {
   private static final Pattern MODIFIERS =
       Pattern.compile("(CHARACTER|NUMERIC|DECIMAL|TIME)[A-Z ]*\\((\\d+)(?:, ?(\\d+))?\\)");
 
+  private static final Pattern VARYING = Pattern.compile("varchar|varying");
   private static final Set<String> SIZED =
       Set.of("CHARACTER", "CHARACTER VARYING", "NUMERIC", "DECIMAL");
 
   /// PostgreSQL adds the size of a value's header to the modifiers of variable-length types.
-  private static final int HEADER_BYTES = 4;
+  static final int HEADER_BYTES = 4;
 
-  private static final int DEFAULT_FRACTION_DIGITS = 6;
-  private static final int DEFAULT_COLLATION = 100;
+  static final int DEFAULT_FRACTION_DIGITS = 6;
 
   private Types() {}
 
@@ -48,9 +48,37 @@ public final class Types {
     return oid == PgType.UNSPECIFIED ? PgType.TEXT.oid() : oid;
   }
 
+  /// The type of a column. Its declaration distinguishes the types that are stored alike.
+  static int oid(String h2Type, String declared) {
+    PgType element = element(h2Type, declared);
+    return h2Type.contains(" ARRAY") ? element.arrayOid() : element.oid();
+  }
+
+  private static PgType element(String h2Type, String declared) {
+    PgType stored = PgType.of(oid(h2Type.replace(" ARRAY", ""))).orElseThrow();
+    if (stored == PgType.TEXT && VARYING.matcher(declared).find()) {
+      return PgType.VARCHAR;
+    }
+    return stored == PgType.JSONB && declared.contains("json") && !declared.contains("jsonb")
+        ? PgType.JSON
+        : stored;
+  }
+
+  /// The name of a column's type, or of its elements, in a cast that sets no limit.
+  static String literalName(String h2Type, String declared) {
+    PgType type = element(h2Type, declared);
+    return type == PgType.BPCHAR ? type.typeName() : type.sqlName();
+  }
+
+  static int modifier(String h2Type, String declared) {
+    return h2Type.startsWith("TIME") && declared.contains("(6)")
+        ? DEFAULT_FRACTION_DIGITS
+        : modifier(h2Type);
+  }
+
   public static int oid(Type type) {
-    if (type.kind() == Kind.VECTOR && type.element().kind() == Kind.INT2) {
-      return PgType.INT2VECTOR.oid();
+    if (type.kind() == Kind.VECTOR) {
+      return (type.element().kind() == Kind.INT2 ? PgType.INT2VECTOR : PgType.OIDVECTOR).oid();
     }
     if (type.isArray()) {
       int element = oid(type.element());
@@ -59,10 +87,11 @@ public final class Types {
     return switch (type.kind()) {
       case OID -> PgType.OID.oid();
       case NAME -> PgType.NAME.oid();
+      case CHAR -> PgType.CHAR.oid();
       case INTERVAL -> PgType.INTERVAL.oid();
       case BPCHAR -> PgType.BPCHAR.oid();
       case TEXT -> (type.precision() > 0 ? PgType.VARCHAR : PgType.TEXT).oid();
-      case REGCLASS, REGTYPE, REGNAMESPACE -> PgType.TEXT.oid();
+      case REGCLASS, REGTYPE, REGPROC, REGROLE, REGNAMESPACE -> PgType.TEXT.oid();
       default -> oid(Type.of(type.kind()).sql());
     };
   }
@@ -81,6 +110,7 @@ public final class Types {
       boolean isOwn =
           kind == Kind.OID
               || kind == Kind.NAME
+              || kind == Kind.CHAR
               || kind == Kind.VECTOR
               || kind == Kind.INTERVAL
               || result.getColumnTypeName(i).equals("NULL");
@@ -104,14 +134,7 @@ public final class Types {
   }
 
   /// The name in SQL, as `format_type` gives it.
-  static String format(int oid, int modifier) {
-    return PgType.of(oid)
-        .map(type -> format(type, modifier))
-        .or(() -> PgType.elementOf(oid).map(element -> format(element, modifier) + "[]"))
-        .orElse(oid == PgType.UNSPECIFIED ? "-" : "???");
-  }
-
-  private static String format(PgType type, int modifier) {
+  static String format(PgType type, int modifier) {
     if (modifier < 0) {
       return type.sqlName();
     }
@@ -119,35 +142,8 @@ public final class Types {
     if (type == PgType.NUMERIC) {
       return "numeric(" + (size >> 16) + "," + (size & 0xffff) + ")";
     }
-    return category(type).equals("D")
+    return type.sqlName().startsWith("time")
         ? type.sqlName().replaceFirst(" ", "(" + modifier + ") ")
         : type.sqlName() + "(" + size + ")";
-  }
-
-  static int size(int oid) {
-    return PgType.of(oid).map(PgType::size).orElse(-1);
-  }
-
-  static String storage(int oid) {
-    return oid == PgType.NUMERIC.oid() ? "m" : size(oid) < 0 ? "x" : "p";
-  }
-
-  static int collation(int oid) {
-    return PgType.of(oid).filter(type -> category(type).equals("S")).isPresent()
-        ? DEFAULT_COLLATION
-        : 0;
-  }
-
-  static String category(PgType type) {
-    return switch (type) {
-      case BOOL -> "B";
-      case INT2, INT4, INT8, OID, FLOAT4, FLOAT8, NUMERIC -> "N";
-      case NAME, TEXT, BPCHAR, VARCHAR -> "S";
-      case DATE, TIME, TIMETZ, TIMESTAMP, TIMESTAMPTZ -> "D";
-      case INTERVAL -> "T";
-      case INT2VECTOR -> "A";
-      case CHAR -> "Z";
-      case BYTEA, JSON, JSONB, UUID -> "U";
-    };
   }
 }

@@ -28,7 +28,13 @@ public sealed interface Command {
   ///
   /// @param result the query with each call replaced by its value
   /// @param arguments a query for the three arguments of each call
-  record SetConfig(List<Node> result, List<Node> arguments) implements Command {}
+  /// @param isInWith whether the calls are in a WITH query, and so take effect before the rest runs
+  record SetConfig(List<Node> result, List<Node> arguments, boolean isInWith) implements Command {}
+
+  /// LOCK TABLE in a mode that lets other sessions read and write.
+  ///
+  /// @param probes for each table, a query that fails unless the table exists
+  record Lock(List<List<Node>> probes) implements Command {}
 
   record ResetAll() implements Command {}
 

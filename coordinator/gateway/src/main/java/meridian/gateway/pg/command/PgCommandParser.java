@@ -59,6 +59,8 @@ public final class PgCommandParser {
           case "close" -> new Command.Close(nameOrAll(in));
           case "copy" -> copy(in);
           case "select" -> SettingCommands.select(nodes);
+          case "with" -> SettingCommands.with(nodes);
+          case "lock" -> lock(in);
           default -> new Command.Sql(nodes);
         };
     if (!(command instanceof Command.Sql || command instanceof Command.SetConfig)) {
@@ -120,6 +122,26 @@ public final class PgCommandParser {
             "select pg_notify($1, $2)",
             List.of(channel),
             List.of(hasPayload ? in.next() : Node.string(""))));
+  }
+
+  private static Command lock(CommandTokenReader in) throws SQLException {
+    in.accept("table");
+    var probes = new ArrayList<List<Node>>();
+    do {
+      in.accept("only");
+      List<Node> name = List.of(Node.quoted(in.name()));
+      name = in.accept(".") ? SqlTree.sql("$1 . $2", name, List.of(Node.quoted(in.name()))) : name;
+      probes.add(SqlTree.sql("select from $1 limit 0", name));
+    } while (in.accept(","));
+    if (!in.accept("in", "access", "share")
+        && !in.accept("in", "row", "share")
+        && !in.accept("in", "row", "exclusive")) {
+      throw SqlStates.unsupported(
+          "LOCK in a mode above ROW EXCLUSIVE", "use pg_advisory_xact_lock or SELECT FOR UPDATE");
+    }
+    in.expect("mode");
+    in.accept("nowait");
+    return new Command.Lock(probes);
   }
 
   private static SQLException twoPhase() {

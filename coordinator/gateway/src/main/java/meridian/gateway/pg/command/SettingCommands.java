@@ -23,13 +23,13 @@ final class SettingCommands {
     if (in.accept("transaction")) {
       return modes(in, true);
     }
-    if (in.peek().isAny(Set.of("role", "authorization"))) {
-      throw SqlStates.unsupported("changing the user of a session", "connect as that user");
-    }
+
     if (in.accept("constraints")) {
       return constraints(in);
     }
-    boolean needsSign = !in.peek().isAny(Set.of("time", "names", "schema", "reads"));
+    boolean needsSign =
+        !in.peek()
+            .isAny(Set.of("role", "session", "authorization", "time", "names", "schema", "reads"));
     String name = name(in);
     if (!in.acceptAny("to", "=") && needsSign) {
       throw in.unexpected();
@@ -72,9 +72,7 @@ final class SettingCommands {
   }
 
   static Command reset(CommandTokenReader in) throws SQLException {
-    if (in.accept("role") || in.accept("session", "authorization")) {
-      return new Command.NoOp("RESET");
-    }
+
     return in.accept("all")
         ? new Command.ResetAll()
         : new Command.Assign("RESET", List.of(new Assignment(name(in), Optional.empty(), false)));
@@ -85,6 +83,9 @@ final class SettingCommands {
   }
 
   private static String name(CommandTokenReader in) throws SQLException {
+    if (in.accept("session", "authorization") || in.accept("authorization")) {
+      return "session_authorization";
+    }
     if (in.accept("time", "zone")) {
       return "timezone";
     }
@@ -126,14 +127,32 @@ final class SettingCommands {
     return modes;
   }
 
-  /// Recognizes calls of `set_config` that are whole items of a SELECT without FROM.
+  /// Recognizes calls of `set_config` in a first WITH query that the rest of the statement names.
+  static Command with(List<Node> nodes) throws SQLException {
+    if (SqlTree.has(nodes, 2, "as", "(")
+        && SqlTree.has(nodes.get(3).children(), 0, "select")
+        && select(nodes.get(3).children()) instanceof Command.SetConfig inner
+        && SqlTree.any(
+            SqlTree.tail(nodes, 4), (level, i) -> level.get(i).isName(nodes.get(1).text()))) {
+      return new Command.SetConfig(
+          SqlTree.sql("$1 ($2) $3", nodes.subList(0, 3), inner.result(), SqlTree.tail(nodes, 4)),
+          inner.arguments(),
+          true);
+    }
+    return new Command.Sql(nodes);
+  }
+
+  /// Recognizes calls of `set_config` that are whole items of a SELECT with at most FROM and WHERE.
   static Command select(List<Node> nodes) throws SQLException {
-    if (SelectList.nextClause(nodes, 1) < nodes.size()) {
-      return new Command.Sql(nodes);
+    int end = SelectList.nextClause(nodes, 1);
+    for (int at = end; at < nodes.size(); at = SelectList.nextClause(nodes, at + 1)) {
+      if (!nodes.get(at).is("from") && !nodes.get(at).is("where")) {
+        return new Command.Sql(nodes);
+      }
     }
     var items = new ArrayList<List<Node>>();
     var arguments = new ArrayList<List<Node>>();
-    for (List<Node> item : SqlTree.split(SqlTree.tail(nodes, 1), ",")) {
+    for (List<Node> item : SqlTree.split(nodes.subList(1, end), ",")) {
       var in = new CommandTokenReader(item);
       in.accept("pg_catalog", ".");
       List<List<Node>> given = in.accept("set_config") ? SqlTree.split(in.group(), ",") : List.of();
@@ -151,7 +170,8 @@ final class SettingCommands {
     return arguments.isEmpty()
         ? new Command.Sql(nodes)
         : new Command.SetConfig(
-            SqlTree.sql("select $1", SqlTree.join(items)),
-            SqlTree.sql("select $1", SqlTree.join(arguments)));
+            SqlTree.sql("select $1 $2", SqlTree.join(items), SqlTree.tail(nodes, end)),
+            SqlTree.sql("select $1 $2", SqlTree.join(arguments), SqlTree.tail(nodes, end)),
+            false);
   }
 }

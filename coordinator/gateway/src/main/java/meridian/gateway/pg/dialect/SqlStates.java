@@ -19,7 +19,7 @@ public final class SqlStates {
   private static final Pattern FIRST_NAME = Pattern.compile("^[^\"]*+\"([^\":]++)");
   private static final Pattern DUPLICATE =
       Pattern.compile(
-          "(?s)^[^\"]*+\"(?>(.+?) on )([^(]++)(\\([^)]*+\\)): (\\(.*\\)) already exists");
+          "(?s)^[^\"]*+\"(?>(.+?) on )([^(]++)(?>(\\(.*?\\)): (?=\\())(\\(.*\\)) already exists");
 
   private SqlStates() {}
 
@@ -73,14 +73,22 @@ public final class SqlStates {
                 ? "new row for relation \"%s\" violates check constraint \"%s\""
                 : "23506".equals(error.getSQLState())
                     ? "insert or update on table \"%s\" violates foreign key constraint \"%s\""
-                    : "update or delete violates foreign key constraint \"%2$s\" on table \"%1$s\"";
+                    : "update or delete on table \"%3$s\" violates foreign key constraint \"%2$s\" on table \"%1$s\"";
         return new PgError(
             state,
-            pattern.formatted(table.name(), shown),
+            pattern.formatted(
+                catalog.qualified(table.name()).name(),
+                shown,
+                table.constraint(name.group(1)).orElseThrow()
+                        instanceof ConstraintDefinition.ForeignKey key
+                    ? catalog.qualified(catalog.table(key.parent()).orElseThrow().name()).name()
+                    : ""),
             Optional.of(shown),
             Optional.of(table.name()),
             Optional.empty(),
-            Optional.of(message.replace(name.group(1), shown)));
+            ErrorDetails.foreignKey(
+                    table, name.group(1), message, "23506".equals(error.getSQLState()), catalog)
+                .or(() -> Optional.of(message.replace(name.group(1), shown))));
       }
     }
     return new PgError(state, message);
@@ -89,7 +97,7 @@ public final class SqlStates {
   private static PgError duplicate(Matcher parts, Catalog catalog) {
     String name =
         catalog.named(parts.group(2)).orElse(null) instanceof TableDefinition table
-            ? keyName(table, parts.group(1), parts.group(3))
+            ? keyName(catalog, table, parts.group(1), parts.group(3))
             : parts.group(1);
     return new PgError(
         "23505",
@@ -97,12 +105,13 @@ public final class SqlStates {
         Optional.of(name),
         Optional.of(parts.group(2)),
         Optional.empty(),
-        Optional.of("Key " + parts.group(3) + "=" + parts.group(4) + " already exists."));
+        Optional.of(ErrorDetails.duplicate(parts.group(3), parts.group(4))));
   }
 
   /// Returns the name of a violated primary or unique key. The SQL engine's message identifies an
   /// unnamed key only by its kind and columns.
-  private static String keyName(TableDefinition table, String description, String columns) {
+  private static String keyName(
+      Catalog catalog, TableDefinition table, String description, String columns) {
     for (ConstraintDefinition constraint : table.constraints()) {
       if (constraint instanceof ConstraintDefinition.Unique key
           && description.equals(key.isPrimary() ? "primary key" : "unique constraint")
@@ -113,7 +122,10 @@ public final class SqlStates {
         return ConstraintNames.shown(table, key.name());
       }
     }
-    return description.replaceFirst("^(primary key|unique constraint) ", "");
+    String stored = description.replaceFirst("^(primary key|unique constraint) ", "");
+    return table.constraint(stored).isPresent()
+        ? ConstraintNames.shown(table, stored)
+        : catalog.qualified(stored).name();
   }
 
   private static String state(String engine) {

@@ -74,6 +74,7 @@ final class BinaryInput {
         int days = in.int32();
         yield new Interval(in.int32(), days, micros).toValue();
       }
+      case OIDVECTOR -> array(in, PgType.OID, 0, zone);
       case INT2VECTOR -> array(in, PgType.INT2, 0, zone);
     };
   }

@@ -83,6 +83,7 @@ final class BinaryOutput {
             Interval.of(value instanceof ValueVarchar ? value : as(ValueInterval.class, value));
         yield out.int64(interval.micros()).int32(interval.days()).int32(interval.months());
       }
+      case OIDVECTOR -> array(value, PgType.OID, 0, zone);
       case INT2VECTOR -> array(value, PgType.INT2, 0, zone);
     };
   }

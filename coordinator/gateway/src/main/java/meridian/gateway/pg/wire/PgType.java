@@ -20,6 +20,7 @@ public enum PgType {
   INT4(23, 1007, "integer", 4),
   TEXT(25, 1009, "text", -1),
   OID(26, 1028, "oid", 4),
+  OIDVECTOR(30, 1013, "oidvector", -1),
   JSON(114, 199, "json", -1),
   FLOAT4(700, 1021, "real", 4),
   FLOAT8(701, 1022, "double precision", 8),

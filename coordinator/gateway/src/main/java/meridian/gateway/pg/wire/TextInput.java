@@ -104,8 +104,11 @@ public final class TextInput {
                       : text));
       case DATE, TIME, TIMETZ, TIMESTAMP, TIMESTAMPTZ -> DateTimeFormats.parse(word, type, zone);
       case INTERVAL -> Interval.parse(word).toValue();
-      case INT2VECTOR ->
-          array(ArrayText.split("{" + word.replace(' ', ',') + "}"), PgType.INT2, zone);
+      case INT2VECTOR, OIDVECTOR ->
+          array(
+              ArrayText.split("{" + word.replace(' ', ',') + "}"),
+              type == PgType.OIDVECTOR ? PgType.OID : PgType.INT2,
+              zone);
     };
   }
 

@@ -30,7 +30,8 @@ final class TextOutput {
           && style.hasIsoIntervals()) {
         return Interval.of(value).formatIso();
       }
-      return oid == PgType.INT2VECTOR.oid() && value instanceof ValueArray vector
+      return (oid == PgType.INT2VECTOR.oid() || oid == PgType.OIDVECTOR.oid())
+              && value instanceof ValueArray vector
           ? Stream.of(vector.getList()).map(Value::getString).collect(Collectors.joining(" "))
           : format(value, style);
     } catch (ArithmeticException | DateTimeException overflow) {

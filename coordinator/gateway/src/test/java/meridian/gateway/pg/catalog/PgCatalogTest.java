@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -29,10 +28,7 @@ class PgCatalogTest {
   private static List<String> query(Connection connection, String text) throws SQLException {
     var catalog =
         new PgCatalog(connection.unwrap(SqlSession.class), new FixedSession(), TextCast.class);
-    try (PreparedStatement query =
-        catalog.prepare(SqlTree.parse(text).getFirst(), List.of()).statement()) {
-      return Local.rows(query.executeQuery());
-    }
+    return Local.rows(catalog.prepare(SqlTree.parse(text).getFirst(), List.of()).execute());
   }
 
   @Test
@@ -41,16 +37,10 @@ class PgCatalogTest {
       Map.of(
               "select * from pg_stat_replication",
               "pg_stat_replication",
-              "select rolname from pg_roles",
-              "pg_roles",
-              "select relacl from pg_class",
-              "relacl",
-              "select * from information_schema.table_privileges",
-              "table_privileges",
-              "select (count(polqual)) from pg_policy",
-              "polqual",
-              "select polqual from pg_policy union select relname from pg_class",
-              "polqual",
+              "select * from pg_locks",
+              "pg_locks",
+              "select relhasoids from pg_class",
+              "relhasoids",
               "delete from pg_class",
               "outside a query")
           .forEach(

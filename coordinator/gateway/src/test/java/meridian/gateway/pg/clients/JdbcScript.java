@@ -8,6 +8,7 @@ import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import meridian.sql.SqlSession;
 
 /// Collects the metadata that pgjdbc reports for the tables of `schema.sql` and for prepared
@@ -46,7 +47,7 @@ final class JdbcScript {
     return script.lines;
   }
 
-  private void describeTables(DatabaseMetaData database) {
+  private void describeTables(DatabaseMetaData database) throws SQLException {
     print(() -> database.getSchemas(null, "public"));
     print(() -> database.getTables(null, "public", "%", null));
     print(() -> database.getColumns(null, "public", "%", "%"));
@@ -55,6 +56,21 @@ final class JdbcScript {
     print(() -> database.getExportedKeys(null, "public", "customer"));
     print(() -> database.getIndexInfo(null, "public", "invoice", false, true));
     print(() -> database.getBestRowIdentifier(null, "public", "customer", 0, false));
+    print(() -> database.getCrossReference(null, "public", "customer", null, "public", "invoice"));
+    print(() -> database.getTablePrivileges(null, "public", "customer"));
+    print(() -> database.getColumnPrivileges(null, "public", "customer", "id"));
+    print(() -> database.getProcedureColumns(null, "public", "%", "%"));
+    print(() -> database.getFunctionColumns(null, "public", "%", "%"));
+    print(database::getClientInfoProperties);
+    lines.add(Stream.of(database.getSQLKeywords().split(",")).sorted().toList().toString());
+    lines.add(database.getDefaultTransactionIsolation() + " " + database.getMaxColumnsInIndex());
+    try (ResultSet types = database.getTypeInfo()) {
+      while (types.next()) {
+        if (types.getString(1).equals("_uuid")) {
+          lines.add(types.getString("DATA_TYPE"));
+        }
+      }
+    }
     print(() -> database.getProcedures(null, "public", "%"));
     print(() -> database.getFunctions(null, "public", "%"));
     print(() -> database.getUDTs(null, "public", "%", null));

@@ -111,7 +111,7 @@ class WireFuzzTest {
             default -> "1234";
           };
       fuzzValue(text, type.oid());
-      if (type != PgType.INT2VECTOR) {
+      if (type != PgType.INT2VECTOR && type != PgType.OIDVECTOR) {
         fuzzValue("{\"" + text + "\",NULL}", type.arrayOid());
       }
     }

@@ -63,6 +63,15 @@ public final class SetFunctions {
               members(in)
                   .map(
                       one -> List.of(ValueVarchar.get(one.getKey()), member.apply(one.getValue())));
+          case "pg_options_to_table" ->
+              in.list(0).stream()
+                  .map(option -> String.valueOf(option.getString()).split("=", 2))
+                  .map(
+                      parts ->
+                          List.of(
+                              ValueVarchar.get(parts[0]),
+                              parts.length > 1 ? ValueVarchar.get(parts[1]) : ValueNull.INSTANCE));
+          case "pg_partition_ancestors" -> Stream.empty(); // no table is a partition
           case "json_object_keys" ->
               members(in).map(one -> List.of(ValueVarchar.get(one.getKey())));
           default -> throw new IllegalArgumentException("no set-returning function " + function);

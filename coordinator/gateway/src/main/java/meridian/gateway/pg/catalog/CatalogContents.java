@@ -1,0 +1,70 @@
+package meridian.gateway.pg.catalog;
+
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import meridian.gateway.pg.dialect.SessionValues;
+import meridian.sql.SqlSession;
+
+/// The rows of the system catalogs for one version of the definitions. Connections share them.
+final class CatalogContents {
+  private static final int CACHED_MAX = 4;
+  private static final SequencedMap<Key, CatalogContents> CACHE = new LinkedHashMap<>();
+
+  private final Key key;
+  private final RowCollector collected = BuiltInRows.copy();
+  private final Map<String, Rows> relations = new ConcurrentHashMap<>();
+
+  /// All that the rows depend on. The schema version alone would be ambiguous: two open
+  /// transactions can assign the same version to different definitions.
+  private record Key(VisibleNames names, String database) {}
+
+  static CatalogContents of(SqlSession session, SessionValues values) throws SQLException {
+    var key = new Key(VisibleNames.of(session, values), values.database());
+    synchronized (CACHE) {
+      CatalogContents cached = CACHE.get(key);
+      if (cached != null) {
+        CACHE.putLast(key, cached);
+        return cached;
+      }
+    }
+    var built = new CatalogContents(key, session);
+    synchronized (CACHE) {
+      CACHE.putLast(key, built);
+      if (CACHE.size() > CACHED_MAX) {
+        CACHE.pollFirstEntry();
+      }
+    }
+    return built;
+  }
+
+  private CatalogContents(Key key, SqlSession session) throws SQLException {
+    this.key = key;
+    collected.add("pg_database").set("datname", key.database);
+    new CatalogRows(collected, key.names).addAll(session);
+  }
+
+  VisibleNames names() {
+    return key.names;
+  }
+
+  Rows table(String name) {
+    return relations.computeIfAbsent(name, _ -> new Rows(collected.of(name)));
+  }
+
+  Rows view(String name, Supplier<Rows> query) {
+    // Not `computeIfAbsent`: the query reads other relations.
+    Rows rows = Objects.requireNonNullElseGet(relations.get(name), query);
+    relations.put(name, rows);
+    return rows;
+  }
+
+  Optional<Row> object(String table, long oid) {
+    return table(table).with("oid", oid).findFirst();
+  }
+}

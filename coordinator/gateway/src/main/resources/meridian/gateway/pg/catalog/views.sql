@@ -1,0 +1,156 @@
+-- The queries of the system views. Columns are matched by name with those in relations.txt; the others are NULL.
+
+pg_user
+  select rolname usename, oid usesysid, rolcreatedb usecreatedb, rolsuper usesuper, rolreplication userepl,
+    rolbypassrls usebypassrls, rolpassword passwd
+  from pg_roles where rolcanlogin
+
+pg_tables
+  select nspname schemaname, relname tablename, pg_get_userbyid(relowner) tableowner, relhasindex hasindexes,
+    relhasrules hasrules, relhastriggers hastriggers, relrowsecurity rowsecurity
+  from pg_class join pg_namespace n on n.oid = relnamespace where relkind = 'r'
+
+pg_views
+  select nspname schemaname, relname viewname, pg_get_userbyid(relowner) viewowner, pg_get_viewdef(c.oid) definition
+  from pg_class c join pg_namespace n on n.oid = relnamespace where relkind = 'v'
+
+pg_indexes
+  select schemaname, relname tablename, indexrelname indexname, pg_get_indexdef(indexrelid) indexdef from pg_stat_all_indexes
+
+pg_sequences
+  select nspname schemaname, relname sequencename, pg_get_userbyid(relowner) sequenceowner, seqtypid data_type,
+    seqstart start_value, seqmin min_value, seqmax max_value, seqincrement increment_by, seqcycle as cycle, seqcache cache_size,
+    case when has_sequence_privilege(seqrelid, 'SELECT') then pg_sequence_last_value(seqrelid) end as last_value
+  from pg_sequence join pg_class c on c.oid = seqrelid join pg_namespace n on n.oid = relnamespace
+
+-- Clients read the statistics views for their names. The counters are unknown.
+pg_stat_all_tables
+  select c.oid relid, nspname schemaname, relname from pg_class c join pg_namespace n on n.oid = relnamespace where relkind = 'r'
+pg_stat_user_tables select * from pg_stat_all_tables where schemaname <> 'pg_catalog'
+pg_statio_all_tables select relid, schemaname, relname from pg_stat_all_tables
+pg_statio_user_tables select relid, schemaname, relname from pg_stat_user_tables
+pg_stat_all_indexes
+  select relid, indexrelid, schemaname, t.relname, i.relname indexrelname
+  from pg_index join pg_stat_all_tables t on relid = indrelid join pg_class i on i.oid = indexrelid
+pg_stat_user_indexes select * from pg_stat_all_indexes
+
+information_schema.information_schema_catalog_name select current_database() catalog_name
+
+information_schema.schemata
+  select current_database() catalog_name, nspname schema_name, pg_get_userbyid(nspowner) schema_owner from pg_namespace
+
+information_schema.tables
+  select current_database() table_catalog, nspname table_schema, relname table_name,
+    case relkind when 'r' then 'BASE TABLE' else 'VIEW' end table_type,
+    case when relkind = 'r' and nspname <> 'pg_catalog' then 'YES' else 'NO' end is_insertable_into, 'NO' is_typed
+  from pg_class join pg_namespace n on n.oid = relnamespace where relkind in ('r', 'v')
+
+information_schema.views
+  select current_database() table_catalog, schemaname table_schema, viewname table_name, definition view_definition,
+    'NONE' check_option, 'NO' is_updatable, 'NO' is_insertable_into, 'NO' is_trigger_updatable, 'NO' is_trigger_deletable,
+    'NO' is_trigger_insertable_into
+  from pg_views
+
+information_schema.columns
+  select current_database() table_catalog, n.nspname table_schema, relname table_name, attname column_name,
+    attnum ordinal_position, attnum dtd_identifier, case when attgenerated = '' then adbin end column_default,
+    case when attnotnull then 'NO' else 'YES' end is_nullable,
+    case typcategory when 'A' then 'ARRAY' when 'E' then 'USER-DEFINED' else format_type(atttypid, null) end data_type,
+    _pg_char_max_length(atttypid, atttypmod) character_maximum_length,
+    case when typname in ('text', 'varchar', 'bpchar') then least(4::bigint * (nullif(atttypmod, -1) - 4), 1073741824) end
+      character_octet_length,
+    _pg_numeric_precision(atttypid, atttypmod) numeric_precision, _pg_numeric_scale(atttypid, atttypmod) numeric_scale,
+    _pg_numeric_precision_radix(atttypid, atttypmod) numeric_precision_radix,
+    _pg_datetime_precision(atttypid, atttypmod) datetime_precision,
+    current_database() udt_catalog, tn.nspname udt_schema, typname udt_name, 'NO' is_self_referencing,
+    case attidentity when '' then 'NO' else 'YES' end is_identity,
+    case attidentity when 'a' then 'ALWAYS' when 'd' then 'BY DEFAULT' end identity_generation,
+    seqstart identity_start, seqincrement identity_increment, seqmax identity_maximum, seqmin identity_minimum,
+    'NO' identity_cycle, case attgenerated when '' then 'NEVER' else 'ALWAYS' end is_generated,
+    case when attgenerated <> '' then adbin end generation_expression,
+    case relkind when 'r' then 'YES' else 'NO' end is_updatable
+  from pg_class c join pg_namespace n on n.oid = relnamespace join pg_attribute on attrelid = c.oid
+    left join pg_type t on t.oid = atttypid left join pg_namespace tn on tn.oid = typnamespace
+    left join pg_attrdef on adrelid = attrelid and adnum = attnum
+    left join pg_depend on refobjid = attrelid and refobjsubid = attnum and deptype = 'i'
+    left join pg_sequence on seqrelid = objid
+  where relkind in ('r', 'v')
+
+information_schema.element_types
+  select table_catalog object_catalog, table_schema object_schema, table_name object_name, 'TABLE' object_type,
+    dtd_identifier collection_type_identifier, 'a' || dtd_identifier dtd_identifier, udt_catalog, udt_schema, e.typname udt_name,
+    case e.typtype when 'e' then 'USER-DEFINED' else format_type(e.oid, null) end data_type
+  from information_schema.columns join pg_namespace n on nspname = udt_schema
+    join pg_type a on a.typname = udt_name and a.typnamespace = n.oid join pg_type e on e.oid = a.typelem
+  where data_type = 'ARRAY'
+
+information_schema.sequences
+  select current_database() sequence_catalog, nspname sequence_schema, relname sequence_name,
+    format_type(seqtypid, null) data_type, _pg_numeric_precision(seqtypid, -1) numeric_precision, 2 numeric_precision_radix,
+    0 numeric_scale, seqstart start_value, seqmin minimum_value, seqmax maximum_value, seqincrement increment, 'NO' cycle_option
+  from pg_sequence join pg_class c on c.oid = seqrelid join pg_namespace n on n.oid = relnamespace
+  where seqrelid not in (select objid from pg_depend where deptype = 'i')
+
+information_schema.table_constraints
+  select current_database() constraint_catalog, schemaname constraint_schema, conname constraint_name,
+    current_database() table_catalog, schemaname table_schema, relname table_name,
+    case contype when 'p' then 'PRIMARY KEY' when 'u' then 'UNIQUE' when 'f' then 'FOREIGN KEY' else 'CHECK' end constraint_type,
+    'NO' is_deferrable, 'NO' initially_deferred, 'YES' enforced,
+    case when contype <> 'u' then null when indnullsnotdistinct then 'NO' else 'YES' end nulls_distinct
+  from pg_constraint join pg_stat_all_tables on relid = conrelid left join pg_index on indexrelid = conindid
+
+information_schema.check_constraints
+  select current_database() constraint_catalog, nspname constraint_schema, conname constraint_name,
+    '(' || conbin || ')' check_clause
+  from pg_constraint join pg_namespace n on n.oid = connamespace where contype = 'c'
+
+information_schema.key_column_usage
+  select current_database() constraint_catalog, schemaname constraint_schema, conname constraint_name,
+    current_database() table_catalog, schemaname table_schema, relname table_name, attname column_name,
+    array_position(conkey, attnum) ordinal_position,
+    (select n from unnest(indkey) with ordinality k(number, n) where number = confkey[array_position(conkey, attnum)])
+      position_in_unique_constraint
+  from pg_constraint join pg_stat_all_tables on relid = conrelid left join pg_index on indexrelid = conindid
+    join pg_attribute on attrelid = conrelid and attnum = any(conkey)
+  where contype <> 'c'
+
+information_schema.constraint_column_usage
+  select current_database() table_catalog, schemaname table_schema, relname table_name, attname column_name,
+    current_database() constraint_catalog, nspname constraint_schema, conname constraint_name
+  from pg_constraint join pg_namespace n on n.oid = connamespace
+    join pg_stat_all_tables on relid = case contype when 'f' then confrelid else conrelid end
+    join pg_attribute on attrelid = relid and attnum = any(coalesce(confkey, conkey))
+
+information_schema.constraint_table_usage
+  select current_database() table_catalog, schemaname table_schema, relname table_name,
+    current_database() constraint_catalog, nspname constraint_schema, conname constraint_name
+  from pg_constraint join pg_namespace n on n.oid = connamespace join pg_stat_all_indexes on indexrelid = conindid
+
+information_schema.referential_constraints
+  with actions(code, name) as
+    (values ('a', 'NO ACTION'), ('c', 'CASCADE'), ('d', 'SET DEFAULT'), ('n', 'SET NULL'), ('r', 'RESTRICT'))
+  select current_database() constraint_catalog, nspname constraint_schema, conname constraint_name,
+    current_database() unique_constraint_catalog, schemaname unique_constraint_schema, indexrelname unique_constraint_name,
+    'NONE' match_option, u.name update_rule, d.name delete_rule
+  from pg_constraint join pg_namespace n on n.oid = connamespace left join pg_stat_all_indexes on indexrelid = conindid
+    join actions u on u.code = confupdtype join actions d on d.code = confdeltype
+
+information_schema.view_table_usage
+  select current_database() view_catalog, vn.nspname view_schema, v.relname view_name,
+    current_database() table_catalog, tn.nspname table_schema, t.relname table_name
+  from pg_rewrite r join pg_class v on v.oid = ev_class join pg_namespace vn on vn.oid = v.relnamespace
+    join pg_depend on classid = r.tableoid and objid = r.oid and deptype = 'n'
+    join pg_class t on t.oid = refobjid and t.relkind <> 'S' join pg_namespace tn on tn.oid = t.relnamespace
+
+information_schema.table_privileges
+  select 'meridian' grantor, current_user grantee, current_database() table_catalog, schemaname table_schema,
+    relname table_name, privilege_type, 'NO' is_grantable, case privilege_type when 'SELECT' then 'YES' else 'NO' end with_hierarchy
+  from pg_stat_user_tables, unnest('{SELECT,INSERT,UPDATE,DELETE,TRUNCATE,REFERENCES,TRIGGER}'::text[]) privilege_type
+  where has_table_privilege(relid, privilege_type)
+information_schema.role_table_grants select * from information_schema.table_privileges
+
+information_schema.character_sets select 'UTF8' character_set_name, 'UCS' character_repertoire, 'UTF8' form_of_use
+
+information_schema.collations
+  select current_database() collation_catalog, 'pg_catalog' collation_schema, collname collation_name, 'NO PAD' pad_attribute
+  from pg_collation
