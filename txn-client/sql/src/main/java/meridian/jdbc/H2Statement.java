@@ -70,7 +70,8 @@ final class H2Statement implements AutoCloseable {
               .map(one -> new H2Statement(session, one, settings))
               .toList();
     }
-    return actions;
+    // Constraints can be added online only to a column that exists.
+return actions.isEmpty() && session.locking().allowsPieces() ? AlterTableSplitter.ofColumnConstraints(sql).stream().map(one -> new H2Statement(session, one, settings)).toList() : actions;
   }
 
   String sql() {

@@ -1,5 +1,7 @@
 package meridian.jdbc;
 
+import java.util.UUID;
+
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -85,7 +87,8 @@ record StatementExecution(
     boolean canStream = mayStream && session.canStream(plan);
     if (!canStream || !(isToStream || session.holdsSnapshot()) || plan.mayLockRows()) {
       try {
-        return result(session.execute(plan, timeout, work));
+        List<Outcome> pieces = session.largeChanges().run(plan, () -> session.execute(plan, timeout, work), Outcome::count);
+return result(pieces.size() == 1 ? pieces.getFirst() : new Outcome(Optional.empty(), pieces.stream().mapToLong(Outcome::count).sum(), Optional.empty()));
       } catch (SQLException error) {
         if (!canStream || !isTooLarge(error)) {
           throw error;
@@ -100,19 +103,17 @@ record StatementExecution(
   /// Runs the actions of one statement. If one fails, an open transaction keeps none of them.
   private Result atomically(List<H2Statement> actions, Parameters values) throws SQLException {
     boolean isNested = session.isInTransaction();
-    if (isNested) {
-      session.savepoint(BEFORE_ACTIONS);
+    String savepoint = BEFORE_ACTIONS + UUID.randomUUID(); // an action may have actions of its own
+if (isNested) { session.savepoint(savepoint);
     }
     try {
       return all(actions, values, false).getLast();
     } catch (SQLException | RuntimeException failed) {
-      if (isNested) {
-        session.rollbackTo(BEFORE_ACTIONS);
+      if (isNested && session.timeLeft().isPresent()) { session.rollbackTo(savepoint);
       }
       throw failed;
     } finally {
-      if (isNested) {
-        session.releaseSavepoint(BEFORE_ACTIONS);
+      if (isNested && session.timeLeft().isPresent()) { session.releaseSavepoint(savepoint);
       }
       for (H2Statement action : actions) {
         action.close();

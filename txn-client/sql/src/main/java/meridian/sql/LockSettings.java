@@ -9,18 +9,18 @@ import meridian.model.Invariant;
 import meridian.sql.dialect.Dialect;
 import meridian.sql.h2.LockPolicy;
 
-/// A session's settings for row locks and isolation.
+/// A session's settings for row locks, isolation and atomicity.
 
 public final class LockSettings {
   private static final Pattern SET =
       Pattern.compile(
-          "(?is)\\s*SET\\s+(?:SESSION\\s+)?(lock_timeout|meridian\\.read_committed)\\s*(?:TO\\s|=)\\s*'?([\\w. ]*?)'?[\\s;]*");
+          "(?is)\\s*SET\\s+(?:SESSION\\s+)?(lock_timeout|meridian\\.read_committed|meridian\\.large_changes)\\s*(?:TO\\s|=)\\s*'?([\\w. ]*?)'?[\\s;]*");
   private static final Pattern STRONGER_LEVEL =
       Pattern.compile(
           "(?is)\\s*(BEGIN|START|SET)\\b[^']*\\bISOLATION\\s+LEVEL\\s+(SERIALIZABLE|REPEATABLE).*");
 
   private boolean allowsReadCommitted;
-  private boolean wantsStrongerLevel;
+  private boolean wantsStrongerLevel; private boolean allowsPieces;
   private Duration timeout = Duration.ZERO;
 
   /// Sets `meridian.read_committed`. Without it, READ COMMITTED transactions are serializable.
@@ -33,7 +33,12 @@ public final class LockSettings {
     wantsStrongerLevel = on;
   }
 
-  /// Sets `lock_timeout`; zero for none.
+  /// Sets `meridian.large_changes`: whether a large statement may commit in several transactions.
+public void allowPieces(boolean on) { allowsPieces = on; }
+
+public boolean allowsPieces() { return allowsPieces; }
+
+/// Sets `lock_timeout`; zero for none.
   public void setTimeout(Duration limit) {
     timeout = limit;
   }
@@ -78,7 +83,10 @@ public final class LockSettings {
                           new SQLException(
                               "invalid lock_timeout: use milliseconds, or a duration such as '2s'",
                               "22023"));
-    } else if (value.matches("on|true|off|false|default")) {
+    } else if (set.group(1).equalsIgnoreCase("meridian.large_changes")) {
+ if (!value.matches("atomic|pieces|default")) { throw new SQLException("invalid meridian.large_changes: use atomic or pieces", "22023"); }
+ allowsPieces = value.equals("pieces");
+} else if (value.matches("on|true|off|false|default")) {
       allowsReadCommitted = value.matches("on|true");
     } else {
       throw new SQLException("invalid meridian.read_committed: use on or off", "22023");

@@ -1,5 +1,7 @@
 package meridian.sql;
 
+import meridian.sql.stats.Statistics;
+
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -89,7 +91,7 @@ public final class SqlSession implements AutoCloseable {
     this.openQuery = new StreamingQuery(kv, engine, known);
     this.upkeep = new TableMaintenance(kv, engine);
     try {
-      engine.install(kv.read(ReadOptions.SESSION, Catalog::read));
+      engine.install(kv.read(ReadOptions.SESSION, Catalog::read)); engine.setStatistics(new Statistics(database));
     } catch (MeridianException unreachable) {
       engine.close();
       throw SqlErrorTranslator.translated(unreachable);
@@ -106,7 +108,9 @@ public final class SqlSession implements AutoCloseable {
     return locking;
   }
 
-  public AdvisoryLocks advisoryLocks() {
+  public LargeChanges largeChanges() { return new LargeChanges(engine, transaction, locking); }
+
+public AdvisoryLocks advisoryLocks() {
     return engine.advisoryLocks();
   }
 
@@ -175,7 +179,7 @@ public final class SqlSession implements AutoCloseable {
     if (locking.isSetBy(sql)) {
       return ClassifiedStatement.own(sql, Kind.SET_LOCKING);
     }
-    try {
+    if (!transaction.isOpen()) { engine.adoptStatistics(); } try {
       return planWithNewest(sql, parameters);
     } catch (SQLException refused) {
       throw SqlErrorTranslator.about(sql, refused);
@@ -259,7 +263,7 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// Returns whether a plan is still valid for the session's catalog.
-  public boolean isCurrent(ClassifiedStatement plan) {
+  public boolean isCurrent(ClassifiedStatement plan) { if (!transaction.isOpen()) { engine.adoptStatistics(); }
     return engine.isCurrent(plan);
   }
 
@@ -285,7 +289,7 @@ public final class SqlSession implements AutoCloseable {
       throw new SQLException("the schema has changed", OTHER_SCHEMA);
     }
     ClassifiedStatement current =
-        isCurrent(plan) && plan.fits(parameters) ? plan : engine.plan(plan.sql(), parameters);
+        engine.isCurrent(plan) && plan.fits(parameters) ? plan : engine.plan(plan.sql(), parameters);
     engine.willExecute(current, parameters);
     resultColumns = current.translation().columns();
     return current;
@@ -327,7 +331,7 @@ public final class SqlSession implements AutoCloseable {
     if (plan.kind() == Kind.SETTING) {
       return work.run();
     }
-    advisoryLocks().requireAlive();
+    advisoryLocks().requireAlive(); 
     int heldBefore = advisoryLocks().transactionHolds();
     try (AdvisoryLocks.Scope locks = advisoryLocks().scope()) {
       T result = runAwaitingLocks(plan, timeout, repeatable(work, locks));
@@ -495,7 +499,7 @@ public final class SqlSession implements AutoCloseable {
       case CHECK_TABLE -> {
         return Optional.of(upkeep.check(StatementTokenReader.tablesToCheck(plan.sql())));
       }
-      case REINDEX -> upkeep.reindex(plan.sql(), transaction.isOpen());
+      case ANALYZE -> { refresh(); upkeep.analyze(StatementTokenReader.tablesToAnalyze(plan.sql())); } case REINDEX -> upkeep.reindex(plan.sql(), transaction.isOpen());
       case GRANT -> privileges().change(Grant.parse(plan.sql()));
       case SHOW_GRANTS -> {
         return Optional.of(privileges().show(Grant.shownFor(plan.sql())));

@@ -1,5 +1,7 @@
 package meridian.sql;
 
+import meridian.model.ErrorReason;
+
 import java.math.BigInteger;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -61,7 +63,22 @@ public final class TableMaintenance {
     return engine.steps();
   }
 
-  /// Runs a REINDEX statement.
+  /// Collects the statistics of the named tables, or of all. Like PostgreSQL, it skips those that the user may not change.
+void analyze(List<String> names) throws SQLException {
+ var tables = new ArrayList<Definition.Named>(names.isEmpty() ? engine.catalog().all(TableDefinition.class) : List.of());
+ for (String name : names) {
+  tables.add(engine.catalog().named(name).orElseThrow(() -> new SQLException("there is no table " + name, "42S02")));
+ }
+ for (Definition.Named table : tables) {
+  try {
+   engine.statistics().orElseThrow().analyze(table.number());
+  } catch (MeridianException failed) {
+   if (failed.errorReason() != ErrorReason.PERMISSION_DENIED) { throw SqlErrorTranslator.translated(failed, engine.catalog()); }
+  }
+ }
+}
+
+/// Runs a REINDEX statement.
   ///
   /// @param isInTransaction whether the user has a transaction open
   public void reindex(String sql, boolean isInTransaction) throws SQLException {

@@ -143,8 +143,7 @@ public final class FakeStore {
 
   /// When a range was last changed as of a slot, deletions included.
   public Timestamp newest(KeyRange range, long asOf) {
-    return versions.keySet().stream()
-        .filter(range::contains)
+    return within(range).keySet().stream()
         .flatMap(key -> valueAsOf(key, asOf).stream())
         .map(Version::ts)
         .reduce(Timestamp.ZERO, Timestamp::max);
@@ -268,10 +267,14 @@ public final class FakeStore {
         : Optional.empty();
   }
 
-  private Optional<Key> changedSince(ShardRead read) {
+  private NavigableMap<Key, List<Version>> within(KeyRange range) {
+ NavigableMap<Key, List<Version>> rest = versions.tailMap(range.start(), true);
+ return range.isEmpty() ? new TreeMap<>() : range.end().map(end -> rest.headMap(end, false)).orElse(rest);
+}
+
+private Optional<Key> changedSince(ShardRead read) {
     KeyRange range = read.observed().range();
-    return versions.tailMap(range.start(), true).entrySet().stream()
-        .filter(entry -> range.contains(entry.getKey()))
+    return within(range).entrySet().stream()
         .filter(entry -> entry.getValue().getLast().slot() > read.observed().slot())
         .map(java.util.Map.Entry::getKey)
         .findFirst();
@@ -281,7 +284,7 @@ public final class FakeStore {
     Deque<Row> rows = new ArrayDeque<>();
     int most = Math.min(wanted, pageRowsMax);
     Deque<Key> deleted = new ArrayDeque<>();
-    for (Key key : (reverse ? versions.descendingMap() : versions).keySet()) {
+    for (Key key : (reverse ? within(range).descendingMap() : within(range)).keySet()) {
       if (rows.size() == most || deleted.size() == pageRowsMax) {
         break;
       }

@@ -20,7 +20,10 @@ public final class TupleReader {
     return Arrays.copyOfRange(in, at, in.length);
   }
 
-  public boolean isAtEnd() {
+  /// Returns the next element without decoding it.
+public byte[] element() { int start = at; skip(); return Arrays.copyOfRange(in, start, at); }
+
+public boolean isAtEnd() {
     return at >= in.length;
   }
 

@@ -1,5 +1,9 @@
 package meridian.sql.h2;
 
+import meridian.sql.LockSettings;
+
+import meridian.txn.ClientMessage.Changes;
+
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -54,12 +58,14 @@ public record ClassifiedStatement(
     AUTOCOMMIT_OFF,
     /// Checks that a table is consistent with its indexes and constraints.
     CHECK_TABLE,
-    /// Rebuilds indexes.
+    /// Collects the planner's statistics.
+ANALYZE,
+/// Rebuilds indexes.
     REINDEX,
     /// Sets the read consistency of later queries.
     SET_READS,
     SHOW_READS,
-    /// Sets `lock_timeout` or `meridian.read_committed`.
+    /// Changes the `LockSettings`.
     SET_LOCKING,
     /// Grants or revokes privileges.
     GRANT,
@@ -83,7 +89,7 @@ public record ClassifiedStatement(
             AUTOCOMMIT_ON,
             AUTOCOMMIT_OFF,
             CHECK_TABLE,
-            REINDEX,
+            REINDEX, ANALYZE,
             SET_READS,
             SET_LOCKING,
             GRANT,

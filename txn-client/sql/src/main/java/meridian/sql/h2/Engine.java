@@ -1,5 +1,7 @@
 package meridian.sql.h2;
 
+import meridian.sql.stats.Statistics;
+
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -98,8 +100,10 @@ public final class Engine implements AutoCloseable {
   /// Updates dependent views; present only while a statement renames a table or column.
   private Optional<ViewRenameUpdater> views = Optional.empty();
 
-  /// The estimated row count of a join after each of its tables, in join order.
-  private final List<Double> expected = new ArrayList<>();
+  private final AccessPlanner planner = new AccessPlanner(this);
+
+/// Present in the engine of a session.
+private Optional<Statistics> statistics = Optional.empty();
 
   /// An in-memory H2 instance and its connections.
   ///
@@ -629,19 +633,19 @@ public final class Engine implements AutoCloseable {
     return ROW_NUMBER.updateAndGet(last -> Math.max(last + 1, drawn));
   }
 
-  /// Records the planner's row estimate for one table of a join. The planner visits the tables in
-  /// join order.
-  void expect(int filter, double rows) {
-    while (expected.size() <= filter) {
-      expected.add(1.0);
-    }
-    expected.set(filter, rows * (filter == 0 ? 1 : expected.get(filter - 1)));
-  }
+  AccessPlanner planner() { return planner; }
 
-  /// Returns the estimated number of lookups in one table of a join.
-  double lookUps(int filter) {
-    return Math.max(1, expected.get(filter - 1));
-  }
+public Optional<Statistics> statistics() { return statistics; }
+
+public void setStatistics(Statistics source) { statistics = Optional.of(source); }
+
+/// Discards the plans that rest on outdated statistics.
+public void adoptStatistics() {
+ if (statistics.orElseThrow().takeChange()) {
+  invalidatePlans();
+  session().clearViewIndexCache();
+ }
+}
 
   @Override
   public void close() throws SQLException {

@@ -40,7 +40,7 @@ final class IndexConditions {
 
   private static final Field CONDITIONS = H2Internals.field(TableFilter.class, "indexConditions");
 
-  private static final Field INDEX = H2Internals.field(PlanItem.class, "index");
+  static final Field INDEX = H2Internals.field(PlanItem.class, "index");
 
   private IndexConditions() {}
 
@@ -171,7 +171,10 @@ final class IndexConditions {
         new ExpressionColumn(session.getDatabase(), condition.getColumn()), values);
   }
 
-  private static List<IndexCondition> conditions(TableFilter filter) {
+  /// Whether all of a table's index conditions are equalities with other tables.
+static boolean areOfJoin(TableFilter filter) { return conditions(filter).stream().allMatch(IndexConditions::varies); }
+
+static List<IndexCondition> conditions(TableFilter filter) {
     return H2Internals.<List<IndexCondition>>read(CONDITIONS, filter).orElseThrow();
   }
 

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// An H2 index over a key range of the store. Its entries are either the rows themselves, for full
 /// scans and the primary key, or pointers to rows.
 final class KvIndex extends Index {
-  /// The planner's cost of reading a key from the store, as a multiple of an in-memory read.
-  private static final int COST_OF_STORE = 10;
+  /// How much larger each page of a scan is than all before it.
+private static final int PAGE_GROWTH = 32;
 
   private static final KeyRange NOTHING = KeyRange.of(Key.EMPTY, Key.EMPTY);
 
@@ -48,6 +48,9 @@ final class KvIndex extends Index {
 
   /// The key prefix of its entries.
   private final byte[] prefix;
+
+/// The size of the first page of the next search.
+private int rowsExpected = Limits.PAGE_ROWS_MAX;
 
   KvIndex(
       KvTable table,
@@ -169,6 +172,8 @@ final class KvIndex extends Index {
 
   // --- searches ---
 
+void expectRows(int count) { rowsExpected = count; }
+
   @Override
   public Cursor find(
       SessionLocal session, @Nullable SearchRow from, @Nullable SearchRow to, boolean reverse) {
@@ -228,7 +233,13 @@ final class KvIndex extends Index {
         : new Rows(SqlKeyLayout.under(prefix), false, true);
   }
 
-  private boolean isHidden() {
+  /// Returns a cursor over the rows from a key on, of which about `count` are needed.
+Cursor from(Key start, int count) {
+ expectRows(count);
+ return new Rows(SqlKeyLayout.under(prefix).intersect(KeyRange.from(start)), false, true);
+}
+
+private boolean isHidden() {
     return kv.isHidden() || kv.indexes().existingRows().isHidden();
   }
 
@@ -265,10 +276,10 @@ final class KvIndex extends Index {
     private KeyRange left;
     private List<Row> page = List.of();
     private int at = -1;
-    private long seen;
+    private long seen; private final int firstPageRows = Math.min(rowsExpected, kv.firstPageRows());
 
     Rows(KeyRange range, boolean reverse, boolean waits) {
-      this.left = range;
+      rowsExpected = Limits.PAGE_ROWS_MAX; this.left = range;
       this.reverse = reverse;
       this.waits = waits;
       this.isOfAll = isRows() && waits && range.equals(SqlKeyLayout.under(prefix));
@@ -289,7 +300,7 @@ final class KvIndex extends Index {
     }
 
     private List<Row> nextPage() {
-      int pageRows = seen == 0 ? kv.firstPageRows() : Limits.PAGE_ROWS_MAX;
+      int pageRows = seen == 0 ? firstPageRows : Math.clamp(seen * PAGE_GROWTH, firstPageRows, Limits.PAGE_ROWS_MAX);
       int limit = left.isPoint() ? 0 : pageRows;
       var wanted = new Wanted(left, limit, reverse);
       Known known = kv.isNew() ? kv.run().own(wanted) : kv.run().rows(wanted, waits);
@@ -300,9 +311,7 @@ final class KvIndex extends Index {
       if (known.isWhole() && (limit == 0 || entries.size() < limit || kv.isNew())) {
         covered = left;
         left = NOTHING;
-        if (isOfAll) {
-          kv.estimate().setRowCount(seen);
-        }
+        
       } else if (!entries.isEmpty()) {
         Key last = entries.getLast().key();
         covered =
@@ -314,7 +323,7 @@ final class KvIndex extends Index {
                 ? new KeyRange(left.start(), Optional.of(last))
                 : new KeyRange(last.next(), left.end());
       }
-      return rows(kv.beforeImages().ofRange(covered, entries, reverse)).stream()
+      kv.observe(seen, isOfAll && left.isEmpty()); return rows(kv.beforeImages().ofRange(covered, entries, reverse)).stream()
           .map(row -> kv.format().decode(row.value()))
           .toList();
     }
@@ -355,7 +364,7 @@ final class KvIndex extends Index {
 
   @Override
   public Cursor findFirstOrLast(SessionLocal session, boolean first) {
-    Cursor cursor = find(session, null, null, !first);
+    expectRows(1); Cursor cursor = find(session, null, null, !first);
     while (cursor.next()) {
       if (!ValueNull.INSTANCE.equals(cursor.getSearchRow().getValue(columnIds[0]))) {
         return new SingleRowCursor(cursor.get());
@@ -375,16 +384,7 @@ final class KvIndex extends Index {
       @Nullable SortOrder sortOrder,
       @Nullable AllColumnsForPlan allColumnsSet,
       boolean isSelectCommand) {
-    return (double) COST_OF_STORE
-        * getCostRangeIndex(
-            masks,
-            kv.getRowCountApproximation(session),
-            filters,
-            filter,
-            sortOrder,
-            isRows(),
-            isRows() ? allColumnsSet : null, // a secondary index is never covering
-            isSelectCommand);
+    return Double.POSITIVE_INFINITY; // H2 must not prefer a scan to AccessPlanner's choice
   }
 
   /// Returns null for the scan index: the planner treats an index without CREATE SQL as unordered.

@@ -1,5 +1,11 @@
 package meridian.sql.h2;
 
+import org.h2.expression.function.CastSpecification;
+
+import org.h2.expression.TimeZoneOperation;
+
+import org.h2.expression.function.CurrentDateTimeValueFunction;
+
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -191,8 +197,13 @@ final class KvSchema extends Schema {
       return false;
     }
     Expression given = column.getEffectiveDefaultExpression();
-    return given == null ? column.isNullable() : given.isConstant();
-  }
+    return given == null ? column.isNullable() : isStable(given); }
+
+/// Whether an expression depends at most on the transaction's time.
+private static boolean isStable(Expression value) {
+ return value.isConstant() || value instanceof CurrentDateTimeValueFunction
+  || ((value instanceof CastSpecification || value instanceof TimeZoneOperation) && PlanTree.operands(value).stream().allMatch(KvSchema::isStable));
+}
 
   private TableStorageLayout inheritedLayout(KvTable source, List<Column> columns) {
     TableStorageLayout old = source.layout();

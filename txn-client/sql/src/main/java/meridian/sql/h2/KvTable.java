@@ -1,5 +1,7 @@
 package meridian.sql.h2;
 
+import meridian.sql.stats.TableStatistics;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -45,7 +47,10 @@ final class KvTable extends TableBase {
   private final RowFormat format;
   private final RowWriter writer;
   private final TableIndexes indexes;
-  private final RowEstimate estimate = new RowEstimate();
+  
+
+/// Whether a scan has needed more than one page.
+private boolean hasManyRows;
 
   /// The catalog version of the table's definition, which must match the version recorded in the
   /// store.
@@ -92,9 +97,17 @@ final class KvTable extends TableBase {
     return writer;
   }
 
-  RowEstimate estimate() {
-    return estimate;
-  }
+  TableStatistics statistics() { return engine.statistics().map(all -> all.of(layout.number())).orElse(TableStatistics.UNKNOWN); }
+
+TableStatistics cachedStatistics() { return engine.statistics().map(all -> all.cached(layout.number())).orElse(TableStatistics.UNKNOWN); }
+
+/// Notes how many rows a scan has found so far, and whether the table has no others.
+void observe(long rows, boolean isAll) {
+ if (isAll || rows >= Limits.PAGE_ROWS_MAX) {
+  hasManyRows = rows >= Limits.PAGE_ROWS_MAX;
+  engine.statistics().ifPresent(all -> all.observe(layout.number(), rows, isAll));
+ }
+}
 
   TableIndexes indexes() {
     return indexes;
@@ -141,9 +154,7 @@ final class KvTable extends TableBase {
     return index.getName();
   }
 
-  double estimateMatchingRows(int @Nullable [] masks) {
-    return estimate.matchingRows(masks, namedIndexes());
-  }
+  boolean hasManyRows() { return hasManyRows; }
 
   // --- the current statement ---
 
@@ -198,9 +209,7 @@ final class KvTable extends TableBase {
     return engine.corrections();
   }
 
-  double lookUps(int filter) {
-    return engine.lookUps(filter);
-  }
+  
 
   /// Called for every table that a statement uses, before it is read.
   @Override
@@ -344,7 +353,7 @@ final class KvTable extends TableBase {
     return indexes.readable();
   }
 
-  /// Chooses an index. The planner compares the costs of the indexes that `getIndexes` returns.
+  
   @Override
   public PlanItem getBestPlanItem(
       SessionLocal session,
@@ -354,19 +363,12 @@ final class KvTable extends TableBase {
       @Nullable SortOrder sortOrder,
       AllColumnsForPlan allColumnsSet,
       boolean isSelectCommand) {
-    if (masks != null) {
-      IndexConditions.remove(filters[filter]);
-    }
+    
     if (filters != null && filters[filter].getSelect() != null) {
       filters[filter].getSelect().getExpressions().forEach(CancellableRangeOffset::install);
     }
-    engine.expect(filter, estimateMatchingRows(masks));
-    PlanItem best =
-        indexes.withOffers(
-            filter > 0 ? masks : null,
-            () ->
-                super.getBestPlanItem(
-                    session, masks, filters, filter, sortOrder, allColumnsSet, isSelectCommand));
+    // There are no masks if a condition is always false.
+PlanItem best = masks == null ? AccessPlanner.item(scan(), 1) : engine.planner().plan(filters, filter);
     if (masks != null && filter == 0 && best.getIndex().equals(scan())) {
       IndexConditions.keepScan(filters[0], best, engine);
     }
@@ -449,12 +451,11 @@ final class KvTable extends TableBase {
   }
 
   @Override
-  public long getRowCount(SessionLocal session) {
-    return estimate.rows();
+  public long getRowCount(SessionLocal session) { return cachedStatistics().rows();
   }
 
   @Override
   public long getRowCountApproximation(SessionLocal session) {
-    return estimate.rows();
+    return cachedStatistics().rows();
   }
 }

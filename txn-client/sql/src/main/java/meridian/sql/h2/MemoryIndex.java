@@ -25,12 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// serves lookups until there have been enough to justify reading the table, or permanently if the
 /// table does not fit into memory.
 final class MemoryIndex extends TransientIndex {
-  /// The planner's cost of scanning one row. A lookup by key costs 230, five times as much.
-  private static final double COST_OF_ROW = 46;
-
-  /// How many rows beyond the table's estimated row count may be loaded at first. Each lookup
-  /// raises this limit by `ROWS_PER_LOOKUP`.
-  private static final int INITIAL_ROWS = 20_000;
+  /// How many rows may be loaded at first. Each lookup raises this limit by `ROWS_PER_LOOKUP`.
+private static final int INITIAL_ROWS = 2_000;
 
   private static final int ROWS_PER_LOOKUP = 100;
 
@@ -102,7 +98,7 @@ final class MemoryIndex extends TransientIndex {
     private final List<Row> rows = new ArrayList<>();
     private final Map<Value, List<Row>> hashed = new HashMap<>();
     private final TreeMap<Value, List<Row>> sorted = new TreeMap<>(kv.session());
-    private long rowsMax = INITIAL_ROWS + kv.estimate().rows();
+    private long rowsMax = INITIAL_ROWS; private final long rowsExpected = kv.cachedStatistics().rows();
     private long bytes;
     private boolean isWhole;
     private final long execution = kv.getMaxDataModificationId();
@@ -119,7 +115,7 @@ final class MemoryIndex extends TransientIndex {
     /// @return whether all rows are loaded
     boolean loadMore() {
       rowsMax += ROWS_PER_LOOKUP;
-      while (!isWhole && memory.hasCapacity() && (stored.isEmpty() || rows.size() < rowsMax)) {
+      while (!isWhole && memory.hasCapacity() && (stored.isEmpty() || Math.max(rows.size(), rowsExpected) < rowsMax)) {
         isWhole = !all.next();
         if (!isWhole) {
           rows.add(all.get());
@@ -194,26 +190,4 @@ final class MemoryIndex extends TransientIndex {
     }
   }
 
-  /// Amortizes the cost of loading the table over the expected number of lookups.
-  @Override
-  public double getCost(
-      SessionLocal session,
-      int @Nullable [] masks,
-      TableFilter[] filters,
-      int filter,
-      @Nullable SortOrder sortOrder,
-      @Nullable AllColumnsForPlan allColumnsSet,
-      boolean isSelectCommand) {
-    return 10 + COST_OF_ROW * kv.getRowCountApproximation(session) / kv.lookUps(filter);
-  }
-
-  @Override
-  public long getRowCount(SessionLocal session) {
-    return kv.getRowCount(session);
-  }
-
-  @Override
-  public long getRowCountApproximation(SessionLocal session) {
-    return kv.getRowCountApproximation(session);
-  }
 }

@@ -1,5 +1,7 @@
 package meridian.sql.h2;
 
+import org.h2.command.dml.Explain;
+
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -93,9 +95,13 @@ final class PlanCorrector implements DatabaseEventListener {
 
   private Optional<RuntimeException> failure = Optional.empty();
 
-  PlanCorrector(Engine engine) {
+  private Optional<TablePieces> pieces = Optional.empty();
+
+PlanCorrector(Engine engine) {
     this.engine = engine;
   }
+
+void setPieces(Optional<TablePieces> open) { pieces = open; }
 
   @Override
   public void setProgress(int state, String sql, long done, long all) {
@@ -107,8 +113,8 @@ final class PlanCorrector implements DatabaseEventListener {
         recursions.reset();
         switch (H2Internals.read(PREPARED, command).orElseThrow()) {
           case Query query -> apply(query);
-          case DataChangeStatement change -> apply(change);
-          case Call call -> apply(call);
+          case DataChangeStatement change -> { apply(change); pieces.ifPresent(next -> next.restrict(change)); }
+          case Call call -> apply(call); case Explain explain -> { IndexUnion.apply(explain.getCommand()); if (explain.getCommand() instanceof Select select && corrected.add(select)) { IndexOrder.apply(select); } }
           case CreateTable table ->
               H2Internals.<Query>read(AS_QUERY, table)
                   .ifPresent(
@@ -163,7 +169,7 @@ final class PlanCorrector implements DatabaseEventListener {
           }
         }
         case TableFilter table -> ValuesAndFunctionTables.refuseUntyped(table, statement);
-        case Query query when corrected.add(query) -> correct(query);
+        case Query query when corrected.add(query) -> correct(query); case DataChangeStatement change -> IndexUnion.apply(change);
         case CastSpecification cast when corrected.add(cast) -> {
           ArrayElementTypeCorrector.readTexts(cast, engine.session());
           ConcatOperandFormatter.correct(cast);
@@ -277,7 +283,7 @@ final class PlanCorrector implements DatabaseEventListener {
         convertOperands(union);
       }
     } else if (query instanceof Select select) {
-      CorrelatedColumnsCondition.install(select);
+      IndexUnion.apply(select); IndexOrder.apply(select); CorrelatedColumnsCondition.install(select);
       correctGroups(select);
       ForUpdateClause.install(select, engine);
     }

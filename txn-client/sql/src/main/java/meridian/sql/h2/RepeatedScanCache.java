@@ -111,25 +111,4 @@ final class RepeatedScanCache extends TransientIndex {
     return row.getValue(column.getColumnId());
   }
 
-  @Override
-  public double getCost(
-      SessionLocal session,
-      int @Nullable [] masks,
-      TableFilter[] filters,
-      int filter,
-      @Nullable SortOrder sortOrder,
-      @Nullable AllColumnsForPlan allColumnsSet,
-      boolean isSelectCommand) {
-    return scan.getCost(session, masks, filters, filter, sortOrder, allColumnsSet, isSelectCommand);
-  }
-
-  @Override
-  public long getRowCount(SessionLocal session) {
-    return scan.getRowCount(session);
-  }
-
-  @Override
-  public long getRowCountApproximation(SessionLocal session) {
-    return scan.getRowCountApproximation(session);
-  }
 }

@@ -34,7 +34,8 @@ final class StatementClassifier {
   /// statement has ended.
   private static final Pattern LAZY = Pattern.compile("(?i)\\bLAZY_QUERY_EXECUTION\\b");
 
-  private static final Pattern REINDEX = Pattern.compile("(?is)\\s*REINDEX\\b.*");
+  private static final Pattern ANALYZE = Pattern.compile("(?is)\\s*(VACUUM\\b.*\\b)?ANALY[SZ]E\\b.*");
+private static final Pattern REINDEX = Pattern.compile("(?is)\\s*REINDEX\\b.*");
 
   private static final Pattern CHECK_TABLE = Pattern.compile("(?is)\\s*CHECK\\s+TABLE\\b.*");
 
@@ -68,7 +69,7 @@ final class StatementClassifier {
       throw new SQLException(
           "users and roles belong to the cluster: see `meridian admin user --help`", "0A000");
     }
-    if (REINDEX.matcher(bare).matches()) {
+    if (ANALYZE.matcher(bare).matches()) { return ClassifiedStatement.own(bare, Kind.ANALYZE); } if (REINDEX.matcher(bare).matches()) {
       return ClassifiedStatement.own(bare, Kind.REINDEX);
     }
     if (CHECK_TABLE.matcher(bare).matches()) {
@@ -159,8 +160,7 @@ final class StatementClassifier {
     return filter.getJoin() == null
         && filter.getIndex() instanceof KvIndex index
         && index.isRows()
-        && ((KvTable) index.getTable()).estimateMatchingRows(filter.getMasks())
-            < Limits.PAGE_ROWS_MAX;
+        && (!((KvTable) index.getTable()).hasManyRows() || select.getFetch() != null || Restrictions.of(filter).hasEquality(index.getColumns()[0]));
   }
 
   private static boolean isAlter(int type) {

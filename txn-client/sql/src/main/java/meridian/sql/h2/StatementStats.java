@@ -8,7 +8,7 @@ import meridian.model.ShardId;
 public final class StatementStats {
   private int runs;
   private int rounds;
-  private long ranges;
+  private long ranges; private long rows;
   private int attempts = 1;
   private List<ShardId> shards = List.of();
 
@@ -43,7 +43,12 @@ public final class StatementStats {
     shards = result.shards();
   }
 
-  void countRun() {
+  /// Returns the number of rows and index entries that scans have waited for.
+public long rowsScanned() { return rows; }
+
+void countRows(int more) { rows += more; }
+
+void countRun() {
     runs++;
   }
 

@@ -18,8 +18,7 @@ import org.h2.table.IndexColumn;
 import org.h2.value.ValueNull;
 import org.jspecify.annotations.Nullable;
 
-/// Manages the indexes of a table: readable indexes, write-only indexes that are still being
-/// filled, and in-memory indexes offered to the planner.
+/// Manages the indexes of a table: readable indexes, and write-only indexes that are still being filled.
 final class TableIndexes {
   private final KvTable table;
   private final Engine engine;
@@ -34,8 +33,7 @@ final class TableIndexes {
   /// The indexes that are write-only until they are filled.
   private final List<KvIndex> unfilled = new ArrayList<>();
 
-  /// The candidate in-memory indexes, while the planner compares their costs.
-  private final List<Index> offered = new ArrayList<>();
+  
 
   /// The primary key by which rows are stored; empty if they are stored by row number.
   private Optional<KvIndex> primary = Optional.empty();
@@ -90,16 +88,13 @@ final class TableIndexes {
 
   /// Returns the indexes that the planner may choose from.
   List<Index> readable() {
-    if (offered.isEmpty() && !table.isHidden()) {
+    if ( !table.isHidden()) {
       return read;
     }
     var all = new ArrayList<Index>(read);
-    if (table.isHidden()) {
-      // ALTER TABLE is copying this table, and H2 gives the copy only the indexes in this list.
-      // Include the unfilled indexes, so that they are not lost.
-      all.addAll(unfilled);
-    }
-    all.addAll(offered);
+    // ALTER TABLE is copying this table, and H2 gives the copy only the indexes in this list.
+// Include the unfilled indexes, so that they are not lost.
+all.addAll(unfilled);
     return all;
   }
 
@@ -204,22 +199,5 @@ final class TableIndexes {
     read.clear();
   }
 
-  // --- for the planner ---
-
-  /// Runs `plan` with a [MemoryIndex] available to the planner for each column that has an equality
-  /// condition. Without one, a join might scan this whole table for each outer row.
-  <T> T withOffers(int @Nullable [] masks, Supplier<T> plan) {
-    if (masks != null) {
-      for (Column column : table.getColumns()) {
-        if ((masks[column.getColumnId()] & IndexCondition.EQUALITY) != 0) {
-          offered.add(new MemoryIndex(table, column, engine.joinMemory()));
-        }
-      }
-    }
-    try {
-      return plan.get();
-    } finally {
-      offered.clear();
-    }
-  }
+  
 }

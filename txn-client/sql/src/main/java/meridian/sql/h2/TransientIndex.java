@@ -1,5 +1,13 @@
 package meridian.sql.h2;
 
+import org.h2.command.query.AllColumnsForPlan;
+
+import org.h2.table.TableFilter;
+
+import org.h2.result.SortOrder;
+
+import org.jspecify.annotations.Nullable;
+
 import org.h2.engine.SessionLocal;
 import org.h2.index.Index;
 import org.h2.index.IndexType;
@@ -44,4 +52,12 @@ abstract class TransientIndex extends Index {
 
   @Override
   public void close(SessionLocal session) {}
+
+/// H2 never compares the costs of these indexes.
+@Override public double getCost(SessionLocal session, int @Nullable [] masks, TableFilter[] filters, int filter, @Nullable SortOrder sortOrder, @Nullable AllColumnsForPlan allColumnsSet, boolean isSelectCommand) { return Double.POSITIVE_INFINITY; }
+
+@Override public long getRowCount(SessionLocal session) { return getRowCountApproximation(session); }
+
+@Override public long getRowCountApproximation(SessionLocal session) { return table.getRowCountApproximation(session); }
+
 }
