@@ -71,7 +71,11 @@ final class H2Statement implements AutoCloseable {
               .toList();
     }
     // Constraints can be added online only to a column that exists.
-return actions.isEmpty() && session.locking().allowsPieces() ? AlterTableSplitter.ofColumnConstraints(sql).stream().map(one -> new H2Statement(session, one, settings)).toList() : actions;
+    return actions.isEmpty() && session.locking().allowsPieces()
+        ? AlterTableSplitter.ofColumnConstraints(sql).stream()
+            .map(one -> new H2Statement(session, one, settings))
+            .toList()
+        : actions;
   }
 
   String sql() {

@@ -1,13 +1,12 @@
 package meridian.jdbc;
 
-import java.util.UUID;
-
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import meridian.jdbc.H2Statement.Expected;
 import meridian.jdbc.H2Statement.Outcome;
 import meridian.jdbc.H2Statement.Request;
@@ -87,8 +86,17 @@ record StatementExecution(
     boolean canStream = mayStream && session.canStream(plan);
     if (!canStream || !(isToStream || session.holdsSnapshot()) || plan.mayLockRows()) {
       try {
-        List<Outcome> pieces = session.largeChanges().run(plan, () -> session.execute(plan, timeout, work), Outcome::count);
-return result(pieces.size() == 1 ? pieces.getFirst() : new Outcome(Optional.empty(), pieces.stream().mapToLong(Outcome::count).sum(), Optional.empty()));
+        List<Outcome> pieces =
+            session
+                .largeChanges()
+                .run(plan, () -> session.execute(plan, timeout, work), Outcome::count);
+        return result(
+            pieces.size() == 1
+                ? pieces.getFirst()
+                : new Outcome(
+                    Optional.empty(),
+                    pieces.stream().mapToLong(Outcome::count).sum(),
+                    Optional.empty()));
       } catch (SQLException error) {
         if (!canStream || !isTooLarge(error)) {
           throw error;
@@ -104,16 +112,19 @@ return result(pieces.size() == 1 ? pieces.getFirst() : new Outcome(Optional.empt
   private Result atomically(List<H2Statement> actions, Parameters values) throws SQLException {
     boolean isNested = session.isInTransaction();
     String savepoint = BEFORE_ACTIONS + UUID.randomUUID(); // an action may have actions of its own
-if (isNested) { session.savepoint(savepoint);
+    if (isNested) {
+      session.savepoint(savepoint);
     }
     try {
       return all(actions, values, false).getLast();
     } catch (SQLException | RuntimeException failed) {
-      if (isNested && session.timeLeft().isPresent()) { session.rollbackTo(savepoint);
+      if (isNested && session.timeLeft().isPresent()) {
+        session.rollbackTo(savepoint);
       }
       throw failed;
     } finally {
-      if (isNested && session.timeLeft().isPresent()) { session.releaseSavepoint(savepoint);
+      if (isNested && session.timeLeft().isPresent()) {
+        session.releaseSavepoint(savepoint);
       }
       for (H2Statement action : actions) {
         action.close();

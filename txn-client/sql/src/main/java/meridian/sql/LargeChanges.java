@@ -1,119 +1,147 @@
 package meridian.sql;
 
-import meridian.sql.h2.DdlBatching;
-
-import meridian.sql.h2.Engine;
-
-import meridian.sql.h2.ClassifiedStatement;
-
-import meridian.client.StatementScope;
-
-import java.util.function.ToLongFunction;
-
+import java.sql.SQLException;
 import java.util.ArrayList;
-
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+import meridian.client.StatementScope;
+import meridian.client.Transaction;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.dialect.AlterTableSplitter;
+import meridian.sql.h2.ClassifiedStatement;
+import meridian.sql.h2.DdlBatching;
+import meridian.sql.h2.Engine;
 import meridian.sql.h2.TablePieces;
 
-import meridian.sql.catalog.SqlKeyLayout;
-
-import java.util.Optional;
-
-import java.sql.SQLException;
-
-import meridian.sql.dialect.AlterTableSplitter;
-
-import java.util.List;
-
-import meridian.client.Transaction;
-
-/// Implements `meridian.large_changes = pieces`. A change that proves large commits the open transaction, runs in transactions of its own, and begins a new one.
+/// Implements `meridian.large_changes = pieces`. A change that proves large commits the open
+/// transaction, runs in transactions of its own, and begins a new one.
 public final class LargeChanges {
- private static final String TOO_LARGE = "54000";
+  private static final String TOO_LARGE = "54000";
 
- /// A statement that scans no more than this many steps' rows stays atomic.
- private static final int ATOMIC_STEPS = 4;
+  /// A statement that scans no more than this many steps' rows stays atomic.
+  private static final int ATOMIC_STEPS = 4;
 
- private final Engine engine;
- private final UserTransaction transaction;
- private final LockSettings settings;
+  private final Engine engine;
+  private final UserTransaction transaction;
+  private final LockSettings settings;
 
- LargeChanges(Engine engine, UserTransaction transaction, LockSettings settings) {
-  this.engine = engine;
-  this.transaction = transaction;
-  this.settings = settings;
- }
-
- /// Runs a statement, and returns the result of each piece.
- ///
- /// @param execution runs it once through [SqlSession#execute]
- /// @param count gives the number of rows that an execution has changed
- public <T> List<T> run(ClassifiedStatement plan, SqlSession.Work<T> execution, ToLongFunction<T> count) throws SQLException {
-  if (!settings.allowsPieces() || transaction.isReplaying() || !isDivisible(plan)) {
-   try {
-    return List.of(execution.run());
-   } catch (SQLException failed) {
-    throw TOO_LARGE.equals(failed.getSQLState()) && plan.kind() != ClassifiedStatement.Kind.QUERY ? withRemedy(plan, failed) : failed;
-   }
+  LargeChanges(Engine engine, UserTransaction transaction, LockSettings settings) {
+    this.engine = engine;
+    this.transaction = transaction;
+    this.settings = settings;
   }
-  Optional<T> small = atomically(execution);
-  return small.isPresent() ? List.of(small.get()) : transaction.suspended(() -> changesSchema(plan) ? List.of(execution.run()) : inPieces(execution, count));
- }
 
- private static boolean changesSchema(ClassifiedStatement plan) {
-  return (plan.kind() == ClassifiedStatement.Kind.DEFINITION && !plan.createsTable()) || SchemaChanges.isTruncate(plan);
- }
-
- /// Outside a transaction, a schema change runs in steps anyway.
- private boolean isDivisible(ClassifiedStatement plan) {
-  return changesSchema(plan) ? transaction.isOpen() || !transaction.isAutoCommit() : TablePieces.canDivide(engine, plan);
- }
-
- private SQLException withRemedy(ClassifiedStatement plan, SQLException tooLarge) throws SQLException {
-  boolean helps = !settings.allowsPieces() && (isDivisible(plan) || !AlterTableSplitter.ofColumnConstraints(plan.sql()).isEmpty());
-  return helps ? new SQLException(tooLarge.getMessage() + "; SET meridian.large_changes = pieces lets a statement commit in several transactions", TOO_LARGE, tooLarge) : tooLarge;
- }
-
- /// Returns empty if the statement is too large, and has had no effect.
- private <T> Optional<T> atomically(SqlSession.Work<T> execution) throws SQLException {
-  Optional<StatementScope> reads = transaction.forStatement().map(Transaction::beginStatement);
-  try {
-   return Optional.of(engine.existingRows().limited((long) ATOMIC_STEPS * engine.steps().rows(), ATOMIC_STEPS * DdlBatching.BYTES, execution::run));
-  } catch (SQLException failed) {
-   if (!TOO_LARGE.equals(failed.getSQLState())) { throw failed; }
-   // The abandoned scan would make the transaction conflict with every writer.
-   reads.ifPresent(scope -> scope.restart(range -> SqlKeyLayout.tableOf(range.start()).isPresent()));
-   return Optional.empty();
+  /// Runs a statement, and returns the result of each piece.
+  ///
+  /// @param execution runs it once through [SqlSession#execute]
+  /// @param count gives the number of rows that an execution has changed
+  public <T> List<T> run(
+      ClassifiedStatement plan, SqlSession.Work<T> execution, ToLongFunction<T> count)
+      throws SQLException {
+    if (!settings.allowsPieces() || transaction.isReplaying() || !isDivisible(plan)) {
+      try {
+        return List.of(execution.run());
+      } catch (SQLException failed) {
+        throw TOO_LARGE.equals(failed.getSQLState())
+                && plan.kind() != ClassifiedStatement.Kind.QUERY
+            ? withRemedy(plan, failed)
+            : failed;
+      }
+    }
+    Optional<T> small = atomically(execution);
+    return small.isPresent()
+        ? List.of(small.get())
+        : transaction.suspended(
+            () -> changesSchema(plan) ? List.of(execution.run()) : inPieces(execution, count));
   }
- }
 
- private <T> List<T> inPieces(SqlSession.Work<T> execution, ToLongFunction<T> count) throws SQLException {
-  var results = new ArrayList<T>();
-  long changed = 0;
-  try (var pieces = new TablePieces(engine)) {
-   do {
-    engine.steps().advance("changing rows", changed);
-    results.add(nextPiece(pieces, execution));
-    changed += count.applyAsLong(results.getLast());
-   } while (pieces.advance());
-   return results;
-  } catch (SQLException failed) {
-   throw changed == 0 ? failed : unfinished("the changes of " + changed + " rows have been committed", failed);
+  private static boolean changesSchema(ClassifiedStatement plan) {
+    return (plan.kind() == ClassifiedStatement.Kind.DEFINITION && !plan.createsTable())
+        || SchemaChanges.isTruncate(plan);
   }
- }
 
- /// An unknown outcome ends the statement, so that no piece is applied twice.
- private static <T> T nextPiece(TablePieces pieces, SqlSession.Work<T> execution) throws SQLException {
-  while (true) {
-   try {
-    return execution.run();
-   } catch (SQLException failed) {
-    if (!(TOO_LARGE.equals(failed.getSQLState()) || "40001".equals(failed.getSQLState())) || !pieces.shrink()) { throw failed; }
-   }
+  /// Outside a transaction, a schema change runs in steps anyway.
+  private boolean isDivisible(ClassifiedStatement plan) {
+    return changesSchema(plan)
+        ? transaction.isOpen() || !transaction.isAutoCommit()
+        : TablePieces.canDivide(engine, plan);
   }
- }
 
- /// Returns an error that no framework takes for a rollback, which it would answer with a retry.
- static SQLException unfinished(String committed, SQLException cause) {
-  return new SQLException("the statement is unfinished, and " + committed + ": " + cause.getMessage(), "08007".equals(cause.getSQLState()) ? "08007" : "55000", cause);
- }
+  private SQLException withRemedy(ClassifiedStatement plan, SQLException tooLarge)
+      throws SQLException {
+    boolean helps =
+        !settings.allowsPieces()
+            && (isDivisible(plan) || !AlterTableSplitter.ofColumnConstraints(plan.sql()).isEmpty());
+    return helps
+        ? new SQLException(
+            tooLarge.getMessage()
+                + "; SET meridian.large_changes = pieces lets a statement commit in several transactions",
+            TOO_LARGE,
+            tooLarge)
+        : tooLarge;
+  }
+
+  /// Returns empty if the statement is too large, and has had no effect.
+  private <T> Optional<T> atomically(SqlSession.Work<T> execution) throws SQLException {
+    Optional<StatementScope> reads = transaction.forStatement().map(Transaction::beginStatement);
+    try {
+      return Optional.of(
+          engine
+              .existingRows()
+              .limited(
+                  (long) ATOMIC_STEPS * engine.steps().rows(),
+                  ATOMIC_STEPS * DdlBatching.BYTES,
+                  execution::run));
+    } catch (SQLException failed) {
+      if (!TOO_LARGE.equals(failed.getSQLState())) {
+        throw failed;
+      }
+      // The abandoned scan would make the transaction conflict with every writer.
+      reads.ifPresent(
+          scope -> scope.restart(range -> SqlKeyLayout.tableOf(range.start()).isPresent()));
+      return Optional.empty();
+    }
+  }
+
+  private <T> List<T> inPieces(SqlSession.Work<T> execution, ToLongFunction<T> count)
+      throws SQLException {
+    var results = new ArrayList<T>();
+    long changed = 0;
+    try (var pieces = new TablePieces(engine)) {
+      do {
+        engine.steps().advance("changing rows", changed);
+        results.add(nextPiece(pieces, execution));
+        changed += count.applyAsLong(results.getLast());
+      } while (pieces.advance());
+      return results;
+    } catch (SQLException failed) {
+      throw changed == 0
+          ? failed
+          : unfinished("the changes of " + changed + " rows have been committed", failed);
+    }
+  }
+
+  /// An unknown outcome ends the statement, so that no piece is applied twice.
+  private static <T> T nextPiece(TablePieces pieces, SqlSession.Work<T> execution)
+      throws SQLException {
+    while (true) {
+      try {
+        return execution.run();
+      } catch (SQLException failed) {
+        if (!(TOO_LARGE.equals(failed.getSQLState()) || "40001".equals(failed.getSQLState()))
+            || !pieces.shrink()) {
+          throw failed;
+        }
+      }
+    }
+  }
+
+  /// Returns an error that no framework takes for a rollback, which it would answer with a retry.
+  static SQLException unfinished(String committed, SQLException cause) {
+    return new SQLException(
+        "the statement is unfinished, and " + committed + ": " + cause.getMessage(),
+        "08007".equals(cause.getSQLState()) ? "08007" : "55000",
+        cause);
+  }
 }

@@ -20,7 +20,8 @@ public final class LockSettings {
           "(?is)\\s*(BEGIN|START|SET)\\b[^']*\\bISOLATION\\s+LEVEL\\s+(SERIALIZABLE|REPEATABLE).*");
 
   private boolean allowsReadCommitted;
-  private boolean wantsStrongerLevel; private boolean allowsPieces;
+  private boolean wantsStrongerLevel;
+  private boolean allowsPieces;
   private Duration timeout = Duration.ZERO;
 
   /// Sets `meridian.read_committed`. Without it, READ COMMITTED transactions are serializable.
@@ -34,11 +35,15 @@ public final class LockSettings {
   }
 
   /// Sets `meridian.large_changes`: whether a large statement may commit in several transactions.
-public void allowPieces(boolean on) { allowsPieces = on; }
+  public void allowPieces(boolean on) {
+    allowsPieces = on;
+  }
 
-public boolean allowsPieces() { return allowsPieces; }
+  public boolean allowsPieces() {
+    return allowsPieces;
+  }
 
-/// Sets `lock_timeout`; zero for none.
+  /// Sets `lock_timeout`; zero for none.
   public void setTimeout(Duration limit) {
     timeout = limit;
   }
@@ -84,9 +89,11 @@ public boolean allowsPieces() { return allowsPieces; }
                               "invalid lock_timeout: use milliseconds, or a duration such as '2s'",
                               "22023"));
     } else if (set.group(1).equalsIgnoreCase("meridian.large_changes")) {
- if (!value.matches("atomic|pieces|default")) { throw new SQLException("invalid meridian.large_changes: use atomic or pieces", "22023"); }
- allowsPieces = value.equals("pieces");
-} else if (value.matches("on|true|off|false|default")) {
+      if (!value.matches("atomic|pieces|default")) {
+        throw new SQLException("invalid meridian.large_changes: use atomic or pieces", "22023");
+      }
+      allowsPieces = value.equals("pieces");
+    } else if (value.matches("on|true|off|false|default")) {
       allowsReadCommitted = value.matches("on|true");
     } else {
       throw new SQLException("invalid meridian.read_committed: use on or off", "22023");

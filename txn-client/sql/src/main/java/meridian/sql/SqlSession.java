@@ -1,7 +1,5 @@
 package meridian.sql;
 
-import meridian.sql.stats.Statistics;
-
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -34,6 +32,7 @@ import meridian.sql.h2.Engine;
 import meridian.sql.h2.LastSequenceValues;
 import meridian.sql.h2.LockPolicy;
 import meridian.sql.h2.StatementStats;
+import meridian.sql.stats.Statistics;
 import meridian.sql.syntax.Profile;
 import meridian.sql.types.Type;
 import org.h2.util.TimeZoneProvider;
@@ -91,7 +90,8 @@ public final class SqlSession implements AutoCloseable {
     this.openQuery = new StreamingQuery(kv, engine, known);
     this.upkeep = new TableMaintenance(kv, engine);
     try {
-      engine.install(kv.read(ReadOptions.SESSION, Catalog::read)); engine.setStatistics(new Statistics(database));
+      engine.install(kv.read(ReadOptions.SESSION, Catalog::read));
+      engine.setStatistics(new Statistics(database));
     } catch (MeridianException unreachable) {
       engine.close();
       throw SqlErrorTranslator.translated(unreachable);
@@ -108,9 +108,11 @@ public final class SqlSession implements AutoCloseable {
     return locking;
   }
 
-  public LargeChanges largeChanges() { return new LargeChanges(engine, transaction, locking); }
+  public LargeChanges largeChanges() {
+    return new LargeChanges(engine, transaction, locking);
+  }
 
-public AdvisoryLocks advisoryLocks() {
+  public AdvisoryLocks advisoryLocks() {
     return engine.advisoryLocks();
   }
 
@@ -179,7 +181,10 @@ public AdvisoryLocks advisoryLocks() {
     if (locking.isSetBy(sql)) {
       return ClassifiedStatement.own(sql, Kind.SET_LOCKING);
     }
-    if (!transaction.isOpen()) { engine.adoptStatistics(); } try {
+    if (!transaction.isOpen()) {
+      engine.adoptStatistics();
+    }
+    try {
       return planWithNewest(sql, parameters);
     } catch (SQLException refused) {
       throw SqlErrorTranslator.about(sql, refused);
@@ -263,7 +268,10 @@ public AdvisoryLocks advisoryLocks() {
   }
 
   /// Returns whether a plan is still valid for the session's catalog.
-  public boolean isCurrent(ClassifiedStatement plan) { if (!transaction.isOpen()) { engine.adoptStatistics(); }
+  public boolean isCurrent(ClassifiedStatement plan) {
+    if (!transaction.isOpen()) {
+      engine.adoptStatistics();
+    }
     return engine.isCurrent(plan);
   }
 
@@ -289,7 +297,9 @@ public AdvisoryLocks advisoryLocks() {
       throw new SQLException("the schema has changed", OTHER_SCHEMA);
     }
     ClassifiedStatement current =
-        engine.isCurrent(plan) && plan.fits(parameters) ? plan : engine.plan(plan.sql(), parameters);
+        engine.isCurrent(plan) && plan.fits(parameters)
+            ? plan
+            : engine.plan(plan.sql(), parameters);
     engine.willExecute(current, parameters);
     resultColumns = current.translation().columns();
     return current;
@@ -331,7 +341,7 @@ public AdvisoryLocks advisoryLocks() {
     if (plan.kind() == Kind.SETTING) {
       return work.run();
     }
-    advisoryLocks().requireAlive(); 
+    advisoryLocks().requireAlive();
     int heldBefore = advisoryLocks().transactionHolds();
     try (AdvisoryLocks.Scope locks = advisoryLocks().scope()) {
       T result = runAwaitingLocks(plan, timeout, repeatable(work, locks));
@@ -499,7 +509,11 @@ public AdvisoryLocks advisoryLocks() {
       case CHECK_TABLE -> {
         return Optional.of(upkeep.check(StatementTokenReader.tablesToCheck(plan.sql())));
       }
-      case ANALYZE -> { refresh(); upkeep.analyze(StatementTokenReader.tablesToAnalyze(plan.sql())); } case REINDEX -> upkeep.reindex(plan.sql(), transaction.isOpen());
+      case ANALYZE -> {
+        refresh();
+        upkeep.analyze(StatementTokenReader.tablesToAnalyze(plan.sql()));
+      }
+      case REINDEX -> upkeep.reindex(plan.sql(), transaction.isOpen());
       case GRANT -> privileges().change(Grant.parse(plan.sql()));
       case SHOW_GRANTS -> {
         return Optional.of(privileges().show(Grant.shownFor(plan.sql())));

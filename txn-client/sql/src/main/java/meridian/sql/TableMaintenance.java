@@ -1,7 +1,5 @@
 package meridian.sql;
 
-import meridian.model.ErrorReason;
-
 import java.math.BigInteger;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -12,6 +10,7 @@ import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.ReadOptions;
 import meridian.client.Snapshot;
+import meridian.model.ErrorReason;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
@@ -63,22 +62,31 @@ public final class TableMaintenance {
     return engine.steps();
   }
 
-  /// Collects the statistics of the named tables, or of all. Like PostgreSQL, it skips those that the user may not change.
-void analyze(List<String> names) throws SQLException {
- var tables = new ArrayList<Definition.Named>(names.isEmpty() ? engine.catalog().all(TableDefinition.class) : List.of());
- for (String name : names) {
-  tables.add(engine.catalog().named(name).orElseThrow(() -> new SQLException("there is no table " + name, "42S02")));
- }
- for (Definition.Named table : tables) {
-  try {
-   engine.statistics().orElseThrow().analyze(table.number());
-  } catch (MeridianException failed) {
-   if (failed.errorReason() != ErrorReason.PERMISSION_DENIED) { throw SqlErrorTranslator.translated(failed, engine.catalog()); }
+  /// Collects the statistics of the named tables, or of all. Like PostgreSQL, it skips those that
+  /// the user may not change.
+  void analyze(List<String> names) throws SQLException {
+    var tables =
+        new ArrayList<Definition.Named>(
+            names.isEmpty() ? engine.catalog().all(TableDefinition.class) : List.of());
+    for (String name : names) {
+      tables.add(
+          engine
+              .catalog()
+              .named(name)
+              .orElseThrow(() -> new SQLException("there is no table " + name, "42S02")));
+    }
+    for (Definition.Named table : tables) {
+      try {
+        engine.statistics().orElseThrow().analyze(table.number());
+      } catch (MeridianException failed) {
+        if (failed.errorReason() != ErrorReason.PERMISSION_DENIED) {
+          throw SqlErrorTranslator.translated(failed, engine.catalog());
+        }
+      }
+    }
   }
- }
-}
 
-/// Runs a REINDEX statement.
+  /// Runs a REINDEX statement.
   ///
   /// @param isInTransaction whether the user has a transaction open
   public void reindex(String sql, boolean isInTransaction) throws SQLException {

@@ -196,7 +196,7 @@ final class UserTransaction implements AutoCloseable {
       throw new SQLException("a transaction is already open: end it first", "25001");
     }
     engine.adoptStatistics(); // not later: a replay must return rows in the same order
-isReadOnly = onlyReads;
+    isReadOnly = onlyReads;
     mayHaveWritten = false;
     try {
       open = Optional.of(beginAtStore());
@@ -333,27 +333,34 @@ isReadOnly = onlyReads;
     }
   }
 
-  boolean isReplaying() { return open.isPresent() && !(open.get() instanceof OpenTransaction); }
+  boolean isReplaying() {
+    return open.isPresent() && !(open.get() instanceof OpenTransaction);
+  }
 
-/// Commits any open transaction, runs work in autocommit mode, and begins a new transaction. Its savepoints have the same names, and all mark its start.
-<T> T suspended(SqlSession.Work<T> work) throws SQLException {
- if (open.isEmpty()) { return work.run(); }
- List<String> names = List.copyOf(savepoints.keySet());
- boolean wasAutoCommit = isAutoCommit;
- commit();
- isAutoCommit = true;
- try {
-  return work.run();
- } catch (SQLTransactionRollbackException failed) {
-  throw LargeChanges.unfinished("the earlier statements have been committed", failed);
- } finally {
-  isAutoCommit = wasAutoCommit;
-  begin();
-  for (String name : names) { setSavepoint(name); }
- }
-}
+  /// Commits any open transaction, runs work in autocommit mode, and begins a new transaction. Its
+  /// savepoints have the same names, and all mark its start.
+  <T> T suspended(SqlSession.Work<T> work) throws SQLException {
+    if (open.isEmpty()) {
+      return work.run();
+    }
+    List<String> names = List.copyOf(savepoints.keySet());
+    boolean wasAutoCommit = isAutoCommit;
+    commit();
+    isAutoCommit = true;
+    try {
+      return work.run();
+    } catch (SQLTransactionRollbackException failed) {
+      throw LargeChanges.unfinished("the earlier statements have been committed", failed);
+    } finally {
+      isAutoCommit = wasAutoCommit;
+      begin();
+      for (String name : names) {
+        setSavepoint(name);
+      }
+    }
+  }
 
-void rollback() throws SQLException {
+  void rollback() throws SQLException {
     if (open.isPresent()) {
       var ending = (OpenTransaction) leave();
       try {

@@ -226,4 +226,23 @@ class BinderTest extends Cases {
     run("create view w as " + stored);
     gives("1 null;2 2", "select * from w order by a");
   }
+
+  @Test
+  void aChangeInFromRunsOnce() throws SQLException {
+    try (var store = new Local(1_000);
+        Connection session = store.connect()) {
+      String change = "final table (insert into log values (1))";
+      Local.each(session, "create table log(n int)");
+      assertEquals(
+          "1;1",
+          Local.rows(
+              session,
+              "with w as (select n from "
+                  + change
+                  + ") select n from w union all select n from w"));
+      assertEquals(
+          "0A000", Local.state(session, "select n from " + change + " group by rollup(n)"));
+      assertEquals("1", Local.rows(session, "select count(*) from log"));
+    }
+  }
 }

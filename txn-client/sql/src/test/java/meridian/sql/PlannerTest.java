@@ -1,99 +1,160 @@
 package meridian.sql;
 
-import java.sql.SQLException;
-
-import org.junit.jupiter.api.Tag;
-
-import meridian.sql.h2.StatementStats;
-
-import java.util.function.Function;
-
-import java.util.List;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import org.junit.jupiter.api.BeforeAll;
-
-import org.junit.jupiter.api.TestInstance;
-
-import meridian.jdbc.MeridianDriver;
-
-import java.util.Random;
-
-import org.junit.jupiter.api.AfterAll;
-
-import org.junit.jupiter.api.Test;
-
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Function;
+import meridian.jdbc.MeridianDriver;
+import meridian.sql.h2.StatementStats;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /// Counts the rounds of reads of indexed queries. A scan of `sale` takes 31, and one of `buyer` 11.
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PlannerTest {
- private final Local local = new Local(1_000);
- private Connection c;
+  private final Local local = new Local(1_000);
+  private Connection c;
 
- @BeforeAll void fill() throws SQLException {
-  c = local.connect();
-  each(c, "create table buyer(id int primary key, parent int, name text)",
-   "create table sale(id int primary key, buyer int, state int, total int)",
-   "create index by_state on sale(state)", "create index by_buyer on sale(buyer)",
-   "insert into buyer select x, x / 2, 'b' || x from system_range(1, 10000)");
-  for (int i = 0; i < 30_000; i += 5_000) {
-   each(c, "insert into sale select x, 1 + mod(x, 10000), mod(x, 2), 1 from system_range(%d, %d)".formatted(i + 1, i + 5_000));
+  @BeforeAll
+  void fill() throws SQLException {
+    c = local.connect();
+    each(
+        c,
+        "create table buyer(id int primary key, parent int, name text)",
+        "create table sale(id int primary key, buyer int, state int, total int)",
+        "create index by_state on sale(state)",
+        "create index by_buyer on sale(buyer)",
+        "insert into buyer select x, x / 2, 'b' || x from system_range(1, 10000)");
+    for (int i = 0; i < 30_000; i += 5_000) {
+      each(
+          c,
+          "insert into sale select x, 1 + mod(x, 10000), mod(x, 2), 1 from system_range(%d, %d)"
+              .formatted(i + 1, i + 5_000));
+    }
   }
- }
 
- @AfterAll void close() throws SQLException { c.close(); local.close(); }
-
- private StatementStats check(String result, int roundsMax, String query) throws SQLException {
-  assertEquals(result, rows(c, query), query);
-  StatementStats cost = c.unwrap(SqlSession.class).cost();
-  assertTrue(cost.rounds() > 0 && cost.rounds() <= roundsMax, cost.rounds() + " rounds: " + rows(c, "explain " + query));
-  return cost;
- }
-
- private void checkIndexedQueries() throws SQLException {
-  check("3", 2, "select sum(total) from sale where state = 1 and buyer = 8");
-  check("300", 5, "select sum(s.total) from buyer b join sale s on s.buyer = b.id where b.id <= 100");
-  check("3", 13, "select sum(s.total) from sale s join buyer b on s.buyer = b.id where b.name = 'b8'");
-  check("500", 5, "select count(p.id) from sale s join buyer b on b.id = s.buyer join buyer p on p.id = b.parent where s.id <= 500");
-  check("4", 3, "select sum(total) from sale where id = 5 or buyer = 8");
- }
-
- @Test void indexedQueriesReadNoWholeTableWithOrWithoutAnalyze() throws SQLException {
-  checkIndexedQueries();
-  each(c, "analyze verbose sale(state), buyer");
-  checkIndexedQueries();
-  c.close();
-  c = MeridianDriver.connect(local.database().newSession()); // has only the stored statistics
-  check("0", 1, "select count(*) from sale where state = 7 and id > 5");
-  check("1;2", 4, "select s.id from buyer b join sale s on s.buyer = b.id order by s.id limit 2");
-  assertEquals("42S02", Local.state(c, "analyze missing"));
- }
-
- @Test void aKeysetQueryFetchesLittleMoreThanItsLimit() throws SQLException {
-  for (String rest : List.of("id > 500 order by id", "(buyer, id) > (9000, 0) order by buyer nulls last, id", "state = 1 order by id desc")) {
-   assertEquals(12, check("10", 2, "select count(*) from (select * from sale where " + rest + " limit 10) page").rowsScanned(), rest);
+  @AfterAll
+  void close() throws SQLException {
+    c.close();
+    local.close();
   }
- }
 
- @Test void indexesDoNotChangeResults() throws SQLException {
-  each(c, "create table plain as select x id, nullif(mod(x, 4), 0) a, nullif(mod(x * x, 7), 0) b from system_range(1, 60)",
-   "create table keyed(id int primary key, a int, b int)", "create index on keyed(a, b)", "create index on keyed(b)", "insert into keyed select * from plain");
-  var random = new Random(1);
-  List<String> conditions = List.of("a = 1", "a is null", "a > 1", "b < 4", "b = 2", "b is null", "a in (1, 3)", "b in (1, 4)", "id = 9", "(a, b) >= (2, 2)", "a = 2 and b = 4");
-  List<String> keys = List.of("", "a, ", "a desc, ", "b, ", "b desc, ", "b nulls last, ", "a, b, ", "a desc, b desc nulls first, ", "a, b desc, ");
-  Function<List<String>, String> any = all -> all.get(random.nextInt(all.size()));
-  for (int i = 0; i < 400; i++) {
-   String rest = " where %s %s order by %s id %s limit 4 offset %d".formatted(any.apply(conditions), i % 3 == 0 ? "" : any.apply(List.of("and ", "or ")) + any.apply(conditions), any.apply(keys), any.apply(List.of("asc", "desc")), random.nextInt(3));
-   assertEquals(rows(c, "select * from plain" + rest), rows(c, "select * from keyed" + rest), rest);
+  private StatementStats check(String result, int roundsMax, String query) throws SQLException {
+    assertEquals(result, rows(c, query), query);
+    StatementStats cost = c.unwrap(SqlSession.class).cost();
+    assertTrue(
+        cost.rounds() > 0 && cost.rounds() <= roundsMax,
+        cost.rounds() + " rounds: " + rows(c, "explain " + query));
+    return cost;
   }
-  for (String table : List.of("plain", "keyed")) { each(c, "update " + table + " set a = a + 1 where a = 1 or b = 2"); }
-  assertEquals("", rows(c, "select * from plain except select * from keyed"));
- }
+
+  private void checkIndexedQueries() throws SQLException {
+    check("3", 2, "select sum(total) from sale where state = 1 and buyer = 8");
+    check(
+        "300",
+        5,
+        "select sum(s.total) from buyer b join sale s on s.buyer = b.id where b.id <= 100");
+    check(
+        "3",
+        13,
+        "select sum(s.total) from sale s join buyer b on s.buyer = b.id where b.name = 'b8'");
+    check(
+        "500",
+        5,
+        "select count(p.id) from sale s join buyer b on b.id = s.buyer join buyer p on p.id = b.parent where s.id <= 500");
+    check("4", 3, "select sum(total) from sale where id = 5 or buyer = 8");
+  }
+
+  @Test
+  void indexedQueriesReadNoWholeTableWithOrWithoutAnalyze() throws SQLException {
+    checkIndexedQueries();
+    each(c, "analyze verbose sale(state), buyer");
+    checkIndexedQueries();
+    c.close();
+    c = MeridianDriver.connect(local.database().newSession()); // has only the stored statistics
+    check("0", 1, "select count(*) from sale where state = 7 and id > 5");
+    check("1;2", 4, "select s.id from buyer b join sale s on s.buyer = b.id order by s.id limit 2");
+    assertEquals("42S02", Local.state(c, "analyze missing"));
+  }
+
+  @Test
+  void aKeysetQueryFetchesLittleMoreThanItsLimit() throws SQLException {
+    for (String rest :
+        List.of(
+            "id > 500 order by id",
+            "(buyer, id) > (9000, 0) order by buyer nulls last, id",
+            "state = 1 order by id desc")) {
+      assertEquals(
+          12,
+          check(
+                  "10",
+                  2,
+                  "select count(*) from (select * from sale where " + rest + " limit 10) page")
+              .rowsScanned(),
+          rest);
+    }
+  }
+
+  @Test
+  void indexesDoNotChangeResults() throws SQLException {
+    each(
+        c,
+        "create table plain as select x id, nullif(mod(x, 4), 0) a, nullif(mod(x * x, 7), 0) b from system_range(1, 60)",
+        "create table keyed(id int primary key, a int, b int)",
+        "create index on keyed(a, b)",
+        "create index on keyed(b)",
+        "insert into keyed select * from plain");
+    var random = new Random(1);
+    List<String> conditions =
+        List.of(
+            "a = 1",
+            "a is null",
+            "a > 1",
+            "b < 4",
+            "b = 2",
+            "b is null",
+            "a in (1, 3)",
+            "b in (1, 4)",
+            "id = 9",
+            "(a, b) >= (2, 2)",
+            "a = 2 and b = 4");
+    List<String> keys =
+        List.of(
+            "",
+            "a, ",
+            "a desc, ",
+            "b, ",
+            "b desc, ",
+            "b nulls last, ",
+            "a, b, ",
+            "a desc, b desc nulls first, ",
+            "a, b desc, ");
+    Function<List<String>, String> any = all -> all.get(random.nextInt(all.size()));
+    for (int i = 0; i < 400; i++) {
+      String rest =
+          " where %s %s order by %s id %s limit 4 offset %d"
+              .formatted(
+                  any.apply(conditions),
+                  i % 3 == 0 ? "" : any.apply(List.of("and ", "or ")) + any.apply(conditions),
+                  any.apply(keys),
+                  any.apply(List.of("asc", "desc")),
+                  random.nextInt(3));
+      assertEquals(
+          rows(c, "select * from plain" + rest), rows(c, "select * from keyed" + rest), rest);
+    }
+    for (String table : List.of("plain", "keyed")) {
+      each(c, "update " + table + " set a = a + 1 where a = 1 or b = 2");
+    }
+    assertEquals("", rows(c, "select * from plain except select * from keyed"));
+  }
 }

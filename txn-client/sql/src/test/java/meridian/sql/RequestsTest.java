@@ -73,7 +73,8 @@ class RequestsTest {
   }
 
   @Test
-  void aJoinAsksAsOftenAsItIsDeep() throws SQLException { each(c, "analyze");
+  void aJoinAsksAsOftenAsItIsDeep() throws SQLException {
+    each(c, "analyze");
     costs(
         "3 read, 1 commit",
         "select * from c join a on c.a = a.id join b on c.b = b.id where a.n > 0");
@@ -131,9 +132,12 @@ class RequestsTest {
     each(
         c,
         "create table big(id int primary key)",
-        "create table few(big int)", "insert into few select 1000 * x from system_range(1, 40)", "analyze", "insert into big select x from system_range(1, 30000)");
-assertEquals("30", rows(c, "select count(big.id) from few left join big on big.id = few.big"));
-long scanned = c.unwrap(SqlSession.class).cost().rowsScanned();
-assertTrue(scanned < 8_000, scanned + " rows");
+        "create table few(big int)",
+        "insert into few select 1000 * x from system_range(1, 40)",
+        "analyze",
+        "insert into big select x from system_range(1, 30000)");
+    assertEquals("30", rows(c, "select count(big.id) from few left join big on big.id = few.big"));
+    long scanned = c.unwrap(SqlSession.class).cost().rowsScanned();
+    assertTrue(scanned < 8_000, scanned + " rows");
   }
 }

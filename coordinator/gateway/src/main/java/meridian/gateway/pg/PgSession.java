@@ -64,7 +64,15 @@ final class PgSession implements AutoCloseable {
     this.settings = settings;
     this.channel = channel;
     this.canceller = canceller;
-    sql.upkeep().steps().onProgress(_ -> { if (sql.locking().allowsPieces()) { canceller.restartTimeout(); } }); this.names = new StatementRegistry(retained);
+    sql.upkeep()
+        .steps()
+        .onProgress(
+            _ -> {
+              if (sql.locking().allowsPieces()) {
+                canceller.restartTimeout();
+              }
+            });
+    this.names = new StatementRegistry(retained);
     this.transaction = new TransactionBlock(sql, settings, names, channel);
     this.planner =
         new Planner(jdbc, settings, canceller, warning -> channel.warn(warning, "01000"));

@@ -23,7 +23,7 @@ enum Setting {
   LOCK_TIMEOUT("0", Durations::canonical),
   MERIDIAN_COPY("atomic", oneOf("atomic", "pieces")),
   MERIDIAN_LARGE_CHANGES("atomic", oneOf("atomic", "pieces")),
-MERIDIAN_READ_COMMITTED("off", Setting::bool),
+  MERIDIAN_READ_COMMITTED("off", Setting::bool),
   MERIDIAN_READS("strict", Setting::reads),
   MERIDIAN_REPLAY("on", Setting::bool),
   SEARCH_PATH("\"$user\", public", Setting::searchPath),

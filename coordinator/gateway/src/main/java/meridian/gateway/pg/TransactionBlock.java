@@ -98,7 +98,7 @@ final class TransactionBlock {
     ReplayJournal open = open();
     if (job.effect() == ExecutableStatement.Effect.OTHER
         || sql.locking().allowsPieces() // a replay would repeat what has committed
-|| !settings.isOn(Setting.MERIDIAN_REPLAY)) {
+        || !settings.isOn(Setting.MERIDIAN_REPLAY)) {
       open.discard();
     }
     return open.run(job.work(), job.bytes());
@@ -131,7 +131,8 @@ final class TransactionBlock {
     sql.locking().allowReadCommitted(settings.isOn(Setting.MERIDIAN_READ_COMMITTED));
     sql.locking()
         .requestStrongerLevel(!settings.get(Setting.TRANSACTION_ISOLATION).startsWith("read "));
-    sql.locking().allowPieces(settings.get(Setting.MERIDIAN_LARGE_CHANGES).equals("pieces")); sql.locking().setTimeout(settings.duration(Setting.LOCK_TIMEOUT));
+    sql.locking().allowPieces(settings.get(Setting.MERIDIAN_LARGE_CHANGES).equals("pieces"));
+    sql.locking().setTimeout(settings.duration(Setting.LOCK_TIMEOUT));
   }
 
   /// Frees a READ ONLY transaction that exports tables, such as pg_dump's, from the limits of size

@@ -301,3 +301,13 @@ create table bag(id int, n int)
 insert into bag select id, 0 from dept
 update bag set n = e.id from emp e, dept d where d.id = e.dept and e.id = bag.id and d.id = 1 returning bag.*
 select hashtext(t), hashtextextended(t, n - 3)::text from (select n, left('Zoë names a lock with this text', n) t from generate_series(0, 30) n) texts
+select interval '1.236' second(2), interval 'P1Y2M3DT4H5.5S'
+select array[[1, 2], [3, 4]] || array[5, 6], array_cat(array[1, 2], array[[3, 4]]), array[['a', 'b']]::text[]::varchar[]
+select exp(1234.5678)::text, exp(-3.5), ln(2.0)::text, log(1000.0), log(2.0, 1024), sqrt(2.0), sqrt(0.0), ln(1.0), exp(0.0)
+select (1.000000000123 ^ (-2147483648))::text, power(-1.5, 3), power(2.0, 0.5), power(0.0, 0), ln(1.00000000000000000001), power(1.5, '2')
+select ln(0.0)
+select power(-2.0, 0.5)
+select exp(1000::float8)
+select to_char(-34338492.2, '9.999EEEE'), to_char(0.00, '9.9EEEE'), to_char(100, 'FM999.'), to_char(100, '999.')
+select count(*) between 800 and 1200 from generate_series(1, 1000) a, generate_series(1, 2) b where random() < 0.5
+select * from (select 1 a, 2 b) n, lateral (values (n.*, 3)) v

@@ -268,11 +268,13 @@ public final class FakeStore {
   }
 
   private NavigableMap<Key, List<Version>> within(KeyRange range) {
- NavigableMap<Key, List<Version>> rest = versions.tailMap(range.start(), true);
- return range.isEmpty() ? new TreeMap<>() : range.end().map(end -> rest.headMap(end, false)).orElse(rest);
-}
+    NavigableMap<Key, List<Version>> rest = versions.tailMap(range.start(), true);
+    return range.isEmpty()
+        ? new TreeMap<>()
+        : range.end().map(end -> rest.headMap(end, false)).orElse(rest);
+  }
 
-private Optional<Key> changedSince(ShardRead read) {
+  private Optional<Key> changedSince(ShardRead read) {
     KeyRange range = read.observed().range();
     return within(range).entrySet().stream()
         .filter(entry -> entry.getValue().getLast().slot() > read.observed().slot())

@@ -146,7 +146,17 @@ final class Arithmetic {
     if (hasPlaces) {
       return Optional.of(scaled(name, value, number(given.getLast(), Type.INT4)));
     }
-    List<Typed> arguments = given.stream().map(one -> number(one, Type.FLOAT8)).toList();
+    boolean isExact = binder.isGateway() && binder.isIn(Place.STATEMENT);
+    List<Typed> arguments =
+        given.stream()
+            .map(
+                one ->
+                    number(
+                        one,
+                        isExact && given.stream().anyMatch(other -> other.kind() == Kind.NUMERIC)
+                            ? Type.NUMERIC
+                            : Type.FLOAT8))
+            .toList();
     Typed plain = binder.calls.ofH2(name.equals("pow") ? "power" : name, arguments);
     Kind kind = arguments.stream().map(Typed::kind).reduce(Kind.INT2, Kind::max);
     return Optional.of(
@@ -158,13 +168,15 @@ final class Arithmetic {
                   .roundedToEven(value)
                   .filter(any -> name.equals("round"))
                   .orElse(plain.as(plain.type().as(kind.isFloat() ? Kind.FLOAT8 : Kind.NUMERIC)));
-          default ->
-              kind == Kind.NUMERIC
-                      && name.startsWith("pow")
-                      && binder.isGateway()
-                      && binder.isIn(Place.STATEMENT)
-                  ? binder.library("power", Type.NUMERIC, arguments)
-                  : plain.as(plain.type().as(kind == Kind.NUMERIC ? kind : Kind.FLOAT8));
+          default -> {
+            if (isExact && kind == Kind.NUMERIC) {
+              yield binder.library(
+                  name.equals("pow") ? "power" : name.replace("10", ""), Type.NUMERIC, arguments);
+            }
+            yield isExact && name.matches("exp|pow.*")
+                ? binder.library("float_" + name.substring(0, 3), Type.FLOAT8, arguments)
+                : plain.as(plain.type().as(kind == Kind.NUMERIC ? kind : Kind.FLOAT8));
+          }
         });
   }
 

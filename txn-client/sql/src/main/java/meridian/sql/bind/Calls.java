@@ -122,7 +122,22 @@ final class Calls {
     };
   }
 
-  Optional<Typed> listed(String name, List<Typed> arguments) {
+  /// Concatenation takes an array with one dimension less for a single element.
+  private static List<Typed> withEqualDimensions(List<Typed> arrays) {
+    int most = arrays.stream().mapToInt(one -> Casts.dimensions(one.type())).max().orElse(0);
+    return arrays.stream()
+        .map(
+            one ->
+                most > 1 && Casts.dimensions(one.type()) == most - 1
+                    ? Typed.of(
+                        one.type().array(), "CASE WHEN CARDINALITY(#1) > 0 THEN ARRAY[#1] END", one)
+                    : one)
+        .toList();
+  }
+
+  Optional<Typed> listed(String name, List<Typed> given) {
+    List<Typed> arguments =
+        name.equals("||") || name.equals("array_cat") ? withEqualDimensions(given) : given;
     return Signatures.resolve(name, arguments.stream().map(Typed::type).toList())
         .map(
             match -> {

@@ -172,6 +172,10 @@ final class Casts {
   }
 
   private Typed array(Typed value, Type type, String name) {
+    if (dimensions(value.type()) > dimensions(type)) {
+      return array(
+          value, type.array(), name + " ARRAY"); // a PostgreSQL type has any number of dimensions
+    }
     List<Typed> elements = value.type().isArray() ? value.members() : List.of();
     if (value.literal().isPresent()) {
       elements =
@@ -181,13 +185,14 @@ final class Casts {
     } else if (elements.isEmpty()) {
       return value.cast(type, name);
     }
-    if (elements.stream().anyMatch(one -> one.type().isArray()) && !type.element().isArray()) {
-      return array(
-          value, type.array(), name + " ARRAY"); // a PostgreSQL type has any number of dimensions
-    }
+
     return Typed.of(
             type, "ARRAY[#]", elements.stream().map(one -> convert(one, type.element())).toList())
         .cast(type, name);
+  }
+
+  static int dimensions(Type type) {
+    return type.isArray() ? 1 + dimensions(type.element()) : 0;
   }
 
   private Typed limitedText(Typed value, Type type, String name) {

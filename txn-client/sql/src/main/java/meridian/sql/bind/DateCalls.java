@@ -31,6 +31,9 @@ final class DateCalls {
   /// Digits in a date format that are not part of a field, or text that must be skipped.
   private static final Pattern DIGITS = Pattern.compile("(?i)\"[^\"]*\"|HH24|HH12|FF\\d|(\\d+)");
 
+  /// The parts of a number's format to which H2 would apply Oracle's rules.
+  private static final Pattern ORACLE_NUMBER = Pattern.compile("(?i)[BCX]|[.D][09]*+[,G]");
+
   private final Binder binder;
   private final String name;
   private final List<Typed> arguments;
@@ -201,6 +204,21 @@ final class DateCalls {
                               .replaceAll(found -> found.group(1) == null ? "$0" : "\"$0\"")
                           : text);
       format.ifPresent(text -> given.set(1, Typed.string(text)));
+      if (value.kind().isNumber()
+          && format.isPresent()
+          && binder.isGateway()
+          && binder.isIn(Place.STATEMENT)) {
+        if (format.get().matches("(?i)[09]++([.D][09]{1,99})?EEEE")) {
+          return binder.library(
+              "scientific", Type.TEXT, value, format.get().replaceAll("^[09]+|\\D", "").length());
+        }
+        if (ORACLE_NUMBER.matcher(format.get().replaceAll("\"[^\"]*\"", "")).find()) {
+          throw SqlError.unsupported(
+              "B, C, X, or a separator among the decimal places, in a number's format",
+              "put text in double quotes, or use to_hex");
+        }
+        given.set(1, Typed.string(format.get().replaceFirst("(?<=[09])\\.$", "")));
+      }
       Locale locale = Locale.getDefault(Locale.Category.FORMAT);
       if (!Set.of(Locale.ROOT, Locale.ENGLISH, Locale.US).contains(locale)
           && format.filter(NEUTRAL_FORMAT.asMatchPredicate()).isEmpty()) {

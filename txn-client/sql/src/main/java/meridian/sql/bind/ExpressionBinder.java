@@ -88,16 +88,7 @@ final class ExpressionBinder {
       case Expr.Case choice -> choice(choice, scope);
       case Expr.Cast cast ->
           binder.casts.written(bind(cast.operand(), scope), cast.type(), cast.isLiteral());
-      case Expr.Row row ->
-          Typed.row(
-              List.of(),
-              row.fields().stream()
-                  .flatMap(
-                      one ->
-                          one instanceof Expr.Star star
-                              ? Field.values(range(star, scope).fields()).stream()
-                              : Stream.of(bind(one, scope)))
-                  .toList());
+      case Expr.Row row -> Typed.row(List.of(), withStars(row.fields(), scope));
       case Expr.Array array -> array(bind(array.elements(), scope));
       case Expr.Subscript subscript -> subscript(subscript, scope);
       case Expr.Member member -> member(bind(member.operand(), scope), member.name());
@@ -301,5 +292,16 @@ final class ExpressionBinder {
       case "ARRAY" -> Typed.of(type.array(), "ARRAY#", query.subquery());
       default -> Typed.of(Type.BOOL, "(# #)", subquery.keyword(), query.subquery());
     };
+  }
+
+  /// Binds the fields of a row, among which `t.*` stands for all columns of a table.
+  List<Typed> withStars(List<Expr> fields, Scope scope) {
+    return fields.stream()
+        .flatMap(
+            one ->
+                one instanceof Expr.Star star
+                    ? Field.values(range(star, scope).fields()).stream()
+                    : Stream.of(bind(one, scope)))
+        .toList();
   }
 }

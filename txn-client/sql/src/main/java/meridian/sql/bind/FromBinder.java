@@ -256,7 +256,8 @@ final class FromBinder {
     Item rows = stored(table, lookUp(table), source);
     return new Item(
         new Relation(
-            Sql.of("# (#)#", changed.version(), bound.sql(), source.declaration()),
+            Sql.of("# (#)#", changed.version(), bound.sql(), source.declaration())
+                .marked(Sql.Trait.VOLATILE),
             rows.relation.fields()),
         rows.ranges,
         false);
@@ -354,7 +355,7 @@ final class FromBinder {
       Item left, Item right, List<Sql> on, List<Field> fields, int leftColumns) {
     if (Sql.of("###", left.relation.sql(), right.relation.sql(), on).has(Sql.Trait.VOLATILE)) {
       throw SqlError.unsupported(
-          "a volatile condition in a FULL JOIN", "compute its value in a subquery");
+          "a volatile condition or a change in a FULL JOIN", "compute its value in a subquery");
     }
     BoundQuery matches =
         left.relation

@@ -1,6 +1,7 @@
 package meridian.sql.bind;
 
 import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.List;
 import java.util.stream.Stream;
 import meridian.sql.lower.Typed;
@@ -54,6 +55,12 @@ final class Intervals {
       return constant(
           IntervalValue.parse(
               text.replace(" ", " " + units.getFirst() + " ") + " " + units.getLast()));
+    }
+    if (followsPostgres && fields.matches(" SECOND ?\\(\\d\\)") && text.matches("-?\\d+\\.\\d+")) {
+      return constant(
+          IntervalValue.ofSeconds(
+              new BigDecimal(text)
+                  .setScale(Integer.parseInt(fields.replaceAll("\\D", "")), RoundingMode.HALF_UP)));
     }
     Kind stored =
         type.stored() == Kind.DAYS && text.matches("[-+]?0+ .*") ? Kind.HOURS : type.stored();

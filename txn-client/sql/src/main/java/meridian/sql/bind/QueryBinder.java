@@ -123,7 +123,7 @@ final class QueryBinder {
 
   Relation values(Query.Values values, Scope scope, Source source, List<String> names) {
     List<List<Typed>> rows =
-        values.rows().stream().map(row -> binder.expressions.bind(row, scope)).toList();
+        values.rows().stream().map(row -> binder.expressions.withStars(row, scope)).toList();
     int width = rows.getFirst().size();
     if (rows.stream().anyMatch(row -> row.size() != width)) {
       throw columnCount().at(values.at());

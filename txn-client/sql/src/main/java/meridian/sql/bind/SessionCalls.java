@@ -100,6 +100,7 @@ final class SessionCalls {
             "MERIDIAN_EFFECT(#)",
             Stream.concat(Stream.of(Typed.string(name)), arguments.stream()).toList())
         .cast(result)
+        .marked(Sql.Trait.SEQUENCE) // like nextval, it runs after ORDER BY and LIMIT
         .marked(Sql.Trait.VOLATILE);
   }
 

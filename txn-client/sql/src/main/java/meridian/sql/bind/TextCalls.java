@@ -91,6 +91,9 @@ final class TextCalls {
   }
 
   private Typed trim(String function) {
+    if (first.kind() == Kind.BYTEA && binder.isGateway()) {
+      throw SqlError.unsupported("trim of BYTEA", "use substring, or convert_from");
+    }
     // H2 removes blanks if the set of characters is empty.
     return arguments.size() == 2 && binder.isIn(Place.STATEMENT)
         ? binder.library(function, Type.TEXT, arguments)

@@ -70,9 +70,11 @@ public final class SqlKeyLayout {
     return Key.wrap(of(-2).text(name).toBytes());
   }
 
-  public static Key statistics(long table) { return note(table + " statistics"); }
+  public static Key statistics(long table) {
+    return note(table + " statistics");
+  }
 
-/// Returns the key that stores the resume position of an index build.
+  /// Returns the key that stores the resume position of an index build.
   public static Key fillPosition(long table, int index) {
     return note(table + " index " + index);
   }

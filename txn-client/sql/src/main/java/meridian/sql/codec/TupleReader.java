@@ -21,9 +21,13 @@ public final class TupleReader {
   }
 
   /// Returns the next element without decoding it.
-public byte[] element() { int start = at; skip(); return Arrays.copyOfRange(in, start, at); }
+  public byte[] element() {
+    int start = at;
+    skip();
+    return Arrays.copyOfRange(in, start, at);
+  }
 
-public boolean isAtEnd() {
+  public boolean isAtEnd() {
     return at >= in.length;
   }
 

@@ -12,8 +12,10 @@ public final class AlterTableSplitter {
   /// A cheap test for statements that may be an ALTER, so that most others need not be parsed.
   private static final Pattern CANDIDATE = Pattern.compile("(?i)\\s*+(?:ALTER\\b|--|/\\*)");
 
-  private static final Set<String> CLAUSES = Set.of("CONSTRAINT", "REFERENCES", "UNIQUE", "CHECK", "PRIMARY", "DEFAULT", "NULL", "GENERATED");
-private static final Set<String> VERBS = Set.of("ADD", "DROP", "ALTER");
+  private static final Set<String> CLAUSES =
+      Set.of(
+          "CONSTRAINT", "REFERENCES", "UNIQUE", "CHECK", "PRIMARY", "DEFAULT", "NULL", "GENERATED");
+  private static final Set<String> VERBS = Set.of("ADD", "DROP", "ALTER");
 
   /// The kinds of actions, in the order in which PostgreSQL runs them regardless of their written
   /// order.
@@ -54,39 +56,58 @@ private static final Set<String> VERBS = Set.of("ADD", "DROP", "ALTER");
     return actions.stream().map(action -> head + " " + SyntaxNode.written(action)).toList();
   }
 
-  /// Splits ADD COLUMN into the plain column and one statement for each of its checks, unique keys and foreign keys. Returns an empty list if there is nothing to split.
-public static List<String> ofColumnConstraints(String sql) throws SQLException {
- List<SyntaxNode> nodes = CANDIDATE.matcher(sql).lookingAt() ? SyntaxNode.parse(sql).stream().filter(node -> !node.is(";")).toList() : List.of();
- List<SyntaxNode> action = nodes.stream().dropWhile(node -> !node.is("ADD")).toList();
- SyntaxNode name = SyntaxNode.at(action, columnAt(action));
- if (!name.isName() || name.is("IF") || pass(action) != Pass.COLUMN) { return List.of(); }
- String head = SyntaxNode.written(nodes.subList(0, nodes.size() - action.size())) + " ";
- String columnList = "(" + SyntaxNode.written(List.of(name)) + ")";
- var column = new ArrayList<SyntaxNode>();
- var statements = new ArrayList<String>();
- for (List<SyntaxNode> clause : clauses(action)) {
-  int kind = clause.getFirst().is("CONSTRAINT") && clause.size() > 2 ? 2 : 0;
-  String start = head + "ADD " + SyntaxNode.written(clause.subList(0, kind)) + " ";
-  String rest = SyntaxNode.written(SyntaxNode.from(clause, kind));
-  if (clause.get(kind).is("REFERENCES")) { statements.add(start + "FOREIGN KEY " + columnList + " " + rest); }
-  else if (clause.get(kind).isAny(Set.of("UNIQUE", "CHECK"))) { statements.add(start + rest + (clause.get(kind).is("UNIQUE") ? columnList : "")); }
-  else { column.addAll(clause); }
- }
- if (!statements.isEmpty()) { statements.addFirst(head + SyntaxNode.written(column)); }
- return statements;
-}
+  /// Splits ADD COLUMN into the plain column and one statement for each of its checks, unique keys
+  /// and foreign keys. Returns an empty list if there is nothing to split.
+  public static List<String> ofColumnConstraints(String sql) throws SQLException {
+    List<SyntaxNode> nodes =
+        CANDIDATE.matcher(sql).lookingAt()
+            ? SyntaxNode.parse(sql).stream().filter(node -> !node.is(";")).toList()
+            : List.of();
+    List<SyntaxNode> action = nodes.stream().dropWhile(node -> !node.is("ADD")).toList();
+    SyntaxNode name = SyntaxNode.at(action, columnAt(action));
+    if (!name.isName() || name.is("IF") || pass(action) != Pass.COLUMN) {
+      return List.of();
+    }
+    String head = SyntaxNode.written(nodes.subList(0, nodes.size() - action.size())) + " ";
+    String columnList = "(" + SyntaxNode.written(List.of(name)) + ")";
+    var column = new ArrayList<SyntaxNode>();
+    var statements = new ArrayList<String>();
+    for (List<SyntaxNode> clause : clauses(action)) {
+      int kind = clause.getFirst().is("CONSTRAINT") && clause.size() > 2 ? 2 : 0;
+      String start = head + "ADD " + SyntaxNode.written(clause.subList(0, kind)) + " ";
+      String rest = SyntaxNode.written(SyntaxNode.from(clause, kind));
+      if (clause.get(kind).is("REFERENCES")) {
+        statements.add(start + "FOREIGN KEY " + columnList + " " + rest);
+      } else if (clause.get(kind).isAny(Set.of("UNIQUE", "CHECK"))) {
+        statements.add(start + rest + (clause.get(kind).is("UNIQUE") ? columnList : ""));
+      } else {
+        column.addAll(clause);
+      }
+    }
+    if (!statements.isEmpty()) {
+      statements.addFirst(head + SyntaxNode.written(column));
+    }
+    return statements;
+  }
 
-private static List<List<SyntaxNode>> clauses(List<SyntaxNode> column) {
- var clauses = new ArrayList<List<SyntaxNode>>();
- for (int i = 0; i < column.size(); i++) {
-  boolean isKeyword = column.get(i).isAny(CLAUSES) || SyntaxNode.startsWith(column, i, "NOT", "NULL");
-  if (i == 0 || (i > 1 && isKeyword && !column.get(i - 1).is("SET") && !column.get(i - 2).is("CONSTRAINT"))) { clauses.add(new ArrayList<>()); }
-  clauses.getLast().add(column.get(i));
- }
- return clauses;
-}
+  private static List<List<SyntaxNode>> clauses(List<SyntaxNode> column) {
+    var clauses = new ArrayList<List<SyntaxNode>>();
+    for (int i = 0; i < column.size(); i++) {
+      boolean isKeyword =
+          column.get(i).isAny(CLAUSES) || SyntaxNode.startsWith(column, i, "NOT", "NULL");
+      if (i == 0
+          || (i > 1
+              && isKeyword
+              && !column.get(i - 1).is("SET")
+              && !column.get(i - 2).is("CONSTRAINT"))) {
+        clauses.add(new ArrayList<>());
+      }
+      clauses.getLast().add(column.get(i));
+    }
+    return clauses;
+  }
 
-/// Whether an action may be combined with others. RESTART may not, because restarting a sequence
+  /// Whether an action may be combined with others. RESTART may not, because restarting a sequence
   /// cannot be rolled back.
   private static boolean isCombinable(List<SyntaxNode> action) {
     return action.size() > 1

@@ -1,10 +1,9 @@
 package meridian.sql.dialect;
 
-import java.util.stream.Stream;
-
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// A token reader for parsing statements that H2 does not handle, such as GRANT and CHECK TABLE.
 public final class StatementTokenReader {
@@ -30,27 +29,34 @@ public final class StatementTokenReader {
     return names;
   }
 
-  /// Parses ANALYZE or VACUUM ANALYZE, and returns the table names; none for all tables. Options and column lists have no effect.
-public static List<String> tablesToAnalyze(String sql) throws SQLException {
- var words = new StatementTokenReader(sql, "ANALYZE [name, ...]");
- Stream.of("VACUUM", "FULL", "FREEZE", "VERBOSE", "ANALYZE", "ANALYSE", "VERBOSE", "TABLE").forEach(words::take);
- words.skipList();
- var names = new ArrayList<String>();
- if (!words.take(";") && words.at < words.tokens.size()) {
-  do { names.addAll(words.tables()); words.skipList(); } while (words.take(","));
- }
- words.expectEnd();
- return names;
-}
+  /// Parses ANALYZE or VACUUM ANALYZE, and returns the table names; none for all tables. Options
+  /// and column lists have no effect.
+  public static List<String> tablesToAnalyze(String sql) throws SQLException {
+    var words = new StatementTokenReader(sql, "ANALYZE [name, ...]");
+    Stream.of("VACUUM", "FULL", "FREEZE", "VERBOSE", "ANALYZE", "ANALYSE", "VERBOSE", "TABLE")
+        .forEach(words::take);
+    words.skipList();
+    var names = new ArrayList<String>();
+    if (!words.take(";") && words.at < words.tokens.size()) {
+      do {
+        names.addAll(words.tables());
+        words.skipList();
+      } while (words.take(","));
+    }
+    words.expectEnd();
+    return names;
+  }
 
-private void skipList() throws SQLException {
- if (take("(")) {
-  while (at < tokens.size() && !tokens.get(at).is(")")) { at++; }
-  expect(")");
- }
-}
+  private void skipList() throws SQLException {
+    if (take("(")) {
+      while (at < tokens.size() && !tokens.get(at).is(")")) {
+        at++;
+      }
+      expect(")");
+    }
+  }
 
-/// Consumes the given word if it is next, and returns whether it was.
+  /// Consumes the given word if it is next, and returns whether it was.
   boolean take(String word) {
     boolean isNext = at < tokens.size() && tokens.get(at).is(word);
     at += isNext ? 1 : 0;

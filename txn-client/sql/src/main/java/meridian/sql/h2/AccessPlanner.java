@@ -1,138 +1,151 @@
 package meridian.sql.h2;
 
-import meridian.model.Loops;
-
-import java.util.List;
-
-import meridian.sql.stats.TableStatistics;
-
-import java.util.Collections;
-
-import java.util.Comparator;
-
-import java.util.Map;
-
-import java.util.WeakHashMap;
-
-import java.util.ArrayList;
-
-import java.util.stream.Stream;
-
-import org.h2.value.Value;
-import org.h2.table.Column;
-import org.h2.table.TableFilter;
-import org.h2.table.PlanItem;
-import org.h2.index.Index;
-import org.h2.index.IndexCondition;
-import org.h2.index.IndexCursor;
-import org.h2.index.IndexSort;
-import org.h2.index.Cursor;
-import org.h2.result.Row;
-import org.h2.expression.Expression;
-import org.h2.expression.Parameter;
-import org.h2.expression.condition.Comparison;
-import org.h2.expression.condition.ConditionAndOr;
-import org.h2.expression.condition.ConditionAndOrN;
-import org.h2.command.query.Select;
-import org.h2.command.dml.Update;
-import org.h2.command.dml.Delete;
 import java.lang.reflect.Field;
-import meridian.sql.codec.TupleWriter;
-import meridian.model.Key;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.stream.Stream;
 import meridian.model.Limits;
+import meridian.model.Loops;
+import meridian.sql.stats.TableStatistics;
+import org.h2.index.Index;
+import org.h2.table.Column;
+import org.h2.table.PlanItem;
+import org.h2.table.TableFilter;
 
-/// Chooses how to read a table at one position of a join order, and gives H2 the cost by which it compares the orders. Costs are in rows of a scan.
+/// Chooses how to read a table at one position of a join order, and gives H2 the cost by which it
+/// compares the orders. Costs are in rows of a scan.
 ///
-/// A usable index is always preferred to a scan, whatever the statistics say: a scan conflicts with every write to the table.
+/// A usable index is always preferred to a scan, whatever the statistics say: a scan conflicts with
+/// every write to the table.
 final class AccessPlanner {
- private static final double LOOKUP = 5;
- private static final double ROUND = 100;
+  private static final double LOOKUP = 5;
+  private static final double ROUND = 100;
 
- /// The cost of a row in H2's unit, which also bounds the time that H2 spends on join orders.
- private static final double H2_UNITS = 40;
+  /// The cost of a row in H2's unit, which also bounds the time that H2 spends on join orders.
+  private static final double H2_UNITS = 40;
 
- /// The assumed number of rows of a subquery or function at the start of a join.
- private static final double OTHER_ROWS = 100;
- private static final Field COST = H2Internals.field(PlanItem.class, "cost");
+  /// The assumed number of rows of a subquery or function at the start of a join.
+  private static final double OTHER_ROWS = 100;
 
- private final Engine engine;
+  private static final Field COST = H2Internals.field(PlanItem.class, "cost");
 
- /// The estimates for the join order that H2 is examining, up to each of its tables.
- private final Map<TableFilter, Prefix> prefixes = new WeakHashMap<>();
+  private final Engine engine;
 
- /// @param cost in H2's unit
- private record Prefix(double rows, double cost) {}
+  /// The estimates for the join order that H2 is examining, up to each of its tables.
+  private final Map<TableFilter, Prefix> prefixes = new WeakHashMap<>();
 
- /// @param share the fraction of its rows that are read before LIMIT is reached
- private record Path(Index index, double cost, double share) {}
+  /// @param cost in H2's unit
+  private record Prefix(double rows, double cost) {}
 
- AccessPlanner(Engine engine) { this.engine = engine; }
+  /// @param share the fraction of its rows that are read before LIMIT is reached
+  private record Path(Index index, double cost, double share) {}
 
- PlanItem plan(TableFilter[] order, int position) {
-  TableFilter filter = order[position];
-  while (filter.getNestedJoin() != null) { filter = filter.getNestedJoin(); }
-  IndexConditions.remove(filter);
-  Restrictions known = Restrictions.of(filter);
-  KvTable table = known.table();
-  List<Index> usable = table.getIndexes().stream().filter(index -> !known.searched(index).isEmpty()).toList();
-  boolean hasChoice = order.length > 1 || (usable.size() > 1 && !Loops.any(usable, known::findsOneRow));
-  TableStatistics statistics = hasChoice ? table.statistics() : table.cachedStatistics();
-  Prefix before = before(order, position);
-  double rowsLeft = known.rowsLeft(statistics);
-  double wanted = position == 0 && keepsMostRows(order) ? Math.min(1, IndexOrder.rowsWanted(filter) / rowsLeft) : 1;
-
-  var paths = new ArrayList<Path>();
-  for (Index index : usable.isEmpty() ? List.<Index>of(table.scan()) : usable) {
-   double share = wanted < 1 && IndexOrder.needsNoSort(filter, known, index) ? wanted : 1;
-   double rows = Math.max(1, share * known.rowsRead(index, statistics));
-   // The statistics may predate the table's growth, so a full scan counts as at least a page.
-   double cost = usable.isEmpty() ? ROUND + before.rows() * (rows + share * Limits.PAGE_ROWS_MAX)
-     : searchCost(((KvIndex) index).isRows(), before.rows(), rows);
-   // Prefer the narrower search, whose cost does not depend on the statistics being right.
-   if (!Loops.any(usable, other -> isNarrower(known, other, index)) || share < 1) { paths.add(new Path(index, cost, share)); }
+  AccessPlanner(Engine engine) {
+    this.engine = engine;
   }
-  if (position > 0 && (usable.isEmpty() || before.rows() > ROUND / LOOKUP)) {
-   for (Column column : table.getColumns()) {
-    if (Loops.any(known.on(column), one -> Restrictions.isEquality(one) || Restrictions.isList(one))
-      && (usable.isEmpty() || Loops.any(usable, index -> known.searched(index).equals(List.of(column))))) {
-     var loaded = new MemoryIndex(table, column, engine.joinMemory());
-     paths.add(new Path(loaded, ROUND + statistics.rows() + (usable.isEmpty() ? Limits.PAGE_ROWS_MAX - 1 : 0) + (before.rows() - 1) * known.rowsRead(loaded, statistics) / LOOKUP, 1));
+
+  PlanItem plan(TableFilter[] order, int position) {
+    TableFilter filter = order[position];
+    while (filter.getNestedJoin() != null) {
+      filter = filter.getNestedJoin();
     }
-   }
+    IndexConditions.remove(filter);
+    Restrictions known = Restrictions.of(filter);
+    KvTable table = known.table();
+    List<Index> usable =
+        table.getIndexes().stream().filter(index -> !known.searched(index).isEmpty()).toList();
+    boolean hasChoice =
+        order.length > 1 || (usable.size() > 1 && !Loops.any(usable, known::findsOneRow));
+    TableStatistics statistics = hasChoice ? table.statistics() : table.cachedStatistics();
+    Prefix before = before(order, position);
+    double rowsLeft = known.rowsLeft(statistics);
+    double wanted =
+        position == 0 && keepsMostRows(order)
+            ? Math.min(1, IndexOrder.rowsWanted(filter) / rowsLeft)
+            : 1;
+
+    var paths = new ArrayList<Path>();
+    for (Index index : usable.isEmpty() ? List.<Index>of(table.scan()) : usable) {
+      double share = wanted < 1 && IndexOrder.needsNoSort(filter, known, index) ? wanted : 1;
+      double rows = Math.max(1, share * known.rowsRead(index, statistics));
+      // The statistics may predate the table's growth, so a full scan counts as at least a page.
+      double cost =
+          usable.isEmpty()
+              ? ROUND + before.rows() * (rows + share * Limits.PAGE_ROWS_MAX)
+              : searchCost(((KvIndex) index).isRows(), before.rows(), rows);
+      // Prefer the narrower search, whose cost does not depend on the statistics being right.
+      if (!Loops.any(usable, other -> isNarrower(known, other, index)) || share < 1) {
+        paths.add(new Path(index, cost, share));
+      }
+    }
+    if (position > 0 && (usable.isEmpty() || before.rows() > ROUND / LOOKUP)) {
+      for (Column column : table.getColumns()) {
+        if (Loops.any(
+                known.on(column), one -> Restrictions.isEquality(one) || Restrictions.isList(one))
+            && (usable.isEmpty()
+                || Loops.any(usable, index -> known.searched(index).equals(List.of(column))))) {
+          var loaded = new MemoryIndex(table, column, engine.joinMemory());
+          paths.add(
+              new Path(
+                  loaded,
+                  ROUND
+                      + statistics.rows()
+                      + (usable.isEmpty() ? Limits.PAGE_ROWS_MAX - 1 : 0)
+                      + (before.rows() - 1) * known.rowsRead(loaded, statistics) / LOOKUP,
+                  1));
+        }
+      }
+    }
+    Path best = Collections.min(paths, Comparator.comparingDouble(Path::cost));
+    prefixes.put(
+        filter,
+        new Prefix(
+            Math.max(1, before.rows() * rowsLeft * best.share()),
+            before.cost() + H2_UNITS * best.cost()));
+    // H2 computes `total += total * cost`. Dividing by the total turns that into a sum.
+    return item(best.index(), H2_UNITS * best.cost() / before.cost());
   }
-  Path best = Collections.min(paths, Comparator.comparingDouble(Path::cost));
-  prefixes.put(filter, new Prefix(Math.max(1, before.rows() * rowsLeft * best.share()), before.cost() + H2_UNITS * best.cost()));
-  // H2 computes `total += total * cost`. Dividing by the total turns that into a sum.
-  return item(best.index(), H2_UNITS * best.cost() / before.cost());
- }
 
- private static boolean isNarrower(Restrictions known, Index index, Index than) {
-  List<Column> columns = known.searched(index);
-  return !known.findsOneRow(than) && (known.findsOneRow(index) || (columns.size() > known.searched(than).size() && columns.containsAll(known.searched(than))));
- }
-
- /// The first search waits for the store, and all others share one more round.
- private static double searchCost(boolean holdsRows, double searches, double rowsEach) {
-  return ROUND * Math.min(searches, 2) * (holdsRows ? 1 : 2) + searches * (LOOKUP + rowsEach * (holdsRows ? 1 : 1 + LOOKUP));
- }
-
- /// Whether the later tables have only join conditions, so that a LIMIT ends the first table's scan early.
- private static boolean keepsMostRows(TableFilter[] order) {
-  return Stream.of(order).skip(1).allMatch(later -> later.isJoinOuter() || IndexConditions.areOfJoin(later));
- }
-
- private Prefix before(TableFilter[] order, int position) {
-  for (int i = position - 1; i >= 0; i--) {
-   Prefix known = prefixes.get(order[i]);
-   if (known != null) { return known; }
+  private static boolean isNarrower(Restrictions known, Index index, Index than) {
+    List<Column> columns = known.searched(index);
+    return !known.findsOneRow(than)
+        && (known.findsOneRow(index)
+            || (columns.size() > known.searched(than).size()
+                && columns.containsAll(known.searched(than))));
   }
-  return position == 0 ? new Prefix(1, 1) : new Prefix(OTHER_ROWS, OTHER_ROWS);
- }
 
- static PlanItem item(Index index, double cost) {
-  var item = new PlanItem();
-  H2Internals.write(IndexConditions.INDEX, item, index);
-  H2Internals.write(COST, item, cost);
-  return item;
- }
+  /// The first search waits for the store, and all others share one more round.
+  private static double searchCost(boolean holdsRows, double searches, double rowsEach) {
+    return ROUND * Math.min(searches, 2) * (holdsRows ? 1 : 2)
+        + searches * (LOOKUP + rowsEach * (holdsRows ? 1 : 1 + LOOKUP));
+  }
+
+  /// Whether the later tables have only join conditions, so that a LIMIT ends the first table's
+  /// scan early.
+  private static boolean keepsMostRows(TableFilter[] order) {
+    return Stream.of(order)
+        .skip(1)
+        .allMatch(later -> later.isJoinOuter() || IndexConditions.areOfJoin(later));
+  }
+
+  private Prefix before(TableFilter[] order, int position) {
+    for (int i = position - 1; i >= 0; i--) {
+      Prefix known = prefixes.get(order[i]);
+      if (known != null) {
+        return known;
+      }
+    }
+    return position == 0 ? new Prefix(1, 1) : new Prefix(OTHER_ROWS, OTHER_ROWS);
+  }
+
+  static PlanItem item(Index index, double cost) {
+    var item = new PlanItem();
+    H2Internals.write(IndexConditions.INDEX, item, index);
+    H2Internals.write(COST, item, cost);
+    return item;
+  }
 }

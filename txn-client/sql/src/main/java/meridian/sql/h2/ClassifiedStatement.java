@@ -1,9 +1,5 @@
 package meridian.sql.h2;
 
-import meridian.sql.LockSettings;
-
-import meridian.txn.ClientMessage.Changes;
-
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -59,8 +55,8 @@ public record ClassifiedStatement(
     /// Checks that a table is consistent with its indexes and constraints.
     CHECK_TABLE,
     /// Collects the planner's statistics.
-ANALYZE,
-/// Rebuilds indexes.
+    ANALYZE,
+    /// Rebuilds indexes.
     REINDEX,
     /// Sets the read consistency of later queries.
     SET_READS,
@@ -89,7 +85,8 @@ ANALYZE,
             AUTOCOMMIT_ON,
             AUTOCOMMIT_OFF,
             CHECK_TABLE,
-            REINDEX, ANALYZE,
+            REINDEX,
+            ANALYZE,
             SET_READS,
             SET_LOCKING,
             GRANT,

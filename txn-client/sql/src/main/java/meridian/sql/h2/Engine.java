@@ -1,7 +1,5 @@
 package meridian.sql.h2;
 
-import meridian.sql.stats.Statistics;
-
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -26,6 +24,7 @@ import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.coordination.AdvisoryLocks;
 import meridian.sql.dialect.Dialect;
 import meridian.sql.h2.function.TextFunctions;
+import meridian.sql.stats.Statistics;
 import meridian.sql.syntax.Profile;
 import org.h2.engine.Database;
 import org.h2.engine.SessionLocal;
@@ -102,8 +101,8 @@ public final class Engine implements AutoCloseable {
 
   private final AccessPlanner planner = new AccessPlanner(this);
 
-/// Present in the engine of a session.
-private Optional<Statistics> statistics = Optional.empty();
+  /// Present in the engine of a session.
+  private Optional<Statistics> statistics = Optional.empty();
 
   /// An in-memory H2 instance and its connections.
   ///
@@ -633,19 +632,25 @@ private Optional<Statistics> statistics = Optional.empty();
     return ROW_NUMBER.updateAndGet(last -> Math.max(last + 1, drawn));
   }
 
-  AccessPlanner planner() { return planner; }
+  AccessPlanner planner() {
+    return planner;
+  }
 
-public Optional<Statistics> statistics() { return statistics; }
+  public Optional<Statistics> statistics() {
+    return statistics;
+  }
 
-public void setStatistics(Statistics source) { statistics = Optional.of(source); }
+  public void setStatistics(Statistics source) {
+    statistics = Optional.of(source);
+  }
 
-/// Discards the plans that rest on outdated statistics.
-public void adoptStatistics() {
- if (statistics.orElseThrow().takeChange()) {
-  invalidatePlans();
-  session().clearViewIndexCache();
- }
-}
+  /// Discards the plans that rest on outdated statistics.
+  public void adoptStatistics() {
+    if (statistics.orElseThrow().takeChange()) {
+      invalidatePlans();
+      session().clearViewIndexCache();
+    }
+  }
 
   @Override
   public void close() throws SQLException {

@@ -19,6 +19,9 @@ import org.h2.expression.Parameter;
 import org.h2.expression.ValueExpression;
 import org.h2.expression.condition.CompareLike;
 import org.h2.expression.condition.Comparison;
+import org.h2.expression.condition.ConditionAndOr;
+import org.h2.expression.function.JavaFunction;
+import org.h2.expression.function.RandFunction;
 import org.h2.index.Index;
 import org.h2.index.IndexCondition;
 import org.h2.index.QueryExpressionIndex;
@@ -56,6 +59,24 @@ final class IndexConditions {
     if (filter.getIndex() instanceof KvIndex index && index.getColumns().length > 1) {
       conditions(filter).replaceAll(one -> withoutDuplicates(one, filter.getSession()));
     }
+  }
+
+  /// H2 tests parts of WHERE early in a join, and all of it again at the end. A volatile part must
+  /// be tested once.
+  static void postponeVolatile(TableFilter filter) {
+    Expression early = filter.getFilterCondition();
+    if (early != null && isVolatile(early)) {
+      filter.removeFilterCondition();
+      IndexUnion.operands(early, ConditionAndOr.AND).stream()
+          .filter(one -> !isVolatile(one))
+          .forEach(one -> filter.addFilterCondition(one, false));
+    }
+  }
+
+  private static boolean isVolatile(Expression value) {
+    return value instanceof RandFunction
+        || (value instanceof JavaFunction call && call.getName().equals(EffectFunctions.ALIAS))
+        || PlanTree.operands(value).stream().anyMatch(IndexConditions::isVolatile);
   }
 
   /// Returns a column that must equal a value which changes from one scan of the table to the next.
@@ -172,9 +193,11 @@ final class IndexConditions {
   }
 
   /// Whether all of a table's index conditions are equalities with other tables.
-static boolean areOfJoin(TableFilter filter) { return conditions(filter).stream().allMatch(IndexConditions::varies); }
+  static boolean areOfJoin(TableFilter filter) {
+    return conditions(filter).stream().allMatch(IndexConditions::varies);
+  }
 
-static List<IndexCondition> conditions(TableFilter filter) {
+  static List<IndexCondition> conditions(TableFilter filter) {
     return H2Internals.<List<IndexCondition>>read(CONDITIONS, filter).orElseThrow();
   }
 

@@ -1,142 +1,185 @@
 package meridian.sql.h2;
 
-import java.util.Comparator;
-
+import java.lang.reflect.Field;
 import java.util.ArrayDeque;
-
-import java.util.stream.IntStream;
-
-import java.util.List;
-
-import org.jspecify.annotations.Nullable;
-
-import java.util.Optional;
-
-import org.h2.expression.function.CastSpecification;
-
-import java.util.HashSet;
-
-import org.h2.expression.condition.CompareLike;
-
 import java.util.ArrayList;
-
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import meridian.model.Key;
+import meridian.model.Limits;
+import org.h2.command.dml.Delete;
+import org.h2.command.dml.Update;
+import org.h2.command.query.Select;
 import org.h2.engine.SessionLocal;
-
-import org.h2.result.SearchRow;
-
-import org.h2.value.Value;
-import org.h2.table.Column;
-import org.h2.table.TableFilter;
-import org.h2.table.PlanItem;
-import org.h2.index.Index;
-import org.h2.index.IndexCondition;
-import org.h2.index.IndexCursor;
-import org.h2.index.IndexSort;
-import org.h2.index.Cursor;
-import org.h2.result.Row;
 import org.h2.expression.Expression;
 import org.h2.expression.Parameter;
+import org.h2.expression.condition.CompareLike;
 import org.h2.expression.condition.Comparison;
 import org.h2.expression.condition.ConditionAndOr;
 import org.h2.expression.condition.ConditionAndOrN;
-import org.h2.command.query.Select;
-import org.h2.command.dml.Update;
-import org.h2.command.dml.Delete;
-import java.lang.reflect.Field;
-import meridian.sql.codec.TupleWriter;
-import meridian.model.Key;
-import meridian.model.Limits;
+import org.h2.expression.function.CastSpecification;
+import org.h2.index.Cursor;
+import org.h2.index.Index;
+import org.h2.index.IndexCondition;
+import org.h2.index.IndexCursor;
+import org.h2.result.SearchRow;
+import org.h2.table.TableFilter;
+import org.jspecify.annotations.Nullable;
 
 /// Replaces a full scan for `a = 1 OR b = 2` with a search of one index for each alternative.
 final class IndexUnion extends TransientIndex {
- private static final Field PAIR = H2Internals.field(ConditionAndOr.class, "andOrType");
- private static final Field CHAIN = H2Internals.field(ConditionAndOrN.class, "andOrType");
+  private static final Field PAIR = H2Internals.field(ConditionAndOr.class, "andOrType");
+  private static final Field CHAIN = H2Internals.field(ConditionAndOrN.class, "andOrType");
 
- private final KvTable kv;
- private final List<Search> searches;
+  private final KvTable kv;
+  private final List<Search> searches;
 
- private record Search(Index index, List<IndexCondition> conditions, double rows) {}
+  private record Search(Index index, List<IndexCondition> conditions, double rows) {}
 
- private IndexUnion(KvTable table, List<Search> searches) {
-  super(table, "INDEX_UNION_BY_", searches.getFirst().index().getColumns()[0]);
-  this.kv = table;
-  this.searches = searches;
- }
-
- /// Changes a planned query, UPDATE or DELETE if it qualifies.
- static void apply(Object planned) {
-  switch (planned) {
-   case Update update -> install(update.getTableFilter(), update.getCondition());
-   case Delete delete -> install(delete.getTableFilter(), delete.getCondition());
-   case Select select when select.getTopTableFilter() != null -> {
-    TableFilter first = select.getTopTableFilter();
-    // Grouping may rely on the order of the index that H2 has chosen.
-    if ((!select.isGroupQuery() || isScanned(first)) && install(first, select.getCondition())) { H2Internals.write(IndexOrder.SORTED, select, 0); }
-   }
-   default -> {}
+  private IndexUnion(KvTable table, List<Search> searches) {
+    super(table, "INDEX_UNION_BY_", searches.getFirst().index().getColumns()[0]);
+    this.kv = table;
+    this.searches = searches;
   }
- }
 
- private static boolean isScanned(TableFilter filter) { return filter.getIndex() instanceof KvIndex index && index.getIndexType().isScan(); }
-
- private static boolean install(TableFilter filter, @Nullable Expression where) {
-  if (where == null || !(filter.getIndex() instanceof KvIndex) || !IndexConditions.conditions(filter).isEmpty()) { return false; }
-  for (Expression condition : operands(where, ConditionAndOr.AND)) {
-   List<Expression> alternatives = operands(condition, ConditionAndOr.OR);
-   if (alternatives.size() == 1) { continue; }
-   List<Search> searches = alternatives.stream().map(one -> search(filter, one)).takeWhile(Optional::isPresent).map(Optional::orElseThrow).toList();
-   // An ordered scan finds the first of many matches sooner.
-   if (searches.size() == alternatives.size() && (isScanned(filter) || searches.stream().mapToDouble(Search::rows).sum() < Limits.PAGE_ROWS_MAX)) {
-    filter.setIndex(new IndexUnion((KvTable) filter.getTable(), searches), false);
-    return true;
-   }
+  /// Changes a planned query, UPDATE or DELETE if it qualifies.
+  static void apply(Object planned) {
+    switch (planned) {
+      case Update update -> install(update.getTableFilter(), update.getCondition());
+      case Delete delete -> install(delete.getTableFilter(), delete.getCondition());
+      case Select select when select.getTopTableFilter() != null -> {
+        TableFilter first = select.getTopTableFilter();
+        // Grouping may rely on the order of the index that H2 has chosen.
+        if ((!select.isGroupQuery() || isScanned(first)) && install(first, select.getCondition())) {
+          H2Internals.write(IndexOrder.SORTED, select, 0);
+        }
+      }
+      default -> {}
+    }
   }
-  return false;
- }
 
- private static List<Expression> operands(Expression condition, int operator) {
-  boolean isChain = (condition instanceof ConditionAndOr || condition instanceof ConditionAndOrN)
-    && H2Internals.<Integer>read(condition instanceof ConditionAndOr ? PAIR : CHAIN, condition).orElseThrow() == operator;
-  return isChain ? IntStream.range(0, condition.getSubexpressionCount()).mapToObj(condition::getSubexpression).flatMap(one -> operands(one, operator).stream()).toList() : List.of(condition);
- }
-
- private static Optional<Search> search(TableFilter filter, Expression alternative) {
-  var table = (KvTable) filter.getTable();
-  // H2 derives the bounds of LIKE from the pattern's present value.
-  operands(alternative, ConditionAndOr.AND).stream().filter(one -> !(one instanceof CompareLike)).forEach(one -> one.createIndexConditions(filter.getSession(), filter));
-  IndexConditions.remove(filter);
-  var known = new Restrictions(table, IndexConditions.conditions(filter).stream().filter(IndexUnion::seeksFixedValues).toList());
-  IndexConditions.conditions(filter).clear();
-  return table.getIndexes().stream().filter(index -> !known.searched(index).isEmpty())
-   .map(index -> new Search(index, known.searched(index).stream().map(column -> known.on(column).stream().filter(one -> Restrictions.isEquality(one) == known.hasEquality(column)).findFirst().orElseThrow()).toList(), known.rowsRead(index, table.statistics())))
-   .min(Comparator.comparingDouble(Search::rows));
- }
-
- private static boolean seeksFixedValues(IndexCondition condition) {
-  return Restrictions.isEquality(condition) ? isFixed(condition.getExpression())
-    : condition.getCompareType() == Comparison.IN_LIST && !condition.isCompoundColumns() && condition.getExpressionList().stream().allMatch(IndexUnion::isFixed);
- }
-
- private static boolean isFixed(Expression value) {
-  return value.isConstant() || value instanceof Parameter || (value instanceof CastSpecification && isFixed(value.getSubexpression(0)));
- }
-
- @Override public Cursor find(SessionLocal session, @Nullable SearchRow first, @Nullable SearchRow last, boolean reverse) {
-  var pending = new ArrayDeque<Cursor>();
-  for (Search search : searches) {
-   var cursor = new IndexCursor();
-   cursor.setIndex(search.index(), false);
-   cursor.find(session, new ArrayList<>(search.conditions()));
-   pending.add(cursor);
+  private static boolean isScanned(TableFilter filter) {
+    return filter.getIndex() instanceof KvIndex index && index.getIndexType().isScan();
   }
-  var returned = new HashSet<Key>();
-  return new SupplierCursor(() -> {
-   while (!pending.isEmpty()) {
-    Cursor rows = pending.getFirst();
-    if (!rows.next()) { pending.removeFirst(); }
-    else if (returned.add(Key.wrap(kv.format().suffix(rows.get())))) { return Optional.of(rows.get()); }
-   }
-   return Optional.empty();
-  });
- }
+
+  private static boolean install(TableFilter filter, @Nullable Expression where) {
+    if (where == null
+        || !(filter.getIndex() instanceof KvIndex)
+        || !IndexConditions.conditions(filter).isEmpty()) {
+      return false;
+    }
+    for (Expression condition : operands(where, ConditionAndOr.AND)) {
+      List<Expression> alternatives = operands(condition, ConditionAndOr.OR);
+      if (alternatives.size() == 1) {
+        continue;
+      }
+      List<Search> searches =
+          alternatives.stream()
+              .map(one -> search(filter, one))
+              .takeWhile(Optional::isPresent)
+              .map(Optional::orElseThrow)
+              .toList();
+      // An ordered scan finds the first of many matches sooner.
+      if (searches.size() == alternatives.size()
+          && (isScanned(filter)
+              || searches.stream().mapToDouble(Search::rows).sum() < Limits.PAGE_ROWS_MAX)) {
+        filter.setIndex(new IndexUnion((KvTable) filter.getTable(), searches), false);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Splits a chain of AND or of OR.
+  static List<Expression> operands(Expression condition, int operator) {
+    boolean isChain =
+        (condition instanceof ConditionAndOr || condition instanceof ConditionAndOrN)
+            && H2Internals.<Integer>read(
+                        condition instanceof ConditionAndOr ? PAIR : CHAIN, condition)
+                    .orElseThrow()
+                == operator;
+    return isChain
+        ? IntStream.range(0, condition.getSubexpressionCount())
+            .mapToObj(condition::getSubexpression)
+            .flatMap(one -> operands(one, operator).stream())
+            .toList()
+        : List.of(condition);
+  }
+
+  private static Optional<Search> search(TableFilter filter, Expression alternative) {
+    var table = (KvTable) filter.getTable();
+    // H2 derives the bounds of LIKE from the pattern's present value.
+    operands(alternative, ConditionAndOr.AND).stream()
+        .filter(one -> !(one instanceof CompareLike))
+        .forEach(one -> one.createIndexConditions(filter.getSession(), filter));
+    IndexConditions.remove(filter);
+    var known =
+        new Restrictions(
+            table,
+            IndexConditions.conditions(filter).stream()
+                .filter(IndexUnion::seeksFixedValues)
+                .toList());
+    IndexConditions.conditions(filter).clear();
+    return table.getIndexes().stream()
+        .filter(index -> !known.searched(index).isEmpty())
+        .map(
+            index ->
+                new Search(
+                    index,
+                    known.searched(index).stream()
+                        .map(
+                            column ->
+                                known.on(column).stream()
+                                    .filter(
+                                        one ->
+                                            Restrictions.isEquality(one)
+                                                == known.hasEquality(column))
+                                    .findFirst()
+                                    .orElseThrow())
+                        .toList(),
+                    known.rowsRead(index, table.statistics())))
+        .min(Comparator.comparingDouble(Search::rows));
+  }
+
+  private static boolean seeksFixedValues(IndexCondition condition) {
+    return Restrictions.isEquality(condition)
+        ? isFixed(condition.getExpression())
+        : condition.getCompareType() == Comparison.IN_LIST
+            && !condition.isCompoundColumns()
+            && condition.getExpressionList().stream().allMatch(IndexUnion::isFixed);
+  }
+
+  private static boolean isFixed(Expression value) {
+    return value.isConstant()
+        || value instanceof Parameter
+        || (value instanceof CastSpecification && isFixed(value.getSubexpression(0)));
+  }
+
+  @Override
+  public Cursor find(
+      SessionLocal session, @Nullable SearchRow first, @Nullable SearchRow last, boolean reverse) {
+    var pending = new ArrayDeque<Cursor>();
+    for (Search search : searches) {
+      var cursor = new IndexCursor();
+      cursor.setIndex(search.index(), false);
+      cursor.find(session, new ArrayList<>(search.conditions()));
+      pending.add(cursor);
+    }
+    var returned = new HashSet<Key>();
+    return new SupplierCursor(
+        () -> {
+          while (!pending.isEmpty()) {
+            Cursor rows = pending.getFirst();
+            if (!rows.next()) {
+              pending.removeFirst();
+            } else if (returned.add(Key.wrap(kv.format().suffix(rows.get())))) {
+              return Optional.of(rows.get());
+            }
+          }
+          return Optional.empty();
+        });
+  }
 }

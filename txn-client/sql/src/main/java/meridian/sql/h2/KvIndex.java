@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// scans and the primary key, or pointers to rows.
 final class KvIndex extends Index {
   /// How much larger each page of a scan is than all before it.
-private static final int PAGE_GROWTH = 32;
+  private static final int PAGE_GROWTH = 32;
 
   private static final KeyRange NOTHING = KeyRange.of(Key.EMPTY, Key.EMPTY);
 
@@ -49,8 +49,8 @@ private static final int PAGE_GROWTH = 32;
   /// The key prefix of its entries.
   private final byte[] prefix;
 
-/// The size of the first page of the next search.
-private int rowsExpected = Limits.PAGE_ROWS_MAX;
+  /// The size of the first page of the next search.
+  private int rowsExpected = Limits.PAGE_ROWS_MAX;
 
   KvIndex(
       KvTable table,
@@ -172,7 +172,9 @@ private int rowsExpected = Limits.PAGE_ROWS_MAX;
 
   // --- searches ---
 
-void expectRows(int count) { rowsExpected = count; }
+  void expectRows(int count) {
+    rowsExpected = count;
+  }
 
   @Override
   public Cursor find(
@@ -234,12 +236,12 @@ void expectRows(int count) { rowsExpected = count; }
   }
 
   /// Returns a cursor over the rows from a key on, of which about `count` are needed.
-Cursor from(Key start, int count) {
- expectRows(count);
- return new Rows(SqlKeyLayout.under(prefix).intersect(KeyRange.from(start)), false, true);
-}
+  Cursor from(Key start, int count) {
+    expectRows(count);
+    return new Rows(SqlKeyLayout.under(prefix).intersect(KeyRange.from(start)), false, true);
+  }
 
-private boolean isHidden() {
+  private boolean isHidden() {
     return kv.isHidden() || kv.indexes().existingRows().isHidden();
   }
 
@@ -276,10 +278,12 @@ private boolean isHidden() {
     private KeyRange left;
     private List<Row> page = List.of();
     private int at = -1;
-    private long seen; private final int firstPageRows = Math.min(rowsExpected, kv.firstPageRows());
+    private long seen;
+    private final int firstPageRows = Math.min(rowsExpected, kv.firstPageRows());
 
     Rows(KeyRange range, boolean reverse, boolean waits) {
-      rowsExpected = Limits.PAGE_ROWS_MAX; this.left = range;
+      rowsExpected = Limits.PAGE_ROWS_MAX;
+      this.left = range;
       this.reverse = reverse;
       this.waits = waits;
       this.isOfAll = isRows() && waits && range.equals(SqlKeyLayout.under(prefix));
@@ -300,7 +304,10 @@ private boolean isHidden() {
     }
 
     private List<Row> nextPage() {
-      int pageRows = seen == 0 ? firstPageRows : Math.clamp(seen * PAGE_GROWTH, firstPageRows, Limits.PAGE_ROWS_MAX);
+      int pageRows =
+          seen == 0
+              ? firstPageRows
+              : Math.clamp(seen * PAGE_GROWTH, firstPageRows, Limits.PAGE_ROWS_MAX);
       int limit = left.isPoint() ? 0 : pageRows;
       var wanted = new Wanted(left, limit, reverse);
       Known known = kv.isNew() ? kv.run().own(wanted) : kv.run().rows(wanted, waits);
@@ -311,7 +318,7 @@ private boolean isHidden() {
       if (known.isWhole() && (limit == 0 || entries.size() < limit || kv.isNew())) {
         covered = left;
         left = NOTHING;
-        
+
       } else if (!entries.isEmpty()) {
         Key last = entries.getLast().key();
         covered =
@@ -323,7 +330,8 @@ private boolean isHidden() {
                 ? new KeyRange(left.start(), Optional.of(last))
                 : new KeyRange(last.next(), left.end());
       }
-      kv.observe(seen, isOfAll && left.isEmpty()); return rows(kv.beforeImages().ofRange(covered, entries, reverse)).stream()
+      kv.observe(seen, isOfAll && left.isEmpty());
+      return rows(kv.beforeImages().ofRange(covered, entries, reverse)).stream()
           .map(row -> kv.format().decode(row.value()))
           .toList();
     }
@@ -364,7 +372,8 @@ private boolean isHidden() {
 
   @Override
   public Cursor findFirstOrLast(SessionLocal session, boolean first) {
-    expectRows(1); Cursor cursor = find(session, null, null, !first);
+    expectRows(1);
+    Cursor cursor = find(session, null, null, !first);
     while (cursor.next()) {
       if (!ValueNull.INSTANCE.equals(cursor.getSearchRow().getValue(columnIds[0]))) {
         return new SingleRowCursor(cursor.get());

@@ -1,11 +1,5 @@
 package meridian.sql.h2;
 
-import org.h2.expression.function.CastSpecification;
-
-import org.h2.expression.TimeZoneOperation;
-
-import org.h2.expression.function.CurrentDateTimeValueFunction;
-
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +18,9 @@ import org.h2.command.ddl.CreateTableData;
 import org.h2.engine.SessionLocal;
 import org.h2.engine.User;
 import org.h2.expression.Expression;
+import org.h2.expression.TimeZoneOperation;
+import org.h2.expression.function.CastSpecification;
+import org.h2.expression.function.CurrentDateTimeValueFunction;
 import org.h2.message.DbException;
 import org.h2.schema.Schema;
 import org.h2.table.Column;
@@ -197,13 +194,16 @@ final class KvSchema extends Schema {
       return false;
     }
     Expression given = column.getEffectiveDefaultExpression();
-    return given == null ? column.isNullable() : isStable(given); }
+    return given == null ? column.isNullable() : isStable(given);
+  }
 
-/// Whether an expression depends at most on the transaction's time.
-private static boolean isStable(Expression value) {
- return value.isConstant() || value instanceof CurrentDateTimeValueFunction
-  || ((value instanceof CastSpecification || value instanceof TimeZoneOperation) && PlanTree.operands(value).stream().allMatch(KvSchema::isStable));
-}
+  /// Whether an expression depends at most on the transaction's time.
+  private static boolean isStable(Expression value) {
+    return value.isConstant()
+        || value instanceof CurrentDateTimeValueFunction
+        || ((value instanceof CastSpecification || value instanceof TimeZoneOperation)
+            && PlanTree.operands(value).stream().allMatch(KvSchema::isStable));
+  }
 
   private TableStorageLayout inheritedLayout(KvTable source, List<Column> columns) {
     TableStorageLayout old = source.layout();

@@ -1,7 +1,5 @@
 package meridian.sql.h2;
 
-import meridian.sql.stats.TableStatistics;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -10,6 +8,7 @@ import meridian.client.Wanted;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.stats.TableStatistics;
 import org.h2.api.ErrorCode;
 import org.h2.command.ddl.CreateTableData;
 import org.h2.command.query.AllColumnsForPlan;
@@ -47,10 +46,9 @@ final class KvTable extends TableBase {
   private final RowFormat format;
   private final RowWriter writer;
   private final TableIndexes indexes;
-  
 
-/// Whether a scan has needed more than one page.
-private boolean hasManyRows;
+  /// Whether a scan has needed more than one page.
+  private boolean hasManyRows;
 
   /// The catalog version of the table's definition, which must match the version recorded in the
   /// store.
@@ -97,17 +95,24 @@ private boolean hasManyRows;
     return writer;
   }
 
-  TableStatistics statistics() { return engine.statistics().map(all -> all.of(layout.number())).orElse(TableStatistics.UNKNOWN); }
+  TableStatistics statistics() {
+    return engine.statistics().map(all -> all.of(layout.number())).orElse(TableStatistics.UNKNOWN);
+  }
 
-TableStatistics cachedStatistics() { return engine.statistics().map(all -> all.cached(layout.number())).orElse(TableStatistics.UNKNOWN); }
+  TableStatistics cachedStatistics() {
+    return engine
+        .statistics()
+        .map(all -> all.cached(layout.number()))
+        .orElse(TableStatistics.UNKNOWN);
+  }
 
-/// Notes how many rows a scan has found so far, and whether the table has no others.
-void observe(long rows, boolean isAll) {
- if (isAll || rows >= Limits.PAGE_ROWS_MAX) {
-  hasManyRows = rows >= Limits.PAGE_ROWS_MAX;
-  engine.statistics().ifPresent(all -> all.observe(layout.number(), rows, isAll));
- }
-}
+  /// Notes how many rows a scan has found so far, and whether the table has no others.
+  void observe(long rows, boolean isAll) {
+    if (isAll || rows >= Limits.PAGE_ROWS_MAX) {
+      hasManyRows = rows >= Limits.PAGE_ROWS_MAX;
+      engine.statistics().ifPresent(all -> all.observe(layout.number(), rows, isAll));
+    }
+  }
 
   TableIndexes indexes() {
     return indexes;
@@ -154,7 +159,9 @@ void observe(long rows, boolean isAll) {
     return index.getName();
   }
 
-  boolean hasManyRows() { return hasManyRows; }
+  boolean hasManyRows() {
+    return hasManyRows;
+  }
 
   // --- the current statement ---
 
@@ -208,8 +215,6 @@ void observe(long rows, boolean isAll) {
   PlanCorrector corrections() {
     return engine.corrections();
   }
-
-  
 
   /// Called for every table that a statement uses, before it is read.
   @Override
@@ -353,7 +358,6 @@ void observe(long rows, boolean isAll) {
     return indexes.readable();
   }
 
-  
   @Override
   public PlanItem getBestPlanItem(
       SessionLocal session,
@@ -363,12 +367,13 @@ void observe(long rows, boolean isAll) {
       @Nullable SortOrder sortOrder,
       AllColumnsForPlan allColumnsSet,
       boolean isSelectCommand) {
-    
+
     if (filters != null && filters[filter].getSelect() != null) {
       filters[filter].getSelect().getExpressions().forEach(CancellableRangeOffset::install);
     }
     // There are no masks if a condition is always false.
-PlanItem best = masks == null ? AccessPlanner.item(scan(), 1) : engine.planner().plan(filters, filter);
+    PlanItem best =
+        masks == null ? AccessPlanner.item(scan(), 1) : engine.planner().plan(filters, filter);
     if (masks != null && filter == 0 && best.getIndex().equals(scan())) {
       IndexConditions.keepScan(filters[0], best, engine);
     }
@@ -451,7 +456,8 @@ PlanItem best = masks == null ? AccessPlanner.item(scan(), 1) : engine.planner()
   }
 
   @Override
-  public long getRowCount(SessionLocal session) { return cachedStatistics().rows();
+  public long getRowCount(SessionLocal session) {
+    return cachedStatistics().rows();
   }
 
   @Override

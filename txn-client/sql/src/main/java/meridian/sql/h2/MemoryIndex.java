@@ -6,15 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.h2.command.query.AllColumnsForPlan;
 import org.h2.engine.SessionLocal;
 import org.h2.index.Cursor;
 import org.h2.message.DbException;
 import org.h2.result.Row;
 import org.h2.result.SearchRow;
-import org.h2.result.SortOrder;
 import org.h2.table.Column;
-import org.h2.table.TableFilter;
 import org.h2.value.Value;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// table does not fit into memory.
 final class MemoryIndex extends TransientIndex {
   /// How many rows may be loaded at first. Each lookup raises this limit by `ROWS_PER_LOOKUP`.
-private static final int INITIAL_ROWS = 2_000;
+  private static final int INITIAL_ROWS = 2_000;
 
   private static final int ROWS_PER_LOOKUP = 100;
 
@@ -98,7 +95,8 @@ private static final int INITIAL_ROWS = 2_000;
     private final List<Row> rows = new ArrayList<>();
     private final Map<Value, List<Row>> hashed = new HashMap<>();
     private final TreeMap<Value, List<Row>> sorted = new TreeMap<>(kv.session());
-    private long rowsMax = INITIAL_ROWS; private final long rowsExpected = kv.cachedStatistics().rows();
+    private long rowsMax = INITIAL_ROWS;
+    private final long rowsExpected = kv.cachedStatistics().rows();
     private long bytes;
     private boolean isWhole;
     private final long execution = kv.getMaxDataModificationId();
@@ -115,7 +113,9 @@ private static final int INITIAL_ROWS = 2_000;
     /// @return whether all rows are loaded
     boolean loadMore() {
       rowsMax += ROWS_PER_LOOKUP;
-      while (!isWhole && memory.hasCapacity() && (stored.isEmpty() || Math.max(rows.size(), rowsExpected) < rowsMax)) {
+      while (!isWhole
+          && memory.hasCapacity()
+          && (stored.isEmpty() || Math.max(rows.size(), rowsExpected) < rowsMax)) {
         isWhole = !all.next();
         if (!isWhole) {
           rows.add(all.get());
@@ -189,5 +189,4 @@ private static final int INITIAL_ROWS = 2_000;
       throw DbException.getUnsupportedException("previous");
     }
   }
-
 }

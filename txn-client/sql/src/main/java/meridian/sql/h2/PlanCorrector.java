@@ -1,7 +1,5 @@
 package meridian.sql.h2;
 
-import org.h2.command.dml.Explain;
-
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,6 +21,7 @@ import org.h2.command.Prepared;
 import org.h2.command.ddl.CreateTable;
 import org.h2.command.dml.Call;
 import org.h2.command.dml.DataChangeStatement;
+import org.h2.command.dml.Explain;
 import org.h2.command.query.Query;
 import org.h2.command.query.Select;
 import org.h2.command.query.SelectUnion;
@@ -97,11 +96,13 @@ final class PlanCorrector implements DatabaseEventListener {
 
   private Optional<TablePieces> pieces = Optional.empty();
 
-PlanCorrector(Engine engine) {
+  PlanCorrector(Engine engine) {
     this.engine = engine;
   }
 
-void setPieces(Optional<TablePieces> open) { pieces = open; }
+  void setPieces(Optional<TablePieces> open) {
+    pieces = open;
+  }
 
   @Override
   public void setProgress(int state, String sql, long done, long all) {
@@ -113,8 +114,17 @@ void setPieces(Optional<TablePieces> open) { pieces = open; }
         recursions.reset();
         switch (H2Internals.read(PREPARED, command).orElseThrow()) {
           case Query query -> apply(query);
-          case DataChangeStatement change -> { apply(change); pieces.ifPresent(next -> next.restrict(change)); }
-          case Call call -> apply(call); case Explain explain -> { IndexUnion.apply(explain.getCommand()); if (explain.getCommand() instanceof Select select && corrected.add(select)) { IndexOrder.apply(select); } }
+          case DataChangeStatement change -> {
+            apply(change);
+            pieces.ifPresent(next -> next.restrict(change));
+          }
+          case Call call -> apply(call);
+          case Explain explain -> {
+            IndexUnion.apply(explain.getCommand());
+            if (explain.getCommand() instanceof Select select && corrected.add(select)) {
+              IndexOrder.apply(select);
+            }
+          }
           case CreateTable table ->
               H2Internals.<Query>read(AS_QUERY, table)
                   .ifPresent(
@@ -169,7 +179,8 @@ void setPieces(Optional<TablePieces> open) { pieces = open; }
           }
         }
         case TableFilter table -> ValuesAndFunctionTables.refuseUntyped(table, statement);
-        case Query query when corrected.add(query) -> correct(query); case DataChangeStatement change -> IndexUnion.apply(change);
+        case Query query when corrected.add(query) -> correct(query);
+        case DataChangeStatement change -> IndexUnion.apply(change);
         case CastSpecification cast when corrected.add(cast) -> {
           ArrayElementTypeCorrector.readTexts(cast, engine.session());
           ConcatOperandFormatter.correct(cast);
@@ -211,6 +222,7 @@ void setPieces(Optional<TablePieces> open) { pieces = open; }
   ///
   /// @param recursive the texts of the recursive queries seen so far
   private List<?> source(TableFilter table, Set<String> recursive) {
+    IndexConditions.postponeVolatile(table);
     if (table.getTable() instanceof DataChangeDeltaTable changed) {
       return List.of(prepared(change(changed)));
     }
@@ -283,7 +295,9 @@ void setPieces(Optional<TablePieces> open) { pieces = open; }
         convertOperands(union);
       }
     } else if (query instanceof Select select) {
-      IndexUnion.apply(select); IndexOrder.apply(select); CorrelatedColumnsCondition.install(select);
+      IndexUnion.apply(select);
+      IndexOrder.apply(select);
+      CorrelatedColumnsCondition.install(select);
       correctGroups(select);
       ForUpdateClause.install(select, engine);
     }

@@ -171,7 +171,8 @@ public final class SpeculativeRun implements StatementRun {
     if (waits || !mayGuess) {
       fetch(List.of(wanted));
       Known fetched = tx.known(wanted);
-      rowsFetched += fetched.rows().size(); cost.countRows(fetched.rows().size());
+      rowsFetched += fetched.rows().size();
+      cost.countRows(fetched.rows().size());
       if (rowsFetched > ROWS_MAX) {
         throw DbException.fromUser(
             "54000",

@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import meridian.model.Limits;
 import meridian.sql.bind.Binder;
 import meridian.sql.bind.Translation;
 import meridian.sql.dialect.ConstraintNames;
@@ -34,8 +33,9 @@ final class StatementClassifier {
   /// statement has ended.
   private static final Pattern LAZY = Pattern.compile("(?i)\\bLAZY_QUERY_EXECUTION\\b");
 
-  private static final Pattern ANALYZE = Pattern.compile("(?is)\\s*(VACUUM\\b.*\\b)?ANALY[SZ]E\\b.*");
-private static final Pattern REINDEX = Pattern.compile("(?is)\\s*REINDEX\\b.*");
+  private static final Pattern ANALYZE =
+      Pattern.compile("(?is)\\s*(VACUUM\\b.*\\b)?ANALY[SZ]E\\b.*");
+  private static final Pattern REINDEX = Pattern.compile("(?is)\\s*REINDEX\\b.*");
 
   private static final Pattern CHECK_TABLE = Pattern.compile("(?is)\\s*CHECK\\s+TABLE\\b.*");
 
@@ -69,7 +69,10 @@ private static final Pattern REINDEX = Pattern.compile("(?is)\\s*REINDEX\\b.*");
       throw new SQLException(
           "users and roles belong to the cluster: see `meridian admin user --help`", "0A000");
     }
-    if (ANALYZE.matcher(bare).matches()) { return ClassifiedStatement.own(bare, Kind.ANALYZE); } if (REINDEX.matcher(bare).matches()) {
+    if (ANALYZE.matcher(bare).matches()) {
+      return ClassifiedStatement.own(bare, Kind.ANALYZE);
+    }
+    if (REINDEX.matcher(bare).matches()) {
       return ClassifiedStatement.own(bare, Kind.REINDEX);
     }
     if (CHECK_TABLE.matcher(bare).matches()) {
@@ -160,7 +163,9 @@ private static final Pattern REINDEX = Pattern.compile("(?is)\\s*REINDEX\\b.*");
     return filter.getJoin() == null
         && filter.getIndex() instanceof KvIndex index
         && index.isRows()
-        && (!((KvTable) index.getTable()).hasManyRows() || select.getFetch() != null || Restrictions.of(filter).hasEquality(index.getColumns()[0]));
+        && (!((KvTable) index.getTable()).hasManyRows()
+            || select.getFetch() != null
+            || Restrictions.of(filter).hasEquality(index.getColumns()[0]));
   }
 
   private static boolean isAlter(int type) {

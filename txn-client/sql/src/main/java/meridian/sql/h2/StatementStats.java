@@ -8,7 +8,8 @@ import meridian.model.ShardId;
 public final class StatementStats {
   private int runs;
   private int rounds;
-  private long ranges; private long rows;
+  private long ranges;
+  private long rows;
   private int attempts = 1;
   private List<ShardId> shards = List.of();
 
@@ -44,11 +45,15 @@ public final class StatementStats {
   }
 
   /// Returns the number of rows and index entries that scans have waited for.
-public long rowsScanned() { return rows; }
+  public long rowsScanned() {
+    return rows;
+  }
 
-void countRows(int more) { rows += more; }
+  void countRows(int more) {
+    rows += more;
+  }
 
-void countRun() {
+  void countRun() {
     runs++;
   }
 

@@ -4,21 +4,19 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import meridian.sql.catalog.IndexDefinition;
 import org.h2.api.ErrorCode;
 import org.h2.engine.SessionLocal;
 import org.h2.index.Cursor;
 import org.h2.index.Index;
-import org.h2.index.IndexCondition;
 import org.h2.index.IndexType;
 import org.h2.message.DbException;
 import org.h2.table.Column;
 import org.h2.table.IndexColumn;
 import org.h2.value.ValueNull;
-import org.jspecify.annotations.Nullable;
 
-/// Manages the indexes of a table: readable indexes, and write-only indexes that are still being filled.
+/// Manages the indexes of a table: readable indexes, and write-only indexes that are still being
+/// filled.
 final class TableIndexes {
   private final KvTable table;
   private final Engine engine;
@@ -32,8 +30,6 @@ final class TableIndexes {
 
   /// The indexes that are write-only until they are filled.
   private final List<KvIndex> unfilled = new ArrayList<>();
-
-  
 
   /// The primary key by which rows are stored; empty if they are stored by row number.
   private Optional<KvIndex> primary = Optional.empty();
@@ -88,13 +84,13 @@ final class TableIndexes {
 
   /// Returns the indexes that the planner may choose from.
   List<Index> readable() {
-    if ( !table.isHidden()) {
+    if (!table.isHidden()) {
       return read;
     }
     var all = new ArrayList<Index>(read);
     // ALTER TABLE is copying this table, and H2 gives the copy only the indexes in this list.
-// Include the unfilled indexes, so that they are not lost.
-all.addAll(unfilled);
+    // Include the unfilled indexes, so that they are not lost.
+    all.addAll(unfilled);
     return all;
   }
 
@@ -198,6 +194,4 @@ all.addAll(unfilled);
   void clear() {
     read.clear();
   }
-
-  
 }

@@ -1,21 +1,17 @@
 package meridian.sql.h2;
 
 import org.h2.command.query.AllColumnsForPlan;
-
-import org.h2.table.TableFilter;
-
-import org.h2.result.SortOrder;
-
-import org.jspecify.annotations.Nullable;
-
 import org.h2.engine.SessionLocal;
 import org.h2.index.Index;
 import org.h2.index.IndexType;
 import org.h2.message.DbException;
 import org.h2.result.Row;
+import org.h2.result.SortOrder;
 import org.h2.table.Column;
 import org.h2.table.IndexColumn;
 import org.h2.table.Table;
+import org.h2.table.TableFilter;
+import org.jspecify.annotations.Nullable;
 
 /// An index on one column that exists only in query plans. It stores nothing, and H2 only reads it.
 abstract class TransientIndex extends Index {
@@ -53,11 +49,26 @@ abstract class TransientIndex extends Index {
   @Override
   public void close(SessionLocal session) {}
 
-/// H2 never compares the costs of these indexes.
-@Override public double getCost(SessionLocal session, int @Nullable [] masks, TableFilter[] filters, int filter, @Nullable SortOrder sortOrder, @Nullable AllColumnsForPlan allColumnsSet, boolean isSelectCommand) { return Double.POSITIVE_INFINITY; }
+  /// H2 never compares the costs of these indexes.
+  @Override
+  public double getCost(
+      SessionLocal session,
+      int @Nullable [] masks,
+      TableFilter[] filters,
+      int filter,
+      @Nullable SortOrder sortOrder,
+      @Nullable AllColumnsForPlan allColumnsSet,
+      boolean isSelectCommand) {
+    return Double.POSITIVE_INFINITY;
+  }
 
-@Override public long getRowCount(SessionLocal session) { return getRowCountApproximation(session); }
+  @Override
+  public long getRowCount(SessionLocal session) {
+    return getRowCountApproximation(session);
+  }
 
-@Override public long getRowCountApproximation(SessionLocal session) { return table.getRowCountApproximation(session); }
-
+  @Override
+  public long getRowCountApproximation(SessionLocal session) {
+    return table.getRowCountApproximation(session);
+  }
 }

@@ -1,182 +1,193 @@
 package meridian.sql.stats;
 
-import meridian.sql.catalog.SqlKeyLayout;
-
-import meridian.sql.catalog.IndexDefinition;
-
-import java.util.concurrent.atomic.AtomicLong;
-
-import java.util.List;
-
-import meridian.model.KeyRange;
-
-import meridian.client.ReadOptions;
-
-import java.util.Collections;
-
-import meridian.client.MeridianException;
-
-import java.util.concurrent.ConcurrentHashMap;
-
-import java.util.Set;
-
-import java.util.Map;
-
-import java.util.WeakHashMap;
-
 import java.time.Duration;
-
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-
-import meridian.client.RangeScan;
-
-import meridian.model.Value;
-import meridian.model.Key;
-import meridian.model.Timestamp;
-import meridian.txn.Entry;
+import java.util.concurrent.atomic.AtomicLong;
 import meridian.client.Database;
+import meridian.client.MeridianException;
+import meridian.client.RangeScan;
+import meridian.client.ReadOptions;
 import meridian.client.Snapshot;
-import meridian.sql.codec.TupleWriter;
-import meridian.sql.codec.TupleReader;
+import meridian.model.KeyRange;
 import meridian.model.Limits;
+import meridian.model.Timestamp;
+import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.txn.Entry;
 
 /// A session's access to statistics. All sessions of a cluster connection share one cache.
 ///
-/// A table without stored statistics is judged by its first page. If it has more, a background thread analyzes it, and stores the result for all clients.
+/// A table without stored statistics is judged by its first page. If it has more, a background
+/// thread analyzes it, and stores the result for all clients.
 public final class Statistics {
- private static final Map<Database, Cache> CACHES = Collections.synchronizedMap(new WeakHashMap<>());
- private static final ReadOptions BRIEFLY = ReadOptions.NEAREST.within(Duration.ofSeconds(1));
- private static final long CACHED_MILLIS = Duration.ofMinutes(10).toMillis();
- private static final long STORED_MILLIS = Duration.ofHours(6).toMillis();
+  private static final Map<Database, Cache> CACHES =
+      Collections.synchronizedMap(new WeakHashMap<>());
+  private static final ReadOptions BRIEFLY = ReadOptions.NEAREST.within(Duration.ofSeconds(1));
+  private static final long CACHED_MILLIS = Duration.ofMinutes(10).toMillis();
+  private static final long STORED_MILLIS = Duration.ofHours(6).toMillis();
 
- /// Only ANALYZE reads more of a table.
- private static final long BACKGROUND_ROWS_MAX = 250_000;
- private static final long BACKGROUND_BYTES_MAX = 128L << 20;
- private static final long FIRST_BYTES_MAX = 1 << 20;
+  /// Only ANALYZE reads more of a table.
+  private static final long BACKGROUND_ROWS_MAX = 250_000;
 
- private final Database kv;
- private final Cache cache;
- private long versionSeen;
+  private static final long BACKGROUND_BYTES_MAX = 128L << 20;
+  private static final long FIRST_BYTES_MAX = 1 << 20;
 
- private static final class Cache {
-  final Map<Long, Cached> tables = new ConcurrentHashMap<>();
-  final Set<Long> refreshing = ConcurrentHashMap.newKeySet();
-  final Semaphore scans = new Semaphore(1);
+  private final Database kv;
+  private final Cache cache;
+  private long versionSeen;
 
-  /// Grows when earlier plans may be poor.
-  final AtomicLong version = new AtomicLong();
- }
+  private static final class Cache {
+    final Map<Long, Cached> tables = new ConcurrentHashMap<>();
+    final Set<Long> refreshing = ConcurrentHashMap.newKeySet();
+    final Semaphore scans = new Semaphore(1);
 
- private record Cached(TableStatistics statistics, Timestamp until) {}
-
- public Statistics(Database connection) {
-  this.kv = connection;
-  this.cache = CACHES.computeIfAbsent(connection, any -> new Cache());
-  this.versionSeen = cache.version.get();
- }
-
- /// Returns whether plans from before the last call should be made again.
- public boolean takeChange() {
-  long before = versionSeen;
-  versionSeen = cache.version.get();
-  return versionSeen != before;
- }
-
- /// Returns what is known without a request.
- public TableStatistics cached(long table) {
-  Cached known = cache.tables.get(table);
-  return known == null ? TableStatistics.UNKNOWN : known.statistics();
- }
-
- /// Returns a table's statistics, after up to two reads of the nearest replica.
- public TableStatistics of(long table) {
-  Cached known = cache.tables.get(table);
-  if (known != null && kv.now().isBefore(known.until())) { return known.statistics(); }
-  try {
-   TableStatistics found = kv.get(SqlKeyLayout.statistics(table), BRIEFLY).flatMap(TableStatistics::decode).orElseGet(() -> ofFirstPage(table));
-   remember(table, found);
-   // A partial scan must not replace what ANALYZE has found.
-   if (found.at().plusMillis(STORED_MILLIS).isBefore(kv.now()) && !(found.isComplete() && found.rows() > BACKGROUND_ROWS_MAX)) { refresh(table); }
-   return found;
-  } catch (MeridianException unavailable) {
-   return remember(table, cached(table)); // the statement reports any error that concerns it
+    /// Grows when earlier plans may be poor.
+    final AtomicLong version = new AtomicLong();
   }
- }
 
- private TableStatistics ofFirstPage(long table) {
-  var sample = new RowSample();
-  boolean isComplete = read(kv.scan(rows(table), BRIEFLY).limit(Limits.PAGE_ROWS_MAX), sample, Limits.PAGE_ROWS_MAX, FIRST_BYTES_MAX);
-  return sample.statistics(isComplete, isComplete ? kv.now() : Timestamp.ZERO);
- }
+  private record Cached(TableStatistics statistics, Timestamp until) {}
 
- /// Refreshes statistics that a scan has shown to be far off.
- ///
- /// @param isAll whether the table has no other rows
- public void observe(long table, long rows, boolean isAll) {
-  TableStatistics known = cached(table);
-  boolean hasGrown = rows >= 2 * known.rows() + Limits.PAGE_ROWS_MAX;
-  boolean hasShrunk = isAll && known.rows() >= 2 * rows + Limits.PAGE_ROWS_MAX;
-  if (known.isComplete() && (hasGrown || hasShrunk)) {
-   remember(table, new TableStatistics(rows, false, known.at(), known.columns()));
-   refresh(table);
+  public Statistics(Database connection) {
+    this.kv = connection;
+    this.cache = CACHES.computeIfAbsent(connection, any -> new Cache());
+    this.versionSeen = cache.version.get();
   }
- }
 
- private void refresh(long table) {
-  if (cache.refreshing.add(table)) {
-   Thread.ofPlatform().daemon().name("meridian-analyze").start(() -> {
-    cache.scans.acquireUninterruptibly();
-    try {
-     analyze(kv.newSession(), table, BACKGROUND_ROWS_MAX, BACKGROUND_BYTES_MAX);
-    } catch (MeridianException failed) {
-     // The next attempt follows when the cached statistics expire.
-    } finally {
-     cache.scans.release();
-     cache.refreshing.remove(table);
+  /// Returns whether plans from before the last call should be made again.
+  public boolean takeChange() {
+    long before = versionSeen;
+    versionSeen = cache.version.get();
+    return versionSeen != before;
+  }
+
+  /// Returns what is known without a request.
+  public TableStatistics cached(long table) {
+    Cached known = cache.tables.get(table);
+    return known == null ? TableStatistics.UNKNOWN : known.statistics();
+  }
+
+  /// Returns a table's statistics, after up to two reads of the nearest replica.
+  public TableStatistics of(long table) {
+    Cached known = cache.tables.get(table);
+    if (known != null && kv.now().isBefore(known.until())) {
+      return known.statistics();
     }
-   });
+    try {
+      TableStatistics found =
+          kv.get(SqlKeyLayout.statistics(table), BRIEFLY)
+              .flatMap(TableStatistics::decode)
+              .orElseGet(() -> ofFirstPage(table));
+      remember(table, found);
+      // A partial scan must not replace what ANALYZE has found.
+      if (found.at().plusMillis(STORED_MILLIS).isBefore(kv.now())
+          && !(found.isComplete() && found.rows() > BACKGROUND_ROWS_MAX)) {
+        refresh(table);
+      }
+      return found;
+    } catch (MeridianException unavailable) {
+      return remember(table, cached(table)); // the statement reports any error that concerns it
+    }
   }
- }
 
- /// Reads all committed rows of a table, and stores its statistics.
- public void analyze(long table) { analyze(kv, table, Long.MAX_VALUE, Long.MAX_VALUE); }
-
- private void analyze(Database session, long table, long rowsMax, long bytesMax) {
-  var sample = new RowSample();
-  TableStatistics found;
-  try (Snapshot then = session.snapshot(Duration.ZERO)) {
-   found = sample.statistics(read(then.scan(rows(table)), sample, rowsMax, bytesMax), then.at());
+  private TableStatistics ofFirstPage(long table) {
+    var sample = new RowSample();
+    boolean isComplete =
+        read(
+            kv.scan(rows(table), BRIEFLY).limit(Limits.PAGE_ROWS_MAX),
+            sample,
+            Limits.PAGE_ROWS_MAX,
+            FIRST_BYTES_MAX);
+    return sample.statistics(isComplete, isComplete ? kv.now() : Timestamp.ZERO);
   }
-  remember(table, found);
-  cache.version.incrementAndGet();
-  session.transact(tx -> {
-   // A small table may be about to grow, and its first page tells as much.
-   if (found.rows() < Limits.PAGE_ROWS_MAX || tx.get(SqlKeyLayout.stamp(table)).isEmpty()) {
-    tx.delete(SqlKeyLayout.statistics(table));
-   } else {
-    tx.put(SqlKeyLayout.statistics(table), found.encode());
-   }
-  });
- }
 
- /// Returns whether the scan has ended within the limits.
- private static boolean read(RangeScan scan, RowSample sample, long rowsMax, long bytesMax) {
-  long bytes = 0;
-  for (List<Entry> page : scan.pages()) {
-   page.forEach(sample::add);
-   bytes += page.stream().mapToLong(row -> row.value().size()).sum();
-   if (sample.seen() >= rowsMax || bytes >= bytesMax) { return false; }
+  /// Refreshes statistics that a scan has shown to be far off.
+  ///
+  /// @param isAll whether the table has no other rows
+  public void observe(long table, long rows, boolean isAll) {
+    TableStatistics known = cached(table);
+    boolean hasGrown = rows >= 2 * known.rows() + Limits.PAGE_ROWS_MAX;
+    boolean hasShrunk = isAll && known.rows() >= 2 * rows + Limits.PAGE_ROWS_MAX;
+    if (known.isComplete() && (hasGrown || hasShrunk)) {
+      remember(table, new TableStatistics(rows, false, known.at(), known.columns()));
+      refresh(table);
+    }
   }
-  return true;
- }
 
- private TableStatistics remember(long table, TableStatistics statistics) {
-  Timestamp now = kv.now();
-  Cached old = cache.tables.put(table, new Cached(statistics, now.plusMillis(CACHED_MILLIS)));
-  cache.tables.values().removeIf(one -> one.until().plusMillis(STORED_MILLIS).isBefore(now));
-  if (old != null && Math.abs(old.statistics().rows() - statistics.rows()) >= Limits.PAGE_ROWS_MAX) { cache.version.incrementAndGet(); }
-  return statistics;
- }
+  private void refresh(long table) {
+    if (cache.refreshing.add(table)) {
+      Thread.ofPlatform()
+          .daemon()
+          .name("meridian-analyze")
+          .start(
+              () -> {
+                cache.scans.acquireUninterruptibly();
+                try {
+                  analyze(kv.newSession(), table, BACKGROUND_ROWS_MAX, BACKGROUND_BYTES_MAX);
+                } catch (MeridianException failed) {
+                  // The next attempt follows when the cached statistics expire.
+                } finally {
+                  cache.scans.release();
+                  cache.refreshing.remove(table);
+                }
+              });
+    }
+  }
 
- private static KeyRange rows(long table) { return SqlKeyLayout.under(SqlKeyLayout.index(table, IndexDefinition.ROWS).unsafeBytes()); }
+  /// Reads all committed rows of a table, and stores its statistics.
+  public void analyze(long table) {
+    analyze(kv, table, Long.MAX_VALUE, Long.MAX_VALUE);
+  }
+
+  private void analyze(Database session, long table, long rowsMax, long bytesMax) {
+    var sample = new RowSample();
+    TableStatistics found;
+    try (Snapshot then = session.snapshot(Duration.ZERO)) {
+      found = sample.statistics(read(then.scan(rows(table)), sample, rowsMax, bytesMax), then.at());
+    }
+    remember(table, found);
+    cache.version.incrementAndGet();
+    session.transact(
+        tx -> {
+          // A small table may be about to grow, and its first page tells as much.
+          if (found.rows() < Limits.PAGE_ROWS_MAX || tx.get(SqlKeyLayout.stamp(table)).isEmpty()) {
+            tx.delete(SqlKeyLayout.statistics(table));
+          } else {
+            tx.put(SqlKeyLayout.statistics(table), found.encode());
+          }
+        });
+  }
+
+  /// Returns whether the scan has ended within the limits.
+  private static boolean read(RangeScan scan, RowSample sample, long rowsMax, long bytesMax) {
+    long bytes = 0;
+    for (List<Entry> page : scan.pages()) {
+      page.forEach(sample::add);
+      bytes += page.stream().mapToLong(row -> row.value().size()).sum();
+      if (sample.seen() >= rowsMax || bytes >= bytesMax) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private TableStatistics remember(long table, TableStatistics statistics) {
+    Timestamp now = kv.now();
+    Cached old = cache.tables.put(table, new Cached(statistics, now.plusMillis(CACHED_MILLIS)));
+    cache.tables.values().removeIf(one -> one.until().plusMillis(STORED_MILLIS).isBefore(now));
+    if (old != null
+        && Math.abs(old.statistics().rows() - statistics.rows()) >= Limits.PAGE_ROWS_MAX) {
+      cache.version.incrementAndGet();
+    }
+    return statistics;
+  }
+
+  private static KeyRange rows(long table) {
+    return SqlKeyLayout.under(SqlKeyLayout.index(table, IndexDefinition.ROWS).unsafeBytes());
+  }
 }

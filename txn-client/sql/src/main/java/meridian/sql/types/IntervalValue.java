@@ -19,12 +19,20 @@ public record IntervalValue(long months, long days, BigDecimal seconds) {
       Pattern.compile(
           "\\s*+([+-]?)\\s*+(?:(\\d{1,12}):([0-5]?\\d(?:\\.\\d{1,9}+(?!:))?)(?::([0-5]?\\d(?:\\.\\d{1,9})?))?|(\\d{1,9})-(1[01]|\\d)\\b"
               + "|(\\d{1,18}(?:\\.\\d{1,20})?|\\.\\d{1,20})\\s*+([a-z]*+))[\\s,]*+");
+
+  /// ISO 8601 with a unit after each number. Its other form, `P0001-02-03`, is not supported.
+  private static final Pattern ISO =
+      Pattern.compile("p(?:[-+.\\d]++[ymwd])*+(?:t(?:[-+.\\d]++[hms])*+)?");
+
   private static final Pattern BEFORE_TIME = Pattern.compile("[+-]?\\d++:");
 
   /// Parses a text such as `1 year 2 days 03:00` or `P1Y2DT3H`.
   public static IntervalValue parse(String text) {
     String words = text.toLowerCase(Locale.ROOT).strip().replaceFirst("^@", "");
     if (words.startsWith("p")) {
+      if (!ISO.matcher(words).matches()) {
+        throw invalid(text);
+      }
       String[] halves = words.substring(1).split("t", 2);
       words = halves[0].replace("m", "mon") + (halves.length > 1 ? halves[1] : "");
     }

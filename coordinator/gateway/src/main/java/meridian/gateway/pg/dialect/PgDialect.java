@@ -23,7 +23,9 @@ public final class PgDialect {
   public static Translation translate(List<Node> statement) throws SQLException {
     UnsupportedFeatures.checkCommand(statement);
     Node verb = at(statement, 0);
-    if (verb.is("vacuum") && !SqlTree.any(statement, (level, i) -> level.get(i).isAny(Set.of("analyze", "analyse")))) {
+    if (verb.is("vacuum")
+        && !SqlTree.any(
+            statement, (level, i) -> level.get(i).isAny(Set.of("analyze", "analyse")))) {
       return new Translation(List.of(), List.of());
     }
     if (verb.isAny(UNCHANGED)) {

@@ -7,13 +7,13 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.Collections;
+import java.util.Locale;
 import org.h2.message.DbException;
 import org.h2.value.Value;
 import org.h2.value.ValueNull;
 
 /// Functions on numbers.
 final class NumberLibrary {
-  private static final int POWER_SCALE = 16;
 
   private NumberLibrary() {}
 
@@ -25,7 +25,23 @@ final class NumberLibrary {
     strict("cbrt", in -> Math.cbrt(in.get(0).getDouble()));
     strict(
         "div", in -> in.number(0).divide(divisor(in.get(1)).getBigDecimal(), 0, RoundingMode.DOWN));
-    strict("power", NumberLibrary::power);
+    strict("float_exp", in -> finite(in, Math.exp(in.get(0).getDouble())));
+    strict("float_pow", NumberLibrary::floatPower);
+    strict(
+        "power",
+        in -> areFinite(in) ? DecimalMath.power(in.number(0), in.number(1)) : floatPower(in));
+    strict(
+        "exp",
+        in -> areFinite(in) ? DecimalMath.exp(in.number(0)) : Math.exp(in.get(0).getDouble()));
+    strict("sqrt", in -> DecimalMath.sqrt(in.number(0)));
+    strict("ln", in -> DecimalMath.ln(in.number(0)));
+    strict(
+        "log",
+        in ->
+            in.has(1)
+                ? DecimalMath.log(in.number(0), in.number(1))
+                : DecimalMath.log(BigDecimal.TEN, in.number(0)));
+    strict("scientific", in -> scientific(in.get(0).getBigDecimal(), in.integer(1)));
     strict(
         "width_bucket",
         in ->
@@ -58,22 +74,28 @@ final class NumberLibrary {
     return result;
   }
 
-  /// A power of NUMERIC. It is decimal if the exponent is a small integer, as in compound interest.
-  private static Object power(Arguments in) {
+  private static boolean areFinite(Arguments in) {
+    return in.values().stream().noneMatch(one -> one.getString().matches("NaN|-?Infinity"));
+  }
+
+  private static double floatPower(Arguments in) {
+    double base = in.get(0).getDouble();
     double exponent = in.get(1).getDouble();
-    double estimate = Math.pow(in.get(0).getDouble(), exponent);
-    if (Double.isNaN(estimate)) {
-      throw DbException.fromUser("2201F", "a negative number has no real power with this exponent");
+    if ((base == 0 && exponent < 0) || (base < 0 && Math.abs(exponent % 1) > 0)) {
+      throw DecimalMath.undefinedPower();
     }
-    if (exponent != Math.rint(exponent)
-        || Math.abs(exponent) > 100_000
-        || Double.isInfinite(estimate)
-        || estimate == 0) {
-      return finite(in, estimate);
-    }
-    return in.number(0)
-        .pow((int) exponent, new MathContext(400))
-        .setScale(Math.max(POWER_SCALE, in.number(0).scale()), RoundingMode.HALF_UP);
+    // Java has NaN where C has 1.
+    return base == 1 || (base == -1 && Double.isInfinite(exponent))
+        ? 1
+        : finite(in, Math.pow(base, exponent));
+  }
+
+  /// TO_CHAR with EEEE.
+  private static String scientific(BigDecimal number, int places) {
+    BigDecimal rounded = number.round(new MathContext(places + 1));
+    int exponent = number.signum() == 0 ? 0 : rounded.precision() - rounded.scale() - 1;
+    return String.format(
+        Locale.ROOT, "% ." + places + "fe%+03d", rounded.scaleByPowerOfTen(-exponent), exponent);
   }
 
   private static int bucket(BigDecimal offset, BigDecimal width, int count) {
