@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.model.Access;
@@ -14,6 +16,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
@@ -27,12 +30,14 @@ final class Privileges {
 
   private final Database kv;
   private final Catalog catalog;
+  private final SearchPath path;
 
-  /// @param catalog the catalog that maps tables to key prefixes. It must be committed, because a
+  /// @param path has the catalog that maps tables to key prefixes. It must be committed, because a
   ///   rolled-back table's prefix is reused
-  Privileges(Database kv, Catalog catalog) {
+  Privileges(Database kv, SearchPath path) {
     this.kv = kv;
-    this.catalog = catalog;
+    this.catalog = path.catalog();
+    this.path = path;
   }
 
   void change(Grant grant) throws SQLException {
@@ -96,13 +101,11 @@ final class Privileges {
   private List<Key> prefixes(Grant.Target target) throws SQLException {
     return switch (target) {
       case Grant.Target.Schema() -> List.of(SqlKeyLayout.root());
-      case Grant.Target.AllTables() ->
-          catalog.all(TableDefinition.class).stream()
-              .flatMap(table -> prefixes(table).stream())
-              .toList();
-      case Grant.Target.Named(List<String> names) -> {
+      case Grant.Target.AllTables(Optional<String> schema) ->
+          tablesIn(schema).flatMap(table -> prefixes(table).stream()).toList();
+      case Grant.Target.Named(List<List<String>> names) -> {
         var all = new ArrayList<Key>();
-        for (String name : names) {
+        for (String name : names.stream().map(path::relation).toList()) {
           List<Key> own =
               prefixes(
                   catalog
@@ -117,6 +120,15 @@ final class Privileges {
         yield all;
       }
     };
+  }
+
+  private Stream<TableDefinition> tablesIn(Optional<String> written) throws SQLException {
+    Optional<String> schema = written.flatMap(catalog::schema);
+    if (written.isPresent() && schema.isEmpty()) {
+      throw new SQLException("there is no schema " + written.get(), "90079");
+    }
+    return catalog.all(TableDefinition.class).stream()
+        .filter(table -> schema.map(catalog.qualified(table.name()).schema()::equals).orElse(true));
   }
 
   /// Returns the key prefixes that a privilege on an object covers, the object's own prefix first.

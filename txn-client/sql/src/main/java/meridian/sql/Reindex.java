@@ -9,6 +9,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.dialect.StatementTokenReader;
 import meridian.sql.h2.Engine;
 
 /// Implements `REINDEX INDEX name` and `REINDEX TABLE name`: rebuilds indexes from the rows,
@@ -16,8 +17,9 @@ import meridian.sql.h2.Engine;
 final class Reindex {
   private static final Pattern SYNTAX =
       Pattern.compile(
-          "(?is)\\s*REINDEX\\s+(INDEX|TABLE)\\s+(?:CONCURRENTLY\\s+)?(?:\"?main\"?\\s*\\.\\s*)?"
-              + "(?:\"((?:[^\"]|\"\")+)\"|([^\\s\";]+))[\\s;]*");
+          "(?is)\\s*REINDEX\\s+(INDEX|TABLE)\\s+(?:CONCURRENTLY\\s+)?"
+              + StatementTokenReader.QUALIFIED_NAME
+              + "[\\s;]*");
 
   private final Database kv;
   private final Engine engine;
@@ -32,9 +34,9 @@ final class Reindex {
     if (!said.matches()) {
       throw new SQLException("write REINDEX INDEX name, or REINDEX TABLE name", "42601");
     }
-    String name = said.group(2) == null ? said.group(3) : said.group(2).replace("\"\"", "\"");
     Catalog before = kv.read(ReadOptions.STRICT, Catalog::read);
     engine.install(before);
+    String name = StatementTokenReader.relation(said.group(2), engine.searchPath());
     if (said.group(1).equalsIgnoreCase("INDEX")) {
       rebuild(name);
     } else if (before.named(name).orElse(null) instanceof TableDefinition table) {

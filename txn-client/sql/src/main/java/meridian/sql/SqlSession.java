@@ -223,6 +223,15 @@ public final class SqlSession implements AutoCloseable {
     return engine.searchPath();
   }
 
+  public void setSearchPath(List<String> schemas) {
+    engine.setSearchPath(schemas);
+  }
+
+  /// Returns the messages about clauses without effect since the last call.
+  public List<String> takeWarnings() {
+    return engine.takeWarnings();
+  }
+
   public Profile profile() {
     return engine.environment().profile();
   }
@@ -511,8 +520,13 @@ public final class SqlSession implements AutoCloseable {
       }
       case ANALYZE -> {
         refresh();
-        upkeep.analyze(StatementTokenReader.tablesToAnalyze(plan.sql()));
+        upkeep.analyze(
+            StatementTokenReader.tablesToAnalyze(plan.sql()).stream()
+                .map(searchPath()::relation)
+                .toList());
       }
+
+      case UPGRADE_CATALOG -> upkeep.upgradeCatalog(transaction.isOpen());
       case REINDEX -> upkeep.reindex(plan.sql(), transaction.isOpen());
       case GRANT -> privileges().change(Grant.parse(plan.sql()));
       case SHOW_GRANTS -> {
@@ -529,7 +543,7 @@ public final class SqlSession implements AutoCloseable {
       }
       case RESTART_SEQUENCE -> {
         willChangeSequence();
-        upkeep.restart(SequenceRestart.of(plan.sql()).orElseThrow());
+        upkeep.restart(SequenceRestart.of(plan.sql(), searchPath()).orElseThrow());
       }
       case BEGIN -> begin();
       case BEGIN_READ_ONLY -> transaction.beginReadOnly();
@@ -549,9 +563,9 @@ public final class SqlSession implements AutoCloseable {
   /// PostgreSQL's `setval`.
   ///
   /// @param isCalled whether the sequence continues after the value, rather than with it
-  public void setSequence(String name, long value, boolean isCalled) throws SQLException {
+  public void setSequence(List<String> name, long value, boolean isCalled) throws SQLException {
     willChangeSequence();
-    upkeep.setSequence(name, value, isCalled);
+    upkeep.setSequence(searchPath().relation(name), value, isCalled);
   }
 
   private void willChangeSequence() throws SQLException {
@@ -566,7 +580,7 @@ public final class SqlSession implements AutoCloseable {
       throw new SQLException(
           "privileges cannot be changed within a transaction: COMMIT or ROLLBACK first", "25001");
     }
-    return new Privileges(kv, catalog());
+    return new Privileges(kv, new SearchPath(catalog(), searchPath().schemas()));
   }
 
   /// Returns the execution statistics of the last statement.

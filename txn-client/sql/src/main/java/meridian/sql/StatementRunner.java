@@ -1,6 +1,7 @@
 package meridian.sql;
 
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.MeridianException;
@@ -8,6 +9,7 @@ import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
 import meridian.client.UnknownOutcomeException;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.TableFormats;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.ClassifiedStatement.Kind;
 import meridian.sql.h2.EffectFunctions;
@@ -87,7 +89,7 @@ final class StatementRunner {
       for (int number = 1; ; numbers.rewind()) {
         Catalog before = engine.catalog();
         SpeculativeRun run = engine.begin(plan, tx, writer, number, cost);
-        Outcome<T> outcome = run(work, defines);
+        Outcome<T> outcome = run(tx, work, defines);
         if (outcome.error().orElse(null) instanceof EffectFunctions.LockBusy busy) {
           undo(writer, mark, before, defines); // and read nothing that the wait would outdate
           throw busy;
@@ -117,7 +119,9 @@ final class StatementRunner {
           }
           if (!isOutdated && outcome.error().isEmpty()) {
             locks.ifPresent(RowLocks::succeed);
-            outcome.changed().ifPresent(after -> accept(after, before, writer.orElseThrow()));
+            if (outcome.changed().isPresent()) {
+              accept(outcome.changed().get(), before, writer.orElseThrow());
+            }
             return outcome.result().orElseThrow();
           }
           undo(writer, mark, before, defines);
@@ -190,13 +194,13 @@ final class StatementRunner {
   private record Outcome<T>(
       Optional<T> result, Optional<SQLException> error, Optional<Catalog> changed) {}
 
-  private <T> Outcome<T> run(SqlSession.Work<T> work, boolean defines) {
+  private <T> Outcome<T> run(ReadTransaction tx, SqlSession.Work<T> work, boolean defines) {
     try {
       T result = work.run();
       return new Outcome<>(
           Optional.of(result),
           Optional.empty(),
-          defines ? Optional.of(engine.changed()) : Optional.empty());
+          defines ? Optional.of(changed(tx)) : Optional.empty());
     } catch (SQLException thrown) {
       SQLException error = PassThroughException.unwrap(thrown);
       Optional<MeridianException> ofStore = SqlErrorTranslator.store(error);
@@ -216,11 +220,23 @@ final class StatementRunner {
     }
   }
 
-  private void accept(Catalog after, Catalog before, Transaction tx) {
+  private Catalog changed(ReadTransaction tx) throws SQLException {
+    Catalog next = engine.changed();
+    List<String> converted = TableFormats.converted(engine.catalog(), next);
+    if (!converted.isEmpty() && !Catalog.isUpgraded(tx)) {
+      throw new SQLException(
+          "after this change, drivers and gateways of release 0.3.0 could not use %s: upgrade them all, and run ALTER CATALOG UPGRADE"
+              .formatted(String.join(", ", converted)),
+          "55000");
+    }
+    return next;
+  }
+
+  private void accept(Catalog after, Catalog before, Transaction tx) throws SQLException {
     if (!after.definitions().equals(before.definitions())) {
       after.write(tx, before);
       GrantTransfers.record(tx, before, after);
-      engine.accept(after);
+      engine.adopt(after);
     }
   }
 

@@ -16,6 +16,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.SequenceRestart;
@@ -38,11 +39,13 @@ public final class TableMaintenance {
   /// Checks, in one snapshot, that tables are consistent with their indexes and foreign keys.
   ///
   /// @return an H2 query that yields the findings
-  String check(List<String> tables) throws SQLException {
+  String check(List<List<String>> tables) throws SQLException {
     var problems = new ArrayList<String>();
     withSnapshot(
         (then, definitions) -> {
-          for (String table : tables) {
+          for (List<String> name : tables) {
+            String table =
+                new SearchPath(definitions.catalog(), engine.searchPath().schemas()).relation(name);
             var check = new TableCheck(definitions, table, then);
             List<TableCheck.Problem> found = check.problems();
             for (TableCheck.Problem problem : found) {
@@ -96,6 +99,21 @@ public final class TableMaintenance {
     }
     try {
       new Reindex(kv, engine).run(sql);
+    } catch (MeridianException failed) {
+      throw SqlErrorTranslator.translated(failed, engine.catalog());
+    }
+  }
+
+  void upgradeCatalog(boolean isInTransaction) throws SQLException {
+    if (isInTransaction) {
+      throw new SQLException(
+          "ALTER CATALOG runs its own transaction: COMMIT or ROLLBACK first", "25001");
+    }
+    try {
+      kv.transact(
+          tx -> {
+            Catalog.upgrade(tx);
+          });
     } catch (MeridianException failed) {
       throw SqlErrorTranslator.translated(failed, engine.catalog());
     }

@@ -113,7 +113,6 @@ class RefusalTest {
             "set mode mysql",
             "set default_table_type memory",
             "set lazy_query_execution 1",
-            "create schema s",
             "drop schema main cascade",
             "drop all objects",
             "create table public.p(x int)",

@@ -38,8 +38,9 @@ record CopyProtocol(
     StatementCanceller canceller) {
   Result table(Command.CopyTable copy, ZoneId zone, boolean isLast) throws SQLException {
     sql.refresh();
-    String table = Ddl.quoted(copy.table());
-    List<String> names = copy.columns().isEmpty() ? storedColumns(copy.table()) : copy.columns();
+    String stored = sql.searchPath().relation(copy.table());
+    String table = "public." + Ddl.quoted(stored);
+    List<String> names = copy.columns().isEmpty() ? storedColumns(stored) : copy.columns();
     String list = names.stream().map(Ddl::quoted).collect(Collectors.joining(", "));
     List<Node> query = SqlTree.parse("select " + list + " from " + table).getFirst();
     if (!copy.isIn()) {
@@ -83,7 +84,7 @@ record CopyProtocol(
     // Take the columns from a query, since the table definition also lists the hidden columns of a
     // schema change in progress.
     return planner
-        .columns(SqlTree.sql("select * from $1", List.of(Node.quoted(name))), List.of())
+        .columns(SqlTree.sql("select * from public.$1", List.of(Node.quoted(name))), List.of())
         .stream()
         .map(Column::name)
         .filter(column -> table.columnNamed(column).filter(CopyProtocol::isGenerated).isEmpty())
@@ -114,7 +115,7 @@ record CopyProtocol(
       return Result.of("COPY " + loader.finish());
     } catch (SQLException failure) {
       failure.addSuppressed(
-          new ErrorResponses.Context("COPY " + copy.table() + ", " + loader.position()));
+          new ErrorResponses.Context("COPY " + copy.table().getLast() + ", " + loader.position()));
       throw failure;
     }
   }

@@ -46,6 +46,7 @@ final class PgSession implements AutoCloseable {
 
   // The settings last applied to the SQL engine.
   private String zoneName = "";
+  private String searchPath = "";
   private ZoneId zone = ZoneOffset.UTC;
   private TextStyle style = TextStyle.standard(zone);
   private String reads = Setting.MERIDIAN_READS.initial();
@@ -219,6 +220,11 @@ final class PgSession implements AutoCloseable {
   /// Passes changed settings on to the engine.
   void applySettings() throws SQLException {
     transaction.applyLockSettings();
+    if (!searchPath.equals(settings.get(Setting.SEARCH_PATH))) {
+      transaction.forbidReplay(); // a replay would resolve names differently
+      searchPath = settings.get(Setting.SEARCH_PATH);
+      sql.setSearchPath(settings.searchPath());
+    }
     if (!zoneName.equals(settings.get(Setting.TIMEZONE))) {
       transaction.forbidReplay(); // a replay would use the new zone
       ZoneId wanted = TimeZones.parse(settings.get(Setting.TIMEZONE));

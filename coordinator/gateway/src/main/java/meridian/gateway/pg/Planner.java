@@ -20,12 +20,12 @@ import meridian.gateway.pg.dialect.Node;
 import meridian.gateway.pg.dialect.PgDialect;
 import meridian.gateway.pg.dialect.SessionValues;
 import meridian.gateway.pg.dialect.SqlTree;
-import meridian.gateway.pg.dialect.Translation;
 import meridian.gateway.pg.dialect.TruncateOrder;
 import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.gateway.pg.wire.Column;
 import meridian.sql.SqlSession;
 import meridian.sql.bind.SessionFacts;
+import meridian.sql.catalog.SearchPath;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.syntax.SqlError;
 import org.h2.value.Value;
@@ -105,8 +105,7 @@ final class Planner implements AutoCloseable {
 
   private ClassifiedStatement plan(List<Node> nodes, List<Value> values) throws SQLException {
     List<Value> used = used(nodes, values);
-    return sql.plan(
-        PgDialect.translate(nodes).statements().getFirst(), number -> used.get(number - 1));
+    return sql.plan(PgDialect.translate(nodes).getFirst(), number -> used.get(number - 1));
   }
 
   /// The columns of a statement's result; none if it returns no rows.
@@ -169,12 +168,13 @@ final class Planner implements AutoCloseable {
         SqlTree.any(nodes, (level, i) -> level.get(i).isName("current_setting"))
             ? Optional.of(session.facts())
             : Optional.empty();
-    Translation translation =
+    List<String> statements =
         nodes.getFirst().is("truncate")
-            ? TruncateOrder.translate(nodes, sql.catalog())
+            ? TruncateOrder.translate(
+                nodes, new SearchPath(sql.catalog(), sql.searchPath().schemas()))
             : PgDialect.translate(nodes);
-    translation.warnings().forEach(warnings);
-    String text = String.join("; ", translation.statements());
+
+    String text = String.join("; ", statements);
     ParameterBinding.Execution execution =
         decoded -> {
           facts.ifPresent(sql::setSessionFacts);
@@ -207,7 +207,13 @@ final class Planner implements AutoCloseable {
     canceller.watch(statement);
     String tag = PgCommandParser.tag(nodes);
     boolean countsRows = PgCommandParser.isDataStatement(nodes);
-    if (statement.execute()) {
+    boolean hasRows;
+    try {
+      hasRows = statement.execute();
+    } finally {
+      sql.takeWarnings().forEach(warnings);
+    }
+    if (hasRows) {
       ResultSet rows = statement.getResultSet();
       return new Result(
           tag,

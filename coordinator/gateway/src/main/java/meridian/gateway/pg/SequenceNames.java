@@ -8,6 +8,9 @@ import java.util.Set;
 import meridian.gateway.pg.catalog.PgCatalog;
 import meridian.gateway.pg.dialect.Node;
 import meridian.gateway.pg.dialect.SqlTree;
+import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.SqlError;
 
 /// Resolves the sequence name in the first argument of `nextval`, `currval` and `setval`.
 final class SequenceNames {
@@ -59,12 +62,11 @@ final class SequenceNames {
   }
 
   /// Extracts the sequence name from a text such as `public."Ids"`.
-  static String parse(String text) throws SQLException {
-    List<Node> nodes = SqlTree.join(SqlTree.parse(text));
-    int at = SqlTree.at(nodes, 0).isName("public") && SqlTree.has(nodes, 1, ".") ? 2 : 0;
-    if (nodes.size() != at + 1 || !nodes.get(at).isName()) {
-      throw new SQLException("relation \"" + text + "\" does not exist", "42P01");
+  static List<String> parse(String text) throws SQLException {
+    try {
+      return Identifiers.parts(text, Profile.GATEWAY);
+    } catch (SqlError invalid) {
+      throw new SQLException("relation \"" + text + "\" does not exist", "42P01", invalid);
     }
-    return nodes.get(at).text();
   }
 }

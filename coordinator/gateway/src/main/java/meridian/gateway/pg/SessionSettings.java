@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ final class SessionSettings implements SessionValues {
   private static final int COUNT_MAX = 250;
   private static final Pattern OPTION =
       Pattern.compile("\\G\\s*+(?:-c\\s*+|--)([\\w.-]++)=((?:[^\\s\\\\]|\\\\.)*+)");
+  private static final Pattern SCHEMA = Pattern.compile("\"((?:[^\"]|\"\")*+)\"|[^\\s\",]++");
   private static final Pattern CUSTOM = Pattern.compile("(?i)(?!meridian\\.)\\w+\\.[\\w.]+");
 
   /// An immutable snapshot of the settings.
@@ -124,6 +126,17 @@ final class SessionSettings implements SessionValues {
 
   String get(Setting setting) {
     return settings().getOrDefault(setting.label(), setting.initial());
+  }
+
+  /// The schemas of `search_path`, without the system's.
+  List<String> searchPath() {
+    return SCHEMA
+        .matcher(get(Setting.SEARCH_PATH))
+        .results()
+        .map(name -> name.group(1) == null ? name.group() : name.group(1).replace("\"\"", "\""))
+        .filter(name -> !name.matches("(?i)pg_catalog|pg_temp|"))
+        .map(name -> name.equals("$user") ? user : name)
+        .toList();
   }
 
   boolean isOn(Setting setting) {

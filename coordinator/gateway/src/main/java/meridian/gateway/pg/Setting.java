@@ -200,7 +200,10 @@ enum Setting {
   }
 
   private static String searchPath(String text) {
-    require(text, "(public|pg_catalog|\\$user|[\", ])*+", "the only schema is public");
+    require(
+        text,
+        "\\s*+(N\\s*+(,\\s*+N\\s*+)*+)?".replace("N", "(?:(?:\"[^\"]*+\")++|[^\\s\",]*+)"),
+        "use a list of schemas");
     return text;
   }
 

@@ -1,6 +1,8 @@
 package meridian.gateway.pg;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -18,13 +20,16 @@ import java.util.Optional;
 import meridian.sql.postgres.Postgres;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// Runs `queries.sql` on a gateway and on PostgreSQL, and compares the labels and rows. Row order
-/// is ignored, and numbers are compared to 12 digits.
+/// Runs files of statements on a gateway and on PostgreSQL, and compares the labels and rows. Row
+/// order is ignored, and numbers are compared to 12 digits.
 @Tag("slow")
 class QueriesAsPostgresTest {
-  @Test
-  void onlyTheMarkedStatementsDiffer() throws IOException, SQLException {
+  @ParameterizedTest
+  @ValueSource(strings = {"queries.sql", "definitions.sql"})
+  void onlyTheMarkedStatementsDiffer(String file) throws IOException, SQLException {
     Optional<Path> programs = Postgres.programs();
     assumeTrue(programs.isPresent(), "PostgreSQL is not installed");
     var wrong = new ArrayList<String>();
@@ -33,7 +38,7 @@ class QueriesAsPostgresTest {
         var gateway = new TestGateway();
         Connection ours = gateway.connect()) {
       for (String sql :
-          Files.readAllLines(Path.of("src/test/resources/meridian/gateway/pg/queries.sql"))) {
+          Files.readAllLines(Path.of("src/test/resources/meridian/gateway/pg", file))) {
         List<String> our = answer(ours, sql);
         List<String> their = answer(theirs, sql);
         if (our.getFirst().equals(their.getFirst())
@@ -54,6 +59,18 @@ class QueriesAsPostgresTest {
           List.of("42703", "ERROR: Column \"missing\" not found\n  Position: 32"),
           answer(ours, "select 'é';  SELECT /* x */ 1, Missing"));
       assertEquals("0A000", answer(ours, "create table t(a text default current_user)").getFirst());
+    }
+  }
+
+  @Test
+  void onlyADeferrableConstraintCausesAWarning() throws IOException, SQLException {
+    try (var gateway = new TestGateway();
+        Connection ours = gateway.connect();
+        Statement statement = ours.createStatement()) {
+      statement.execute("create table t(a int unique deferrable initially deferred)");
+      assertTrue(String.valueOf(statement.getWarnings()).contains("DEFERRABLE has no effect"));
+      statement.execute("create table u(a int unique not deferrable)");
+      assertNull(statement.getWarnings());
     }
   }
 

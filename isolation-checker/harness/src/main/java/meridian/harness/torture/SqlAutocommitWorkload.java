@@ -32,6 +32,9 @@ final class SqlAutocommitWorkload {
           "insert into parent_$(id, tag) values (%d, %d) on conflict (id) do update set tag = excluded.tag",
           "delete from parent_$ where id = %d and tag <> %d",
           "insert into child_$(parent, n) values (%d, %d)",
+          "insert into job_$(id, name) values (%d, 'Job%d') on conflict do nothing",
+          "update job_$ set state = 'done', price = %d / -4.0, tags = array[name] where lower(name) = 'job%d' and state = 'new'",
+          "delete from job_$ where id = %d or price = %d / -4.0",
           "update child_$ set n = n + 1, parent = %d where parent = %d");
 
   private static final List<String> DEFINITIONS =
@@ -40,6 +43,8 @@ final class SqlAutocommitWorkload {
           "drop index if exists by_v_$",
           "create index if not exists by_n_$ on child_$(n)",
           "drop index if exists by_n_$",
+          "create index if not exists by_half_$ on child_$((n / 2)) where parent > 1",
+          "drop index if exists by_half_$",
           "alter table even_$ add column if not exists extra int default 7 not null",
           "alter table even_$ drop column if exists extra");
 

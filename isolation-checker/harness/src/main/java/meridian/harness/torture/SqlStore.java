@@ -181,6 +181,7 @@ final class SqlStore implements Store {
         List.of(
             "select v from %s where k = ?",
             "select v from %s where alias = ?",
+            "select v from %s where alias || '!' = ? || '!' and v is not null",
             "select v from %s r left join parent_$ p on p.id = r.parent where k = ? and tag = 0");
 
     private final List<Op> ops;

@@ -13,14 +13,15 @@ import meridian.sql.codec.TupleWriter;
 
 /// The tables of one run of `torture --sql`.
 ///
-/// A register is a row with a parent and two index entries. A list has a row for each element, so
-/// reading it is a scan, and a missed row shows in the history.
+/// A register is a row with a parent and several index entries. A list has a row for each element,
+/// so reading it is a scan, and a missed row shows in the history.
 ///
 /// @param run the suffix of each table name, so that runs on one cluster do not collide
 record SqlTables(String run) {
   private static final int ATTEMPTS_MAX = 6;
 
-  private static final List<String> NAMES = List.of("parent", "even", "odd", "element", "child");
+  private static final List<String> NAMES =
+      List.of("parent", "even", "odd", "element", "child", "job");
 
   private static final String REGISTERS =
       "(k text primary key, alias text unique, v text, parent int default 0 references parent_$)";
@@ -33,6 +34,12 @@ record SqlTables(String run) {
           "create table if not exists element_$(k text, place int, v text, primary key(k, place))",
           "create table if not exists child_$(id serial primary key, n int,"
               + " parent int references parent_$ on delete cascade)",
+          "drop type if exists state_$; create type state_$ as enum ('new', 'done')",
+          "create table if not exists job_$(id int primary key, state state_$ default 'new', price numeric, tags text[], name text)",
+          "create index if not exists by_price_$ on job_$(price)",
+          "create unique index if not exists one_open_$ on job_$(lower(name)) where state = 'new'",
+          "create index if not exists by_alias_even_$ on even_$((alias || '!')) where v is not null",
+          "create index if not exists by_alias_odd_$ on odd_$((alias || '!')) where v is not null",
           "insert into parent_$ values (0, 0) on conflict do nothing");
 
   /// Returns the shard boundaries for a new cluster, whose tables are numbered from 1. They lie
@@ -85,6 +92,7 @@ record SqlTables(String run) {
     NAMES.forEach(name -> check(store, name, findings));
     if (findings.count() == 0 && findings.unknowns().isEmpty()) {
       NAMES.reversed().forEach(name -> withRetries(store, "drop table if exists " + name + "_$"));
+      withRetries(store, "drop type if exists state_$");
     }
     return findings;
   }

@@ -44,12 +44,20 @@ public final class SqlWorkload implements Workload {
           "create table if not exists parent(id int primary key, tag int unique)",
           "create table if not exists register(k int primary key, alias int unique, v text, parent int default 0 references parent)",
           "create table if not exists child(id serial primary key, n int, parent int references parent on delete cascade)",
+          "create schema if not exists app",
+          "drop table if exists app.job",
+          "drop type if exists app.state",
+          "create type app.state as enum ('new', 'done')",
+          "create table app.job(id int primary key, state app.state default 'new', price numeric unique, tags text[] default '{}', name text)",
+          "create unique index one_open on app.job(lower(name)) where state < 'done'",
+          "create unique index if not exists by_abs on register(abs(alias)) where v is not null",
           "insert into parent values (0, 0) on conflict do nothing");
 
   private static final List<String> READS =
       List.of(
           "select v from register where k = %d",
           "select v from register where alias = -%d",
+          "select v from register where abs(alias) = %d and v is not null",
           "select v from register where k = %d for update",
           "select v from register r join parent p on p.id = r.parent where k = %d");
 
@@ -60,6 +68,9 @@ public final class SqlWorkload implements Workload {
           "insert into child(parent, n) values (%d, %d)",
           "update child set n = n + 1, parent = %d where parent = %d",
           "delete from child where parent = %d and n <= %d",
+          "insert into app.job(id, name) values (%d, 'Job' || %d) on conflict (lower(name)) where state < 'done' do update set tags = array[excluded.name, null]",
+          "update app.job set state = 'done', price = %d / -4.0 where lower(name) = 'job%d' and state < 'done'",
+          "delete from app.job where id = %d or price = %d / -4.0",
           "delete from child where id in (select id from child where parent <= %d order by n limit %d for update skip locked)");
 
   private static final List<String> DEFINITIONS =
@@ -80,6 +91,10 @@ public final class SqlWorkload implements Workload {
           "alter table child alter column n type numeric(12, 1)",
           "alter table child alter column n type int",
           "reindex table register",
+          "create index if not exists by_upper on register(upper(v)) where k > 5",
+          "drop index if exists by_upper",
+          "reindex table app.job",
+          "alter type app.state add value if not exists 'held' before 'new'",
           "alter table register add column if not exists extra int default 7 not null",
           "alter table register drop column if exists extra");
 
@@ -204,7 +219,12 @@ public final class SqlWorkload implements Workload {
 
   @Override
   public List<Script> finish() {
-    return List.of(scan(1, REGISTERS + 1), check("parent"), check("register"), check("child"));
+    return List.of(
+        scan(1, REGISTERS + 1),
+        check("parent"),
+        check("register"),
+        check("child"),
+        check("app.job"));
   }
 
   private Sql check(String table) {

@@ -1,5 +1,6 @@
 package meridian.backup.feed;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -224,10 +225,16 @@ public final class TableEventWriter implements EventFormat {
   }
 
   private static void fill(ObjectNode json, Map<String, Optional<Object>> row) {
-    row.forEach(
-        (column, value) ->
-            value.ifPresentOrElse(
-                plain -> json.putPOJO(column, plain), () -> json.putNull(column)));
+    row.forEach((column, value) -> json.set(column, node(json, value)));
+  }
+
+  private static JsonNode node(ObjectNode factory, Optional<?> value) {
+    if (value.orElse(null) instanceof List<?> elements) {
+      return factory
+          .arrayNode()
+          .addAll(elements.stream().map(one -> node(factory, (Optional<?>) one)).toList());
+    }
+    return value.isPresent() ? factory.pojoNode(value.get()) : factory.nullNode();
   }
 
   private static BackupException unreadable(SQLException why) {

@@ -37,7 +37,7 @@ final class BulkInsert implements AutoCloseable {
     // generating its own.
     this.insert =
         connection.prepareStatement(
-            "INSERT INTO %s(%s) OVERRIDING SYSTEM VALUE SELECT %s FROM TABLE(%s)"
+            "INSERT INTO main.%s(%s) OVERRIDING SYSTEM VALUE SELECT %s FROM TABLE(%s)"
                 .formatted(SchemaPrinter.name(table), names, values, arrays));
   }
 

@@ -8,11 +8,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import meridian.sql.SqlSession;
-import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.TableDefinition;
 
 /// Parses PostgreSQL's `COPY table FROM stdin` statement, and the text-format data lines that
@@ -37,16 +38,19 @@ final class CopyTextParser {
   /// Returns the loader for the rows of a `COPY ... FROM stdin` statement.
   static RowLoader loader(MaskedStatement statement, Connection connection) throws SQLException {
     Matcher copy = COPY.matcher(statement.text());
-    String sql = statement.restore(statement.text());
+
     if (!copy.matches()) {
       throw new SQLException(
           "COPY reads only the text format, without options: use .import for CSV", "0A000");
     }
-    if (copy.group(1) != null && !statement.value(copy.group(1)).matches("(?i)public|main")) {
-      throw TranslatedStatement.unsupported("a schema other than public", sql);
-    }
-    Catalog catalog = connection.unwrap(SqlSession.class).catalog();
-    TableDefinition table = MetaCommands.table(catalog, statement.value(copy.group(2)));
+    SqlSession session = connection.unwrap(SqlSession.class);
+    List<String> name =
+        Stream.of(copy.group(1), copy.group(2))
+            .filter(Objects::nonNull)
+            .map(statement::value)
+            .toList();
+    TableDefinition table =
+        MetaCommands.table(session.catalog(), session.searchPath().relation(name));
     return new RowLoader(
         connection,
         table,

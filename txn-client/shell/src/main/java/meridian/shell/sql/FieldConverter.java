@@ -40,6 +40,9 @@ final class FieldConverter {
     OTHER;
 
     static Kind of(ColumnDefinition column) {
+      if (column.isArray()) {
+        return OTHER;
+      }
       return switch (column.type().split("\\(", 2)[0].split(" ", 2)[0]) {
         case "CHARACTER" -> TEXT;
         case "JSON" -> JSON;

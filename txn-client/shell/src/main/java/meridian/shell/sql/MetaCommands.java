@@ -183,6 +183,9 @@ final class MetaCommands {
     List<Definition.Named> wanted =
         name.map(one -> List.of(named(catalog, one)))
             .orElseGet(() -> catalog.all(Definition.Named.class));
+    if (name.isEmpty()) {
+      text.createAuxiliaries().forEach(sql -> shell.out().println(sql + ";"));
+    }
     for (Definition.Named one : wanted) {
       boolean isShown =
           name.isPresent() || !(one instanceof Definition.Sequence s && s.isOfColumn());

@@ -2,7 +2,6 @@ package meridian.shell.sql;
 
 import java.math.BigInteger;
 import java.sql.SQLException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -11,11 +10,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.sql.SqlSession;
-import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.ColumnDefinition;
-import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.ViewDefinition;
 
 /// Translates the plain-text output of `pg_dump`, and other scripts for PostgreSQL.
@@ -44,7 +41,7 @@ final class PostgresDump implements DumpDialect {
 
   private static final Pattern MEANINGLESS =
       MaskedStatement.pattern(
-          "ALTER .* OWNER TO <name>|ALTER SEQUENCE <name> OWNED BY .*|SET statement_timeout = 0"
+          "ALTER .* OWNER TO <name>|SET statement_timeout = 0"
               + "|COMMENT ON (?!TABLE |COLUMN |VIEW ).*|(?:CREATE|DROP) SCHEMA (?:IF EXISTS )?public"
               + "|(?:CREATE|ALTER) STATISTICS .*"
               + "|CREATE EXTENSION IF NOT EXISTS plpgsql .*|(?:VACUUM|ANALYZE)\\b.*"
@@ -59,11 +56,8 @@ final class PostgresDump implements DumpDialect {
 
   private static final Pattern SCHEMA = MaskedStatement.pattern("(?<![\\w.$])(public|\"\\d+\")\\.");
 
-  private static final Pattern ADD_IDENTITY =
-      MaskedStatement.pattern(
-          "ALTER TABLE (<name>) ALTER COLUMN (<name>) ADD (GENERATED (?:ALWAYS|BY DEFAULT) AS"
-              + " IDENTITY) \\( SEQUENCE NAME (<name>) (.*)\\)");
-
+  private static final Pattern INDEX = MaskedStatement.pattern("CREATE (?:UNIQUE )?INDEX .*");
+  private static final Pattern SEARCH_PATH = MaskedStatement.pattern("SET search_path\\b.*");
   private static final Pattern SETVAL =
       MaskedStatement.pattern(
           "SELECT (?:pg_catalog\\.)?setval\\((<string>), ?(-?\\d+)(?:, ?(true|false))?\\)");
@@ -94,14 +88,9 @@ final class PostgresDump implements DumpDialect {
 
   private final SqlSession session;
 
-  /// The identity columns, by the name of their sequence in the dump.
-  private final Map<String, Identity> identities = new HashMap<>();
-
   /// Whether `pg_dump` wrote the script. If so, the users that the script names belong to another
   /// cluster.
   private boolean isOfPgDump;
-
-  private record Identity(String table, String column) {}
 
   PostgresDump(SqlSession session) {
     this.session = session;
@@ -156,6 +145,14 @@ final class PostgresDump implements DumpDialect {
       return TranslatedStatement.skip(
           statement.restore(text), "grant rights to this cluster's users");
     }
+    if (SEARCH_PATH.matcher(text).matches()) {
+      // The translation drops `public.`, so such a name would then denote another table.
+      session.refresh();
+      if (!session.knownCatalog().all(Definition.Schema.class).isEmpty()) {
+        throw TranslatedStatement.unsupported(
+            "a search path in a script with several schemas", statement.restore(text));
+      }
+    }
     Matcher comment = COLUMN_COMMENT.matcher(text);
     if (comment.matches()
         && session.catalog().named(statement.value(comment.group(1))).orElse(null)
@@ -170,10 +167,22 @@ final class PostgresDump implements DumpDialect {
     if (DEFINITION.matcher(text).matches()) {
       text = respelled(statement, isOfPgDump ? PgDumpExpressions.asWritten(statement, text) : text);
     }
-    Matcher identity = ADD_IDENTITY.matcher(text);
-    return identity.matches()
-        ? addIdentity(statement, identity)
+    String sql = statement.restore(text);
+    return INDEX.matcher(text).matches() && canBind(sql)
+        ? TranslatedStatement.run(sql)
         : TranslatedStatement.of(statement, text);
+  }
+
+  private boolean canBind(String sql) throws SQLException {
+    try {
+      session.plan(sql);
+      return true;
+    } catch (SQLException refused) {
+      if (!String.valueOf(refused.getSQLState()).matches("(0A|42|90|HY)...")) {
+        throw refused;
+      }
+      return false;
+    }
   }
 
   private static boolean isMeaningless(String text) {
@@ -222,35 +231,16 @@ final class PostgresDump implements DumpDialect {
   /// Extracts the sequence name from a literal such as `'public."Order_id_seq"'`.
   private static String sequence(MaskedStatement statement, String literal) {
     var name = new MaskedStatement(statement.value(literal), false);
-    return name.value(name.text().substring(name.text().lastIndexOf('.') + 1));
-  }
-
-  private TranslatedStatement addIdentity(MaskedStatement statement, Matcher added)
-      throws SQLException {
-    var identity = new Identity(statement.value(added.group(1)), statement.value(added.group(2)));
-    identities.put(statement.value(added.group(4)), identity);
-    return TranslatedStatement.run(
-        statement.restore(
-            "ALTER TABLE %s ALTER COLUMN %s %s %s(%s)"
-                .formatted(
-                    added.group(1),
-                    added.group(2),
-                    column(session.catalog(), identity).type(),
-                    added.group(3),
-                    added.group(5))));
+    List<String> parts = Stream.of(name.text().split("\\.")).map(name::value).toList();
+    return parts.size() == 1
+        ? parts.getFirst()
+        : new QualifiedName(parts.getFirst(), parts.getLast()).stored();
   }
 
   private TranslatedStatement restart(MaskedStatement statement, Matcher setval)
       throws SQLException {
     String name = sequence(statement, setval.group(1));
-    Catalog catalog = session.catalog();
-    Optional<Definition> found = catalog.named(name).map(Definition.class::cast);
-    if (identities.containsKey(name)
-        && column(catalog, identities.get(name)).filling()
-            instanceof Filling.Identity(long number, boolean isAlways)) {
-      found = Optional.of(catalog.get(number));
-    }
-    if (!(found.orElse(null) instanceof Definition.Sequence sequence)) {
+    if (!(session.catalog().named(name).orElse(null) instanceof Definition.Sequence sequence)) {
       throw new SQLException("there is no sequence " + name, "90036");
     }
     long step = "false".equalsIgnoreCase(setval.group(3)) ? 0 : sequence.step();
@@ -259,9 +249,5 @@ final class PostgresDump implements DumpDialect {
             .formatted(
                 Ddl.quoted(sequence.name()),
                 new BigInteger(setval.group(2)).add(BigInteger.valueOf(step))));
-  }
-
-  private static ColumnDefinition column(Catalog catalog, Identity identity) {
-    return MetaCommands.column(MetaCommands.table(catalog, identity.table()), identity.column());
   }
 }

@@ -149,10 +149,8 @@ final class SqlScriptRunner {
     TranslatedStatement translation = from.translate(statement);
     translation.notice().ifPresent(notice -> shell.notice(where + notice));
     for (String translated : translation.statements()) {
-      for (String text : ForeignKeyUniqueConstraints.withConstraint(translated, shell.session())) {
-        if (shouldContinue()) {
-          note(shell.statement(text, where));
-        }
+      if (shouldContinue()) {
+        note(shell.statement(translated, where));
       }
     }
   }

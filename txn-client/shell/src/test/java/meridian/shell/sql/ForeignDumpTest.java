@@ -89,7 +89,7 @@ class ForeignDumpTest {
     String notices = sql.errors();
     assertTrue(notices.contains("skipped SET lock_timeout = 0"), notices);
     assertTrue(notices.contains("skipped GRANT SELECT"), notices);
-    assertTrue(notices.contains("a partial index is not supported"), notices);
+    assertFalse(notices.contains("skipped CREATE INDEX"), notices);
 
     assertEquals(
         "\"one\r\ntwo\tthree \\ \\N\"\n\"\"\n\"x\n\\.\n.quit\n-- public.y; 😀\"\n",
@@ -157,17 +157,38 @@ class ForeignDumpTest {
   @Test
   void unsupportedFeaturesAreNamed() throws IOException {
     sql.run("create table t(a text)");
-    assertRefused(POSTGRES + "CREATE TYPE public.mood AS ENUM ('a');", "line 2: TYPE is not");
+    assertRefused(POSTGRES + "CREATE DOMAIN public.year AS integer;", "line 2: DOMAIN is not");
     assertRefused(
         POSTGRES + "CREATE FUNCTION f() AS $_$ a; $$ b; $_$;", "FUNCTION is not supported");
     assertRefused(
-        POSTGRES + "CREATE UNIQUE INDEX i ON public.t USING btree (lower(a));", "on an expression");
+        POSTGRES + "CREATE UNIQUE INDEX i ON public.t USING btree (soundslike(a));",
+        "on an expression");
     assertRefused(
         POSTGRES + "CREATE TABLE u (a int) PARTITION BY HASH (a);", "PARTITION BY is not");
     assertRefused("SET client_encoding = 'LATIN1';", "--encoding=UTF8");
     assertRefused("SET standard_conforming_strings = off;", "backslashes");
-    assertRefused("COPY other.t FROM stdin;\n\\.\n", "a schema other than public");
+    assertRefused("COPY other.t FROM stdin;\n\\.\n", "other.t");
     assertRefused(SQLITE + "CREATE TABLE v(a, b text);", "a column without a type (a)");
+  }
+
+  @Test
+  void aPgDumpMayHaveSchemasEnumsAndArrays() throws IOException {
+    sql.run(
+        POSTGRES
+            + """
+   CREATE SCHEMA app;
+   CREATE TYPE app.mood AS ENUM ('sad', 'ok');
+   CREATE TABLE app.t (id integer NOT NULL, m app.mood, n integer[], s text[] DEFAULT '{}'::text[]);
+   ALTER TABLE app.t ALTER COLUMN id ADD GENERATED ALWAYS AS IDENTITY (SEQUENCE NAME app.ids START WITH 1);
+   COPY app.t (id, m, n, s) FROM stdin;
+   7\tok\t{1,2}\t{"a b",NULL}
+   \\.
+   SELECT pg_catalog.setval('app.ids', 7, true);
+   CREATE UNIQUE INDEX one ON app.t USING btree (m) WHERE (m = 'ok'::app.mood);
+   """);
+    assertEquals("2,a b\n", rows("select n[2], s[1] from app.t where m > 'sad'"));
+    assertEquals("8\n", rows("insert into app.t(m) values ('sad') returning id"));
+    assertRefused("insert into app.t(m) values ('ok')", "23505");
   }
 
   @Test

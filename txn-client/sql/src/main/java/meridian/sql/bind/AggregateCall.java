@@ -83,6 +83,9 @@ final class AggregateCall {
         if (value.type().isMixedInterval()) {
           yield binder.library("interval_" + name, Type.INTERVAL, array(value));
         }
+        if (name.startsWith("m") && Enums.occurIn(value.type())) {
+          yield Enums.ofRank(simple(Type.INT4, Enums.rank(value)), value.type());
+        }
         yield name.startsWith("m")
             ? simple(value.type(), value)
             : total(binder.coercion.implicit(arguments.getFirst(), Type.NUMERIC));
@@ -139,7 +142,7 @@ final class AggregateCall {
             .toList();
     if (keys.stream().anyMatch(key -> !binder.comparisons.sortKey(key).equals(key))) {
       throw SqlError.unsupported(
-          name + " of JSON, or of an interval with months and days,",
+          name + " of JSON, of an enum, or of an interval with months and days,",
           "aggregate a number or a text");
     }
     String sample =
@@ -152,6 +155,10 @@ final class AggregateCall {
                 : name.equals("ratio_to_report") ? " OVER ()" : " OVER (ORDER BY RAND())");
     Type type =
         binder.typedByH2(sample, Stream.concat(arguments.stream(), keys.stream()).toList()).type();
+    if (name.matches("lag|lead|(first|last|nth|any)_value")
+        && Enums.occurIn(arguments.getFirst().type())) {
+      type = arguments.getFirst().type();
+    }
     boolean isExact = name.matches("stddev.*|var.*") && arguments.getFirst().kind().isExact();
     Typed result =
         finish(

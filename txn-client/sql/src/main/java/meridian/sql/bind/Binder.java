@@ -2,8 +2,10 @@ package meridian.sql.bind;
 
 import java.sql.SQLDataException;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -50,6 +52,12 @@ public final class Binder {
   final QueryBinder queries = new QueryBinder(this);
   final FromBinder tables = new FromBinder(this);
 
+  final Enums enums = new Enums(this);
+
+  /// H2's names of the stored tables in FROM clauses, by their offsets.
+  final Map<Integer, String> storedTables = new HashMap<>();
+
+  Optional<BoundDefinition> definition = Optional.empty();
   boolean changesRows;
   boolean locksRows;
   boolean readsAfterWriting;
@@ -105,7 +113,8 @@ public final class Binder {
             locksRows,
             readsAfterWriting,
             parameters.assumed(),
-            parameters.expected());
+            parameters.expected(),
+            definition);
     if (parsed.asOf().isPresent() && changesRows) {
       throw new SqlError("42601", "AS OF SYSTEM TIME is allowed only in a query");
     }

@@ -30,9 +30,11 @@ final class Calls {
     this.binder = binder;
   }
 
-  /// JSON and JSONB are one type, so their functions are the same.
+  /// Maps synonyms to one name. JSON and JSONB are one type, so their functions are the same.
   static String canonical(String name) {
-    return name.replace("jsonb", "json");
+    return name.equals("uuid_generate_v4") || name.equals("uuidv4")
+        ? "gen_random_uuid"
+        : name.replace("jsonb", "json");
   }
 
   Typed bind(Expr.Call call, Scope scope) {
@@ -70,6 +72,9 @@ final class Calls {
   }
 
   Typed scalar(String name, List<Typed> arguments) {
+    if (name.equals("uuidv7") && arguments.isEmpty()) {
+      return unlisted("random_uuid", List.of(Constants.number("7")));
+    }
     return new SessionCalls(binder)
         .call(name, arguments)
         .or(() -> binder.json.call(name, arguments))
@@ -82,12 +87,24 @@ final class Calls {
     Typed first = arguments.getFirst();
     return switch (name) {
       case "coalesce", "ifnull", "nvl", "greatest", "least" -> Optional.of(choice(name, arguments));
+      case "enum_range", "enum_first", "enum_last" -> Enums.function(name, arguments);
       case "nullif" ->
           arguments.size() == 2
               ? Optional.of(nullIf(first, arguments.getLast()))
               : Optional.empty();
       // A dump has the calls of the library, each within the cast that gives its type.
       case "meridian_call" -> Optional.of(Typed.of(Type.OTHER, "MERIDIAN_CALL(#)", arguments));
+      case "meridian_enum", "meridian_enum_at" ->
+          first
+              .literal()
+              .filter(any -> arguments.size() == 2)
+              .map(Type::ofEnum)
+              .map(
+                  type ->
+                      Typed.of(
+                          arguments.getLast().type().isArray() ? type.array() : type,
+                          checked(name) + "(#)",
+                          arguments));
       case "grouping" ->
           Optional.of(
               new Typed(
@@ -198,6 +215,14 @@ final class Calls {
       return values.getFirst();
     }
     Coercion.Unified unified = binder.coercion.unifyAlternatives(arguments);
+    if (Enums.occurIn(unified.type()) && (name.equals("greatest") || name.equals("least"))) {
+      return Enums.ofRank(
+          Typed.of(
+              Type.INT4,
+              checked(name) + "(#)",
+              unified.values().stream().map(one -> Enums.rank(one.as(unified.type()))).toList()),
+          unified.type());
+    }
     if (unified.type().isMixedInterval() && (name.equals("greatest") || name.equals("least"))) {
       return binder.library(
           "interval_" + name, Type.INTERVAL, Sql.of("ARRAY[#]", unified.values()));

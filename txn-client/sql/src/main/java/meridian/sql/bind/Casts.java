@@ -26,19 +26,30 @@ final class Casts {
               binder.isGateway()
                   ? Type.of(Kind.valueOf(name.name().toUpperCase(Locale.ROOT)))
                   : ofH2(name.element());
+
           case "text" -> Type.TEXT;
           case "\"char\"" -> binder.isGateway() ? Type.of(Kind.CHAR) : Type.TEXT;
           case "regproc", "regprocedure" -> binder.isGateway() ? Type.of(Kind.REGPROC) : Type.TEXT;
-          case "smallserial" -> Type.of(Kind.INT2);
-          case "serial" -> Type.INT4;
-          case "bigserial", "identity" -> Type.INT8;
-          default -> name.element().equals("INTERVAL") ? Type.INTERVAL : ofH2(name.element());
+
+          case "smallserial", "serial2" -> Type.of(Kind.INT2);
+          case "serial", "serial4" -> Type.INT4;
+          case "bigserial", "serial8", "identity" -> Type.INT8;
+          default -> name.element().equals("INTERVAL") ? Type.INTERVAL : named(name);
         };
     binder.spend((long) name.dimensions() * name.dimensions());
     for (int i = 0; i < name.dimensions(); i++) {
       type = type.array();
     }
     return type;
+  }
+
+  private Type named(TypeName name) {
+    return binder
+        .environment
+        .names()
+        .enumType(name.parts())
+        .map(found -> Type.ofEnum(found.name()))
+        .orElseGet(() -> ofH2(name.element()));
   }
 
   private Type ofH2(String name) {
@@ -55,6 +66,12 @@ final class Casts {
     }
     Type type = resolve(name);
     binder.parameters.expect(value, type);
+    if (type.enumName().isPresent()) {
+      return convert(value, type);
+    }
+    if (name.name().equals("character") && value.sql().startsWith("MERIDIAN_ENUM(")) {
+      return value.cast(value.type()); // a dump has this for a cast to an enum
+    }
     if (value.sql().startsWith("MERIDIAN_CALL(")) {
       return value.cast(type);
     }
@@ -109,6 +126,9 @@ final class Casts {
     }
     if (type.isArray()) {
       return array(value, type, name);
+    }
+    if (to == Kind.ENUM) {
+      return binder.enums.checked(value, type);
     }
     if (to.isText()) {
       return limitedText(value, type, name);
@@ -183,7 +203,9 @@ final class Casts {
               .map(one -> one.map(Constants::untyped).orElse(Typed.NULL))
               .toList();
     } else if (elements.isEmpty()) {
-      return value.cast(type, name);
+      return type.enumName().isPresent() && !value.sql().startsWith("ARRAY[")
+          ? binder.enums.checked(value, type)
+          : value.cast(type, name);
     }
 
     return Typed.of(

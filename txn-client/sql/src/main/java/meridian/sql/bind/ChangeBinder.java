@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import meridian.sql.lower.BoundKeys;
 import meridian.sql.lower.BoundQuery;
 import meridian.sql.lower.Field;
 import meridian.sql.lower.H2Text;
@@ -290,9 +291,14 @@ final class ChangeBinder {
   }
 
   private Write.OnConflict conflict(Statement.Conflict written) {
-    String name = change.target().name().getLast();
+    String name = binder.environment.names().relation(change.target().name());
+    Optional<BoundKeys> expressions =
+        written.target().isPlain()
+            ? Optional.empty()
+            : Optional.of(new IndexBinder(binder, table).bind(written.target()));
     if (written.assignments().isEmpty()) {
-      return new Write.OnConflict(name, written.columns(), written.constraint(), Optional.empty());
+      return new Write.OnConflict(
+          name, written.target().names(), expressions, written.constraint(), Optional.empty());
     }
     Source excluded = binder.lowering.source("excluded");
     List<Field> proposed =
@@ -316,7 +322,8 @@ final class ChangeBinder {
             update, proposed.stream().map(field -> field.value().sql()).toList());
     return new Write.OnConflict(
         name,
-        written.columns(),
+        written.target().names(),
+        expressions,
         written.constraint(),
         Optional.of(byKey(ofRow, source, Field.names(proposed))));
   }
@@ -337,7 +344,8 @@ final class ChangeBinder {
                                 Sql.of(
                                     "# IS NOT DISTINCT FROM #",
                                     target.column(column, Type.OTHER),
-                                    new Sql.Parameter(-1 - columns.indexOf(column))))
+                                    new Sql.Parameter(
+                                        -1 - columns.size() - columns.indexOf(column))))
                         .toList())));
   }
 }

@@ -47,8 +47,18 @@ final class Coercion {
               .mapToObj(i -> implicit(value.members().get(i), target.members().get(i).type()))
               .toList());
     }
+    if (from == Kind.ENUM && to == from && !value.type().equals(target)) {
+      throw new SqlError(
+          "42883",
+          "the enums "
+              + value.type()
+              + " and "
+              + target
+              + " cannot be combined: cast both to text");
+    }
     boolean isNeeded =
-        (target.stored().isFloat() && from.isExact() && binder.followsPostgres())
+        (to == Kind.ENUM && from != to)
+            || (target.stored().isFloat() && from.isExact() && binder.followsPostgres())
             || (from == Kind.INTERVAL
                 && target.isMixedInterval()
                 && !value.type().isMixedInterval())
@@ -75,7 +85,10 @@ final class Coercion {
         && value.literal().filter(Coercion::isJson).isEmpty()) {
       return value.wrapped(value.literal().isPresent() ? "#" : "MERIDIAN_JSON(#)").cast(target);
     }
-    if (value.literal().isPresent() && !target.isArray() && !kind.isNamedOid()) {
+    if (value.literal().isPresent()
+        && !target.isArray()
+        && !kind.isNamedOid()
+        && kind != Kind.ENUM) {
       return implicit(Constants.read(value.literal().get(), target), target);
     }
     if (kind.isText()) {
@@ -198,7 +211,10 @@ final class Coercion {
   /// name.
   Typed assigned(Typed value, Type column) {
     binder.parameters.expect(value, column);
-    boolean isParsed = column.kind() == Kind.BOOL || column.isArray();
+    boolean isParsed =
+        column.kind() == Kind.BOOL
+            || (column.kind() == Kind.ENUM && value.literal().isPresent())
+            || column.isArray();
     return value.isUnknown() && isParsed ? implicit(value, column) : value;
   }
 }

@@ -49,6 +49,9 @@ final class Comparisons {
   }
 
   Typed sortKey(Typed value) {
+    if (Enums.occurIn(value.type())) {
+      return Enums.rank(value);
+    }
     if (value.kind() != Kind.JSON) {
       return equalityKey(value);
     }

@@ -20,6 +20,8 @@ public interface Environment {
 
   Profile profile();
 
+  StoredNames names();
+
   /// What the functions that describe the session return; empty to leave them to H2.
   Optional<SessionFacts> session();
 

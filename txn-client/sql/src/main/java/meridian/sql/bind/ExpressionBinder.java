@@ -62,7 +62,7 @@ final class ExpressionBinder {
       case Expr.Literal literal -> Constants.of(literal.token());
       case Expr.Parameter parameter -> binder.parameters.bind(parameter.number());
       case Expr.Name name ->
-          scope.column(name.parts()).map(Field::value).orElseGet(() -> notColumn(name, scope));
+          column(name.parts(), scope).map(Field::value).orElseGet(() -> notColumn(name, scope));
       case Expr.Star star -> wholeRow(range(star, scope));
       case Expr.Default any -> throw new SqlError("42000", "DEFAULT is not allowed here");
       case Expr.Prefix prefix ->
@@ -97,7 +97,7 @@ final class ExpressionBinder {
       case Expr.Call call -> binder.calls.bind(call, scope);
       case Expr.Keyword keyword ->
           new SessionCalls(binder).keyword(keyword.name(), keyword.precision());
-      case Expr.Extension extension -> extension(extension, bind(extension.operands(), scope));
+      case Expr.Extension extension -> extension(extension, scope);
       case Expr.Verbatim verbatim -> Typed.of(Type.OTHER, "#", verbatim.text());
     };
   }
@@ -122,12 +122,19 @@ final class ExpressionBinder {
     return result;
   }
 
-  private Typed extension(Expr.Extension extension, List<Typed> operands) {
+  private Typed extension(Expr.Extension extension, Scope scope) {
     if (extension.layout().contains("VALUE FOR")) {
       return SessionCalls.sequenceValue(
-          Typed.of(Type.INT8, extension.layout(), operands.toArray()));
+          Typed.of(
+              Type.INT8,
+              extension.layout(),
+              Token.quoted(
+                  binder
+                      .environment
+                      .names()
+                      .relation(((Expr.Name) extension.operands().getFirst()).parts()))));
     }
-    Typed value = binder.typedByH2(extension.layout(), operands);
+    Typed value = binder.typedByH2(extension.layout(), bind(extension.operands(), scope));
     boolean isVariable = extension.operands().getFirst() instanceof Expr.Verbatim;
     return isVariable ? value.marked(Sql.Trait.STABLE) : value;
   }
@@ -147,12 +154,33 @@ final class ExpressionBinder {
         .orElseThrow(() -> Scope.noColumn(name.parts()));
   }
 
-  static Range range(Expr.Star star, Scope scope) {
+  private Optional<Field> column(List<String> parts, Scope scope) {
+    Optional<Range> table = inSchema(parts.subList(0, parts.size() - 1), scope);
+    return table.isPresent()
+        ? Scope.find(table.get().fields(), parts.getLast())
+        : scope.column(parts);
+  }
+
+  /// Finds the FROM item that `schema.table` denotes. Tables of different schemas may share a name.
+  private Optional<Range> inSchema(List<String> name, Scope scope) {
+    return name.size() < 2
+        ? Optional.empty()
+        : binder
+            .environment
+            .table(name)
+            .flatMap(
+                table ->
+                    scope.range(
+                        name.getLast(),
+                        range -> table.sql().equals(binder.storedTables.get(range.at()))));
+  }
+
+  Range range(Expr.Star star, Scope scope) {
     if (star.table().isEmpty()) {
       throw new SqlError("42000", "* is not allowed here");
     }
-    return scope
-        .range(star.table().getLast())
+    return inSchema(star.table(), scope)
+        .or(() -> scope.range(star.table().getLast()))
         .orElseThrow(() -> Scope.noTable(star.table()).at(star.at()));
   }
 

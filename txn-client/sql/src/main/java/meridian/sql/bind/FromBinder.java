@@ -176,10 +176,13 @@ final class FromBinder {
   }
 
   Environment.Table lookUp(From.Table table) {
-    return binder
-        .environment
-        .table(table.name())
-        .orElseThrow(() -> Scope.noTable(table.name()).at(table.at()));
+    Environment.Table found =
+        binder
+            .environment
+            .table(table.name())
+            .orElseThrow(() -> Scope.noTable(table.name()).at(table.at()));
+    binder.storedTables.put(table.at(), found.sql());
+    return found;
   }
 
   static Item stored(From.Table written, Environment.Table table, Source source) {

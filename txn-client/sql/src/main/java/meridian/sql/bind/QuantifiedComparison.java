@@ -69,6 +69,7 @@ final class QuantifiedComparison {
         value.isUnknown() ? binder.coercion.implicit(value, array.type().element()) : value;
     if (Comparisons.OPERATORS.contains(operator)
         && sought.kind() != Kind.JSON
+        && (sought.kind() != Kind.ENUM || Comparisons.isEquality(operator))
         && !array.type().element().isMixedInterval()) {
       return compared(
           sought,

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import meridian.sql.lower.Field;
 import meridian.sql.lower.Relation;
 import meridian.sql.lower.Source;
@@ -88,10 +89,14 @@ final class Scope {
   }
 
   Optional<Range> range(String name) {
+    return range(name, any -> true);
+  }
+
+  Optional<Range> range(String name, Predicate<Range> test) {
     return ranges.stream()
-        .filter(range -> range.name().equalsIgnoreCase(name))
+        .filter(range -> range.name().equalsIgnoreCase(name) && test.test(range))
         .findFirst()
-        .or(() -> parent.flatMap(outer -> outer.range(name)));
+        .or(() -> parent.flatMap(outer -> outer.range(name, test)));
   }
 
   Optional<Field> column(List<String> parts) {

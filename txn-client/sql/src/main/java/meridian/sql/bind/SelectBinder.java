@@ -285,7 +285,7 @@ final class SelectBinder {
             new ArrayList<>(
                 star.table().isEmpty()
                     ? scope.columns
-                    : ExpressionBinder.range(star, scope).fields());
+                    : binder.expressions.range(star, scope).fields());
         star.except()
             .forEach(
                 name ->

@@ -8,6 +8,8 @@ import java.util.stream.Stream;
 import meridian.sql.lower.Place;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
+import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 import meridian.sql.types.Kind;
@@ -54,11 +56,7 @@ final class SessionCalls {
                       name.equals("now") && binder.isIn(Place.TABLE) ? "(6)" : ""));
       case "nextval", "currval" -> {
         Typed call =
-            Typed.of(
-                Type.INT8,
-                "#(#)",
-                name,
-                arguments.stream().map(SessionCalls::sequenceName).toList());
+            Typed.of(Type.INT8, "#(#)", name, arguments.stream().map(this::sequenceName).toList());
         yield Optional.of(
             name.equals("nextval") ? sequenceValue(call) : call.marked(Sql.Trait.STABLE));
       }
@@ -118,14 +116,25 @@ final class SessionCalls {
   }
 
   /// Without a schema, H2 would take the quotes of `'"s"'` for a part of the name.
-  private static Typed sequenceName(Typed name) {
+  private Typed sequenceName(Typed name) {
+    StoredNames names = binder.environment.names();
+    if (name.literal().isEmpty() && !names.schemas().equals(List.of("public"))) {
+      throw SqlError.unsupported(
+          "a computed name of a sequence under this search_path", "write the name as a literal");
+    }
     return name.literal()
+        .map(text -> names.relation(Identifiers.parts(text, Profile.JDBC)))
         .map(
-            text ->
+            stored ->
                 Typed.string(
-                    text.replaceFirst("^(public|\"public\")\\.", "")
-                        .replaceFirst("^\"[^\"]+\"$", "main.$0")))
+                    stored.matches("[A-Za-z_]\\w*") && !name.literal().get().contains("\"")
+                        ? stored
+                        : "main." + Token.quoted(stored)))
         .orElse(name);
+  }
+
+  private List<Typed> schemas() {
+    return binder.environment.names().schemas().stream().map(Typed::string).toList();
   }
 
   private Optional<Typed> ofSession(String name, List<Typed> arguments) {
@@ -140,12 +149,17 @@ final class SessionCalls {
                           Typed.string(session.user()).as(NAME);
                       case "current_database", "current_catalog" ->
                           Typed.string(session.database()).as(NAME);
-                      case "current_schema" -> Typed.string("public").as(NAME);
+                      case "current_schema" ->
+                          schemas().stream().findFirst().orElse(Typed.NULL.cast(NAME)).as(NAME);
                       case "current_schemas" ->
                           Typed.of(
                               NAME.array(),
-                              "CASE WHEN # THEN ARRAY['pg_catalog', 'public'] ELSE ARRAY['public'] END",
-                              arguments);
+                              "CASE WHEN # THEN ARRAY[#] ELSE ARRAY[#] END",
+                              arguments,
+                              Stream.concat(
+                                      Stream.of(Typed.string("pg_catalog")), schemas().stream())
+                                  .toList(),
+                              schemas());
                       case "version" -> Typed.string("PostgreSQL 15.0 (Meridian)");
                       case "pg_backend_pid" ->
                           Constants.number(Integer.toString(session.processId()));

@@ -25,7 +25,8 @@ public record Translation(
     boolean locksRows,
     boolean readsAfterWriting,
     Map<Integer, Type> assumed,
-    Map<Integer, Type> expected) {
+    Map<Integer, Type> expected,
+    Optional<BoundDefinition> definition) {
   /// A statement that has no expressions.
   public static Translation plain(String sql) {
     return new Translation(
@@ -38,7 +39,8 @@ public record Translation(
         false,
         false,
         Map.of(),
-        Map.of());
+        Map.of(),
+        Optional.empty());
   }
 
   /// If the statement has a RETURNING clause, the statement without it.

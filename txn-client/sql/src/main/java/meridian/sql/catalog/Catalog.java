@@ -1,5 +1,6 @@
 package meridian.sql.catalog;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import meridian.client.Database;
@@ -83,7 +85,13 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
   }
 
   public <T extends Definition.Auxiliary> Optional<T> find(Class<T> kind, String name) {
-    return all(kind).stream().filter(one -> one.name().equalsIgnoreCase(name)).findFirst();
+    for (Definition one :
+        definitions.values()) { // avoids a stream: this runs for each value of an enum
+      if (kind.isInstance(one) && kind.cast(one).name().equalsIgnoreCase(name)) {
+        return Optional.of(kind.cast(one));
+      }
+    }
+    return Optional.empty();
   }
 
   public Optional<Definition.EnumType> enumType(String name) {
@@ -278,7 +286,11 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
               .toList();
       case Definition.Auxiliary other -> List.of();
       case ViewDefinition view -> view.tables();
-      case Definition.Sequence sequence -> List.of();
+      case Definition.Sequence sequence ->
+          all(TableDefinition.class).stream()
+              .filter(table -> table.uses(sequence))
+              .map(TableDefinition::number)
+              .toList();
       case Definition.Unknown unknown -> List.of();
       case Definition.Dropped dropped -> List.of();
     };
@@ -342,5 +354,36 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
         tx.delete(SqlKeyLayout.definition(number));
       }
     }
+  }
+
+  /// Returns the part of this catalog that a change may have made impossible to load: the changed
+  /// tables and their children, without the foreign keys to other tables. If any expression reads a
+  /// table, it returns everything.
+  public Catalog affectedSince(Catalog before) {
+    List<TableDefinition> tables = all(TableDefinition.class);
+    if (tables.stream().anyMatch(TableDefinition::readsTables)
+        || !all(ViewDefinition.class).equals(before.all(ViewDefinition.class))) {
+      return this;
+    }
+    Predicate<Long> hasChanged = number -> !table(number).equals(before.table(number));
+    List<TableDefinition> kept =
+        tables.stream()
+            .filter(
+                table ->
+                    hasChanged.test(table.number())
+                        || table.parents().stream().anyMatch(hasChanged))
+            .toList();
+    var part = new ArrayList<Definition.Named>(all(Definition.Sequence.class));
+    kept.forEach(
+        table ->
+            part.add(
+                table.constrained(
+                    table.constraints().stream()
+                        .filter(
+                            one ->
+                                !(one instanceof ConstraintDefinition.ForeignKey key)
+                                    || hasChanged.test(key.parent()))
+                        .toList())));
+    return withRelations(part, numberLast);
   }
 }

@@ -88,7 +88,7 @@ public final class Ddl {
 
   /// Returns the statement that adds a CHECK constraint without validating existing rows.
   public static String add(TableDefinition table, ConstraintDefinition.Check check) {
-    return "ALTER TABLE %s ADD CONSTRAINT %s CHECK (%s) NOCHECK"
+    return "ALTER TABLE main.%s ADD CONSTRAINT %s CHECK (%s) NOCHECK"
         .formatted(quoted(table.name()), quoted(check.name()), check.expression());
   }
 

@@ -23,6 +23,18 @@ public sealed interface Definition {
   record Sequence(
       long number, String name, long first, long step, long least, long most, boolean isOfColumn)
       implements Named {
+    public Sequence identified(long otherNumber, String otherName) {
+      return new Sequence(otherNumber, otherName, first, step, least, most, isOfColumn);
+    }
+
+    public Sequence upTo(long limit) {
+      return new Sequence(number, name, first, step, least, limit, isOfColumn);
+    }
+
+    public Sequence ofColumn(boolean isIdentity) {
+      return new Sequence(number, name, first, step, least, most, isIdentity);
+    }
+
     /// Returns the bound at which the sequence ends.
     public long last() {
       return step > 0 ? most : least;

@@ -51,7 +51,8 @@ public sealed interface SchemaChangeStage {
       }
       requirements.addAll(own);
     }
-    if (!wanted.all(Definition.Sequence.class).equals(stored.all(Definition.Sequence.class))) {
+    if (!wanted.all(Definition.Sequence.class).equals(stored.all(Definition.Sequence.class))
+        || !wanted.all(Definition.Auxiliary.class).equals(stored.all(Definition.Auxiliary.class))) {
       return new Indivisible();
     }
     if (requirements.stream().map(SchemaChangeRequirement::identity).distinct().count()

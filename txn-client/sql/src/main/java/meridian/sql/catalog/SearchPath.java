@@ -37,13 +37,18 @@ public record SearchPath(Catalog catalog, List<String> schemas) {
         .map(schema -> new QualifiedName(schema, name.getLast()).stored());
   }
 
-  private List<String> candidates(List<String> name) {
+  /// The stored names that a name can stand for, in the order of the search.
+  public List<String> candidates(List<String> name) {
     return searched(name).stream()
         .map(schema -> new QualifiedName(schema, name.getLast()).stored())
         .toList();
   }
 
   private List<String> searched(List<String> name) {
-    return name.size() > 1 ? List.of(name.get(name.size() - 2)) : schemas;
+    if (name.size() > 1) {
+      return List.of(name.get(name.size() - 2));
+    }
+    List<String> existing = existing();
+    return existing.isEmpty() ? schemas : existing;
   }
 }

@@ -140,6 +140,11 @@ public record TableDefinition(
         number, name, version, columns, placesUsed, indexes, indexesUsed, constraints, comment);
   }
 
+  /// Returns a copy with the column at the same position replaced.
+  public TableDefinition with(ColumnDefinition column) {
+    return mapColumns(one -> one.place() == column.place() ? column : one);
+  }
+
   public TableDefinition mapColumns(UnaryOperator<ColumnDefinition> change) {
     return withColumns(columns.stream().map(change).toList());
   }
@@ -178,5 +183,16 @@ public record TableDefinition(
   /// Whether one of its expressions may read a table or a view.
   public boolean readsTables() {
     return expressions().anyMatch(sql -> sql.contains("SELECT") && sql.contains("\"main\"."));
+  }
+
+  /// Whether one of its columns may draw values from a sequence.
+  boolean uses(Definition.Sequence sequence) {
+    return expressions()
+            .anyMatch(sql -> sql.contains(sequence.name()) || sql.contains("VALUE FOR \"main\".U&"))
+        || columns.stream()
+            .anyMatch(
+                column ->
+                    column.filling() instanceof ColumnDefinition.Filling.Identity identity
+                        && identity.sequence() == sequence.number());
   }
 }

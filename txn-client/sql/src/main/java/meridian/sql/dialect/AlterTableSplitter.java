@@ -41,6 +41,9 @@ public final class AlterTableSplitter {
       return List.of();
     }
     int start = SyntaxNode.startsWith(nodes, 2, "IF", "EXISTS") ? 5 : 3;
+    if (SyntaxNode.at(nodes, start - 1).is("ONLY") && !SyntaxNode.at(nodes, start).isAny(VERBS)) {
+      start++;
+    }
     while (SyntaxNode.at(nodes, start).is(".")) {
       start += 2;
     }

@@ -6,12 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.DistinctNames;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.TableDefinition;
 
@@ -21,45 +22,27 @@ public final class ConstraintNames {
   private static final Pattern GENERATED = Pattern.compile("CONSTRAINT_\\p{XDigit}+(_\\d+)?");
   private static final Pattern GENERATED_INDEX = Pattern.compile("INDEX_\\p{XDigit}+(_\\d+)?");
   private static final Pattern DEFAULT_NAME = Pattern.compile(".*_(pkey|key|fkey|check)(\\d*)");
-  private static final Pattern MENTION =
-      Pattern.compile("(?is)^\\s*+(ALTER|DROP)\\b.*?\\b(CONSTRAINT|INDEX)\\b");
+
   private static final int NAME_BYTES_MAX = 63;
 
   private ConstraintNames() {}
 
-  /// Returns the statement with a PostgreSQL-style constraint name replaced by the stored name.
-  public static String resolved(String sql, Catalog catalog) throws SQLException {
-    if (!MENTION.matcher(Dialect.withoutComments(sql)).find()) {
-      return sql;
-    }
-    var nodes = new ArrayList<>(SyntaxNode.parse(sql));
-    if (SyntaxNode.startsWith(nodes, 0, "DROP", "INDEX")
-        || SyntaxNode.startsWith(nodes, 0, "ALTER", "INDEX")) {
-      int start = SyntaxNode.startsWith(nodes, 2, "IF", "EXISTS") ? 4 : 2;
-      SyntaxNode index =
-          SyntaxNode.at(nodes, SyntaxNode.at(nodes, start + 1).is(".") ? start + 2 : start);
-      if (index.isName()) {
-        refuseDefaultIndexName(index.value(), catalog);
-      }
-      return sql;
-    }
-    int word = SyntaxNode.find(nodes, 0, "CONSTRAINT");
-
-    boolean isAlter =
-        SyntaxNode.startsWith(nodes, 0, "ALTER", "TABLE")
-            && SyntaxNode.at(nodes, word - 1).isAny(Set.of("DROP", "RENAME"));
-    int at = word + (SyntaxNode.startsWith(nodes, word + 1, "IF", "EXISTS") ? 3 : 1);
-    if (!isAlter
-        || !SyntaxNode.at(nodes, at).isName()
-        || !(catalog.named(SyntaxNode.at(nodes, word - 2).value()).orElse(null)
-            instanceof TableDefinition table)) {
-      return sql;
-    }
-    stored(table, nodes.get(at).value()).ifPresent(name -> nodes.set(at, SyntaxNode.quoted(name)));
-    return SyntaxNode.written(nodes);
+  /// Returns PostgreSQL's default name for a new relation that belongs to a table, such as
+  /// `t_a_idx`, in its stored form.
+  public static String forRelation(
+      Catalog catalog, String table, List<String> columns, String label) {
+    return Stream.iterate(0, number -> number + 1)
+        .map(
+            number ->
+                catalog.sibling(
+                    table,
+                    joined(table, String.join("_", columns), number == 0 ? label : label + number)))
+        .filter(name -> !catalog.hasRelation(name))
+        .findFirst()
+        .orElseThrow();
   }
 
-  /// PostgreSQL's name for an unnamed constraint, if [#resolved] accepts it; otherwise the stored
+  /// PostgreSQL's name for an unnamed constraint, if [#stored] accepts it; otherwise the stored
   /// name.
   public static String shown(TableDefinition table, String stored) {
     return table
@@ -77,12 +60,12 @@ public final class ConstraintNames {
   private static String givenOrDefaultName(TableDefinition table, ConstraintDefinition constraint) {
     return GENERATED.matcher(constraint.name()).matches()
         ? defaultName(table, constraint, "")
-        : constraint.name();
+        : DistinctNames.withoutSuffix(constraint.name());
   }
 
   /// Rejects the name that PostgreSQL would have given to an unnamed index. With IF EXISTS, the
   /// statement would otherwise succeed and leave the index unchanged.
-  private static void refuseDefaultIndexName(String name, Catalog catalog) throws SQLException {
+  public static void refuseDefaultIndexName(String name, Catalog catalog) throws SQLException {
     String label = "idx" + name.replaceFirst("(?s).*\\D", "");
     var found = new ArrayList<String>();
     for (TableDefinition table : catalog.all(TableDefinition.class)) {
@@ -102,12 +85,22 @@ public final class ConstraintNames {
     }
   }
 
-  /// Returns the stored name of the unnamed constraint that PostgreSQL would give a name.
+  /// Returns the stored name of the constraint that was given a name.
+  public static Optional<String> given(TableDefinition table, String name) {
+    return table.constraints().stream()
+        .map(ConstraintDefinition::name)
+        .filter(
+            one ->
+                one.equalsIgnoreCase(name)
+                    || DistinctNames.withoutSuffix(one).equalsIgnoreCase(name))
+        .findFirst();
+  }
+
+  /// Returns the stored name of the constraint that has a name, or that PostgreSQL would give it.
   public static Optional<String> stored(TableDefinition table, String name) throws SQLException {
     Matcher parts = DEFAULT_NAME.matcher(name.toLowerCase(Locale.ROOT));
-    if (!parts.matches()
-        || table.constraints().stream().anyMatch(one -> one.name().equalsIgnoreCase(name))) {
-      return Optional.empty();
+    if (!parts.matches() || given(table, name).isPresent()) {
+      return given(table, name);
     }
     List<String> found =
         table.constraints().stream()
@@ -159,7 +152,8 @@ public final class ConstraintNames {
   /// Builds PostgreSQL's default name `table_columns_label`, shortening the longer of the first two
   /// parts until it fits the length limit.
   private static String joined(String table, String columns, String label) {
-    var first = new StringBuilder(table);
+    var first = new StringBuilder(table.substring(table.indexOf('.') + 1)); // without its schema
+
     var second = new StringBuilder(columns);
     while (true) {
       String name = first + (second.isEmpty() ? "" : "_" + second) + "_" + label;

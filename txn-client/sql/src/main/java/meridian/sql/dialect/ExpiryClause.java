@@ -8,6 +8,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.ExpiryPolicy;
+import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
 
 /// Translates `ALTER TABLE t SET EXPIRY (column)` and `ALTER TABLE t DROP EXPIRY POLICY` to changes
@@ -16,8 +17,8 @@ public final class ExpiryClause {
   private static final String NAME = "(\"(?:[^\"]|\"\")++\"|[^\\s\";().,]++)";
   private static final Pattern STATEMENT =
       Pattern.compile(
-          "(?i)\\s*+ALTER\\s++TABLE\\s++(?:\"?main\"?\\s*+\\.\\s*+)?"
-              + NAME
+          "(?i)\\s*+ALTER\\s++TABLE\\s++"
+              + StatementTokenReader.QUALIFIED_NAME
               + "\\s++(?:SET\\s++EXPIRY\\s*+\\(\\s*+"
               + NAME
               + "\\s*+\\)|DROP\\s++EXPIRY\\s++POLICY)[\\s;]*+");
@@ -27,12 +28,13 @@ public final class ExpiryClause {
   /// Translates SET EXPIRY or DROP EXPIRY POLICY. Returns empty for any other statement.
   ///
   /// @param sql the statement, with its comments removed
-  public static Optional<String> translate(String sql, Catalog catalog) throws SQLException {
+  public static Optional<String> translate(String sql, SearchPath path) throws SQLException {
+    Catalog catalog = path.catalog();
     Matcher statement = STATEMENT.matcher(sql);
     if (!statement.matches()) {
       return Optional.empty();
     }
-    String name = SequenceRestart.unquoted(statement.group(1));
+    String name = StatementTokenReader.relation(statement.group(1), path);
     if (!(catalog.named(name).orElse(null) instanceof TableDefinition table)) {
       throw new SQLException("there is no table " + name, "42S02");
     }
@@ -55,7 +57,11 @@ public final class ExpiryClause {
           "42804");
     }
     if (table.indexes().stream()
-        .noneMatch(index -> index.isFilled() && index.places().indexOf(column.place()) == 0)) {
+        .noneMatch(
+            index ->
+                index.isFilled()
+                    && index.computed().isEmpty()
+                    && index.places().indexOf(column.place()) == 0)) {
       throw new SQLException(
           "row expiry needs an index: run CREATE INDEX ON %s (%s) first"
               .formatted(table.name(), name),
@@ -74,7 +80,7 @@ public final class ExpiryClause {
     ExpiryPolicy policy =
         ExpiryPolicy.of(table)
             .orElseThrow(() -> new SQLException(table.name() + " has no expiry policy", "42704"));
-    return "ALTER TABLE %s DROP CONSTRAINT %s"
+    return "ALTER TABLE main.%s DROP CONSTRAINT %s"
         .formatted(Ddl.quoted(table.name()), Ddl.quoted(policy.constraint()));
   }
 }

@@ -2,6 +2,7 @@ package meridian.sql.dialect;
 
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import meridian.model.Access;
 
@@ -17,10 +18,10 @@ public record Grant(boolean isRevoke, Access access, Target target, String grant
   /// The objects that a GRANT or REVOKE applies to.
   public sealed interface Target {
     /// The named tables and sequences.
-    record Named(List<String> names) implements Target {}
+    record Named(List<List<String>> names) implements Target {}
 
     /// All tables that currently exist.
-    record AllTables() implements Target {}
+    record AllTables(Optional<String> schema) implements Target {}
 
     /// The whole schema, including its definitions and tables that are created later.
     record Schema() implements Target {}
@@ -82,9 +83,9 @@ public record Grant(boolean isRevoke, Access access, Target target, String grant
       words.expect("TABLES");
       if (words.take("IN")) {
         words.expect("SCHEMA");
-        words.expect("MAIN");
+        return new Target.AllTables(Optional.of(words.name()));
       }
-      return new Target.AllTables();
+      return new Target.AllTables(Optional.empty());
     }
     if (!words.take("TABLE")) {
       words.take("SEQUENCE");

@@ -4,9 +4,14 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import meridian.sql.catalog.SearchPath;
 
 /// A token reader for parsing statements that H2 does not handle, such as GRANT and CHECK TABLE.
 public final class StatementTokenReader {
+  /// A regular expression with one group, for a name with an optional schema.
+  public static final String QUALIFIED_NAME =
+      "((?:N\\s*+\\.\\s*+)?N)".replace("N", "(?:(?:\"[^\"]*+\")++|[^\\s\";().,]++)");
+
   private final String sql;
   private final List<Token> tokens;
   private final String usage;
@@ -20,23 +25,23 @@ public final class StatementTokenReader {
   }
 
   /// Parses `CHECK TABLE a, b`, and returns the table names.
-  public static List<String> tablesToCheck(String sql) throws SQLException {
+  public static List<List<String>> tablesToCheck(String sql) throws SQLException {
     var words = new StatementTokenReader(sql, "CHECK TABLE name, ...");
     words.expect("CHECK");
     words.expect("TABLE");
-    List<String> names = words.tables();
+    List<List<String>> names = words.tables();
     words.expectEnd();
     return names;
   }
 
   /// Parses ANALYZE or VACUUM ANALYZE, and returns the table names; none for all tables. Options
   /// and column lists have no effect.
-  public static List<String> tablesToAnalyze(String sql) throws SQLException {
+  public static List<List<String>> tablesToAnalyze(String sql) throws SQLException {
     var words = new StatementTokenReader(sql, "ANALYZE [name, ...]");
     Stream.of("VACUUM", "FULL", "FREEZE", "VERBOSE", "ANALYZE", "ANALYSE", "VERBOSE", "TABLE")
         .forEach(words::take);
     words.skipList();
-    var names = new ArrayList<String>();
+    var names = new ArrayList<List<String>>();
     if (!words.take(";") && words.at < words.tokens.size()) {
       do {
         names.addAll(words.tables());
@@ -54,6 +59,14 @@ public final class StatementTokenReader {
       }
       expect(")");
     }
+  }
+
+  /// Returns the stored name for a match of [#QUALIFIED_NAME].
+  public static String relation(String written, SearchPath path) throws SQLException {
+    var words = new StatementTokenReader(written, "a name, or schema.name");
+    List<String> name = words.tables().getFirst();
+    words.expectEnd();
+    return path.relation(name);
   }
 
   /// Consumes the given word if it is next, and returns whether it was.
@@ -85,13 +98,12 @@ public final class StatementTokenReader {
     }
   }
 
-  /// Parses a comma-separated list of table names, each optionally qualified with the schema
-  /// `main`.
-  List<String> tables() throws SQLException {
-    var names = new ArrayList<String>();
+  /// Parses a comma-separated list of table names, each optionally qualified with a schema.
+  List<List<String>> tables() throws SQLException {
+    var names = new ArrayList<List<String>>();
     do {
       String name = name();
-      names.add(name.equalsIgnoreCase("main") && take(".") ? name() : name);
+      names.add(take(".") ? List.of(name, name()) : List.of(name));
     } while (take(","));
     return names;
   }

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.stream.Stream;
 import meridian.model.Limits;
@@ -99,6 +100,21 @@ final class AccessPlanner {
                   1));
         }
       }
+    }
+    Optional<ComputedIndexSearch> computed =
+        filter.getSelect() == null || Loops.any(usable, known::findsOneRow)
+            ? Optional.empty()
+            : ComputedIndexSearch.of(filter, filter.getSelect().getCondition());
+    // Without an equality it may read most of the table, so it replaces only a scan that LIMIT does
+    // not end early.
+    if (computed.isPresent()
+        && (computed.get().hasEquality()
+            || (usable.isEmpty()
+                && (paths.getFirst().share() == 1 || filter.getSelect().getSortOrder() == null)))) {
+      double rows = Math.max(1, statistics.rows() * computed.get().selectivity());
+      rowsLeft = Math.min(rowsLeft, rows);
+      paths.removeIf(path -> path.index().equals(table.scan()));
+      paths.add(new Path(computed.get(), searchCost(false, before.rows(), rows), 1));
     }
     Path best = Collections.min(paths, Comparator.comparingDouble(Path::cost));
     prefixes.put(

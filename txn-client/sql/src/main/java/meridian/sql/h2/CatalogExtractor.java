@@ -262,9 +262,7 @@ final class CatalogExtractor {
                   case NOT_DISTINCT -> IndexDefinition.Kind.UNIQUE_WITH_NULL;
                   case ALL_DISTINCT -> IndexDefinition.Kind.UNIQUE_BUT_ALL_NULL;
                 };
-    if (type.isUnique() && index.getUniqueColumnCount() != index.getColumns().length) {
-      throw DbException.getUnsupportedException("a unique index with non-key columns (INCLUDE)");
-    }
+
     return new IndexDefinition(
         index.number(),
         index.getName(),
@@ -272,7 +270,7 @@ final class CatalogExtractor {
         places(table, index.getIndexColumns()),
         type.getBelongsToConstraint(),
         index.isFilled(),
-        Optional.empty());
+        index.terms().map(IndexTerms::definition));
   }
 
   private static ConstraintDefinition describe(KvTable table, Constraint constraint) {

@@ -84,8 +84,12 @@ final class CatalogInstaller {
     engine.withMeta(
         () -> {
           for (IndexDefinition index : definition.indexes()) {
+            if (index.computed().isPresent()) {
+              table.indexes().load(index);
+              continue;
+            }
             IndexColumn[] columns = columns(table, index.places());
-            IndexType type = type(index);
+            IndexType type = type(index.kind(), columns.length);
             type.setBelongsToConstraint(index.isOfConstraint());
             if (type.isPrimaryKey()) {
               Arrays.stream(columns).forEach(column -> column.column.setPrimaryKey(true));
@@ -222,9 +226,8 @@ final class CatalogInstaller {
             () -> new IllegalArgumentException(table.getName() + " has no column " + place));
   }
 
-  private static IndexType type(IndexDefinition index) {
-    int columns = index.places().size();
-    return switch (index.kind()) {
+  static IndexType type(IndexDefinition.Kind kind, int columns) {
+    return switch (kind) {
       case PLAIN -> IndexType.createNonUnique(true);
       case PRIMARY -> IndexType.createPrimaryKey(true, false);
       case UNIQUE -> IndexType.createUnique(true, false, columns, NullsDistinct.DISTINCT);

@@ -29,6 +29,7 @@ final class CatalogReadDetector {
             .toList();
     unvisited.removeAll(named);
     return text.contains("INFORMATION_SCHEMA")
+        || text.contains("ENUM_RANGE")
         || named.stream()
             .anyMatch(
                 view -> readsNoTable(view, catalog) || occurIn(view.query(), unvisited, catalog));

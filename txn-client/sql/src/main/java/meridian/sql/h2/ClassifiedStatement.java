@@ -66,6 +66,8 @@ public record ClassifiedStatement(
     /// Grants or revokes privileges.
     GRANT,
     SHOW_GRANTS,
+    /// Allows existing tables to change to format 2.
+    UPGRADE_CATALOG,
     /// Restarts a sequence.
     RESTART_SEQUENCE,
     /// Changes how the connection behaves, and nothing else.
@@ -92,7 +94,8 @@ public record ClassifiedStatement(
             GRANT,
             SHOW_GRANTS,
             SHOW_READS,
-            RESTART_SEQUENCE ->
+            RESTART_SEQUENCE,
+            UPGRADE_CATALOG ->
             false;
       };
     }

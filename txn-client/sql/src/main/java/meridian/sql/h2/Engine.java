@@ -3,9 +3,11 @@ package meridian.sql.h2;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -14,6 +16,7 @@ import java.util.function.IntFunction;
 import meridian.client.ReadTransaction;
 import meridian.client.Snapshot;
 import meridian.client.Transaction;
+import meridian.sql.bind.BoundDefinition;
 import meridian.sql.bind.Environment;
 import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.Catalog;
@@ -26,6 +29,8 @@ import meridian.sql.dialect.Dialect;
 import meridian.sql.h2.function.TextFunctions;
 import meridian.sql.stats.Statistics;
 import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.SchemaAction;
+import meridian.sql.syntax.SqlError;
 import org.h2.engine.Database;
 import org.h2.engine.SessionLocal;
 import org.h2.engine.User;
@@ -70,11 +75,15 @@ public final class Engine implements AutoCloseable {
   private final TransactionTime time = new TransactionTime(this);
   private final EngineOperators operators = new EngineOperators(this);
   private H2Environment environment =
-      new H2Environment(h2.session(), Profile.JDBC, Optional.empty());
+      new H2Environment(h2.session(), Profile.JDBC, Optional.empty(), this::searchPath);
   private final DdlBatching steps = new DdlBatching();
   private final DdlScanLimiter existingRows = new DdlScanLimiter();
   private Catalog catalog = Catalog.EMPTY;
   private long numberLast;
+
+  /// The catalog that is being installed, whose views may already need its enums.
+  private Optional<Catalog> installing = Optional.empty();
+
   private List<String> searchedSchemas = SearchPath.DEFAULT;
 
   /// The error messages of stored expressions that cannot be compiled, by expression text.
@@ -95,6 +104,14 @@ public final class Engine implements AutoCloseable {
   private boolean isBulkLoad;
   private Optional<Class<?>> postgresTextCast = Optional.empty();
   private boolean hasReadCatalog;
+
+  /// Present while a schema change runs.
+  private Optional<DefinitionRun> definition = Optional.empty();
+
+  /// The catalog that H2 holds after the last schema change, if the complete one differs from it.
+  private Optional<Catalog> incomplete = Optional.empty();
+
+  private final Set<String> warnings = new LinkedHashSet<>();
 
   /// Updates dependent views; present only while a statement renames a table or column.
   private Optional<ViewRenameUpdater> views = Optional.empty();
@@ -167,7 +184,8 @@ public final class Engine implements AutoCloseable {
   }
 
   private void applyPostgresDefaults(Class<?> textCast) {
-    environment = new H2Environment(session(), Profile.GATEWAY, environment.session());
+    environment =
+        new H2Environment(session(), Profile.GATEWAY, environment.session(), this::searchPath);
     database().setDefaultNullOrdering(DefaultNullOrdering.HIGH);
     withMeta(() -> FunctionAliases.replaceTextCast(session(), textCast));
   }
@@ -179,7 +197,8 @@ public final class Engine implements AutoCloseable {
   /// Sets what functions such as `current_user` return. Plans hold these values as constants.
   public void setSessionFacts(SessionFacts facts) {
     if (!environment.session().equals(Optional.of(facts))) {
-      environment = new H2Environment(session(), environment.profile(), Optional.of(facts));
+      environment =
+          new H2Environment(session(), environment.profile(), Optional.of(facts), this::searchPath);
       invalidatePlans();
     }
   }
@@ -213,7 +232,9 @@ public final class Engine implements AutoCloseable {
   public void restart() throws SQLException {
     TimeZoneProvider zone = session().currentTimeZone();
     h2 = H2.start();
-    environment = new H2Environment(session(), environment.profile(), environment.session());
+    environment =
+        new H2Environment(
+            session(), environment.profile(), environment.session(), this::searchPath);
     postgresTextCast.ifPresent(this::applyPostgresDefaults);
     session().setTimeZone(zone);
     h2.database().setEventListener(corrections);
@@ -231,7 +252,7 @@ public final class Engine implements AutoCloseable {
 
   /// Returns the installed catalog.
   public Catalog catalog() {
-    return catalog;
+    return installing.orElse(catalog);
   }
 
   /// Replaces H2's schema with the given catalog.
@@ -244,10 +265,12 @@ public final class Engine implements AutoCloseable {
     KvSchema fresh = emptySchema();
     var order = (CancellableCollation) h2.database().getCompareMode();
     order.setEnabled(false); // ignore cancellation: a cancelled statement must restore its catalog
+    installing = Optional.of(definitions);
     try {
       invalid = new CatalogInstaller(this, fresh, definitions, sequences).install();
     } finally {
       order.setEnabled(true);
+      installing = Optional.empty();
     }
     catalog = definitions;
     numberLast = definitions.numberLast();
@@ -286,6 +309,7 @@ public final class Engine implements AutoCloseable {
         dropped.copy(table);
       }
       if (isAltering) {
+        definition.orElseThrow().copyIndexes();
         new AlterTableValidator(h2.session(), schema.orElseThrow(), catalog).check();
       }
       List<Definition.Named> now =
@@ -296,13 +320,19 @@ public final class Engine implements AutoCloseable {
               later.name() + " already exists, created by a later release", "42S01");
         }
       }
-      Catalog next = catalog.nextVersion(now, numberLast);
+      Catalog extracted = catalog.withRelations(now, numberLast);
+      Catalog complete = definition.orElseThrow().completed(extracted);
+      incomplete =
+          Optional.of(extracted).filter(held -> !DefinitionRun.areSameToH2(held, complete));
+      Catalog next = catalog.nextVersion(complete);
       if (!next.definitions().equals(catalog.definitions())) {
         requireLoadable(next);
       }
       return next;
     } catch (DbException unsupported) {
       throw DbException.toSQLException(unsupported);
+    } catch (SqlError invalid) {
+      throw invalid.in("");
     }
   }
 
@@ -311,7 +341,7 @@ public final class Engine implements AutoCloseable {
   /// new connection would notice.
   private void requireLoadable(Catalog next) throws SQLException {
     try (Engine trial = emptyCopy()) {
-      trial.install(next);
+      trial.install(next.affectedSince(catalog));
       trial.invalid.keySet().removeAll(invalid.keySet());
       if (!trial.invalid.isEmpty()) {
         throw new SQLException(
@@ -347,6 +377,19 @@ public final class Engine implements AutoCloseable {
   }
 
   /// Adopts the catalog that [#changed] returned, once it has been written to the store.
+  public void adopt(Catalog written) throws SQLException {
+    if (incomplete.isEmpty()) {
+      accept(written);
+      invalidatePlans();
+      return;
+    }
+    written.all(Definition.Sequence.class).stream()
+        .filter(one -> !incomplete.get().definitions().containsKey(one.number()))
+        .forEach(sequences::markUncommitted);
+    install(written);
+  }
+
+  /// Replaces the catalog by one that H2 already holds, apart from its stamps.
   public void accept(Catalog written) {
     catalog = written;
     numberLast = written.numberLast();
@@ -422,12 +465,42 @@ public final class Engine implements AutoCloseable {
     hasReadCatalog |= plan.readsCatalog();
     if (plan.kind() == ClassifiedStatement.Kind.DEFINITION) {
       try {
-        new KeyConstraintDropHandler(this, schema.orElseThrow()).prepare(plan);
+        var keys = new KeyConstraintDropHandler(this, schema.orElseThrow());
+        if (definition.isEmpty()) {
+          BoundDefinition bound = plan.translation().definition().orElseThrow();
+          warnings.addAll(bound.statement().warnings());
+          definition = Optional.of(new DefinitionRun(this, bound));
+          definition.get().prepare(keys);
+        }
+        keys.prepare(plan.h2Sql());
         SerialDefaultChange.prepare(this, sequences, plan);
       } catch (DbException failed) {
         throw DbException.toSQLException(failed);
+      } catch (SqlError invalid) {
+        throw invalid.in(plan.sql());
+      }
+    } else if (plan.kind() == ClassifiedStatement.Kind.SETTING) {
+      for (SchemaAction action :
+          plan.translation()
+              .definition()
+              .map(bound -> bound.statement().actions())
+              .orElse(List.of())) {
+        if (action instanceof SchemaAction.SetSearchPath(List<String> schemas)) {
+          setSearchPath(schemas);
+        }
       }
     }
+  }
+
+  /// Returns the warnings of the statements since the last call.
+  public List<String> takeWarnings() {
+    List<String> taken = List.copyOf(warnings);
+    warnings.clear();
+    return taken;
+  }
+
+  boolean isDefining() {
+    return definition.isPresent();
   }
 
   /// Throws if [PlanCorrector] failed on the plan of this execution. Any table access throws that
@@ -536,6 +609,7 @@ public final class Engine implements AutoCloseable {
     afterRun.clear();
     operators.end();
     run = next;
+    definition = Optional.empty();
     writes = WriteStrategy.DIRECT;
     beforeImages.begin(false);
   }

@@ -71,6 +71,12 @@ final class FunctionAliases {
           .flatMap(List::stream)
           .toList();
 
+  /// The functions that only a table of format 2 may call.
+  private static final List<Alias> OF_ENUMS =
+      of(
+          EnumFunctions.class,
+          "MERIDIAN_ENUM=checked MERIDIAN_ENUM_RANK=rank MERIDIAN_ENUM_AT=at MERIDIAN_ENUM_RANGE=range");
+
   /// The name prefix of the function variants that defaults, checks and generated columns call.
   /// Unlike the functions for queries, these variants must give the same results in every release.
   private static final String STORED = "MERIDIAN_STORED_";
@@ -115,7 +121,9 @@ final class FunctionAliases {
   static void create(SessionLocal admin) {
     admin.lock();
     try {
-      Stream.of(REPLACED, ADDED, IN_TABLES).flatMap(List::stream).forEach(one -> add(admin, one));
+      Stream.of(REPLACED, ADDED, IN_TABLES, OF_ENUMS)
+          .flatMap(List::stream)
+          .forEach(one -> add(admin, one));
       admin.commit(true);
     } finally {
       admin.unlock();
@@ -134,7 +142,9 @@ final class FunctionAliases {
     FunctionAlias alias =
         FunctionAlias.newInstance(
             database.getMainSchema(), database.allocateObjectId(), one.name(), one.method(), false);
-    alias.setDeterministic(!one.name().equals(EffectFunctions.ALIAS));
+    // H2 must not fold a label's position into stored SQL.
+    alias.setDeterministic(
+        !one.name().startsWith("MERIDIAN_ENUM_") && !one.name().equals(EffectFunctions.ALIAS));
     database.addSchemaObject(session, alias);
   }
 

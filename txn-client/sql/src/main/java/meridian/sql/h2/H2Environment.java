@@ -5,10 +5,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.sql.bind.Environment;
 import meridian.sql.bind.SessionFacts;
+import meridian.sql.bind.StoredNames;
+import meridian.sql.catalog.ColumnDeclaration;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.SearchPath;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.define.CatalogNames;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
@@ -26,13 +35,21 @@ public class H2Environment implements Environment {
 
   private final SessionLocal h2;
   private final Profile profile;
+  private final Supplier<SearchPath> path;
   private final Optional<SessionFacts> facts;
   private final Map<String, List<Type.Member>> described = new HashMap<>();
 
-  public H2Environment(SessionLocal h2, Profile profile, Optional<SessionFacts> facts) {
+  public H2Environment(
+      SessionLocal h2, Profile profile, Optional<SessionFacts> facts, Supplier<SearchPath> path) {
     this.h2 = h2;
+    this.path = path;
     this.profile = profile;
     this.facts = facts;
+  }
+
+  @Override
+  public StoredNames names() {
+    return new CatalogNames(path.get());
   }
 
   @Override
@@ -48,14 +65,15 @@ public class H2Environment implements Environment {
   @Override
   public Optional<Table> table(List<String> name) {
     String written = name.size() > 1 ? name.get(name.size() - 2) : "public";
-    boolean isCurrent =
-        written.equalsIgnoreCase("public") || written.equalsIgnoreCase(Engine.SCHEMA);
+    boolean isCurrent = path.get().catalog().schema(written).isPresent();
     String schema =
         isCurrent
             ? h2.getCurrentSchemaName()
             : written.equalsIgnoreCase("information_schema") ? "INFORMATION_SCHEMA" : written;
     return Optional.ofNullable(h2.getDatabase().findSchema(schema))
-        .map(found -> found.findTableOrView(h2, name.getLast()))
+        .map(
+            found ->
+                found.findTableOrView(h2, isCurrent ? path.get().relation(name) : name.getLast()))
         .map(table -> described(table, isCurrent ? "" : Token.quoted(schema) + "."))
         .or(
             () ->
@@ -71,6 +89,8 @@ public class H2Environment implements Environment {
     }
     List<org.h2.table.Column> key =
         table.findPrimaryKey() == null ? List.of() : List.of(table.findPrimaryKey().getColumns());
+    Optional<Definition.Named> stored =
+        qualifier.isEmpty() ? path.get().catalog().named(table.getName()) : Optional.empty();
     return new Table(
         sql,
         Stream.of(table.getColumns())
@@ -80,12 +100,29 @@ public class H2Environment implements Environment {
                   Kind meaning = ViewColumns.hasFraction(column) ? Kind.NUMERIC : type.kind();
                   return new Column(
                       column.getName(),
-                      type.as(meaning),
+                      stored.flatMap(one -> enumOf(one, column, type)).orElse(type.as(meaning)),
                       column.getVisible(),
                       column.isNullable(),
                       key.contains(column));
                 })
             .toList());
+  }
+
+  private static Optional<Type> enumOf(
+      Definition.Named relation, org.h2.table.Column column, Type held) {
+    if (!(held.isArray() ? held.element() : held).kind().isText()) {
+      return Optional.empty();
+    }
+    Optional<ColumnDeclaration> declared =
+        relation instanceof TableDefinition table
+            ? table.columnNamed(column.getName()).map(ColumnDefinition::declared)
+            : relation instanceof ViewDefinition view
+                ? view.declared().stream().skip(column.getColumnId()).findFirst()
+                : Optional.empty();
+    return declared
+        .flatMap(ColumnDeclaration::enumType)
+        .map(Type::ofEnum)
+        .map(type -> held.isArray() ? type.array() : type);
   }
 
   @Override

@@ -114,8 +114,12 @@ public final class IndexBackfill {
     var entries = new LinkedHashMap<Key, Row>();
     for (Entry stored : page) {
       Row row = format.decode(stored.value());
-      if (entries.put(index.entry(row, format.suffix(row)), row) != null) {
-        throw DbException.toSQLException(index.duplicate(row));
+      try {
+        if (index.covers(row) && entries.put(index.entry(row, format.suffix(row)), row) != null) {
+          throw index.duplicate(row);
+        }
+      } catch (DbException failed) {
+        throw DbException.toSQLException(failed);
       }
     }
     return entries;

@@ -67,7 +67,7 @@ final class IndexConditions {
     Expression early = filter.getFilterCondition();
     if (early != null && isVolatile(early)) {
       filter.removeFilterCondition();
-      IndexUnion.operands(early, ConditionAndOr.AND).stream()
+      RowConditions.operands(early, ConditionAndOr.AND).stream()
           .filter(one -> !isVolatile(one))
           .forEach(one -> filter.addFilterCondition(one, false));
     }

@@ -1,13 +1,13 @@
 package meridian.sql.h2;
 
-import java.lang.reflect.Field;
+import static meridian.sql.h2.RowConditions.operands;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import meridian.model.Key;
 import meridian.model.Limits;
 import org.h2.command.dml.Delete;
@@ -19,7 +19,6 @@ import org.h2.expression.Parameter;
 import org.h2.expression.condition.CompareLike;
 import org.h2.expression.condition.Comparison;
 import org.h2.expression.condition.ConditionAndOr;
-import org.h2.expression.condition.ConditionAndOrN;
 import org.h2.expression.function.CastSpecification;
 import org.h2.index.Cursor;
 import org.h2.index.Index;
@@ -31,8 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Replaces a full scan for `a = 1 OR b = 2` with a search of one index for each alternative.
 final class IndexUnion extends TransientIndex {
-  private static final Field PAIR = H2Internals.field(ConditionAndOr.class, "andOrType");
-  private static final Field CHAIN = H2Internals.field(ConditionAndOrN.class, "andOrType");
 
   private final KvTable kv;
   private final List<Search> searches;
@@ -94,20 +91,6 @@ final class IndexUnion extends TransientIndex {
   }
 
   /// Splits a chain of AND or of OR.
-  static List<Expression> operands(Expression condition, int operator) {
-    boolean isChain =
-        (condition instanceof ConditionAndOr || condition instanceof ConditionAndOrN)
-            && H2Internals.<Integer>read(
-                        condition instanceof ConditionAndOr ? PAIR : CHAIN, condition)
-                    .orElseThrow()
-                == operator;
-    return isChain
-        ? IntStream.range(0, condition.getSubexpressionCount())
-            .mapToObj(condition::getSubexpression)
-            .flatMap(one -> operands(one, operator).stream())
-            .toList()
-        : List.of(condition);
-  }
 
   private static Optional<Search> search(TableFilter filter, Expression alternative) {
     var table = (KvTable) filter.getTable();

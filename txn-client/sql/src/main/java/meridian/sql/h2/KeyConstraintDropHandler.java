@@ -35,8 +35,8 @@ final class KeyConstraintDropHandler {
   }
 
   /// Before DROP INDEX, gives the foreign keys that use the index their own indexes.
-  void prepare(ClassifiedStatement plan) {
-    Matcher drop = DROP_INDEX.matcher(plan.h2Sql());
+  void prepare(String sql) {
+    Matcher drop = DROP_INDEX.matcher(sql);
     if (!drop.matches()) {
       return;
     }

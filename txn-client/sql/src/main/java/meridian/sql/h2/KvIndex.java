@@ -1,9 +1,9 @@
 package meridian.sql.h2;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import meridian.client.Known;
 import meridian.client.Wanted;
 import meridian.model.Key;
@@ -11,6 +11,7 @@ import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Value;
 import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.codec.TupleWriter;
 import meridian.txn.Entry;
@@ -52,6 +53,9 @@ final class KvIndex extends Index {
   /// The size of the first page of the next search.
   private int rowsExpected = Limits.PAGE_ROWS_MAX;
 
+  /// Present for a partial or expression index, whose columns are merely those that it reads.
+  private final Optional<IndexTerms> terms;
+
   KvIndex(
       KvTable table,
       int number,
@@ -61,7 +65,35 @@ final class KvIndex extends Index {
       int uniqueColumns,
       IndexType type,
       boolean isFilled) {
+    this(table, number, id, name, columns, uniqueColumns, type, isFilled, Optional.empty());
+  }
+
+  KvIndex(
+      KvTable table, int number, String name, IndexTerms terms, IndexType type, boolean isFilled) {
+    this(
+        table,
+        number,
+        table.getDatabase().allocateObjectId(),
+        name,
+        IndexColumn.wrap(terms.columnsRead()),
+        0,
+        type,
+        isFilled,
+        Optional.of(terms));
+  }
+
+  private KvIndex(
+      KvTable table,
+      int number,
+      int id,
+      @Nullable String name,
+      IndexColumn[] columns,
+      int uniqueColumns,
+      IndexType type,
+      boolean isFilled,
+      Optional<IndexTerms> terms) {
     super(table, id, name, inKeyOrder(columns), uniqueColumns, type);
+    this.terms = terms;
     this.kv = table;
     this.number = number;
     this.isFilled = isFilled;
@@ -105,18 +137,44 @@ final class KvIndex extends Index {
   /// entries.
   boolean isLike(IndexType type, int[] places) {
     int[] own = Arrays.stream(getColumns()).mapToInt(kv::place).toArray();
-    return indexType.isPrimaryKey() == type.isPrimaryKey()
+    return terms.isEmpty()
+        && indexType.isPrimaryKey() == type.isPrimaryKey()
         && indexType.getNullsDistinct() == type.getNullsDistinct()
         && Arrays.equals(own, places);
   }
 
+  Optional<IndexTerms> terms() {
+    return terms;
+  }
+
   // --- entries ---
+
+  /// Whether a row has an entry in this index.
+  boolean covers(Row row) {
+    return terms.isEmpty() || terms.get().covers(row);
+  }
+
+  /// Whether no other row may have the same keys as a row.
+  boolean isUniqueFor(Row row) {
+    if (terms.isEmpty() || !indexType.isUnique()) {
+      return needsUniqueCheck(row);
+    }
+    return covers(row)
+        && switch (indexType.getNullsDistinct()) {
+          case DISTINCT -> !terms.get().keys(row).contains(ValueNull.INSTANCE);
+          case ALL_DISTINCT -> !terms.get().keys(row).stream().allMatch(ValueNull.INSTANCE::equals);
+          case NOT_DISTINCT -> true;
+        };
+  }
 
   @Override
   public void add(SessionLocal session, Row row) {
+    if (!covers(row)) {
+      return;
+    }
     byte[] suffix = kv.format().suffix(row);
     Key key = entry(row, suffix);
-    if (needsUniqueCheck(row) && kv.isTaken(this, key)) {
+    if (isUniqueFor(row) && kv.isTaken(this, key)) {
       throw duplicate(row);
     }
     kv.beforeImages().record(key, Optional::empty);
@@ -125,11 +183,14 @@ final class KvIndex extends Index {
 
   @Override
   public void remove(SessionLocal session, Row row) {
+    if (!covers(row)) {
+      return;
+    }
     byte[] suffix = kv.format().suffix(row);
     Key key = entry(row, suffix);
     // Until a unique index is filled, duplicates may exist, and the entry may belong to another
     // row.
-    if (isFilled || !needsUniqueCheck(row) || isEntryOf(key, suffix)) {
+    if (isFilled || !isUniqueFor(row) || isEntryOf(key, suffix)) {
       kv.beforeImages().record(key, () -> Optional.of(Value.wrap(suffix)));
       kv.run().delete(key);
     }
@@ -143,20 +204,32 @@ final class KvIndex extends Index {
   }
 
   /// Returns the key of a row's entry in this index.
-  Key entry(SearchRow row, byte[] rowSuffix) {
+  Key entry(Row row, byte[] rowSuffix) {
     var out = new TupleWriter().raw(prefix);
-    for (Column column : columns) {
-      RowCodec.writeKey(out, row.getValue(column.getColumnId()), column.getType(), kv.session());
+    if (terms.isPresent()) {
+      int key = 0;
+      for (var value : terms.get().keys(row)) {
+        if (!RowCodec.writeKey(out, value, terms.get().type(key++), kv.session())) {
+          throw DbException.fromUser(
+              "22000", "index " + getName() + " cannot hold the value " + value.getTraceSQL());
+        }
+      }
+    } else {
+      for (Column column : columns) {
+        RowCodec.writeKey(out, row.getValue(column.getColumnId()), column.getType(), kv.session());
+      }
     }
-    return Key.wrap(needsUniqueCheck(row) ? out.toBytes() : out.raw(rowSuffix).toBytes());
+    return Key.wrap(isUniqueFor(row) ? out.toBytes() : out.raw(rowSuffix).toBytes());
   }
 
   /// Returns the duplicate-key error for a row.
-  DbException duplicate(SearchRow row) {
-    var values = new ArrayList<String>();
-    for (Column column : columns) {
-      values.add(row.getValue(column.getColumnId()).getTraceSQL());
-    }
+  DbException duplicate(Row row) {
+    List<String> values =
+        terms
+            .map(computed -> computed.keys(row).stream())
+            .orElseGet(() -> Arrays.stream(columnIds).mapToObj(row::getValue))
+            .map(value -> value.getTraceSQL())
+            .toList();
     String where = kv.nameOf(this) + " on " + kv.getName() + columnNames();
     DbException e =
         DbException.get(
@@ -167,7 +240,10 @@ final class KvIndex extends Index {
   }
 
   private String columnNames() {
-    return "(" + String.join(", ", Arrays.stream(columns).map(Column::getName).toList()) + ")";
+    return terms
+        .map(computed -> computed.definition().keys().stream().map(IndexExpressions.Term::source))
+        .orElseGet(() -> Arrays.stream(columns).map(Column::getName))
+        .collect(Collectors.joining(", ", "(", ")"));
   }
 
   // --- searches ---
@@ -200,11 +276,24 @@ final class KvIndex extends Index {
     KeyRange range =
         isOneEntry && first.length <= Limits.KEY_BYTES_MAX
             ? KeyRange.point(Key.wrap(first))
-            : KeyRange.of(
-                Key.wrap(storable(first)),
-                Key.wrap(new TupleWriter().raw(storable(last)).beyond().toBytes()));
+            : between(first, last);
     kv.useDefinition(); // H2 does not lock the source of a MERGE, or a nested join.
     return new Rows(range, reverse, kv.run().isFirst(this));
+  }
+
+  /// Returns the keys from one prefix up to and including another.
+  static KeyRange between(byte[] first, byte[] last) {
+    return KeyRange.of(
+        Key.wrap(storable(first)),
+        Key.wrap(new TupleWriter().raw(storable(last)).beyond().toBytes()));
+  }
+
+  Cursor scan(KeyRange range) {
+    if (isHidden()) {
+      return new SingleRowCursor(null);
+    }
+    kv.useDefinition();
+    return new Rows(range, false, kv.run().isFirst(this));
   }
 
   /// Returns whether a search is for one value that is more precise than its column, such as 1.2
@@ -404,7 +493,7 @@ final class KvIndex extends Index {
 
   @Override
   public boolean isFirstColumn(Column column) {
-    return !indexType.isScan() && super.isFirstColumn(column);
+    return terms.isEmpty() && !indexType.isScan() && super.isFirstColumn(column);
   }
 
   @Override

@@ -275,6 +275,7 @@ final class KvTable extends TableBase {
     engine.sequences().supply(getColumns(), row);
     super.convertInsertRow(session, row, overridingSystem);
     TextCoercion.convertGuards(getColumns(), row, session);
+    checkLabels(row);
   }
 
   @Override
@@ -282,6 +283,15 @@ final class KvTable extends TableBase {
     TextCoercion.convert(getColumns(), row, session, engine.hasPostgresDefaults());
     super.convertUpdateRow(session, row, fromTrigger);
     TextCoercion.convertGuards(getColumns(), row, session);
+    checkLabels(row);
+  }
+
+  private void checkLabels(Row row) {
+    // The catalog does not describe the tables during a schema change, whose casts check the
+    // labels.
+    if (!engine.isDefining()) {
+      EnumFunctions.checkRow(this, row, engine.catalog());
+    }
   }
 
   @Override

@@ -164,6 +164,7 @@ final class PlanCorrector implements DatabaseEventListener {
     var dateSums = new HashSet<IntervalOperation>();
     var searches = new ArrayList<ConditionInQuery>();
     for (Object part : PlanTree.parts(statement, table -> source(table, recursive))) {
+      ComputedIndexSearch.apply(part);
       if (part instanceof Expression expression) {
         ArrayElementTypeCorrector.widen(expression, hasParameters);
       }

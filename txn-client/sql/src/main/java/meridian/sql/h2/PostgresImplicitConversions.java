@@ -67,7 +67,7 @@ final class PostgresImplicitConversions {
       if (table.doesColumnExist(name)
           && DataType.isCharacterStringType(column.getType().getValueType())) {
         int old = table.getColumn(name).getType().getValueType();
-        if (old == Value.VARBINARY || old == Value.TIMESTAMP_TZ) {
+        if (old == Value.VARBINARY || old == Value.ARRAY || old == Value.TIMESTAMP_TZ) {
           throw DbException.fromUser(
               "0A000",
               "column %s cannot be converted to text implicitly: add USING %s::text"

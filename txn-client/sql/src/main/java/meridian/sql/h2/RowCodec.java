@@ -3,6 +3,8 @@ package meridian.sql.h2;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
 import org.h2.api.ErrorCode;
@@ -13,6 +15,7 @@ import org.h2.util.DateTimeUtils;
 import org.h2.value.DataType;
 import org.h2.value.TypeInfo;
 import org.h2.value.Value;
+import org.h2.value.ValueArray;
 import org.h2.value.ValueBigint;
 import org.h2.value.ValueBinary;
 import org.h2.value.ValueBoolean;
@@ -33,8 +36,8 @@ import org.h2.value.ValueUuid;
 import org.h2.value.ValueVarbinary;
 import org.h2.value.ValueVarchar;
 
-/// Encodes column values: order-preserving in keys, and lossless in rows. This is stored format 1,
-/// which must never change.
+/// Encodes column values: order-preserving in keys, and lossless in rows. These encodings must
+/// never change. Arrays, and DECFLOAT in keys, belong to format 2.
 final class RowCodec {
   private static final BigInteger NANOS_PER_DAY = BigInteger.valueOf(DateTimeUtils.NANOS_PER_DAY);
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -66,13 +69,41 @@ final class RowCodec {
           Value.UUID,
           Value.JSON ->
           true;
+      case Value.ARRAY -> element(type).getValueType() != Value.ARRAY && isStorable(element(type));
       default -> false;
     };
   }
 
   /// Whether a column of this type can be part of a key.
   static boolean isOrdered(TypeInfo type) {
-    return type.getValueType() != Value.JSON && type.getValueType() != Value.DECFLOAT;
+    return isStorable(type)
+        && (type.getValueType() == Value.ARRAY ? element(type) : type).getValueType() != Value.JSON;
+  }
+
+  private static TypeInfo element(TypeInfo array) {
+    return (TypeInfo) array.getExtTypeInfo();
+  }
+
+  /// Encodes a decimal number of any scale as its class, its exponent and its significant digits. A
+  /// negative number has the complements, and ends with a byte above all digits.
+  private static byte[] ordered(ValueDecfloat value) {
+    if (!value.isFinite()) {
+      return new TupleWriter()
+          .integer(value.equals(ValueDecfloat.NAN) ? 3 : 2L * value.getSignum())
+          .toBytes();
+    }
+    BigDecimal number = value.getBigDecimal().stripTrailingZeros();
+    int sign = number.signum();
+    byte[] digits = number.unscaledValue().abs().toString().getBytes(StandardCharsets.US_ASCII);
+    for (int i = 0; sign < 0 && i < digits.length; i++) {
+      digits[i] = (byte) ('0' + '9' - digits[i]);
+    }
+    TupleWriter out =
+        new TupleWriter()
+            .integer(sign)
+            .integer(sign * ((long) number.precision() - number.scale()))
+            .raw(digits);
+    return (sign < 0 ? out.beyond() : out).toBytes();
   }
 
   /// Appends a value's order-preserving encoding. A search bound of a different type is rounded to
@@ -96,6 +127,12 @@ final class RowCodec {
           }
         }
         case Value.NUMERIC -> out.integer(rounded(value, type.getScale()));
+        case Value.ARRAY -> {
+          return value instanceof ValueArray array
+              && writeArrayKey(out, array, element(type), session);
+        }
+        case Value.DECFLOAT ->
+            out.bytes(ordered((ValueDecfloat) value.convertTo(TypeInfo.TYPE_DECFLOAT, session)));
         case Value.CHAR -> out.text(withoutSpacesAtEnd(value.getString()));
         case Value.VARCHAR -> out.text(value.getString());
         case Value.TIMESTAMP_TZ ->
@@ -106,6 +143,24 @@ final class RowCodec {
     } catch (DbException cannotBeConverted) {
       return false;
     }
+  }
+
+  /// Refuses elements of another type, since rounding one could reorder the array.
+  private static boolean writeArrayKey(
+      TupleWriter out, ValueArray array, TypeInfo type, CastDataProvider session) {
+    var elements = new TupleWriter();
+    for (Value one : array.getList()) {
+      if ((one.getValueType() != Value.NULL && one.getValueType() != type.getValueType())
+          || !writeKey(
+              elements,
+              one,
+              type.getValueType() == Value.NUMERIC ? TypeInfo.TYPE_DECFLOAT : type,
+              session)) {
+        return false;
+      }
+    }
+    out.bytes(elements.toBytes());
+    return true;
   }
 
   /// Whether an exact number or a time is more precise than the column type can represent.
@@ -128,6 +183,13 @@ final class RowCodec {
       return;
     }
     switch (type.getValueType()) {
+      case Value.ARRAY -> {
+        var elements = new TupleWriter();
+        for (Value one : ((ValueArray) value).getList()) {
+          writeRow(elements, one, element(type));
+        }
+        out.bytes(elements.toBytes());
+      }
       case Value.BOOLEAN -> out.bool(value.getBoolean());
       case Value.SMALLINT, Value.INTEGER, Value.BIGINT -> out.integer(value.getLong());
       case Value.NUMERIC -> out.integer(rounded(value, type.getScale()));
@@ -164,6 +226,13 @@ final class RowCodec {
       return ValueNull.INSTANCE;
     }
     return switch (type.getValueType()) {
+      case Value.ARRAY -> {
+        var values = new ArrayList<Value>();
+        for (var elements = new TupleReader(in.bytes()); !elements.isAtEnd(); ) {
+          values.add(readRow(elements, element(type)));
+        }
+        yield ValueArray.get(element(type), values.toArray(Value[]::new), null);
+      }
       case Value.BOOLEAN -> ValueBoolean.get(in.bool());
       case Value.SMALLINT -> ValueSmallint.get((short) in.integer());
       case Value.INTEGER -> ValueInteger.get((int) in.integer());

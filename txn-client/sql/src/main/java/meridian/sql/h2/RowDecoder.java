@@ -6,6 +6,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.model.KeyRange;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.IndexDefinition;
@@ -17,6 +18,7 @@ import org.h2.result.Row;
 import org.h2.table.Column;
 import org.h2.util.JSR310Utils;
 import org.h2.value.Value;
+import org.h2.value.ValueArray;
 import org.h2.value.ValueDecfloat;
 
 /// Decodes stored rows outside of any statement, for change data capture.
@@ -46,7 +48,8 @@ public final class RowDecoder implements AutoCloseable {
   }
 
   /// The visible columns of a row, in order. Values are booleans, numbers and strings: decimals are
-  /// exact text, binary data is Base64, and times follow ISO 8601. NULL is empty.
+  /// exact text, binary data is Base64, and times follow ISO 8601. NULL is empty. An array is a
+  /// list of such values.
   public Map<String, Optional<Object>> decode(String tableName, meridian.model.Value stored) {
     var table =
         (KvTable)
@@ -70,6 +73,12 @@ public final class RowDecoder implements AutoCloseable {
 
   private Object plain(Value value) {
     return switch (value.getValueType()) {
+      case Value.ARRAY ->
+          Stream.of(((ValueArray) value).getList())
+              .map(
+                  one ->
+                      one.getValueType() == Value.NULL ? Optional.empty() : Optional.of(plain(one)))
+              .toList();
       case Value.BOOLEAN -> value.getBoolean();
       case Value.SMALLINT, Value.INTEGER, Value.BIGINT -> value.getLong();
       case Value.DECFLOAT -> decimal((ValueDecfloat) value);

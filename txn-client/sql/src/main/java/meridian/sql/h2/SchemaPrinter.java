@@ -13,6 +13,7 @@ import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
@@ -92,6 +93,48 @@ public final class SchemaPrinter {
                   + " was created by a later release, with format "
                   + unknown.format());
     };
+  }
+
+  /// Returns the statements that recreate all schemas, extensions and enums.
+  public List<String> createAuxiliaries() {
+    return Stream.of(Definition.Schema.class, Definition.Extension.class, Definition.EnumType.class)
+        .flatMap(kind -> catalog.all(kind).stream())
+        .map(one -> create(one))
+        .toList();
+  }
+
+  static String create(Definition.Auxiliary definition) {
+    return switch (definition) {
+      case Definition.Schema schema -> "CREATE SCHEMA IF NOT EXISTS " + name(schema.name());
+      case Definition.Extension extension ->
+          "CREATE EXTENSION IF NOT EXISTS %s SCHEMA %s"
+              .formatted(name(extension.name()), name(extension.schema()));
+      case Definition.EnumType type ->
+          "CREATE TYPE %s AS ENUM (%s)"
+              .formatted(
+                  name(type.name()),
+                  type.labels().stream()
+                      .map(SchemaPrinter::literal)
+                      .collect(Collectors.joining(", ")));
+    };
+  }
+
+  /// Returns the statements that make the columns of a table own their sequences.
+  List<String> ownSequences(TableDefinition table) {
+    return table.columns().stream()
+        .flatMap(
+            column ->
+                catalog.all(Definition.Sequence.class).stream()
+                    .filter(
+                        sequence -> column.declared().ownedSequences().contains(sequence.number()))
+                    .map(
+                        sequence ->
+                            "ALTER SEQUENCE %s OWNED BY %s.%s"
+                                .formatted(
+                                    name(sequence.name()),
+                                    name(table.name()),
+                                    name(column.name()))))
+        .toList();
   }
 
   /// Returns the CREATE TABLE statement, without standalone indexes.
@@ -176,10 +219,19 @@ public final class SchemaPrinter {
         .toList();
   }
 
-  private static String createIndex(TableDefinition table, IndexDefinition index) {
-    return "CREATE %sINDEX %s ON %s(%s)"
+  private String createIndex(TableDefinition table, IndexDefinition index) {
+    return "CREATE %sINDEX %s ON %s%s"
         .formatted(
-            kind(index), name(index.name()), name(table.name()), columns(table, index.places()));
+            kind(index),
+            name(
+                catalog.qualified(table.name()).name().equals(table.name())
+                    ? index.name()
+                    : catalog.qualified(index.name()).name()),
+            name(table.name()),
+            index
+                .computed()
+                .map(IndexExpressions::source)
+                .orElseGet(() -> "(" + columns(table, index.places()) + ")"));
   }
 
   /// Lists the unfilled indexes and the temporary constraints and columns of unfinished schema
@@ -206,6 +258,7 @@ public final class SchemaPrinter {
   private static List<ConstraintDefinition> validated(TableDefinition table) {
     return table.constraints().stream()
         .filter(one -> !SchemaChangeGuards.isGuard(one.name()))
+        .filter(one -> !(one instanceof ConstraintDefinition.Unique key && key.isImplied()))
         .toList();
   }
 
@@ -234,7 +287,11 @@ public final class SchemaPrinter {
     boolean isSaid = column.isNullable() || column.filling() instanceof Filling.Identity;
     return name(column.name())
         + " "
-        + column.type()
+        + column
+            .declared()
+            .enumType()
+            .map(type -> name(type) + (column.isArray() ? "[]" : ""))
+            .orElse(column.type())
         + filling
         + column
             .onUpdate()

@@ -128,9 +128,13 @@ public final class Sequences {
 
   /// Registers a sequence that a statement has just created.
   void addNew(Sequence sequence, Definition.Sequence definition) {
+    markUncommitted(definition);
+    add(sequence, definition);
+  }
+
+  void markUncommitted(Definition.Sequence definition) {
     left.remove(definition);
     uncommitted.put(definition.number(), 0L);
-    add(sequence, definition);
   }
 
   private static void exhaust(Sequence sequence) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.client.Snapshot;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
@@ -27,6 +28,7 @@ import org.h2.table.Column;
 import org.h2.table.TableView;
 import org.h2.util.HasSQL;
 import org.h2.value.Value;
+import org.h2.value.ValueArray;
 
 /// Writes the SQL statements that recreate a snapshot's tables and rows: first the tables, then the
 /// rows, then indexes, views and the remaining constraints. It holds one page at a time, so tables
@@ -55,6 +57,7 @@ public final class SqlDumpWriter {
 
   /// Writes all sequences, tables and views.
   public void all() throws SQLException {
+    text.createAuxiliaries().forEach(this::statement);
     List<TableDefinition> tables = catalog.all(TableDefinition.class);
     for (Definition.Sequence sequence : catalog.all(Definition.Sequence.class)) {
       if (!sequence.isOfColumn()) {
@@ -62,6 +65,7 @@ public final class SqlDumpWriter {
       }
     }
     tables.forEach(this::createTable);
+    tables.forEach(table -> text.ownSequences(table).forEach(this::statement));
     for (TableDefinition table : tables) {
       rows(table);
     }
@@ -81,6 +85,17 @@ public final class SqlDumpWriter {
 
   /// Writes one table with its rows and indexes.
   public void one(TableDefinition table) throws SQLException {
+    List<Definition.EnumType> enums =
+        catalog.all(Definition.EnumType.class).stream()
+            .filter(type -> type.isUsedBy(table))
+            .toList();
+    Stream.concat(Stream.of(table.name()), enums.stream().map(Definition.EnumType::name))
+        .flatMap(
+            name ->
+                catalog.find(Definition.Schema.class, catalog.qualified(name).schema()).stream())
+        .distinct()
+        .forEach(schema -> statement(SchemaPrinter.create(schema)));
+    enums.forEach(type -> statement(SchemaPrinter.create(type)));
     createTable(table);
     rows(table);
     text.createIndexes(table).forEach(this::statement);
@@ -189,6 +204,10 @@ public final class SqlDumpWriter {
 
   private static String literal(Value value) {
     return switch (value.getValueType()) {
+      case Value.ARRAY ->
+          Stream.of(((ValueArray) value).getList())
+              .map(SqlDumpWriter::literal)
+              .collect(Collectors.joining(",", "ARRAY[", "]"));
       case Value.CHAR, Value.VARCHAR -> SchemaPrinter.literal(value.getString());
       default ->
           value.getSQL(new StringBuilder(), HasSQL.DEFAULT_SQL_FLAGS | HasSQL.NO_CASTS).toString();

@@ -7,7 +7,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.sql.bind.Binder;
 import meridian.sql.bind.Translation;
-import meridian.sql.dialect.ConstraintNames;
 import meridian.sql.dialect.Dialect;
 import meridian.sql.dialect.ExpiryClause;
 import meridian.sql.dialect.SequenceRestart;
@@ -36,6 +35,9 @@ final class StatementClassifier {
   private static final Pattern ANALYZE =
       Pattern.compile("(?is)\\s*(VACUUM\\b.*\\b)?ANALY[SZ]E\\b.*");
   private static final Pattern REINDEX = Pattern.compile("(?is)\\s*REINDEX\\b.*");
+
+  private static final Pattern UPGRADE =
+      Pattern.compile("(?i)\\s*ALTER\\s+CATALOG\\s+UPGRADE[\\s;]*");
 
   private static final Pattern CHECK_TABLE = Pattern.compile("(?is)\\s*CHECK\\s+TABLE\\b.*");
 
@@ -72,22 +74,26 @@ final class StatementClassifier {
     if (ANALYZE.matcher(bare).matches()) {
       return ClassifiedStatement.own(bare, Kind.ANALYZE);
     }
+
+    if (UPGRADE.matcher(bare).matches()) {
+      return ClassifiedStatement.own(bare, Kind.UPGRADE_CATALOG);
+    }
     if (REINDEX.matcher(bare).matches()) {
       return ClassifiedStatement.own(bare, Kind.REINDEX);
     }
     if (CHECK_TABLE.matcher(bare).matches()) {
       return ClassifiedStatement.own(bare, Kind.CHECK_TABLE);
     }
-    if (SequenceRestart.of(bare).isPresent()) {
+    if (SequenceRestart.of(bare, engine.searchPath()).isPresent()) {
       return ClassifiedStatement.own(bare, Kind.RESTART_SEQUENCE);
     }
-    String standard = ExpiryClause.translate(bare, engine.catalog()).orElse(written);
+    String standard = ExpiryClause.translate(bare, engine.searchPath()).orElse(written);
     Optional<String> control = Dialect.ofTransactionControl(bare);
     Translation translation =
         control.isPresent()
             ? Translation.plain(control.get())
             : Binder.translate(
-                ConstraintNames.resolved(standard, engine.catalog()),
+                standard,
                 engine.environment(),
                 number -> H2Types.ofParameter(parameters.apply(number)));
     String sql = translation.text().sql();
@@ -119,7 +125,9 @@ final class StatementClassifier {
             translation.write().isPresent()
                 ? writes(engine, translation.write().get())
                 : WriteStrategy.DIRECT,
-            isChange ? Kind.CHANGE : kind(type, sql),
+            isChange
+                ? Kind.CHANGE
+                : sql.isEmpty() && !bare.matches("[\\s;]*") ? Kind.DEFINITION : kind(type, sql),
             isQuery
                 && !isChange
                 && translation.operators().isEmpty()

@@ -10,6 +10,7 @@ import java.util.Optional;
 import meridian.client.Snapshot;
 import meridian.model.Key;
 import meridian.model.Value;
+import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.SchemaChangeGuards;
@@ -39,6 +40,7 @@ public final class TableCheck {
   private final TableDefinition definition;
   private final List<Problem> problems = new ArrayList<>();
   private final Map<String, Boolean> reproducible = new HashMap<>();
+  private final Catalog catalog;
   private long rows;
 
   /// An inconsistency that the check has found.
@@ -49,6 +51,7 @@ public final class TableCheck {
   /// @param engine an engine loaded with the snapshot's catalog
   public TableCheck(Engine engine, String name, Snapshot then) throws SQLException {
     this.then = then;
+    this.catalog = engine.catalog();
     this.table =
         engine
             .table(name)
@@ -147,6 +150,12 @@ public final class TableCheck {
       if (!table.format().key(suffix).equals(entry.key())) {
         problems.add(new Problem(table.getName(), name + " lies under the key of another"));
       }
+      try {
+        EnumFunctions.checkRow(table, row, catalog);
+      } catch (DbException unknown) {
+        problems.add(new Problem(table.getName(), name + " has a label that its enum lacks"));
+        continue;
+      }
       for (Column column : table.getColumns()) {
         if (!column.isNullable() && row.getValue(column.getColumnId()).equals(ValueNull.INSTANCE)) {
           problems.add(new Problem(column.getName(), name + " has NULL"));
@@ -163,7 +172,7 @@ public final class TableCheck {
         }
       }
       for (KvIndex index : table.namedIndexes()) {
-        if (!index.isRows() && index.isFilled()) {
+        if (!index.isRows() && index.isFilled() && index.covers(row)) {
           expected.add(
               new Expected(
                   index.entry(row, suffix),
@@ -285,7 +294,7 @@ public final class TableCheck {
   private boolean isEntry(KvIndex index, Key entry, Value value) {
     try {
       Row row = table.format().decode(value);
-      return index.entry(row, table.format().suffix(row)).equals(entry);
+      return index.covers(row) && index.entry(row, table.format().suffix(row)).equals(entry);
     } catch (IllegalArgumentException damaged) {
       return true; // the corrupt row has already been reported
     }

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.IndexExpressions;
 import org.h2.api.ErrorCode;
 import org.h2.engine.SessionLocal;
 import org.h2.index.Cursor;
@@ -30,6 +31,9 @@ final class TableIndexes {
 
   /// The indexes that are write-only until they are filled.
   private final List<KvIndex> unfilled = new ArrayList<>();
+
+  /// The partial and expression indexes, which H2 must never take for indexes on their columns.
+  private final List<KvIndex> computed = new ArrayList<>();
 
   /// The primary key by which rows are stored; empty if they are stored by row number.
   private Optional<KvIndex> primary = Optional.empty();
@@ -74,6 +78,7 @@ final class TableIndexes {
   /// Returns all indexes that writes must maintain, which excludes the scan index.
   List<KvIndex> named() {
     var named = new ArrayList<KvIndex>(unfilled);
+    named.addAll(computed);
     for (Index index : read) { // avoids a stream: this runs for each row
       if (!index.equals(scan)) {
         named.add((KvIndex) index);
@@ -124,6 +129,50 @@ final class TableIndexes {
     return index;
   }
 
+  List<KvIndex> computed() {
+    return computed;
+  }
+
+  /// Creates a partial or expression index, and fills it from the existing rows.
+  void add(String name, IndexExpressions expressions, IndexDefinition.Kind kind) {
+    var terms = new IndexTerms(table, expressions);
+    for (int key = 0; key < expressions.keys().size(); key++) {
+      if (!RowCodec.isOrdered(terms.type(key))) {
+        throw DbException.getUnsupportedException(
+            "an index on "
+                + expressions.keys().get(key).source()
+                + ", whose type cannot be used in a key");
+      }
+    }
+    var index =
+        new KvIndex(
+            table,
+            ++numberLast,
+            name,
+            terms,
+            CatalogInstaller.type(kind, expressions.keys().size()),
+            !existingRows().isHidden());
+    table.useDefinition();
+    for (Cursor rows = scan.all(); rows.next(); ) {
+      index.add(engine.session(), rows.get());
+    }
+    table.adopt(engine.session(), index);
+  }
+
+  /// Registers a partial or expression index whose entries are stored.
+  void load(IndexDefinition index) {
+    IndexExpressions expressions = index.computed().orElseThrow();
+    table.adopt(
+        engine.session(),
+        new KvIndex(
+            table,
+            index.number(),
+            index.name(),
+            new IndexTerms(table, expressions),
+            CatalogInstaller.type(index.kind(), expressions.keys().size()),
+            index.isFilled()));
+  }
+
   private void prepare(IndexColumn one, IndexType type) {
     if (!RowCodec.isOrdered(one.column.getType())) {
       throw DbException.getUnsupportedException(
@@ -167,7 +216,9 @@ final class TableIndexes {
     if (index.isRows()) {
       primary = Optional.of(index);
     }
-    if (index.isFilled()) {
+    if (index.terms().isPresent()) {
+      computed.add(index);
+    } else if (index.isFilled()) {
       read.add(index);
     } else {
       unfilled.add(index);
@@ -179,6 +230,7 @@ final class TableIndexes {
   void remove(Index index) {
     read.remove(index);
     unfilled.remove(index);
+    computed.remove(index);
   }
 
   /// Drops the unfilled indexes on columns that are not kept. H2 itself does so for filled indexes.

@@ -60,6 +60,9 @@ final class TextCoercion {
   }
 
   private static Value read(Value value, TypeInfo type, String column, CastDataProvider session) {
+    if (type.getExtTypeInfo() instanceof TypeInfo element && value.getValueType() != Value.NULL) {
+      return arrayOfColumn(value, element, column, session);
+    }
     if (!DataType.isCharacterStringType(value.getValueType())) {
       return value;
     }
@@ -71,6 +74,21 @@ final class TextCoercion {
       case Value.VARCHAR -> withoutExcessBlanks(value, type.getPrecision());
       default -> value;
     };
+  }
+
+  /// H2 would wrap a single value in an array, and turn an inner array into a text.
+  private static Value arrayOfColumn(
+      Value value, TypeInfo element, String column, CastDataProvider session) {
+    if (value instanceof ValueArray given
+        && Stream.of(given.getList()).anyMatch(ValueArray.class::isInstance)) {
+      throw DbException.fromUser(
+          "0A000", "a multidimensional array is not supported in column " + column + ": use jsonb");
+    }
+    if (array(value, element, session) instanceof ValueArray array) {
+      return array;
+    }
+    throw DbException.fromUser(
+        "42804", "column " + column + " is an array: write ARRAY[...] or '{...}'");
   }
 
   /// The value that an assignment to a column stores.
@@ -92,7 +110,7 @@ final class TextCoercion {
     int target = column.getType().getValueType();
     return DataType.isCharacterStringType(target)
         ? TextFunctions.hasOwnText(type)
-        : (target == Value.JSON || target == Value.VARBINARY)
+        : (target == Value.JSON || target == Value.ARRAY || target == Value.VARBINARY)
             && DataType.isCharacterStringType(type);
   }
 
@@ -189,7 +207,7 @@ final class TextCoercion {
 
   /// Reads the operand of a cast to an array. H2 would make one element of `{a,b}`, and would not
   /// read the elements as JSON or bytes.
-  static Value array(Value value, TypeInfo element, SessionLocal session) {
+  static Value array(Value value, TypeInfo element, CastDataProvider session) {
     Stream<Value> elements;
     if (DataType.isCharacterStringType(value.getValueType())) {
       try {

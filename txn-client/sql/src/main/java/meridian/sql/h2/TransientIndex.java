@@ -13,8 +13,13 @@ import org.h2.table.Table;
 import org.h2.table.TableFilter;
 import org.jspecify.annotations.Nullable;
 
-/// An index on one column that exists only in query plans. It stores nothing, and H2 only reads it.
+/// An index that exists only in query plans. It stores nothing, and H2 only reads it.
 abstract class TransientIndex extends Index {
+  /// Creates an index without columns, whose rows have no order that H2 could rely on.
+  TransientIndex(KvTable table, String name) {
+    super(table, 0, name, new IndexColumn[0], 0, IndexType.createNonUnique(false));
+  }
+
   TransientIndex(Table table, String namePrefix, Column column) {
     super(
         table,

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.ConstraintNames;
@@ -17,6 +18,7 @@ import org.h2.api.ErrorCode;
 import org.h2.command.dml.DataChangeStatement;
 import org.h2.constraint.ConstraintUnique;
 import org.h2.expression.Parameter;
+import org.h2.index.Index;
 import org.h2.message.DbException;
 import org.h2.result.ResultTarget;
 import org.h2.result.Row;
@@ -53,37 +55,71 @@ final class Upsert extends WriteStrategy {
       constraint = ConstraintNames.stored(table, constraint.get()).or(conflict::constraint);
     }
     this.arbiters =
-        arbiters(
-            target,
-            new Write.OnConflict(
-                conflict.table(), conflict.columns(), constraint, conflict.update()));
-    this.update =
-        conflict
-            .update()
-            .map(
-                byKey ->
-                    byKey.apply(
-                        Arrays.stream(arbiters.getFirst().getColumns())
-                            .map(Column::getName)
-                            .toList()));
+        conflict.expressions().isPresent()
+            ? inferred(
+                target,
+                new IndexTerms(
+                    target,
+                    IndexTerms.stored(target, conflict.expressions().get(), engine.searchPath())))
+            : arbiters(target, conflict.columns(), constraint);
+    this.update = conflict.update().map(byKey -> byKey.apply(identifyingColumns()));
     this.prepared = update.map(text -> (DataChangeStatement) target.session().prepare(text.sql()));
   }
 
-  private static List<KvIndex> arbiters(KvTable table, Write.OnConflict conflict)
-      throws SQLException {
+  /// The columns by which the UPDATE finds the conflicting row.
+  private List<String> identifyingColumns() {
+    Stream<Index> indexes =
+        arbiters.getFirst().terms().isPresent() && target.findPrimaryKey() != null
+            ? Stream.of(target.findPrimaryKey())
+            : arbiters.stream().map(Index.class::cast);
+    return indexes
+        .flatMap(index -> Arrays.stream(index.getColumns()))
+        .map(Column::getName)
+        .distinct()
+        .toList();
+  }
+
+  /// Finds the indexes for a target with expressions or a WHERE clause. An index of all rows makes
+  /// the partial ones redundant.
+  private static List<KvIndex> inferred(KvTable table, IndexTerms target) throws SQLException {
+    List<KvIndex> matching =
+        table.namedIndexes().stream()
+            .filter(index -> index.getIndexType().isUnique() && index.isFilled())
+            .filter(
+                index ->
+                    index
+                        .terms()
+                        .map(terms -> terms.isInferredBy(target))
+                        .orElseGet(() -> target.plainKeys().equals(Set.of(index.getColumns()))))
+            .toList();
+    if (matching.isEmpty()) {
+      throw new SQLException(
+          "ON CONFLICT %s matches no unique index of %s: repeat the index's keys and WHERE clause"
+              .formatted(target.definition().source(), table.getName()),
+          "42P10");
+    }
+    List<KvIndex> plain = matching.stream().filter(index -> index.terms().isEmpty()).toList();
+    return plain.isEmpty() ? matching : plain;
+  }
+
+  private static List<KvIndex> arbiters(
+      KvTable table, List<String> names, Optional<String> constraint) throws SQLException {
     Set<Column> columns =
-        conflict.constraint().isPresent()
-            ? columnsOf(table, conflict.constraint().get())
-            : conflict.columns().stream().map(table::getColumn).collect(Collectors.toSet());
+        constraint.isPresent()
+            ? columnsOf(table, constraint.get())
+            : names.stream().map(table::getColumn).collect(Collectors.toSet());
     List<KvIndex> unique =
         table.namedIndexes().stream()
             .filter(index -> index.getIndexType().isUnique() && index.isFilled())
-            .filter(index -> columns.isEmpty() || columns.equals(Set.of(index.getColumns())))
+            .filter(
+                index ->
+                    columns.isEmpty()
+                        || (index.terms().isEmpty() && columns.equals(Set.of(index.getColumns()))))
             .toList();
     if (unique.isEmpty() && !columns.isEmpty()) {
       throw new SQLException(
           "ON CONFLICT (%s) matches no primary key or unique index of %s: create one, or use MERGE"
-              .formatted(String.join(", ", conflict.columns()), table.getName()),
+              .formatted(String.join(", ", names), table.getName()),
           "42P10");
     }
     return unique;
@@ -108,7 +144,7 @@ final class Upsert extends WriteStrategy {
   @Override
   void add(KvTable table, Row row) {
     for (KvIndex index : arbiters) {
-      if (index.needsUniqueCheck(row) && table.isTaken(index, entry(index, row))) {
+      if (index.isUniqueFor(row) && table.isTaken(index, entry(index, row))) {
         if (update.isEmpty() || !update(index, row)) {
           throw DbException.get(ErrorCode.DUPLICATE_KEY_1, ""); // H2 skips the row
         }
@@ -130,7 +166,17 @@ final class Upsert extends WriteStrategy {
               .formatted(target.getName()));
     }
     H2Text text = update.orElseThrow();
-    IntFunction<Value> values = n -> n < 0 ? proposed.getValue(-1 - n) : parameters.apply(n);
+    Optional<Row> sameKey =
+        index.terms().isEmpty() ? Optional.of(proposed) : storedRow(entry(index, proposed));
+    if (sameKey.isEmpty()) {
+      return false; // this run's reads are speculative or outdated, so it will be repeated
+    }
+    int width = proposed.getColumnCount();
+    IntFunction<Value> values =
+        n ->
+            n > 0
+                ? parameters.apply(n)
+                : -n <= width ? proposed.getValue(-1 - n) : sameKey.get().getValue(-1 - n - width);
     DataChangeStatement statement = prepared.orElseThrow();
     target.corrections().apply(statement);
     for (Parameter parameter : statement.getParameters()) {
@@ -149,6 +195,16 @@ final class Upsert extends WriteStrategy {
     return changed.row.isPresent();
   }
 
+  private Optional<Row> storedRow(Key entry) {
+    List<Key> keys =
+        target.run().getAll(List.of(entry), false).stream()
+            .map(found -> target.format().key(found.value().unsafeBytes()))
+            .toList();
+    return target.run().getAll(keys, false).stream()
+        .findFirst()
+        .map(found -> target.format().decode(found.value()));
+  }
+
   /// Locks a row that the WHERE condition has rejected, since its holder may be about to change
   /// that.
   private void lockConflictingRow(KvIndex index, Key entry) {
@@ -159,8 +215,10 @@ final class Upsert extends WriteStrategy {
   }
 
   private void remember(Row row) {
-    if (update.isPresent() && arbiters.getFirst().needsUniqueCheck(row)) {
-      written.add(entry(arbiters.getFirst(), row));
+    for (KvIndex index : arbiters) {
+      if (update.isPresent() && index.isUniqueFor(row)) {
+        written.add(entry(index, row));
+      }
     }
   }
 

@@ -12,11 +12,14 @@ public record Write(H2Text bare, boolean returnsRows, Optional<OnConflict> confl
   /// get exactly the conversions, defaults and checks of a plain INSERT.
   ///
   /// @param columns the conflict target; empty if it is a named constraint or is omitted
+  /// @param expressions the target, if it has expressions or a WHERE clause
   /// @param update for DO UPDATE, maps the columns of a unique key to the UPDATE of the row with
-  ///   that key; its parameter -n is column n of the proposed row
+  ///   that key; its parameters -1, -2 and so on are the columns of the proposed row, and then
+  ///   those of a row with that key
   public record OnConflict(
       String table,
       List<String> columns,
+      Optional<BoundKeys> expressions,
       Optional<String> constraint,
       Optional<Function<List<String>, H2Text>> update) {}
 }

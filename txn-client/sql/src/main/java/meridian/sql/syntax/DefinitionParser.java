@@ -1,296 +1,270 @@
 package meridian.sql.syntax;
 
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import meridian.sql.syntax.SchemaAction.ObjectKind;
 
-/// Parses schema changes and settings as far as needed to find their columns, expressions and
-/// queries. The clauses between these are copied, for H2 to accept or refuse.
+/// Parses schema changes and settings as far as needed to find their names, expressions and
+/// queries, and the clauses that H2 lacks.
 final class DefinitionParser {
-  private static final Set<String> CONSTRAINTS =
-      Token.words("PRIMARY UNIQUE CHECK CONSTRAINT FOREIGN");
   private static final Set<String> MODIFIERS =
-      Token.words("OR REPLACE FORCE CACHED MEMORY LOCAL GLOBAL TEMP TEMPORARY");
-  private static final Set<String> COLUMN_ACTIONS =
-      Token.words("SET DROP RENAME RESTART SELECTIVITY NOT NULL ADD");
-
-  /// These request the collation C, which every index has.
-  private static final Set<String> PATTERN_CLASSES =
-      Token.words("TEXT_PATTERN_OPS VARCHAR_PATTERN_OPS BPCHAR_PATTERN_OPS");
+      Token.words("OR REPLACE FORCE CACHED MEMORY LOCAL GLOBAL");
 
   private final Tokens in;
   private final QueryParser queries;
-  private final ExpressionParser expressions;
-  private final List<Statement.Part> parts = new ArrayList<>();
-  private final Map<String, TypeName> columns = new LinkedHashMap<>();
-  private List<String> table = List.of();
-  private boolean createsTable;
-  private boolean isForced;
-
-  /// The index of the first token that `parts` does not cover.
-  private int copied;
+  private final UtilityBuilder out;
 
   DefinitionParser(Tokens in, QueryParser queries) {
     this.in = in;
     this.queries = queries;
-    this.expressions = queries.expressions();
+    this.out = new UtilityBuilder(in);
   }
 
   Statement statement() {
     in.refuse("DO", "there are no procedural languages");
-    String verb = in.takeAny("CREATE", "ALTER", "DROP", "TRUNCATE", "SET", "CALL", "SHOW TABLES");
+    String verb =
+        in.takeAny(
+            "CREATE", "ALTER", "DROP", "TRUNCATE", "COMMENT ON", "SET", "CALL", "SHOW TABLES");
     switch (verb) {
       case "CREATE", "ALTER", "DROP" -> definition(verb);
-      case "TRUNCATE" -> replace(() -> in.take("TABLE"), "TABLE");
+      case "TRUNCATE" -> {
+        out.replace(() -> in.take("TABLE"), "TABLE");
+        out.name(Statement.Role.RELATION);
+      }
+      case "COMMENT ON" -> comment();
       case "SET" -> setting();
-      case "CALL" -> evaluated();
-      case "SHOW TABLES" -> insert(in.isAtEnd() ? "FROM main" : "");
+      case "CALL" -> evaluated(queries.expressions()::expression);
+      case "SHOW TABLES" -> out.replace(() -> {}, in.isAtEnd() ? "FROM main" : "");
       default -> {}
     }
-    while (!in.isAtEnd()) {
-      if (in.peek().isAny(PATTERN_CLASSES)) {
-        replace(in::next, "");
-      } else if (in.is(Token.Category.PARAMETER) || in.isSubquery()) {
-        add(() -> new Statement.Evaluated(expressions.operand()));
-      } else {
-        in.next();
-      }
+    while (!in.isAtEnd() && out.isForH2()) {
+      copyToken();
     }
-    copy();
-    return new Statement.Utility(table, createsTable, columns, parts);
+    return out.build();
+  }
+
+  private void copyToken() {
+    if (in.is(Token.Category.PARAMETER) || in.isSubquery()) {
+      evaluated(queries.expressions()::operand);
+    } else {
+      in.next();
+    }
+  }
+
+  private void evaluated(Supplier<Expr> reader) {
+    out.add(() -> new Statement.Evaluated(reader.get(), Optional.empty()));
   }
 
   private void setting() {
     if (in.take("@")) {
       in.label();
       in.takeAny("=", "TO");
-      evaluated();
+      evaluated(queries.expressions()::expression);
     } else if (in.is("TIMEZONE")) {
-      replace(() -> in.expectAny("TIMEZONE =", "TIMEZONE TO"), "TIME ZONE");
+      out.replace(() -> in.expectAny("TIMEZONE =", "TIMEZONE TO"), "TIME ZONE");
     } else if (in.is("SEARCH_PATH")) {
-      replace(
+      out.replace(
           () -> {
             in.expectAny("SEARCH_PATH =", "SEARCH_PATH TO");
-            if (in.list(in::next).stream()
-                .noneMatch(name -> name.value().matches("(?i)public|main"))) {
-              throw SqlError.unsupported("another schema", "all tables are in main");
-            }
+            out.act(
+                new SchemaAction.SetSearchPath(
+                    in.take("DEFAULT") ? List.of() : in.list(() -> in.next().value())));
           },
           "SCHEMA \"main\"");
     }
   }
 
   private void definition(String verb) {
+    boolean isForced = false;
     while (in.peek().isAny(MODIFIERS)) {
       isForced |= in.next().is("FORCE");
     }
+    if (in.is("TEMP") || in.is("TEMPORARY")) {
+      throw SqlError.unsupported(
+              verb + " " + in.peek().key() + " " + in.peek(1).key(),
+              "there are no temporary tables or other temporary objects")
+          .at(in.offset());
+    }
+    out.omitAny("UNLOGGED");
     UnsupportedFeatures.checkObject(verb, in);
-    String command = verb + " " + in.takeAny("TABLE", "VIEW");
-    in.takeAny("IF NOT EXISTS", "IF EXISTS");
-    switch (command) {
-      case "CREATE TABLE" -> createTable();
-      case "ALTER TABLE" -> alterTable();
-      case "CREATE VIEW" -> {
-        in.qualifiedName();
-        body(true, false);
-      }
-      default -> {}
+    if (verb.equals("CREATE") && in.peek().isAny(Set.of("UNIQUE", "HASH", "SPATIAL", "INDEX"))) {
+      new IndexParser(in, queries.expressions()).create(out);
+      return;
+    }
+    String word = in.takeAny("TABLE", "VIEW", "INDEX", "SEQUENCE", "SCHEMA", "TYPE", "EXTENSION");
+    if (word.isEmpty()) {
+      return;
+    }
+    ObjectKind kind = ObjectKind.valueOf(word);
+    if (kind == ObjectKind.INDEX && in.peek(1).isName()) {
+      out.omitAny("CONCURRENTLY");
+    }
+    out.condition();
+    if (kind == ObjectKind.SCHEMA || kind == ObjectKind.TYPE || kind == ObjectKind.EXTENSION) {
+      new AuxiliaryParser(in, out).statement(verb, kind);
+    } else if (verb.equals("DROP")) {
+      drop(kind);
+    } else if (verb.equals("ALTER")) {
+      alter(kind);
+    } else {
+      create(kind, isForced);
     }
   }
 
-  private void createTable() {
-    table = in.qualifiedName();
-    createsTable = true;
+  private void create(ObjectKind kind, boolean isForced) {
+    out.subject(true);
+    if (kind == ObjectKind.SEQUENCE) {
+      while (!in.isAtEnd()) {
+        if (in.is("OWNED")) {
+          out.omit(this::owner);
+        } else {
+          copyToken();
+        }
+      }
+      return;
+    }
     if (in.take("COMMENT")) {
+      in.take("IS");
       in.next();
     }
     boolean hasColumns = in.is("(");
-    if (hasColumns) {
-      elements();
+    if (hasColumns && kind == ObjectKind.VIEW) {
+      out.columns();
+    } else if (hasColumns) {
+      new TableParser(in, queries.expressions(), out).elements();
     }
-    body(false, hasColumns);
-  }
-
-  private void body(boolean isView, boolean hasColumns) {
-    boolean hasList = hasColumns;
     while (!in.isAtEnd() && !in.is("AS")) {
       UnsupportedFeatures.checkTableClause(in);
-      hasList |= in.is("(");
-      in.skip();
+      if (in.is("WITH", "(")) {
+        out.omitAny("WITH");
+        out.omit(out::storageParameters);
+      } else if (!out.omitAny("WITHOUT OIDS")) {
+        in.skip();
+      }
     }
-    boolean isListed = hasList;
     if (in.take("AS")) {
-      add(
+      int start = in.index();
+      out.add(
           () ->
               new Statement.Body(
                   queries.query(),
-                  isView,
-                  isListed,
-                  isForced ? Optional.of(in.textSince(copied)) : Optional.empty()));
+                  kind == ObjectKind.VIEW,
+                  hasColumns,
+                  isForced ? Optional.of(in.textSince(start)) : Optional.empty()));
     }
   }
 
-  private void elements() {
-    in.expect("(");
-    while (!in.is(")")) {
-      element();
-      if (!in.take(",")) {
-        break;
-      }
+  private void alter(ObjectKind kind) {
+    out.subject(false);
+    if (kind == ObjectKind.INDEX || kind == ObjectKind.SEQUENCE) {
+      out.withoutH2();
     }
-    in.expect(")");
-  }
-
-  private void element() {
-    in.refuse("LIKE", "use CREATE TABLE ... AS SELECT");
-    if (in.peek().isAny(CONSTRAINTS)) {
-      clauses(Optional.empty());
+    if (kind == ObjectKind.TABLE) {
+      new TableParser(in, queries.expressions(), out).alter();
       return;
     }
-    String name = in.peek().value();
-    replace(in::name, Token.quoted(name));
-    if (in.isName() && !in.is("GENERATED")) {
-      columns.put(name, type());
+    if (out.commonAction(kind)) {
+      return;
     }
-    clauses(Optional.of(name));
+    if (kind == ObjectKind.SEQUENCE) {
+      do {
+        sequenceOption();
+      } while (!in.isAtEnd());
+    } else if (kind == ObjectKind.INDEX) {
+      in.expectAny("SET", "RESET");
+      out.storageParameters();
+    }
   }
 
-  private TypeName type() {
-    copy();
-    TypeName type = TypeName.parse(in);
-    copied = in.index();
-    insert(
-        type.name().equals("smallserial")
-            ? "SMALLINT GENERATED BY DEFAULT AS IDENTITY"
-            : type.sql());
-    return type;
+  private void sequenceOption() {
+    if (in.is("OWNED")) {
+      owner();
+    } else if (in.take("AS")) {
+      out.act(
+          new SchemaAction.SetMaximum(
+              switch (in.expectAny(
+                  "SMALLINT", "INT2", "INTEGER", "INT", "INT4", "BIGINT", "INT8")) {
+                case "SMALLINT", "INT2" -> Short.MAX_VALUE;
+                case "BIGINT", "INT8" -> Long.MAX_VALUE;
+                default -> Integer.MAX_VALUE;
+              },
+              true));
+    } else if (in.take("MAXVALUE")) {
+      out.act(new SchemaAction.SetMaximum(number(), false));
+    } else if (in.peek(1).category() == Token.Category.END && in.take("RESTART")) {
+      out.act(new SchemaAction.Restart());
+    } else if (!in.take("NO", "CYCLE")) {
+      throw SqlError.unsupported(
+              "ALTER SEQUENCE with " + in.peek().key(),
+              "use AS, MAXVALUE, OWNED BY, RENAME TO or RESTART alone, or create another sequence")
+          .at(in.offset());
+    }
   }
 
-  private void alterTable() {
-    table = in.qualifiedName();
-    UnsupportedFeatures.checkTableClause(in);
-    if (in.take("ADD")) {
-      in.take("COLUMN");
-      in.take("IF", "NOT", "EXISTS");
-      if (in.is("(")) {
-        elements();
-      } else {
-        element();
+  private long number() {
+    try {
+      return Long.parseLong(in.takeAny("-") + in.next().value());
+    } catch (NumberFormatException invalid) {
+      throw new SqlError("22003", "MAXVALUE must be a BIGINT").at(in.peek(-1).start());
+    }
+  }
+
+  private void owner() {
+    in.expect("OWNED", "BY");
+    List<String> column = in.take("NONE") ? List.of() : in.qualifiedName();
+    if (column.size() == 1) {
+      throw in.expected("OWNED BY table.column");
+    }
+    out.act(new SchemaAction.Own(column));
+  }
+
+  private void drop(ObjectKind kind) {
+    List<List<String>> names =
+        in.list(
+            () ->
+                out.name(
+                    kind == ObjectKind.INDEX ? Statement.Role.INDEX : Statement.Role.RELATION));
+    // H2 takes a list only of tables, and CASCADE only for tables and views.
+    if (kind != ObjectKind.TABLE
+        && (names.size() > 1
+            || (kind != ObjectKind.VIEW && (in.is("CASCADE") || in.is("RESTRICT"))))) {
+      out.withoutH2();
+      out.act(
+          new SchemaAction.DropRelations(
+              kind, names, in.takeAny("CASCADE", "RESTRICT").equals("CASCADE")));
+    }
+  }
+
+  private void comment() {
+    UnsupportedFeatures.checkObject("COMMENT ON", in);
+    if (!in.takeAny("TABLE", "VIEW").isEmpty()) {
+      out.name(Statement.Role.RELATION);
+    } else if (in.take("COLUMN")) {
+      out.add(
+          () -> {
+            var table = new ArrayList<String>();
+            do {
+              table.add(in.label());
+              in.expect(".");
+            } while (in.peek(1).is("."));
+            return new Statement.ObjectName(Statement.Role.RELATION, table);
+          });
+      out.replace(in::label, "." + Token.quoted(in.peek().value()));
+    } else if (!in.isJdbc()) {
+      out.warn(
+          "COMMENT ON "
+              + in.expectAny("EXTENSION", "SCHEMA", "TYPE", "INDEX", "SEQUENCE", "CONSTRAINT")
+              + " has no effect: only tables, views and columns keep comments");
+      out.withoutH2();
+      in.qualifiedName();
+      if (in.take("ON")) {
+        in.qualifiedName();
       }
-    } else if (in.take("ALTER")) {
-      in.take("COLUMN");
-      in.take("IF", "EXISTS");
-      alterColumn(in.name());
-    } else if (in.take("DROP", "COLUMN") && !in.is("(")) {
-      in.take("IF", "EXISTS");
-      in.name();
-      // H2 has neither word, and refuses to drop a column that another object needs.
-      replace(() -> in.takeAny("CASCADE", "RESTRICT"), "");
+      in.expect("IS");
+      in.next();
     }
-    for (; !in.isAtEnd(); in.skip()) {
-      if (in.is(",") && in.peek(1).isAny(Set.of("ADD", "DROP", "ALTER"))) {
-        throw SqlError.unsupported(
-                "this combination of actions in ALTER TABLE", "write one statement for each")
-            .at(in.offset());
-      }
-    }
-  }
-
-  private void alterColumn(String name) {
-    if (!in.is("SET", "DEFAULT", "ON") && !in.takeAny("SET DEFAULT", "SET ON UPDATE").isEmpty()) {
-      stored(Optional.of(name));
-    } else if (!in.takeAny("TYPE", "SET DATA TYPE").isEmpty() || !in.peek().isAny(COLUMN_ACTIONS)) {
-      type();
-      clauses(Optional.of(name));
-    }
-  }
-
-  /// Reads the clauses of a column or a constraint. A column's value moves before its constraints,
-  /// as H2 requires.
-  private void clauses(Optional<String> column) {
-    int firstConstraint = -1;
-    while (!in.isAtEnd() && !in.is(",") && !in.is(")")) {
-      if (firstConstraint < 0 && (in.peek().isAny(CONSTRAINTS) || in.is("REFERENCES"))) {
-        copy();
-        firstConstraint = parts.size();
-      }
-      if (in.take("CHECK")) {
-        stored(Optional.empty());
-      } else if (in.take("USING")) {
-        evaluated();
-      } else if (in.is("DEFAULT")
-          || in.is("GENERATED", "ALWAYS")
-          || in.is("GENERATED", "BY")
-          || in.is("AS")) {
-        copy();
-        int start = parts.size();
-        columnValue(column);
-        copy();
-        if (firstConstraint >= 0) {
-          Collections.rotate(parts.subList(firstConstraint, parts.size()), parts.size() - start);
-        }
-      } else if (firstConstraint < 0 && in.take("ON", "UPDATE")) {
-        stored(column);
-      } else if (!in.take("SET", "DEFAULT")) {
-        in.skip();
-      }
-    }
-  }
-
-  private void columnValue(Optional<String> column) {
-    String clause =
-        in.expectAny(
-            "DEFAULT ON NULL",
-            "DEFAULT",
-            "GENERATED ALWAYS AS IDENTITY",
-            "GENERATED BY DEFAULT AS IDENTITY",
-            "GENERATED ALWAYS AS",
-            "AS");
-    if (clause.endsWith("IDENTITY")) {
-      if (in.is("(")) {
-        in.skip();
-      }
-    } else if (!clause.endsWith("NULL")) {
-      stored(column);
-      replace(() -> in.take("STORED"), "");
-    }
-  }
-
-  private void stored(Optional<String> column) {
-    add(() -> new Statement.Stored(expressions.expression(), column));
-  }
-
-  private void evaluated() {
-    add(() -> new Statement.Evaluated(expressions.expression()));
-  }
-
-  private void insert(String text) {
-    replace(() -> {}, text);
-  }
-
-  /// Puts a text in place of the tokens that `reader` consumes.
-  private void replace(Runnable reader, String text) {
-    copy();
-    reader.run();
-    copied = in.index();
-    if (!text.isEmpty()) {
-      parts.add(new Statement.Words(text));
-    }
-  }
-
-  private void add(Supplier<Statement.Part> reader) {
-    replace(() -> parts.add(reader.get()), "");
-  }
-
-  private void copy() {
-    if (copied < in.index()) {
-      parts.add(new Statement.Words(in.textSince(copied)));
-    }
-    copied = in.index();
   }
 }

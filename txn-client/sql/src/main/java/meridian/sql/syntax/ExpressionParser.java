@@ -170,15 +170,20 @@ final class ExpressionParser {
               ? new Expr.Extension(at, "(# AT LOCAL)", List.of(left))
               : new Expr.Call(at, "timezone", List.of(above(level), left));
       case "COLLATE" -> {
-        String name = in.qualifiedName().getLast();
-        if (!COLLATIONS.contains(name)) {
-          throw SqlError.unsupported("the collation " + name, "all text has the collation C")
-              .at(at);
-        }
+        collation();
         yield left;
       }
       default -> infix(at, operator, left, level);
     };
+  }
+
+  /// Reads the name after COLLATE.
+  void collation() {
+    int at = in.peek(-1).start();
+    String name = in.qualifiedName().getLast();
+    if (!COLLATIONS.contains(name)) {
+      throw SqlError.unsupported("the collation " + name, "all text has the collation C").at(at);
+    }
   }
 
   /// Reads what follows an infix NOT. `a NOT LIKE ANY (b)` means `NOT (a LIKE ALL (b))`.

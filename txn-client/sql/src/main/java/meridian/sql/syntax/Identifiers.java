@@ -1,5 +1,7 @@
 package meridian.sql.syntax;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -24,5 +26,18 @@ public final class Identifiers {
 
   public static String quotedIfNeeded(String name) {
     return PLAIN.matcher(name).matches() && !RESERVED.contains(name) ? name : Token.quoted(name);
+  }
+
+  /// Splits a name that is given as a text, such as `app."Ids"`.
+  public static List<String> parts(String text, Profile profile) {
+    var in = new Tokens(Lexer.tokens(text, profile), profile);
+    var parts = new ArrayList<String>();
+    do {
+      parts.add(in.label());
+    } while (in.take("."));
+    if (!in.isAtEnd()) {
+      throw new SqlError("42602", "invalid name " + text);
+    }
+    return parts;
   }
 }

@@ -162,4 +162,18 @@ public final class Literals {
     bytes.writeBytes(text.substring(at).getBytes(StandardCharsets.UTF_8));
     return bytes.toByteArray();
   }
+
+  /// Adds the blanks that `jsonb` has after commas and colons.
+  public static String jsonb(String compact) {
+    var out = new StringBuilder();
+    boolean isInString = false;
+    boolean isEscaped = false;
+    for (int i = 0; i < compact.length(); i++) {
+      char c = compact.charAt(i);
+      out.append(c).append(!isInString && (c == ',' || c == ':') ? " " : "");
+      isInString ^= c == '"' && !isEscaped;
+      isEscaped = c == '\\' && !isEscaped;
+    }
+    return out.toString();
+  }
 }

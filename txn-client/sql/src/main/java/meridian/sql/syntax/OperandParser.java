@@ -174,9 +174,7 @@ final class OperandParser {
     String sequence = in.takeAny("NEXT VALUE FOR", "CURRENT VALUE FOR");
     if (!sequence.isEmpty()) {
       return new Expr.Extension(
-          at,
-          "(" + sequence + " #)",
-          List.of(new Expr.Verbatim(at, Token.quoted(in.qualifiedName().getLast()))));
+          at, "(" + sequence + " #)", List.of(new Expr.Name(at, in.qualifiedName())));
     }
     return isTypedLiteral() ? typedLiteral(at) : named(at, isCall);
   }
@@ -187,6 +185,7 @@ final class OperandParser {
     if (in.is("(")) {
       return calls.call(at, name.getLast().toLowerCase(Locale.ROOT));
     }
+    in.columnOffsets.add(at);
     return in.take(".", "*") ? star(at, name) : new Expr.Name(at, name, in.peek(-1).is("USER"));
   }
 

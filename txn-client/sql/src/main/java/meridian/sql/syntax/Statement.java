@@ -1,7 +1,6 @@
 package meridian.sql.syntax;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /// A statement as written.
@@ -20,10 +19,18 @@ public sealed interface Statement {
   /// A schema change or a setting. H2 interprets its clauses; its expressions and queries are
   /// bound.
   ///
-  /// @param table the table whose columns the expressions read; empty if there is none
-  /// @param columns the columns that the statement declares
+  /// @param subject the relation that it creates or alters, whose columns the expressions read;
+  ///   empty if there is none
+  /// @param isConditional whether it has IF EXISTS or IF NOT EXISTS
+  /// @param parts the statement for H2; empty if the actions do all the work
+  /// @param warnings messages about clauses that have no effect
   record Utility(
-      List<String> table, boolean createsTable, Map<String, TypeName> columns, List<Part> parts)
+      List<String> subject,
+      boolean createsSubject,
+      boolean isConditional,
+      List<Part> parts,
+      List<SchemaAction> actions,
+      List<String> warnings)
       implements Statement {}
 
   /// What a [Change] does to its table.
@@ -63,7 +70,7 @@ public sealed interface Statement {
 
   /// ON CONFLICT. It has no assignments for DO NOTHING.
   record Conflict(
-      List<String> columns,
+      IndexKeys target,
       Optional<String> constraint,
       List<Assignment> assignments,
       Optional<Expr> where) {}
@@ -78,11 +85,57 @@ public sealed interface Statement {
   record Stored(Expr value, Optional<String> column) implements Part {}
 
   /// An expression that only this statement evaluates, such as that of USING.
-  record Evaluated(Expr value) implements Part {}
+  record Evaluated(Expr value, Optional<String> column) implements Part {}
 
   /// The query of a view or of CREATE TABLE AS.
   ///
   /// @param forced the text of the query, if this is H2's CREATE FORCE VIEW
   record Body(Query query, boolean isView, boolean hasColumnList, Optional<String> forced)
       implements Part {}
+
+  /// The name of an object, which the binder replaces by its stored name.
+  record ObjectName(Role role, List<String> parts) implements Part {}
+
+  /// What an [ObjectName] stands for.
+  enum Role {
+    SUBJECT,
+    RELATION,
+    INDEX,
+    /// A new name in the subject's schema, unless it is qualified.
+    SIBLING,
+    CONSTRAINT,
+    NEW_CONSTRAINT
+  }
+
+  /// The type of a column.
+  ///
+  /// @param isNew whether the statement adds the column
+  record ColumnType(String column, TypeName type, String source, boolean isNew) implements Part {}
+
+  /// CREATE INDEX on the subject.
+  ///
+  /// @param uniqueness UNIQUE and its treatment of NULL, in H2's syntax; empty for a plain index
+  record Index(Optional<String> name, String uniqueness, boolean ifNotExists, IndexKeys keys)
+      implements Part {}
+
+  /// An expression with its text.
+  record Term(Expr value, String source) {}
+
+  /// The keys and the WHERE clause of an index, or of the target of ON CONFLICT.
+  record IndexKeys(List<Term> keys, Optional<Term> predicate) {
+    public boolean isPlain() {
+      return predicate.isEmpty() && keys.stream().allMatch(key -> key.value instanceof Expr.Name);
+    }
+
+    /// The names of the keys, as PostgreSQL uses them to name an index.
+    public List<String> names() {
+      return keys.stream()
+          .map(
+              key ->
+                  key.value instanceof Expr.Name column
+                      ? column.parts().getLast()
+                      : key.value instanceof Expr.Call call ? call.name() : "expr")
+          .toList();
+    }
+  }
 }

@@ -45,6 +45,13 @@ public final class StatementParser {
     return new Parsed(statement, asOf, tokens.size());
   }
 
+  /// Returns the offsets of the column references in an expression.
+  public static Set<Integer> columnOffsets(String expression) {
+    var in = new Tokens(Lexer.tokens(expression, Profile.GATEWAY), Profile.GATEWAY);
+    new StatementParser(in).expressions.expression();
+    return in.columnOffsets;
+  }
+
   /// Replaces JDBC's escapes, such as `{d '2024-01-01'}` and `{fn ucase(s)}`.
   private static List<Token> withoutEscapes(List<Token> tokens) {
     var plain = new ArrayList<Token>(tokens.size());
@@ -207,27 +214,21 @@ public final class StatementParser {
     }
     Optional<String> constraint =
         in.take("ON", "CONSTRAINT") ? Optional.of(in.name()) : Optional.empty();
-    List<Expr> keys = in.is("(") ? in.enclosed(() -> in.list(expressions::expression)) : List.of();
-    if (in.is("WHERE") || !keys.stream().allMatch(Expr.Name.class::isInstance)) {
-      throw SqlError.unsupported(
-              "an expression or WHERE in the target of ON CONFLICT",
-              "name the columns of a unique constraint")
-          .at(at);
-    }
-    List<String> columns = keys.stream().map(key -> ((Expr.Name) key).parts().getLast()).toList();
+    var index = new IndexParser(in, expressions);
+    var target = new Statement.IndexKeys(in.is("(") ? index.keys() : List.of(), index.predicate());
     if (in.take("DO", "NOTHING")) {
-      return Optional.of(new Statement.Conflict(columns, constraint, List.of(), Optional.empty()));
+      return Optional.of(new Statement.Conflict(target, constraint, List.of(), Optional.empty()));
     }
     if (!in.take("DO", "UPDATE")) {
       throw new SqlError("42601", "ON CONFLICT must be followed by DO NOTHING or DO UPDATE SET")
           .at(in.offset());
     }
-    if (columns.isEmpty() && constraint.isEmpty()) {
+    if (target.keys().isEmpty() && constraint.isEmpty()) {
       throw new SqlError(
               "42601", "ON CONFLICT DO UPDATE needs the columns in conflict: ON CONFLICT (id)")
           .at(at);
     }
-    return Optional.of(new Statement.Conflict(columns, constraint, assignments(), where()));
+    return Optional.of(new Statement.Conflict(target, constraint, assignments(), where()));
   }
 
   private List<Statement.Assignment> assignments() {
@@ -237,7 +238,8 @@ public final class StatementParser {
           List<Expr.Name> columns =
               in.is("(") ? in.enclosed(() -> in.list(this::column)) : List.of(column());
           if (in.is("[")) {
-            throw SqlError.unsupported("assignment to a subscript", "use jsonb_set")
+            throw SqlError.unsupported(
+                    "assignment to a subscript", "assign the whole value, or use jsonb_set")
                 .at(in.offset());
           }
           in.expect("=");

@@ -2,6 +2,7 @@ package meridian.sql.syntax;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,6 +43,9 @@ final class Tokens {
 
   /// The indexes at which RETURNING starts a clause. Elsewhere it can be an alias.
   private final BitSet returningClauses = new BitSet();
+
+  /// The offsets of the column references that have been read.
+  final Set<Integer> columnOffsets = new HashSet<>();
 
   private int index;
   private int depth;

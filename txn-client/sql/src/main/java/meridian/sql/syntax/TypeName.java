@@ -1,23 +1,32 @@
 package meridian.sql.syntax;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 
 /// A type as written.
 ///
 /// @param name its first word, in lower case
 /// @param element the type in H2's syntax, without array dimensions
-public record TypeName(String name, String element, int dimensions) {
+/// @param parts its qualified name, by which an enum is found
+public record TypeName(String name, String element, int dimensions, List<String> parts) {
   private static final String[] FIELDS = {"YEAR", "MONTH", "DAY", "HOUR", "MINUTE", "SECOND"};
+
+  public TypeName(String name, String element, int dimensions) {
+    this(name, element, dimensions, List.of("pg_catalog", name));
+  }
 
   public String sql() {
     return element + " ARRAY".repeat(dimensions);
   }
 
   static TypeName parse(Tokens in) {
+    var parts = new ArrayList<String>();
     if (in.peek(1).is(".")) {
-      in.name();
+      parts.add(in.name());
       in.next();
     }
+    parts.add(in.peek().value());
     boolean isQuoted = in.is(Token.Category.QUOTED);
     int at = in.offset();
     String name = in.name().toLowerCase(Locale.ROOT);
@@ -34,7 +43,7 @@ public record TypeName(String name, String element, int dimensions) {
         in.expect("]");
       }
     }
-    return new TypeName(name, element, dimensions);
+    return new TypeName(name, element, dimensions, parts);
   }
 
   private static String withModifiers(String name, Tokens in) {

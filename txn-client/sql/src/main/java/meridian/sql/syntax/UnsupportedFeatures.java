@@ -10,7 +10,7 @@ final class UnsupportedFeatures {
       Token.words(
           """
       FUNCTION PROCEDURE ROUTINE LANGUAGE RULE POLICY PUBLICATION SUBSCRIPTION TABLESPACE COLLATION
-      STATISTICS SERVER OPERATOR CAST TRIGGER EXTENSION
+      STATISTICS SERVER OPERATOR CAST TRIGGER DATABASE DOMAIN AGGREGATE SYSTEM
       """);
   private static final Set<String> SEARCH_TYPES = Token.words("tsvector tsquery regconfig");
   private static final Set<String> SEARCH_FUNCTIONS =
@@ -34,7 +34,8 @@ final class UnsupportedFeatures {
                 "TEXT SEARCH",
                 "FOREIGN TABLE",
                 "MATERIALIZED VIEW",
-                "RECURSIVE VIEW");
+                "RECURSIVE VIEW",
+                "DEFAULT PRIVILEGES");
     if (!object.isEmpty()) {
       throw SqlError.unsupported(verb + " " + object, MANUAL).at(at);
     }
@@ -44,6 +45,15 @@ final class UnsupportedFeatures {
     for (String clause :
         List.of("PARTITION BY", "PARTITION OF", "ATTACH PARTITION", "DETACH PARTITION")) {
       in.refuse(clause, "tables are sharded automatically");
+    }
+    for (String clause :
+        List.of(
+            "INHERITS",
+            "ENABLE ROW LEVEL SECURITY",
+            "FORCE ROW LEVEL SECURITY",
+            "REPLICA IDENTITY",
+            "TABLESPACE")) {
+      in.refuse(clause, MANUAL);
     }
   }
 

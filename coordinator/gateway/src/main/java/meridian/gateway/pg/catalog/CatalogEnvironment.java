@@ -34,7 +34,11 @@ final class CatalogEnvironment extends H2Environment {
   private final CatalogContext context;
 
   CatalogEnvironment(SessionLocal reader, CatalogContext context) {
-    super(reader, Profile.GATEWAY, Optional.of(context.values().facts()));
+    super(
+        reader,
+        Profile.GATEWAY,
+        Optional.of(context.values().facts()),
+        context.session()::searchPath);
     this.reader = reader;
     this.context = context;
   }

@@ -74,7 +74,7 @@ public sealed interface Command {
   /// COPY into or out of a table.
   ///
   /// @param columns the columns to copy; empty for all stored columns
-  record CopyTable(boolean isIn, String table, List<String> columns, CopyOptions options)
+  record CopyTable(boolean isIn, List<String> table, List<String> columns, CopyOptions options)
       implements Command {}
 
   record CopyQuery(List<Node> query, CopyOptions options) implements Command {}

@@ -215,10 +215,8 @@ public final class PgCommandParser {
       in.expect("to");
       return new Command.CopyQuery(query, CopyOptions.parse(in));
     }
-    String table = in.name();
-    if (table.equals("public") && in.accept(".")) {
-      table = in.name();
-    }
+    String first = in.name();
+    List<String> table = in.accept(".") ? List.of(first, in.name()) : List.of(first);
     var columns = new ArrayList<String>();
     for (List<Node> column : SqlTree.split(in.group(), ",")) {
       var name = new CommandTokenReader(column);

@@ -59,7 +59,10 @@ public final class SqlTree {
       if (node.is(closing)) {
         return nodes;
       }
-      boolean isSecondString = node.kind() == Kind.STRING && last(nodes).kind() == Kind.STRING;
+      boolean isSecondString =
+          node.kind() == Kind.STRING
+              && last(nodes).kind() == Kind.STRING
+              && !has(nodes, nodes.size() - 2, "language");
       if (node.is(")") || node.is("]") || (node.is(";") && depth > 0) || isSecondString) {
         throw SqlStates.syntaxAt(node.text());
       }

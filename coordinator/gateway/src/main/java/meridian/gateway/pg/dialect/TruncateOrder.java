@@ -13,6 +13,7 @@ import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
 
 /// Orders the tables of a TRUNCATE so that referencing tables come first. The SQL engine truncates
@@ -28,17 +29,23 @@ public final class TruncateOrder {
 
   /// Translates a TRUNCATE, with referencing tables first. Includes the tables that CASCADE
   /// implies.
-  public static Translation translate(List<Node> statement, Catalog catalog) throws SQLException {
-    List<Node> nodes = PgDialect.normalize(statement);
+  public static List<String> translate(List<Node> nodes, SearchPath path) throws SQLException {
+    Catalog catalog = path.catalog();
     var order = new TruncateOrder(catalog);
     var listed = new HashSet<Long>();
     int end = has(nodes, 1, "table") ? 1 : 0;
     do {
+      end += has(nodes, end + 1, "only") ? 1 : 0;
+      var parts = new ArrayList<String>();
+      for (; has(nodes, end + 2, "."); end += 2) {
+        parts.add(nodes.get(end + 1).text());
+      }
       Node name = at(nodes, end + 1);
+      parts.add(name.text());
       if (!name.isName()) {
         throw SqlStates.syntaxAt(name.text());
       }
-      if (!(catalog.named(name.text()).orElse(null) instanceof TableDefinition table)) {
+      if (!(catalog.named(path.relation(parts)).orElse(null) instanceof TableDefinition table)) {
         throw new SQLException("table \"" + name.text() + "\" does not exist", "42P01");
       }
       listed.add(table.number());
@@ -53,12 +60,12 @@ public final class TruncateOrder {
       throw SqlStates.syntaxAt(nodes.get(end).text());
     }
     order.ordered.removeIf(table -> !cascades && !listed.contains(table.number()));
-    return new Translation(order.statements(restarts), List.of());
+    return order.statements(restarts);
   }
 
   private List<String> statements(boolean restarts) {
     var statements = new ArrayList<String>();
-    ordered.forEach(table -> statements.add("truncate table " + Ddl.quoted(table.name())));
+    ordered.forEach(table -> statements.add("truncate table public." + Ddl.quoted(table.name())));
     if (restarts) {
       ordered.forEach(table -> statements.addAll(newSequences(table)));
     }
@@ -71,11 +78,16 @@ public final class TruncateOrder {
   private List<String> newSequences(TableDefinition table) {
     var statements = new ArrayList<String>();
     for (ColumnDefinition column : table.columns()) {
+      catalog.all(Definition.Sequence.class).stream()
+          .filter(one -> column.declared().ownedSequences().contains(one.number()))
+          .forEach(
+              one ->
+                  statements.add("alter sequence public." + Ddl.quoted(one.name()) + " restart"));
       if (column.filling()
           instanceof ColumnDefinition.Filling.Identity(long number, boolean isAlways)) {
         var old = (Definition.Sequence) catalog.get(number);
         statements.add(
-            "alter table %s alter column %s %s generated %s as identity"
+            "alter table public.%s alter column %s %s generated %s as identity"
                     .formatted(
                         Ddl.quoted(table.name()),
                         Ddl.quoted(column.name()),

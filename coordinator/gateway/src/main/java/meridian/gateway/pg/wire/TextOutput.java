@@ -9,6 +9,7 @@ import java.time.OffsetDateTime;
 import java.util.HexFormat;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.sql.syntax.Literals;
 import org.h2.util.JSR310Utils;
 import org.h2.value.Value;
 import org.h2.value.ValueArray;
@@ -55,7 +56,7 @@ final class TextOutput {
       case Value.TIMESTAMP_TZ ->
           DateTimeFormats.format(
               OffsetDateTime.ofInstant(JSR310Utils.valueToInstant(value, null), style.zone()));
-      case Value.JSON -> json(value.getString());
+      case Value.JSON -> Literals.jsonb(value.getString());
       case Value.ARRAY ->
           Stream.of(((ValueArray) value).getList())
               .map(one -> element(one, style))
@@ -99,20 +100,6 @@ final class TextOutput {
         : number.scaleByPowerOfTen(-exponent).toPlainString()
             + (exponent < 0 ? "e-" : "e+")
             + DateTimeFormats.padded(Math.abs(exponent), 2);
-  }
-
-  /// Adds the blanks that `jsonb` has after commas and colons.
-  private static String json(String compact) {
-    var out = new StringBuilder();
-    boolean isInString = false;
-    boolean isEscaped = false;
-    for (int i = 0; i < compact.length(); i++) {
-      char c = compact.charAt(i);
-      out.append(c).append(!isInString && (c == ',' || c == ':') ? " " : "");
-      isInString ^= c == '"' && !isEscaped;
-      isEscaped = c == '\\' && !isEscaped;
-    }
-    return out.toString();
   }
 
   private static String element(Value value, TextStyle style) {

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -19,7 +18,7 @@ class PgDialectTest {
                   + "public,current_setting,nextval,returning ,a,é,😀,e,u&,x,1,1e,.,',','a',\",\"b\",$,$1,$$,\\,--,/*,*/,\n, ,;,(,),(),(a),[],[,],::,:,-,*,/,<,~,?,`")
               .split(","));
 
-  private static Translation translate(String text) throws SQLException {
+  private static List<String> translate(String text) throws SQLException {
     return PgDialect.translate(SqlTree.parse(text).getFirst());
   }
 
@@ -50,39 +49,6 @@ class PgDialectTest {
     assertRefused("select $65536", "42P02", "65535");
     assertRefused("select " + "(".repeat(201), "54001", "200");
     assertRefused("select " + ",".repeat(1_000_001), "54000", "tokens");
-  }
-
-  @Test
-  void unsupportedFeaturesAreNamed() {
-    Map.of(
-            "create table t(a int[])",
-            "int[]",
-            "checkpoint",
-            "CHECKPOINT",
-            "create or replace function f()",
-            "CREATE FUNCTION",
-            "create temp table t(a int)",
-            "TEMP TABLE",
-            "create index on t(a) collate \"de_DE\"",
-            "de_DE",
-            "create unique index i on t(a) where b",
-            "partial index")
-        .forEach((text, feature) -> assertRefused(text, "0A000", feature));
-  }
-
-  @Test
-  void eachObjectOfAListGetsTheOptions() throws SQLException {
-    assertEquals(
-        List.of("drop view if exists a cascade", "drop view if exists b cascade"),
-        translate("drop view if exists public.a, b cascade").statements());
-  }
-
-  @Test
-  void onlyADeferrableConstraintCausesAWarning() throws SQLException {
-    assertEquals(
-        1,
-        translate("create table t(a int unique deferrable initially deferred)").warnings().size());
-    assertEquals(List.of(), translate("create table t(a int unique not deferrable)").warnings());
   }
 
   @Test

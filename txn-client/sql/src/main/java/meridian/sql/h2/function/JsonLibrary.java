@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.sql.syntax.Literals;
 import org.h2.util.json.JSONArray;
 import org.h2.util.json.JSONNull;
 import org.h2.util.json.JSONObject;
@@ -50,7 +51,14 @@ final class JsonLibrary {
     strict("to_json", in -> value(of(in, in.get(0), ((ValueRow) in.get(1)).getList())));
     strict(
         "json_text",
-        in -> JsonFunctions.member(in.get(0), in.get(1)).map(member -> text(in, member)));
+        in ->
+            JsonFunctions.member(in.get(0), in.get(1))
+                // Indexes store this text, so it must not depend on the session.
+                .map(
+                    member ->
+                        member instanceof JSONObject || member instanceof JSONArray
+                            ? Literals.jsonb(value(member).getString())
+                            : text(in, member)));
     strict("json_exists_any", in -> texts(in.list(1)).anyMatch(keys(json(in))::contains));
     strict("json_exists_all", in -> texts(in.list(1)).allMatch(keys(json(in))::contains));
     strict(

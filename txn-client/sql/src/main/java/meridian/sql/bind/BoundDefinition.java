@@ -1,0 +1,24 @@
+package meridian.sql.bind;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.sql.lower.BoundKeys;
+import meridian.sql.syntax.Statement;
+import meridian.sql.types.Type;
+
+/// What a schema change or a setting does beyond its statement for H2.
+///
+/// @param subject the stored name of the statement's subject; empty if it has none
+/// @param result the column types of a view or of CREATE TABLE AS
+public record BoundDefinition(
+    Statement.Utility statement,
+    String subject,
+    List<Declared> columns,
+    List<Type> result,
+    Optional<ComputedIndex> index) {
+  /// A column whose type the statement declares.
+  public record Declared(Statement.ColumnType written, Type type) {}
+
+  /// A new partial or expression index, with its stored name.
+  public record ComputedIndex(Statement.Index written, String name, BoundKeys keys) {}
+}

@@ -1,0 +1,35 @@
+package meridian.sql.bind;
+
+import java.util.List;
+import java.util.Optional;
+
+/// Resolves the names of a statement, given as their dotted parts, to those under which H2 knows
+/// the objects.
+public interface StoredNames {
+  /// An enum's stored name, and its labels in order.
+  record EnumLabels(String name, List<String> labels) {}
+
+  /// The existing schemas of the search path.
+  List<String> schemas();
+
+  /// Resolves a table, a view or a sequence. The result names nothing if there is none.
+  String relation(List<String> name);
+
+  String index(List<String> name);
+
+  /// @throws SqlError if the schema does not exist
+  String created(List<String> name);
+
+  /// Resolves a new name in the schema of another object, unless the name is qualified.
+  String sibling(String stored, List<String> name);
+
+  /// Returns the stored name of a table's constraint, or else a name that no constraint has.
+  String constraint(String table, String name);
+
+  String newConstraint(String table, String name);
+
+  /// Chooses a name for an index, as PostgreSQL does.
+  String newIndex(String table, List<String> keys);
+
+  Optional<EnumLabels> enumType(List<String> name);
+}

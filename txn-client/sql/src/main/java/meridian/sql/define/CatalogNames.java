@@ -1,0 +1,99 @@
+package meridian.sql.define;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.sql.bind.StoredNames;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.DistinctNames;
+import meridian.sql.catalog.SearchPath;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.dialect.ConstraintNames;
+import meridian.sql.syntax.SqlError;
+
+/// Resolves a statement's names in a catalog.
+public record CatalogNames(SearchPath path) implements StoredNames {
+  @Override
+  public List<String> schemas() {
+    return path.existing();
+  }
+
+  @Override
+  public String relation(List<String> name) {
+    return path.relation(name);
+  }
+
+  @Override
+  public String index(List<String> name) {
+    String stored = path.relation(name);
+    return SqlError.unchecked(
+        () -> {
+          ConstraintNames.refuseDefaultIndexName(stored, path.catalog());
+          return stored;
+        });
+  }
+
+  @Override
+  public String created(List<String> name) {
+    return path.created(name)
+        .orElseThrow(
+            () ->
+                noSchema(name.size() > 1 ? name.get(name.size() - 2) : path.schemas().getFirst()));
+  }
+
+  static SqlError noSchema(String name) {
+    return new SqlError("90079", "schema \"" + name + "\" does not exist");
+  }
+
+  @Override
+  public String sibling(String stored, List<String> name) {
+    return name.size() > 1 ? created(name) : path.catalog().sibling(stored, name.getFirst());
+  }
+
+  @Override
+  public String constraint(String table, String name) {
+    return path.catalog()
+        .table(table)
+        .flatMap(found -> SqlError.unchecked(() -> ConstraintNames.stored(found, name)))
+        .orElseGet(() -> newConstraint(table, name));
+  }
+
+  @Override
+  public String newConstraint(String table, String name) {
+    return path.catalog()
+        .table(table)
+        .flatMap(found -> ConstraintNames.given(found, name))
+        .orElseGet(() -> DistinctNames.forConstraint(name, path.catalog()));
+  }
+
+  @Override
+  public String newIndex(String table, List<String> keys) {
+    return ConstraintNames.forRelation(path.catalog(), table, keys, "idx");
+  }
+
+  @Override
+  public Optional<EnumLabels> enumType(List<String> name) {
+    return path.enumType(name).map(type -> new EnumLabels(type.name(), type.labels()));
+  }
+
+  Definition.EnumType requireEnum(List<String> name) {
+    return path.enumType(name)
+        .orElseThrow(
+            () -> new SqlError("42704", "type \"" + String.join(".", name) + "\" does not exist"));
+  }
+
+  static TableDefinition table(Catalog catalog, String name) {
+    return catalog.table(name).orElseThrow(() -> noRelation(name));
+  }
+
+  static SqlError noRelation(String name) {
+    return new SqlError("42S02", "Table \"" + name + "\" not found");
+  }
+
+  static ColumnDefinition column(TableDefinition table, String name) {
+    return table
+        .columnNamed(name)
+        .orElseThrow(() -> new SqlError("42S22", "Column \"" + name + "\" not found"));
+  }
+}

@@ -1,0 +1,105 @@
+package meridian.sql.define;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.sql.bind.BoundDefinition;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.dialect.ConstraintNames;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.SchemaAction;
+
+/// The work of one schema change before and after H2 runs its statement.
+///
+/// @param names resolves names in the catalog before the change
+public record DefinitionChange(BoundDefinition bound, CatalogNames names, Profile profile) {
+  Catalog before() {
+    return names.path().catalog();
+  }
+
+  String subject() {
+    return bound.subject();
+  }
+
+  boolean isConditional() {
+    return bound.statement().isConditional();
+  }
+
+  /// Whether IF EXISTS or IF NOT EXISTS leaves nothing to do.
+  private boolean isSkipped() {
+    return isConditional()
+        && !subject().isEmpty()
+        && (bound.statement().createsSubject()
+            ? before().named(subject()).isPresent()
+            : !hasSubject());
+  }
+
+  private boolean hasSubject() {
+    return before().hasRelation(subject()) || tableOfKey().isPresent();
+  }
+
+  /// Returns the table that has a key constraint with the subject's name. In PostgreSQL, that is
+  /// also the name of the key's index.
+  Optional<TableDefinition> tableOfKey() {
+    List<String> name = bound.statement().subject();
+    return names.path().candidates(name).stream()
+        .flatMap(
+            stored ->
+                before().all(TableDefinition.class).stream()
+                    .filter(
+                        table ->
+                            table.constraints(ConstraintDefinition.Unique.class).stream()
+                                .anyMatch(
+                                    key ->
+                                        before()
+                                            .sibling(
+                                                table.name(),
+                                                ConstraintNames.shown(table, key.name()))
+                                            .equalsIgnoreCase(stored))))
+        .findFirst();
+  }
+
+  /// Returns the statements that H2 must run first.
+  public List<String> prerequisites() {
+    if (bound.statement().actions().stream()
+        .anyMatch(
+            action ->
+                action instanceof SchemaAction.Rename rename
+                    && rename.kind() == SchemaAction.ObjectKind.INDEX)) {
+      names.index(bound.statement().subject());
+    }
+    if (isSkipped()) {
+      return List.of();
+    }
+    if (bound.statement().parts().isEmpty() && !subject().isEmpty() && !hasSubject()) {
+      throw CatalogNames.noRelation(subject());
+    }
+    return bound.statement().actions().stream()
+        .flatMap(new Prerequisites(this)::of)
+        .distinct()
+        .toList();
+  }
+
+  /// Completes the catalog that H2's statements have produced.
+  public Catalog completed(Catalog extracted) {
+    if (isSkipped()) {
+      return extracted;
+    }
+    var relations = new RelationEdits(this);
+    var sequences = new SequenceEdits(this);
+    Catalog catalog = relations.declare(sequences.dropOrphans(extracted));
+    for (SchemaAction action : bound.statement().actions()) {
+      if (action instanceof SchemaAction.OnAuxiliary edit) {
+        catalog = new AuxiliaryEdits(this, catalog).apply(edit);
+      } else if (action instanceof SchemaAction.OnSequence edit) {
+        catalog = sequences.apply(edit, catalog);
+      } else if (action instanceof SchemaAction.Rename rename) {
+        catalog = relations.rename(rename, catalog);
+      } else if (action instanceof SchemaAction.RenameColumn rename) {
+        catalog = relations.renameColumn(rename, catalog);
+      }
+    }
+    return RelationEdits.withoutUnusedKeys(catalog);
+  }
+}

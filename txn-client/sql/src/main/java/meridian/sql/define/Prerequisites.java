@@ -1,0 +1,339 @@
+package meridian.sql.define;
+
+import static meridian.sql.catalog.Ddl.quoted;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.Ddl;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.DistinctNames;
+import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.SchemaChangeGuards;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.SchemaAction;
+import meridian.sql.syntax.SchemaAction.ObjectKind;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
+
+/// Translates actions to the statements that H2 runs for them, before the user's statement.
+final class Prerequisites {
+  private final DefinitionChange change;
+  private final Catalog catalog;
+  private final CatalogNames names;
+
+  Prerequisites(DefinitionChange change) {
+    this.change = change;
+    this.catalog = change.before();
+    this.names = change.names();
+  }
+
+  Stream<String> of(SchemaAction action) {
+    return switch (action) {
+      case SchemaAction.DropRelations drop -> dropRelations(drop);
+      case SchemaAction.DropAuxiliary drop ->
+          drop.cascades() ? dropDependents(drop) : Stream.empty();
+      case SchemaAction.DropColumn drop ->
+          catalog.table(change.subject()).stream()
+              .flatMap(
+                  table ->
+                      table.columnNamed(drop.name()).stream()
+                          .flatMap(column -> dropDependents(table, column, drop.cascades())));
+      case SchemaAction.Reference reference ->
+          catalog.table(names.relation(reference.parent())).stream()
+              .flatMap(parent -> impliedKey(parent, reference.columns()));
+      case SchemaAction.KeyFromIndex key -> keyFromIndex(key);
+      case SchemaAction.Rename rename -> rename(rename);
+      case SchemaAction.RenameLabel rename -> relabel(rename);
+      case SchemaAction.AddIdentity identity ->
+          Stream.of(
+              "CREATE SEQUENCE %s AS %s %s"
+                  .formatted(
+                      quoted(new SequenceEdits(change).nameFor(identity)),
+                      CatalogNames.column(subject(), identity.column()).type(),
+                      identity.options()));
+      case SchemaAction.Validate(String name) -> {
+        // A constraint is validated when it is added, even with NOT VALID.
+        if (subject().constraint(names.constraint(change.subject(), name)).isEmpty()) {
+          throw new SqlError("90057", "Constraint \"" + name + "\" not found");
+        }
+        yield Stream.empty();
+      }
+      case SchemaAction.OnAuxiliary other -> Stream.empty();
+      case SchemaAction.OnSequence other -> Stream.empty();
+      case SchemaAction.RenameColumn other -> Stream.empty();
+      case SchemaAction.SetSearchPath other -> Stream.empty();
+    };
+  }
+
+  private TableDefinition subject() {
+    return CatalogNames.table(catalog, change.subject());
+  }
+
+  private static String alter(TableDefinition table, String action) {
+    return "ALTER TABLE " + quoted(table.name()) + " " + action;
+  }
+
+  private static String columns(TableDefinition table, List<Integer> places) {
+    return places.stream()
+        .map(place -> quoted(table.columnAt(place).name()))
+        .collect(Collectors.joining(", ", "(", ")"));
+  }
+
+  private Stream<String> dropRelations(SchemaAction.DropRelations drop) {
+    // A view is usually newer than those that it reads, and must be dropped before them.
+    return drop.names().stream()
+        .map(drop.kind() == ObjectKind.INDEX ? names::index : names::relation)
+        .sorted(
+            Comparator.comparingLong(
+                name -> -catalog.named(name).map(Definition::number).orElse(0L)))
+        .flatMap(
+            name ->
+                Stream.concat(
+                    drop.cascades() && drop.kind() == ObjectKind.SEQUENCE
+                        ? dropDefaults(name)
+                        : Stream.empty(),
+                    Stream.of(
+                        "DROP "
+                            + drop.kind()
+                            + (change.isConditional() ? " IF EXISTS " : " ")
+                            + quoted(name)
+                            + (drop.cascades() && drop.kind() == ObjectKind.VIEW
+                                ? " CASCADE"
+                                : ""))));
+  }
+
+  private Stream<String> dropDefaults(String name) {
+    return catalog.named(name).stream()
+        .flatMap(
+            sequence ->
+                catalog.all(TableDefinition.class).stream()
+                    .flatMap(
+                        table ->
+                            table.columns().stream()
+                                .filter(column -> SequenceEdits.isDefaultOf(column, sequence))
+                                .map(
+                                    column ->
+                                        alter(
+                                            table,
+                                            "ALTER COLUMN "
+                                                + quoted(column.name())
+                                                + " DROP DEFAULT"))));
+  }
+
+  private Stream<String> dropDependents(SchemaAction.DropAuxiliary drop) {
+    if (drop.kind() == ObjectKind.TYPE) {
+      return names.path().enumType(drop.name()).stream().flatMap(type -> dropViews(type));
+    }
+    if (drop.kind() != ObjectKind.SCHEMA) {
+      return Stream.empty();
+    }
+    Predicate<String> isInside =
+        name ->
+            catalog
+                .schema(drop.name().getLast())
+                .equals(Optional.of(catalog.qualified(name).schema()));
+    List<Definition.Named> inside =
+        catalog.all(Definition.Named.class).stream()
+            .filter(one -> isInside.test(one.name()))
+            .toList();
+    var statements = new ArrayList<String>();
+    catalog.all(Definition.EnumType.class).stream()
+        .filter(type -> isInside.test(type.name()))
+        .flatMap(this::dropViews)
+        .forEach(statements::add);
+    inside.stream()
+        .filter(ViewDefinition.class::isInstance)
+        .map(Prerequisites::dropView)
+        .forEach(statements::add);
+    inside.stream()
+        .filter(TableDefinition.class::isInstance)
+        .forEach(table -> statements.add("DROP TABLE " + quoted(table.name()) + " CASCADE"));
+    inside.stream()
+        .filter(Definition.Sequence.class::isInstance)
+        .forEach(sequence -> statements.add("DROP SEQUENCE IF EXISTS " + quoted(sequence.name())));
+    return statements.stream();
+  }
+
+  private static String dropView(Definition.Named view) {
+    return "DROP VIEW IF EXISTS " + quoted(view.name()) + " CASCADE";
+  }
+
+  /// Drops the views that use an enum. Its columns hold data, so the user must drop those.
+  private Stream<String> dropViews(Definition.EnumType type) {
+    return catalog.all(ViewDefinition.class).stream()
+        .filter(view -> AuxiliaryEdits.uses(view, type))
+        .map(Prerequisites::dropView);
+  }
+
+  /// Drops the constraints and indexes that have a column among others. H2 drops only those on that
+  /// column alone.
+  private Stream<String> dropDependents(
+      TableDefinition table, ColumnDefinition column, boolean cascades) {
+    Predicate<List<Integer>> isShared =
+        places -> places.size() > 1 && places.contains(column.place());
+    Stream<String> constraints =
+        Stream.<Stream<? extends ConstraintDefinition>>of(
+                table.constraints(ConstraintDefinition.ForeignKey.class).stream()
+                    .filter(key -> isShared.test(key.places())),
+                table.constraints(ConstraintDefinition.Unique.class).stream()
+                    .filter(key -> isShared.test(key.places())),
+                table.constraints(ConstraintDefinition.Check.class).stream()
+                    .filter(check -> reads(check, column)))
+            .flatMap(
+                some ->
+                    some.map(
+                        one ->
+                            alter(
+                                table,
+                                "DROP CONSTRAINT "
+                                    + quoted(one.name())
+                                    + (cascades ? " CASCADE" : " RESTRICT"))));
+    return Stream.concat(
+        constraints,
+        table.indexes().stream()
+            .filter(index -> !index.isOfConstraint() && isShared.test(index.places()))
+            .map(index -> "DROP INDEX " + quoted(index.name())));
+  }
+
+  /// Whether a check certainly reads a column. Within a subquery, the name may be that of another
+  /// table's column.
+  private static boolean reads(ConstraintDefinition.Check check, ColumnDefinition column) {
+    List<Token> tokens = Lexer.tokens(check.expression(), Profile.JDBC);
+    return tokens.stream().noneMatch(token -> token.is("SELECT") || token.is("."))
+        && tokens.stream()
+            .anyMatch(
+                token ->
+                    token.category() == Token.Category.QUOTED
+                        && token.value().equals(column.name()));
+  }
+
+  private Stream<String> impliedKey(TableDefinition parent, List<String> columns) {
+    List<Integer> places =
+        columns.stream()
+            .flatMap(name -> parent.columnNamed(name).stream())
+            .map(ColumnDefinition::place)
+            .toList();
+    return parent.indexes().stream()
+        .filter(
+            index ->
+                canBeKey(index)
+                    && Set.copyOf(index.places()).equals(Set.copyOf(places))
+                    && parent.keyOn(places).isEmpty())
+        .limit(1)
+        .map(
+            index ->
+                alter(
+                    parent,
+                    "ADD CONSTRAINT "
+                        + quoted(
+                            DistinctNames.forConstraint(
+                                ConstraintDefinition.Unique.IMPLIED_PREFIX + index.name(), catalog))
+                        + " UNIQUE "
+                        + columns(parent, index.places())));
+  }
+
+  private static boolean canBeKey(IndexDefinition index) {
+    return index.kind() != IndexDefinition.Kind.PLAIN
+        && index.isFilled()
+        && index.computed().isEmpty();
+  }
+
+  private Stream<String> keyFromIndex(SchemaAction.KeyFromIndex key) {
+    TableDefinition table = subject();
+    IndexDefinition index =
+        table
+            .indexNamed(catalog.sibling(table.name(), key.index()))
+            .filter(Prerequisites::canBeKey)
+            .orElseThrow(
+                () ->
+                    new SqlError(
+                        "42809",
+                        key.index()
+                            + " is not a complete unique index on columns of "
+                            + table.name()));
+    String kind =
+        key.isPrimary()
+            ? "PRIMARY KEY"
+            : index.kind() == IndexDefinition.Kind.UNIQUE_WITH_NULL
+                ? "UNIQUE NULLS NOT DISTINCT"
+                : "UNIQUE";
+    return Stream.of(
+        "DROP INDEX " + quoted(index.name()),
+        alter(
+            table,
+            "ADD CONSTRAINT "
+                + quoted(names.newConstraint(table.name(), key.constraint()))
+                + " "
+                + kind
+                + columns(table, index.places())));
+  }
+
+  /// Renames an index or the index of a key. The indexes of a table follow it to another schema.
+  private Stream<String> rename(SchemaAction.Rename rename) {
+    String from = change.subject();
+    String to = names.sibling(from, rename.to());
+    if (rename.kind() == ObjectKind.SEQUENCE
+        || (rename.kind() != ObjectKind.INDEX && catalog.named(from).isPresent())) {
+      return catalog.table(from).stream()
+          .flatMap(table -> table.indexes().stream())
+          .filter(
+              index ->
+                  !index.isOfConstraint()
+                      && !catalog.qualified(from).schema().equals(catalog.qualified(to).schema())
+                      && !SchemaChangeGuards.isGuard(index.name()))
+          .map(
+              index ->
+                  renameIndex(
+                      index.name(), catalog.sibling(to, catalog.qualified(index.name()).name())));
+    }
+    if (catalog.tableWithIndex(from).isPresent()) {
+      return Stream.of(renameIndex(from, to));
+    }
+    TableDefinition table = change.tableOfKey().orElseThrow(() -> CatalogNames.noRelation(from));
+    return Stream.of(
+        alter(
+            table,
+            "RENAME CONSTRAINT "
+                + quoted(
+                    names.constraint(table.name(), change.bound().statement().subject().getLast()))
+                + " TO "
+                + quoted(names.newConstraint(table.name(), rename.to().getLast()))));
+  }
+
+  private static String renameIndex(String from, String to) {
+    return "ALTER INDEX " + quoted(from) + " RENAME TO " + quoted(to);
+  }
+
+  /// Rewrites the rows that have a label.
+  private Stream<String> relabel(SchemaAction.RenameLabel rename) {
+    Definition.EnumType type = names.requireEnum(rename.type());
+    new AuxiliaryEdits(change, catalog).apply(rename); // fails before any row is read
+    return catalog.all(TableDefinition.class).stream()
+        .flatMap(
+            table ->
+                table.columns().stream()
+                    .filter(column -> type.isTypeOf(column.declared()))
+                    .map(
+                        column ->
+                            (column.isArray()
+                                    ? "UPDATE %1$s SET %2$s = MERIDIAN_CALL('array_replace', %2$s, %3$s, %4$s) WHERE ARRAY_CONTAINS(%2$s, %3$s)"
+                                    : "UPDATE %1$s SET %2$s = %4$s WHERE %2$s = %3$s")
+                                .formatted(
+                                    quoted(table.name()),
+                                    quoted(column.name()),
+                                    Ddl.literal(rename.from()),
+                                    Ddl.literal(rename.to()))));
+  }
+}

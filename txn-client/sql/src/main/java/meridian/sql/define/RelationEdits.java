@@ -1,0 +1,191 @@
+package meridian.sql.define;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import meridian.sql.bind.BoundDefinition;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDeclaration;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.Ddl;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.DistinctNames;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.dialect.ConstraintNames;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.SchemaAction;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Statement;
+
+/// Records the declared types of tables and views, and completes renames.
+record RelationEdits(DefinitionChange change) {
+  Catalog declare(Catalog catalog) {
+    List<ColumnDeclaration> result =
+        change.bound().result().stream()
+            .map(type -> ColumnDeclaration.NONE.typed("", type.enumName()))
+            .toList();
+    if (!result.isEmpty()
+        && catalog.named(change.subject()).orElse(null) instanceof ViewDefinition view) {
+      return catalog.with(
+          view.with(result.stream().allMatch(ColumnDeclaration.NONE::equals) ? List.of() : result));
+    }
+    return catalog
+        .table(change.subject())
+        .map(table -> catalog.with(declared(table, result)))
+        .orElse(catalog);
+  }
+
+  private TableDefinition declared(TableDefinition extracted, List<ColumnDeclaration> result) {
+    TableDefinition table = extracted;
+    for (int i = 0; i < result.size(); i++) {
+      table = table.with(table.columns().get(i).with(result.get(i)));
+    }
+    for (BoundDefinition.Declared one : change.bound().columns()) {
+      String name = one.written().column();
+      boolean existed =
+          change.before().table(change.subject()).flatMap(old -> old.columnNamed(name)).isPresent();
+      if (existed != one.written().isNew()) { // otherwise IF EXISTS or IF NOT EXISTS has skipped it
+        ColumnDefinition column = CatalogNames.column(table, name);
+        if (existed && !column.declared().enumType().equals(one.type().enumName())) {
+          checkEnumChange(table, column, one);
+        }
+        table =
+            table.with(
+                column.with(column.declared().typed(typeText(column, one), one.type().enumName())));
+      }
+    }
+    return table;
+  }
+
+  private String typeText(ColumnDefinition column, BoundDefinition.Declared declared) {
+    if (column.declared().isSerial()
+        && column.filling() instanceof ColumnDefinition.Filling.Identity) {
+      return switch (column.type()) {
+        case "SMALLINT" -> "smallserial";
+        case "INTEGER" -> "serial";
+        case "BIGINT" -> "bigserial";
+        default -> "";
+      };
+    }
+    return change.profile() == Profile.GATEWAY && declared.type().enumName().isEmpty()
+        ? declared.written().source()
+        : "";
+  }
+
+  private void checkEnumChange(
+      TableDefinition table, ColumnDefinition column, BoundDefinition.Declared next) {
+    if (next.type().enumName().isPresent()
+        && change.bound().statement().parts().stream()
+            .noneMatch(Statement.Evaluated.class::isInstance)) {
+      throw new SqlError(
+          "42804",
+          "column \"%1$s\" cannot be cast automatically to type %2$s: add USING %1$s::text::%2$s"
+              .formatted(column.name(), next.type()));
+    }
+    long number = CatalogNames.table(change.before(), table.name()).number();
+    String name = Ddl.quoted(column.name());
+    AuxiliaryEdits.refuseUse(
+        change.before(),
+        "an expression that depends on the type of column " + column.name(),
+        other ->
+            other.number() == number
+                && other
+                    .expressions()
+                    .anyMatch(sql -> sql.contains(name) && sql.contains("MERIDIAN_ENUM")),
+        view -> view.tables().contains(number) && view.query().contains(name));
+  }
+
+  Catalog rename(SchemaAction.Rename rename, Catalog catalog) {
+    String from = change.subject();
+    String to = change.names().sibling(from, rename.to());
+    if (rename.kind() == SchemaAction.ObjectKind.INDEX) {
+      return catalog;
+    }
+    if (rename.kind() == SchemaAction.ObjectKind.SEQUENCE
+        || change.before().named(from).orElse(null) instanceof Definition.Sequence) {
+      return SequenceEdits.renamed(catalog, SequenceEdits.sequence(catalog, from), to);
+    }
+    Catalog next = withNamesKept(catalog);
+    if (!catalog.qualified(from).schema().equals(catalog.qualified(to).schema())) {
+      for (long number :
+          catalog.table(to).stream()
+              .flatMap(table -> table.columns().stream())
+              .flatMap(SequenceEdits::sequencesOf)
+              .toList()) {
+        var sequence = (Definition.Sequence) catalog.get(number);
+        next =
+            SequenceEdits.renamed(
+                next, sequence, catalog.sibling(to, catalog.qualified(sequence.name()).name()));
+      }
+    }
+    return next;
+  }
+
+  Catalog renameColumn(SchemaAction.RenameColumn rename, Catalog catalog) {
+    return withNamesKept(
+        catalog
+            .table(change.subject())
+            .map(
+                table ->
+                    catalog.with(
+                        table.with(
+                            table.indexes().stream()
+                                .map(
+                                    index ->
+                                        index.mapTerms(
+                                            term ->
+                                                IndexTexts.withColumnRenamed(
+                                                    term, rename.from(), rename.to())))
+                                .toList())))
+            .orElse(catalog));
+  }
+
+  /// Stores the default names that a rename would otherwise change, such as `t_pkey`. Through JDBC,
+  /// constraints keep the names that H2 has generated.
+  private Catalog withNamesKept(Catalog catalog) {
+    if (change.profile() != Profile.GATEWAY) {
+      return catalog;
+    }
+    return change
+        .before()
+        .table(change.subject())
+        .map(
+            old -> {
+              TableDefinition table = catalog.table(old.number()).orElseThrow();
+              return DistinctNames.relinked(
+                  catalog.with(
+                      table.constrained(
+                          table.constraints().stream()
+                              .map(
+                                  one -> {
+                                    String shown = ConstraintNames.shown(old, one.name());
+                                    return shown.equals(ConstraintNames.shown(table, one.name()))
+                                            || shown.equals(one.name())
+                                        ? one
+                                        : one.named(DistinctNames.forConstraint(shown, catalog));
+                                  })
+                              .toList())));
+            })
+        .orElse(catalog);
+  }
+
+  /// Drops the implied constraints that no foreign key references any longer.
+  static Catalog withoutUnusedKeys(Catalog catalog) {
+    Set<String> used =
+        catalog.all(TableDefinition.class).stream()
+            .flatMap(table -> table.constraints(ConstraintDefinition.ForeignKey.class).stream())
+            .map(ConstraintDefinition.ForeignKey::key)
+            .collect(Collectors.toSet());
+    return catalog.mapTables(
+        table ->
+            table.constrained(
+                table.constraints().stream()
+                    .filter(
+                        one ->
+                            !(one instanceof ConstraintDefinition.Unique key && key.isImplied())
+                                || used.contains(one.name()))
+                    .toList()));
+  }
+}

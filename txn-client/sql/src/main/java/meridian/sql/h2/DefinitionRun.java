@@ -1,0 +1,137 @@
+package meridian.sql.h2;
+
+import java.sql.SQLException;
+import java.util.List;
+import meridian.sql.bind.Binder;
+import meridian.sql.bind.BoundDefinition;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDeclaration;
+import meridian.sql.catalog.Ddl;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.IndexExpressions;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.define.CatalogNames;
+import meridian.sql.define.DefinitionChange;
+import meridian.sql.lower.BoundKeys;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.types.Type;
+import org.h2.api.ErrorCode;
+import org.h2.message.DbException;
+
+/// Applies a [DefinitionChange] to an engine, and maintains the partial and expression indexes,
+/// which H2 does not know how to create or copy.
+final class DefinitionRun {
+  private final Engine engine;
+  private final DefinitionChange change;
+
+  DefinitionRun(Engine engine, BoundDefinition bound) {
+    this.engine = engine;
+    this.change =
+        new DefinitionChange(
+            bound, new CatalogNames(engine.searchPath()), engine.environment().profile());
+  }
+
+  /// Does the work that precedes H2's statement.
+  void prepare(KeyConstraintDropHandler keys) throws SQLException {
+    for (String sql : change.prerequisites()) {
+      keys.prepare(sql);
+      engine.execute(sql);
+    }
+    change.bound().index().ifPresent(this::create);
+  }
+
+  Catalog completed(Catalog extracted) {
+    return change.completed(extracted);
+  }
+
+  private void create(BoundDefinition.ComputedIndex index) {
+    String name = change.bound().subject();
+    KvTable table =
+        engine.table(name).orElseThrow(() -> new SqlError("42809", name + " is not a table"));
+    if (table.getSchema().findIndex(engine.session(), index.name()) == null) {
+      IndexDefinition.Kind kind =
+          switch (index.written().uniqueness()) {
+            case "" -> IndexDefinition.Kind.PLAIN;
+            case "UNIQUE NULLS NOT DISTINCT" -> IndexDefinition.Kind.UNIQUE_WITH_NULL;
+            case "UNIQUE NULLS ALL DISTINCT" -> IndexDefinition.Kind.UNIQUE_BUT_ALL_NULL;
+            default -> IndexDefinition.Kind.UNIQUE;
+          };
+      engine.withMeta(
+          () ->
+              table
+                  .indexes()
+                  .add(
+                      index.name(),
+                      IndexTerms.stored(table, index.keys(), engine.searchPath()),
+                      kind));
+    } else if (!index.written().ifNotExists()) {
+      throw DbException.get(ErrorCode.INDEX_ALREADY_EXISTS_1, index.name());
+    }
+  }
+
+  /// Gives the copy that ALTER TABLE has made the indexes of the original, except those on dropped
+  /// columns.
+  void copyIndexes() throws SQLException {
+    for (TableDefinition old : engine.catalog().table(change.bound().subject()).stream().toList()) {
+      KvTable table = engine.table(old.name()).orElseThrow();
+      for (IndexDefinition index : old.indexes()) {
+        if (index.computed().isPresent()
+            && table.getSchema().findIndex(engine.session(), index.name()) == null
+            && index.places().stream()
+                .allMatch(place -> table.doesColumnExist(old.columnAt(place).name()))) {
+          copy(index, old, table);
+        }
+      }
+    }
+  }
+
+  private void copy(IndexDefinition index, TableDefinition old, KvTable table) throws SQLException {
+    boolean keepsTypes =
+        index.places().stream()
+            .map(old::columnAt)
+            .allMatch(
+                column ->
+                    withoutLength(column.type())
+                        .equals(
+                            withoutLength(CatalogExtractor.type(table.getColumn(column.name())))));
+    if (keepsTypes && table.layout().number() == old.number()) {
+      engine.withMeta(() -> table.indexes().load(index));
+      return;
+    }
+    IndexExpressions expressions =
+        keepsTypes
+            ? index.computed().orElseThrow()
+            : rebound(index.computed().orElseThrow(), table);
+    engine.withMeta(() -> table.indexes().add(index.name(), expressions, index.kind()));
+  }
+
+  private static String withoutLength(String type) {
+    return type.replaceFirst("VARYING\\(\\d+\\)", "VARYING");
+  }
+
+  private IndexExpressions rebound(IndexExpressions old, KvTable table) throws SQLException {
+    BoundKeys keys =
+        Binder.translate(
+                "CREATE INDEX ON main." + Ddl.quoted(table.getName()) + old.source(),
+                engine.environment(),
+                number -> Type.UNKNOWN)
+            .definition()
+            .flatMap(BoundDefinition::index)
+            .orElseThrow()
+            .keys();
+    return IndexTerms.stored(table, keys, engine.searchPath());
+  }
+
+  /// Whether two catalogs are the same to H2, which knows neither declarations nor auxiliary
+  /// objects.
+  static boolean areSameToH2(Catalog one, Catalog other) {
+    return knownToH2(one).equals(knownToH2(other));
+  }
+
+  private static List<Definition.Named> knownToH2(Catalog catalog) {
+    return catalog
+        .mapTables(table -> table.mapColumns(column -> column.with(ColumnDeclaration.NONE)))
+        .all(Definition.Named.class);
+  }
+}

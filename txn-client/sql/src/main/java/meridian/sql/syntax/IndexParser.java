@@ -1,0 +1,89 @@
+package meridian.sql.syntax;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/// Parses CREATE INDEX, and the keys that ON CONFLICT shares with it.
+record IndexParser(Tokens in, ExpressionParser expressions) {
+  /// The operator classes that have the default order under the collation C.
+  private static final Pattern CLASSES =
+      Pattern.compile(
+          "(?i)((text|varchar|bpchar)(_pattern)?|int[248]|float[48]|numeric|bool|uuid|date|time|timestamp(tz)?|bytea|enum)_ops");
+
+  /// Reads the statement after CREATE.
+  void create(UtilityBuilder out) {
+    String unique = in.takeAny("UNIQUE");
+    String nulls = nulls();
+    in.takeAny("HASH", "SPATIAL");
+    in.expect("INDEX");
+    if (!in.isJdbc() || !in.peek(1).is("ON")) {
+      in.take("CONCURRENTLY");
+    }
+    boolean ifNotExists = in.take("IF", "NOT", "EXISTS");
+    Optional<String> name =
+        in.is("ON") ? Optional.empty() : Optional.of(in.qualifiedName().getLast());
+    in.expect("ON");
+    out.subject(false);
+    if (in.take("COMMENT")) {
+      in.take("IS");
+      in.next();
+    }
+    // An ordered index answers every search that these methods answer.
+    if (in.take("USING") && in.takeAny("BTREE", "HASH", "BRIN", "RTREE").isEmpty()) {
+      throw SqlError.unsupported("the index method " + in.peek().value(), "use btree")
+          .at(in.offset());
+    }
+    List<Statement.Term> keys = keys();
+    if (in.take("INCLUDE")) {
+      in.names(); // every lookup reads the row anyway
+    }
+    nulls = nulls.isEmpty() ? nulls() : nulls;
+    if (in.take("WITH")) {
+      out.storageParameters();
+    }
+    UnsupportedFeatures.checkTableClause(in);
+    out.replaceAll(
+        new Statement.Index(
+            name,
+            unique.isEmpty() ? "" : (unique + " " + nulls).strip(),
+            ifNotExists,
+            new Statement.IndexKeys(keys, predicate())));
+    if (!in.isAtEnd()) {
+      throw in.unexpected();
+    }
+  }
+
+  private String nulls() {
+    return in.takeAny("NULLS DISTINCT", "NULLS NOT DISTINCT", "NULLS ALL DISTINCT");
+  }
+
+  List<Statement.Term> keys() {
+    return in.enclosed(() -> in.list(this::key));
+  }
+
+  Optional<Statement.Term> predicate() {
+    return in.after("WHERE", this::term);
+  }
+
+  private Statement.Term key() {
+    Statement.Term key = term();
+    if (in.isName() && !in.peek().isAny(Set.of("ASC", "DESC", "NULLS"))) {
+      int at = in.offset();
+      String name = in.qualifiedName().getLast();
+      if (!CLASSES.matcher(name).matches()) {
+        throw SqlError.unsupported("the operator class " + name, "omit it").at(at);
+      }
+    }
+    // Every index ascends, and is read in either direction.
+    in.takeAny("ASC", "DESC");
+    in.takeAny("NULLS FIRST", "NULLS LAST");
+    return key;
+  }
+
+  private Statement.Term term() {
+    int start = in.index();
+    return new Statement.Term(expressions.expression(), in.textSince(start));
+  }
+}

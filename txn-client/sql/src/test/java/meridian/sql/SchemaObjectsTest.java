@@ -1,0 +1,274 @@
+package meridian.sql;
+
+import static meridian.sql.Local.each;
+import static meridian.sql.Local.rows;
+import static meridian.sql.Local.state;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.math.BigDecimal;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import meridian.model.Value;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.RestoredTable;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.codec.TupleReader;
+import meridian.sql.codec.TupleWriter;
+import meridian.sql.h2.SqlDumpWriter;
+import org.junit.jupiter.api.Test;
+
+/// Tests how partial and expression indexes, enums, arrays and schemas are stored, planned and
+/// copied. The gateway's `definitions.sql` compares their results with PostgreSQL's.
+class SchemaObjectsTest extends Cases {
+  private void createJobs() throws SQLException {
+    run(
+        "create schema app",
+        "create type app.state as enum ('new', 'done')",
+        "set search_path = app",
+        "create table job(id serial primary key, state state default 'new', name varchar(9), tags text[], price numeric unique)",
+        "create unique index one_open on job(lower(job.name)) where state < 'done'::state",
+        "set search_path = default",
+        "insert into app.job(name, tags, price) select 'Job' || x, array['a\nb', null], x / -4.0 from generate_series(1, 60) g(x)");
+  }
+
+  private Catalog catalog() throws SQLException {
+    return c.unwrap(SqlSession.class).catalog();
+  }
+
+  @Test
+  void statementsSearchAnIndexWhoseConditionTheyRepeat() throws SQLException {
+    createJobs();
+    for (String sql :
+        List.of(
+            "select * from app.job where lower(name) = 'job7'",
+            "select * from app.job where lower(name) between 'job7' and 'job8'",
+            "select * from (values 'job7') v(n), app.job j where lower(j.name) = n")) {
+      assertTrue(rows(c, "explain " + sql + " and state < 'done'").contains("one_open"), sql);
+      assertFalse(rows(c, "explain " + sql).contains("one_open"), sql);
+    }
+    gives(
+        "7;8",
+        "select id from app.job where lower(name) in (?, ?, 'job7') and state < 'done' order by id",
+        "job8",
+        "job7");
+    try (Connection other = local.connect()) {
+      run(
+          "begin",
+          "update app.job set state = 'done' where lower(name) = 'job7' and state < 'done'");
+      each(other, "insert into app.job(name) values ('other')"); // would conflict with a scan
+      run("commit");
+    }
+    isIntact("app.job");
+  }
+
+  @Test
+  void largeTablesAreIndexedAndAlteredInSteps() throws SQLException {
+    createJobs();
+    c.unwrap(SqlSession.class).upkeep().steps().setRows(7);
+    fails("23505", "id / 2", "create unique index half on app.job((id / 2))");
+    fails("22012", "zero", "create index half on app.job((1 / (id - 50)))");
+    run(
+        "create unique index half on app.job((id / 2)) where id % 2 = 0",
+        "reindex table app.job",
+        "alter table app.job alter name type varchar(6)",
+        "alter table app.job alter id type bigint",
+        "create unique index by_name on app.job(name)",
+        "create table run as select name, state from app.job",
+        "alter table run add foreign key (name) references app.job(name)");
+    fails("23505", "one_open", "insert into app.job(name) values ('JOB9')");
+    isIntact("app.job, run");
+    fails("2BP01", "app.job", "alter type app.state rename value 'new' to 'open'");
+    run("drop index app.one_open", "alter type app.state rename value 'new' to 'open'");
+    gives("60", "select count(*) from run where state = 'open'");
+    isIntact("app.job, run");
+  }
+
+  @Test
+  void otherSessionsSeeNewLabelsAndNames() throws SQLException {
+    createJobs();
+    run("create table t(n int)");
+    try (Connection other = local.connect()) {
+      each(other, "set search_path = app, public");
+      run(
+          "alter type app.state add value 'held' before 'new'",
+          "insert into app.job(state) values ('held')");
+      assertEquals("held", rows(other, "select min(state) from job"));
+      run("create table app.t(n int)");
+      each(other, "insert into t values (1)");
+      gives("1", "select * from app.t");
+    }
+    run("begin", "alter type app.state add value 'lost'", "rollback");
+    fails("22P02", "lost", "insert into app.job(state) values (?)", "lost");
+  }
+
+  @Test
+  void numericKeysSortByValue() throws SQLException {
+    var random = new Random(1);
+    var numbers = new TreeSet<BigDecimal>();
+    random
+        .ints(200, -120, 120)
+        .forEach(digits -> numbers.add(BigDecimal.valueOf(digits, random.nextInt(-3, 4))));
+    run(
+        "create table n(x numeric primary key, i serial)",
+        numbers.stream()
+            .map(x -> "('" + x + "')")
+            .collect(
+                Collectors.joining(
+                    ",", "insert into n(x) values ('-Infinity'),", ",('Infinity'),('NaN')")));
+    gives(rows(c, "select x from n order by i"), "select x from n");
+  }
+
+  @Test
+  void aDumpRecreatesAllObjects() throws SQLException {
+    createJobs();
+    run(
+        "create extension pgcrypto",
+        "create sequence app.s owned by app.job.price",
+        "create view app.v as select max(state) m, max(name)::app.state is null or true b from app.job where name is null",
+        "insert into app.job(state, tags) values ('done', '{}')",
+        "create table a(j json[], b bytea[], t timestamptz[], n int constraint c check (n > 0))",
+        "create table b(n int constraint c check (n > 1))",
+        "insert into a values ('{1,\"[2]\"}', '{ab}', '{2024-01-01 10:00:00+02}', 1)");
+    try (var second = new Local(50);
+        Connection copy = second.connect()) {
+      each(copy, dump(c));
+      for (String query : List.of("table app.job", "table a", "select m > 'new' from app.v")) {
+        assertEquals(rows(c, query), rows(copy, query));
+      }
+      assertEquals("23505", state(copy, "insert into app.job(name) values ('JOB1')"));
+      assertEquals("22P02", state(copy, "insert into app.job(state) values ('x')"));
+      each(
+          copy,
+          "drop index app.one_open",
+          "alter table b drop constraint c",
+          "drop extension pgcrypto",
+          "drop table app.job cascade",
+          "create sequence app.s");
+    }
+  }
+
+  private static String dump(Connection source) throws SQLException {
+    var text = new StringWriter();
+    source
+        .unwrap(SqlSession.class)
+        .upkeep()
+        .withSnapshot(
+            (then, engine) -> new SqlDumpWriter(engine, then, new PrintWriter(text)).all());
+    return text.toString();
+  }
+
+  @Test
+  void aRestoredTableBringsItsSchemaAndEnum() throws SQLException {
+    createJobs();
+    var saved = new RestoredTable(catalog(), catalog().table("app.job").orElseThrow(), "app.job");
+    run("drop table app.job", "alter type app.state rename value 'new' to 'open'");
+    assertTrue(saved.conflictingEnum(catalog()).isPresent());
+    run("drop schema app cascade");
+    Catalog empty = catalog();
+    local
+        .database()
+        .transact(
+            tx -> {
+              saved.addTo(empty, empty.numberLast() + 1).write(tx, empty);
+            });
+    fails("23505", "app.one_open", "insert into app.job(name) values ('a'), ('A')");
+  }
+
+  @Test
+  void connectedTablesChangeTheirFormatTogether() throws SQLException {
+    run(
+        "create table parent(id int primary key)",
+        "create table child(p int references parent, n numeric)",
+        "create table sibling(p int references parent)",
+        "create table alone(n int)",
+        "create table reader(n int check (n in (table parent)))");
+    writeVersionAsReleased();
+    fails("55000", "parent, child, sibling, reader", "create index i on child(n)");
+    run("alter catalog upgrade");
+    long stamp = catalog().table("sibling").orElseThrow().stamp();
+    run("create index i on child(n)");
+    assertEquals(List.of(2L, 2L, 2L, 1L, 2L), formats());
+    assertNotEquals(stamp, catalog().table("sibling").orElseThrow().stamp());
+    run("drop index i");
+    assertEquals(List.of(1L, 1L, 1L, 1L, 1L), formats());
+  }
+
+  private void writeVersionAsReleased() throws SQLException {
+    local
+        .database()
+        .put(
+            SqlKeyLayout.stamp(0),
+            Value.wrap(
+                new TupleWriter()
+                    .integer(catalog().version())
+                    .integer(catalog().numberLast())
+                    .toBytes()));
+  }
+
+  private List<Long> formats() {
+    return local.database().scan(SqlKeyLayout.definitions()).list().stream()
+        .skip(1)
+        .map(row -> new TupleReader(row.value().unsafeBytes()).integer())
+        .toList();
+  }
+
+  @Test
+  void anEarlierDriverMayReuseTheNamesOfHiddenTables() throws SQLException {
+    run(
+        "create table hidden(id int constraint k primary key, up int references hidden, a int[])",
+        "create index i on hidden(a)",
+        "create table old(id int primary key)");
+    Catalog before = catalog();
+    TableDefinition old = before.table("old").orElseThrow();
+    local
+        .database()
+        .transact(
+            tx -> {
+              before
+                  .nextVersion(
+                      old.with(List.of(old.indexes().getFirst().named("i")))
+                          .constrained(List.of(old.constraints().getFirst().named("k"))))
+                  .write(tx, before);
+            });
+    try (Connection later = local.connect()) {
+      each(later, "insert into old values (5)");
+      assertEquals("23506", state(later, "insert into hidden(id, up) values (1, 5)"));
+    }
+  }
+
+  @Test
+  void missingFeaturesAreRefusedByName() throws SQLException {
+    run("create table t(a int, s text[])");
+    Map.of(
+            "create extension postgis",
+            "postgis",
+            "create domain d as int",
+            "CREATE DOMAIN",
+            "create type p as (x int)",
+            "CREATE TYPE",
+            "create or replace function f()",
+            "CREATE FUNCTION",
+            "create temp table u(a int)",
+            "TEMP TABLE",
+            "create index on t using gin (s)",
+            "gin",
+            "create table u(s text collate \"de_DE\")",
+            "de_DE",
+            "create table u(a int) inherits (t)",
+            "INHERITS",
+            "insert into t(s) values (array[['a']])",
+            "multidimensional")
+        .forEach((sql, feature) -> fails("0A000", feature, sql));
+  }
+}
