@@ -45,7 +45,9 @@ class EverydayTest extends Cases {
     fails("0A000", "one statement for each", "alter table b rename to x, add y int");
     gives("01", "select to_char(interval '1 hour', 'HH24')");
     fails("0A000", "weeks", "select to_date('2024-10', 'IYYY-IW')");
-    fails("0A000", "main", "set search_path to other");
+    run("set search_path to other");
+    fails("90079", "other", "create table z(n int)");
+    run("set search_path to public");
     fails("22007", "YYYY-MM-DD", "insert into a values (1, ?)", "04-03-21");
     fails("22007", "YYYY-MM-DD", "select * from a where d > '04-03-21'");
     fails("22007", "YYYY-MM-DD", "select '04-03-21'::date");
