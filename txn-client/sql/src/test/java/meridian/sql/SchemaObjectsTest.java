@@ -1,5 +1,7 @@
 package meridian.sql;
 
+import org.junit.jupiter.api.Tag;
+
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static meridian.sql.Local.state;
@@ -30,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests how partial and expression indexes, enums, arrays and schemas are stored, planned and
 /// copied. The gateway's `definitions.sql` compares their results with PostgreSQL's.
-class SchemaObjectsTest extends Cases {
+@Tag("slow") class SchemaObjectsTest extends Cases {
   private void createJobs() throws SQLException {
     run(
         "create schema app",
