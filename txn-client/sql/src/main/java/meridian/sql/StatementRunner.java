@@ -1,7 +1,6 @@
 package meridian.sql;
 
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.MeridianException;
@@ -222,12 +221,9 @@ final class StatementRunner {
 
   private Catalog changed(ReadTransaction tx) throws SQLException {
     Catalog next = engine.changed();
-    List<String> converted = TableFormats.converted(engine.catalog(), next);
-    if (!converted.isEmpty() && !Catalog.isUpgraded(tx)) {
-      throw new SQLException(
-          "after this change, drivers and gateways of release 0.3.0 could not use %s: upgrade them all, and run ALTER CATALOG UPGRADE"
-              .formatted(String.join(", ", converted)),
-          "55000");
+    Optional<String> refusal = TableFormats.refusal(engine.catalog(), next);
+    if (refusal.isPresent() && !Catalog.isUpgraded(tx)) {
+      throw new SQLException(refusal.get(), "55000");
     }
     return next;
   }

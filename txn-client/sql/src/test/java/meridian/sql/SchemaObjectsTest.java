@@ -1,7 +1,5 @@
 package meridian.sql;
 
-import org.junit.jupiter.api.Tag;
-
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static meridian.sql.Local.state;
@@ -25,14 +23,17 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.RestoredTable;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.h2.SqlDumpWriter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests how partial and expression indexes, enums, arrays and schemas are stored, planned and
 /// copied. The gateway's `definitions.sql` compares their results with PostgreSQL's.
-@Tag("slow") class SchemaObjectsTest extends Cases {
+@Tag("slow")
+class SchemaObjectsTest extends Cases {
   private void createJobs() throws SQLException {
     run(
         "create schema app",
@@ -136,6 +137,7 @@ import org.junit.jupiter.api.Test;
     createJobs();
     run(
         "create extension pgcrypto",
+        "create view labels as select 'done'::app.state s, '{new}'::app.state[] a union all select 'new', null",
         "create sequence app.s owned by app.job.price",
         "create view app.v as select max(state) m, max(name)::app.state is null or true b from app.job where name is null",
         "insert into app.job(state, tags) values ('done', '{}')",
@@ -145,7 +147,12 @@ import org.junit.jupiter.api.Test;
     try (var second = new Local(50);
         Connection copy = second.connect()) {
       each(copy, dump(c));
-      for (String query : List.of("table app.job", "table a", "select m > 'new' from app.v")) {
+      for (String query :
+          List.of(
+              "table app.job",
+              "table a",
+              "select * from labels order by s",
+              "select m > 'new' from app.v")) {
         assertEquals(rows(c, query), rows(copy, query));
       }
       assertEquals("23505", state(copy, "insert into app.job(name) values ('JOB1')"));
@@ -173,10 +180,14 @@ import org.junit.jupiter.api.Test;
   @Test
   void aRestoredTableBringsItsSchemaAndEnum() throws SQLException {
     createJobs();
+    run(
+        "create schema other",
+        "create sequence other.s",
+        "alter table app.job alter price set default nextval('other.s')");
     var saved = new RestoredTable(catalog(), catalog().table("app.job").orElseThrow(), "app.job");
     run("drop table app.job", "alter type app.state rename value 'new' to 'open'");
     assertTrue(saved.conflictingEnum(catalog()).isPresent());
-    run("drop schema app cascade");
+    run("drop schema app, other cascade");
     Catalog empty = catalog();
     local
         .database()
@@ -184,6 +195,7 @@ import org.junit.jupiter.api.Test;
             tx -> {
               saved.addTo(empty, empty.numberLast() + 1).write(tx, empty);
             });
+    assertTrue(catalog().schema("other").isPresent());
     fails("23505", "app.one_open", "insert into app.job(name) values ('a'), ('A')");
   }
 
@@ -272,5 +284,71 @@ import org.junit.jupiter.api.Test;
             "insert into t(s) values (array[['a']])",
             "multidimensional")
         .forEach((sql, feature) -> fails("0A000", feature, sql));
+  }
+
+  @Test
+  void anotherSessionLeavesARestartedSequence() throws SQLException {
+    run("create sequence \"order-ids\"");
+    String draw =
+        "select min(n), max(n) from (select nextval('order-ids') n from generate_series(1, %d)) x";
+    try (Connection other = local.connect()) {
+      each(other, draw.formatted(8));
+      run("alter sequence \"order-ids\" restart");
+      gives("1 100", draw.formatted(100));
+      assertEquals("101 200", rows(other, draw.formatted(100)));
+    }
+  }
+
+  @Test
+  void renamingALabelChangesNothingElse() throws SQLException {
+    run(
+        "create type e as enum ('a')",
+        "create table p(k e primary key, n int on update 9)",
+        "create table child(k e references p on update set null)",
+        "insert into p values ('a', 1)");
+    fails("2BP01", "child", "alter type e rename value 'a' to 'b'");
+    run("drop table child", "alter type e rename value 'a' to 'b'");
+    gives("b 1", "table p");
+  }
+
+  @Test
+  void viewsFollowARenameByASessionThatDidNotKnowTheTable() throws SQLException {
+    try (Connection other = local.connect()) {
+      run("create table t(n int)", "create view v as select n from t");
+      each(other, "alter table t rename to u");
+    }
+    gives("0", "select count(*) from v");
+  }
+
+  @Test
+  void anIndexKeepsTheInstantOfALocalTime() throws SQLException {
+    run(
+        "set time zone 'Asia/Tokyo'",
+        "create table t(k int, made timestamptz)",
+        "create unique index i on t(k) where made >= '2024-01-01'",
+        "set time zone 'UTC'",
+        "alter table t alter k type bigint");
+    fails(
+        "23505",
+        "i on t",
+        "insert into t values (1, '2023-12-31 20:00:00+00'), (1, '2023-12-31 20:00:00+00')");
+  }
+
+  @Test
+  void aDropRemovesExactlyItsObjectsAndTheirDependents() throws SQLException {
+    run(
+        "create type größe as enum ('s')",
+        "create table \"a.b\"(g größe)",
+        "create view v as select * from \"a.b\" where g > 's'",
+        "create type spare as enum ()",
+        "drop type spare cascade",
+        "drop table if exists a.b cascade");
+    gives("0", "select count(*) from v");
+    fails("2BP01", "v has", "alter type größe rename to size");
+    run(
+        "create view x as select 1 n",
+        "create view y as select (select n from x) n",
+        "drop view v, x cascade");
+    assertEquals(List.of(), catalog().all(ViewDefinition.class));
   }
 }

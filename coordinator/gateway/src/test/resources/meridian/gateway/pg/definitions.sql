@@ -62,7 +62,7 @@ alter type mood add value if not exists 'awful'
 alter type mood add value 'meh' after 'sad'
 insert into e values (4, 'awful')
 insert into e values (4, 'meh')
-select array_agg(m order by m), min(m), max(m), max(m::text) from e
+select array_agg(m order by m), array_agg(distinct m), array_agg(distinct m order by m desc), min(m), max(m), max(m::text) from e
 select array(select m from ev order by m desc), array(select distinct m from e order by 1), array(select m from e union select 'OK' order by 1)
 select id, m between 'meh' and 'ok', greatest(m, 'ok'), m in ('ok', 'sad'), m = any (ms), m > all (ms), lag(m) over (order by m) < 'ok', m || '!' from e
 select m, count(*), to_jsonb(m) from e group by m order by m limit 1
@@ -130,6 +130,8 @@ alter table price set schema app
 alter table app.price rename to cost
 select count(*) from app.cost
 drop schema app
+drop schema if exists main cascade -- differs
+delete from app.t where public.t.id = 1
 drop schema app cascade
 select * from app.t
 -- Extensions

@@ -31,6 +31,7 @@ import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.RestoredTable;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.TableFormats;
 import meridian.sql.h2.RowDecoder;
 
 /// Restores one SQL table into a running cluster. It reserves a new table number, copies the keys
@@ -60,7 +61,10 @@ public final class TableRestore {
         .sequences()
         .forEach(one -> ranges.add(KeyRange.point(SqlKeyLayout.counter(one.number()))));
     Catalog before = database.read(ReadOptions.STRICT, Catalog::read);
-    withTable(before, table, before.numberLast() + 1);
+    checkFormats(
+        before,
+        withTable(before, table, before.numberLast() + 1),
+        database.read(ReadOptions.STRICT, Catalog::isUpgraded));
     Backup needed = backup.only(ranges);
     needed.verify(new ProgressReporter(err, "verified"));
     try (var replay = new LogReplay(needed, LogReplay.SORT_BYTES)) {
@@ -170,6 +174,7 @@ public final class TableRestore {
     tx.delete(claim);
     Catalog stored = Catalog.read(tx);
     Catalog next = withTable(stored, table, number);
+    checkFormats(stored, next, Catalog.isUpgraded(tx));
     next.write(tx, stored);
     for (int i = 1; i <= counters.size(); i++) {
       if (next.definitions().containsKey(number + i)) {
@@ -203,6 +208,13 @@ public final class TableRestore {
       throw new BackupException(
           ExitCode.CANNOT_CREATE,
           "table %s does not fit the cluster's schema: %s".formatted(name, unfit.getMessage()));
+    }
+  }
+
+  private static void checkFormats(Catalog stored, Catalog next, boolean isUpgraded) {
+    Optional<String> refusal = TableFormats.refusal(stored, next);
+    if (refusal.isPresent() && !isUpgraded) {
+      throw new BackupException(ExitCode.CANNOT_CREATE, refusal.get());
     }
   }
 

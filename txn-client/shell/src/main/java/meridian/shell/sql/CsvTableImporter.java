@@ -161,7 +161,7 @@ public final class CsvTableImporter {
   }
 
   private boolean isEmpty(TableDefinition table) throws SQLException {
-    String query = "SELECT 1 FROM " + SchemaPrinter.name(table.name()) + " LIMIT 1";
+    String query = "SELECT 1 FROM main." + SchemaPrinter.name(table.name()) + " LIMIT 1";
     try (var statement = connection.createStatement();
         var rows = statement.executeQuery(query)) {
       return !rows.next();

@@ -92,6 +92,8 @@ final class PostgresDump implements DumpDialect {
   /// cluster.
   private boolean isOfPgDump;
 
+  private boolean hasSearchPath;
+
   PostgresDump(SqlSession session) {
     this.session = session;
   }
@@ -147,11 +149,17 @@ final class PostgresDump implements DumpDialect {
     }
     if (SEARCH_PATH.matcher(text).matches()) {
       // The translation drops `public.`, so such a name would then denote another table.
-      session.refresh();
-      if (!session.knownCatalog().all(Definition.Schema.class).isEmpty()) {
+      if (Stream.of(text.split("[ ,=]+")).map(statement::value).noneMatch(QualifiedName::isDefault)
+          || !session.catalog().all(Definition.Schema.class).isEmpty()) {
         throw TranslatedStatement.unsupported(
-            "a search path in a script with several schemas", statement.restore(text));
+            "a search path with other schemas in a script", statement.restore(text));
       }
+      hasSearchPath = true;
+      return TranslatedStatement.skip(statement.restore(text), NO_MEANING);
+    }
+    if (hasSearchPath && text.matches("(?is)CREATE SCHEMA .*")) {
+      throw TranslatedStatement.unsupported(
+          "a schema in a script that sets a search path", statement.restore(text));
     }
     Matcher comment = COLUMN_COMMENT.matcher(text);
     if (comment.matches()
@@ -171,6 +179,13 @@ final class PostgresDump implements DumpDialect {
     return INDEX.matcher(text).matches() && canBind(sql)
         ? TranslatedStatement.run(sql)
         : TranslatedStatement.of(statement, text);
+  }
+
+  /// Whether a statement creates a partial or expression index on which no result depends.
+  boolean isOptionalIndex(String sql) throws SQLException {
+    return sql.matches("(?is)CREATE INDEX .*")
+        && canBind(sql)
+        && session.plan(sql).translation().definition().flatMap(bound -> bound.index()).isPresent();
   }
 
   private boolean canBind(String sql) throws SQLException {

@@ -137,6 +137,9 @@ final class SqlScriptRunner {
 
   private void translate(DumpDialect from, MaskedStatement statement, String where)
       throws SQLException {
+    shell
+        .session()
+        .setSearchPath(List.of()); // a dump's names are translated for the default schema
     Optional<LiteralInsert> insert = LiteralInsert.of(from, statement, this::table);
     if (insert.isPresent()) {
       load(insert.get(), where);
@@ -149,9 +152,28 @@ final class SqlScriptRunner {
     TranslatedStatement translation = from.translate(statement);
     translation.notice().ifPresent(notice -> shell.notice(where + notice));
     for (String translated : translation.statements()) {
-      if (shouldContinue()) {
+      if (from instanceof PostgresDump dump && dump.isOptionalIndex(translated)) {
+        createOptionalIndex(translated, where);
+      } else if (shouldContinue()) {
         note(shell.statement(translated, where));
       }
+    }
+  }
+
+  /// Skips the index if its key is unsupported or not immutable, or if its table may not change to
+  /// format 2.
+  private void createOptionalIndex(String definition, String where) throws SQLException {
+    try (var statement = shell.connection().createStatement()) {
+      shell.interruptibly(() -> statement.execute(definition));
+    } catch (SQLException refused) {
+      String reason = String.valueOf(refused.getMessage());
+      if (!String.valueOf(refused.getSQLState()).matches("0A000|HYC00|42P17")
+          && !reason.contains("ALTER CATALOG UPGRADE")) {
+        throw refused;
+      }
+      TranslatedStatement.skip(definition, reason)
+          .notice()
+          .ifPresent(notice -> shell.notice(where + notice));
     }
   }
 

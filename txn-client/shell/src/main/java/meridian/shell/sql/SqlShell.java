@@ -243,7 +243,7 @@ final class SqlShell implements AutoCloseable {
 
   /// Writes a table to a CSV file that `.import` reads.
   void exportFile(Path file, String table) throws SQLException {
-    String sql = "SELECT * FROM " + SchemaPrinter.name(table);
+    String sql = "SELECT * FROM main." + SchemaPrinter.name(table);
     isCancelled = false;
     try (Statement query = connection.createStatement()) {
       query.setFetchSize(Limits.PAGE_ROWS_MAX);
@@ -273,7 +273,8 @@ final class SqlShell implements AutoCloseable {
     boolean isWell = true;
     try (Statement check = connection.createStatement();
         ResultSet found =
-            interruptibly(() -> check.executeQuery("CHECK TABLE " + SchemaPrinter.name(table)))) {
+            interruptibly(
+                () -> check.executeQuery("CHECK TABLE main." + SchemaPrinter.name(table)))) {
       while (found.next()) {
         isWell &= found.getString(2).endsWith("all well");
         out.println(

@@ -192,6 +192,16 @@ class ForeignDumpTest {
   }
 
   @Test
+  void aPgDumpIgnoresTheSessionsSearchPathAndSkipsAnIndexOnJson() throws IOException {
+    sql.run(
+        "create schema app; create table t(n int); create table app.t(n int); set search_path to app, public;\n"
+            + POSTGRES
+            + "DROP TABLE public.t; CREATE TABLE public.u (j jsonb); CREATE INDEX b ON public.u USING btree (((j -> 'x'::text)));");
+    assertTrue(sql.errors().contains("skipped CREATE INDEX b"));
+    assertEquals("0\n", rows("select count(*) from app.t, public.u"));
+  }
+
+  @Test
   void aDumpThatIsCutOffFails() throws IOException {
     sql.run("create table t(n int)");
     assertRefused("COPY t FROM stdin;\n1\n23", "ends without \\.");

@@ -205,6 +205,10 @@ final class AggregateCall {
   }
 
   private Typed array(Typed value) {
+    if (value.kind() == Kind.ENUM && clauses.isDistinct() && clauses.order().isEmpty()) {
+      return finish(
+          value.type().array(), "ARRAY_AGG(DISTINCT # ORDER BY #)", value, Enums.rank(value));
+    }
     return finish(
         value.type().array(), "ARRAY_AGG(###)", distinct, canonical(value), order(clauses.order()));
   }

@@ -163,16 +163,23 @@ final class ExpressionBinder {
 
   /// Finds the FROM item that `schema.table` denotes. Tables of different schemas may share a name.
   private Optional<Range> inSchema(List<String> name, Scope scope) {
-    return name.size() < 2
-        ? Optional.empty()
-        : binder
-            .environment
-            .table(name)
-            .flatMap(
-                table ->
-                    scope.range(
-                        name.getLast(),
-                        range -> table.sql().equals(binder.storedTables.get(range.at()))));
+    Optional<Environment.Table> table =
+        name.size() < 2 ? Optional.empty() : binder.environment.table(name);
+    Optional<Range> found =
+        table.flatMap(
+            one ->
+                scope.range(
+                    name.getLast(),
+                    range -> one.sql().equals(binder.storedTables.get(range.at()))));
+    if (found.isEmpty()
+        && table.isPresent()
+        && !name.get(name.size() - 2).matches("(?i)pg_catalog|information_schema")
+        && scope
+            .range(name.getLast(), range -> binder.storedTables.containsKey(range.at()))
+            .isPresent()) {
+      throw new SqlError("42S02", "the statement does not read table " + String.join(".", name));
+    }
+    return found;
   }
 
   Range range(Expr.Star star, Scope scope) {

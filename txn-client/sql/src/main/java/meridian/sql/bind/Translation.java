@@ -6,6 +6,7 @@ import java.util.Optional;
 import meridian.sql.lower.H2Text;
 import meridian.sql.lower.Operator;
 import meridian.sql.lower.Write;
+import meridian.sql.syntax.SchemaAction;
 import meridian.sql.types.Type;
 
 /// A statement lowered for H2, with the parts that Meridian executes itself.
@@ -46,5 +47,9 @@ public record Translation(
   /// If the statement has a RETURNING clause, the statement without it.
   public Optional<H2Text> returning() {
     return write.filter(Write::returnsRows).map(Write::bare);
+  }
+
+  public List<SchemaAction> actions() {
+    return definition.map(bound -> bound.statement().actions()).orElse(List.of());
   }
 }

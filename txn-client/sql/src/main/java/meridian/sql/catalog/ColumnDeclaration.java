@@ -5,8 +5,8 @@ import java.util.Optional;
 
 /// What the user has declared about a column, beyond what H2 keeps.
 ///
-/// @param type the type as written through a gateway, such as `varchar` or `bigserial`; otherwise
-///   empty
+/// @param type the type as written through a gateway, such as `varchar` or `bigserial`; `[]` if a
+///   query gives an array of enums; otherwise empty
 /// @param enumType the stored name of the enum to which its values, or their elements, belong
 /// @param ownedSequences the numbers of the sequences that are dropped with it (OWNED BY)
 public record ColumnDeclaration(String type, Optional<String> enumType, List<Long> ownedSequences) {

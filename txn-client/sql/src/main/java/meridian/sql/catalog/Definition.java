@@ -2,6 +2,7 @@ package meridian.sql.catalog;
 
 import java.math.BigInteger;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.model.KeyRange;
 import meridian.sql.codec.TupleWriter;
@@ -23,6 +24,14 @@ public sealed interface Definition {
   record Sequence(
       long number, String name, long first, long step, long least, long most, boolean isOfColumn)
       implements Named {
+    /// The counter of a replaced sequence. It lies outside the bounds, so a session that still
+    /// knows the sequence gets no values, and reloads the catalog.
+    public static final long RETIRED = Long.MIN_VALUE / 2;
+
+    public boolean canRetire() {
+      return ((double) (step > 0 ? least : most) - first) / step > RETIRED / 2.0;
+    }
+
     public Sequence identified(long otherNumber, String otherName) {
       return new Sequence(otherNumber, otherName, first, step, least, most, isOfColumn);
     }
@@ -65,6 +74,9 @@ public sealed interface Definition {
     private static final Pattern CALL =
         Pattern.compile("MERIDIAN_ENUM\\w*\\((U&)?('(?:[^']|'')*+')");
 
+    private static final Pattern ESCAPE =
+        Pattern.compile("\\\\(?:\\\\|(\\+\\p{XDigit}{6}|\\p{XDigit}{4}))");
+
     public EnumType {
       labels = List.copyOf(labels);
     }
@@ -73,11 +85,25 @@ public sealed interface Definition {
       return CALL.matcher(storedSql).find();
     }
 
-    /// Whether stored SQL may name this type. A name that H2 has escaped matches every type.
+    /// Whether stored SQL names this type.
     public boolean isUsedIn(String storedSql) {
       return CALL.matcher(storedSql)
           .results()
-          .anyMatch(call -> call.group(1) != null || call.group(2).equals(Ddl.literal(name)));
+          .anyMatch(
+              call ->
+                  Ddl.literal(name)
+                      .equals(call.group(1) == null ? call.group(2) : unescaped(call.group(2))));
+    }
+
+    private static String unescaped(String literal) {
+      return ESCAPE
+          .matcher(literal)
+          .replaceAll(
+              escape ->
+                  Matcher.quoteReplacement(
+                      escape.group(1) == null
+                          ? "\\"
+                          : Character.toString(Integer.parseInt(escape.group(1), 16))));
     }
 
     public boolean isTypeOf(ColumnDeclaration column) {

@@ -158,6 +158,7 @@ public final class RestoredTable {
   private Catalog withDependencies(Catalog target) {
     Catalog next = target;
     var names = new ArrayList<>(List.of(name));
+    sequences.stream().filter(one -> !isIdentity(one)).forEach(one -> names.add(one.name()));
     for (Definition.EnumType type : enums()) {
       names.add(type.name());
       if (next.enumType(type.name()).isEmpty()) {

@@ -39,9 +39,17 @@ public record SearchPath(Catalog catalog, List<String> schemas) {
 
   /// The stored names that a name can stand for, in the order of the search.
   public List<String> candidates(List<String> name) {
-    return searched(name).stream()
-        .map(schema -> new QualifiedName(schema, name.getLast()).stored())
-        .toList();
+    return searched(name).stream().map(schema -> candidate(schema, name.getLast())).toList();
+  }
+
+  private String candidate(String schema, String name) {
+    String stored = new QualifiedName(schema, name).stored();
+    // Without a schema a, `a.b` must not find the object "a.b" of the default schema.
+    while (catalog.schema(schema).isEmpty()
+        && (catalog.hasRelation(stored) || catalog.enumType(stored).isPresent())) {
+      stored += " ";
+    }
+    return stored;
   }
 
   private List<String> searched(List<String> name) {

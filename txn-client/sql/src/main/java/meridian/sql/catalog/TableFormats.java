@@ -2,6 +2,7 @@ package meridian.sql.catalog;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -48,8 +49,18 @@ public final class TableFormats {
                                 place -> table.columnAt(place).type().startsWith("DECFLOAT")));
   }
 
+  /// Returns why a change is refused unless the catalog [is upgraded][Catalog#isUpgraded].
+  public static Optional<String> refusal(Catalog before, Catalog after) {
+    List<String> converted = converted(before, after);
+    return converted.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "after this change, drivers and gateways of release 0.3.0 could not use %s: upgrade them all, and run ALTER CATALOG UPGRADE"
+                .formatted(String.join(", ", converted)));
+  }
+
   /// Returns the names of the existing tables that a change takes from format 1 to format 2.
-  public static List<String> converted(Catalog before, Catalog after) {
+  private static List<String> converted(Catalog before, Catalog after) {
     Set<Long> old = second(before.definitions().values());
     return second(after.definitions().values()).stream()
         .flatMap(number -> after.table(number).stream())

@@ -209,7 +209,7 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
         table -> table.expressions().anyMatch(type::isUsedIn),
         view -> type.isUsedIn(view.query()));
     UnaryOperator<ColumnDeclaration> renamed =
-        column -> type.isTypeOf(column) ? column.typed("", Optional.of(name)) : column;
+        column -> type.isTypeOf(column) ? column.typed(column.type(), Optional.of(name)) : column;
     Catalog next =
         catalog
             .with(new EnumType(type.number(), name, type.labels()))

@@ -325,15 +325,35 @@ final class Prerequisites {
             table ->
                 table.columns().stream()
                     .filter(column -> type.isTypeOf(column.declared()))
-                    .map(
-                        column ->
-                            (column.isArray()
-                                    ? "UPDATE %1$s SET %2$s = MERIDIAN_CALL('array_replace', %2$s, %3$s, %4$s) WHERE ARRAY_CONTAINS(%2$s, %3$s)"
-                                    : "UPDATE %1$s SET %2$s = %4$s WHERE %2$s = %3$s")
-                                .formatted(
-                                    quoted(table.name()),
-                                    quoted(column.name()),
-                                    Ddl.literal(rename.from()),
-                                    Ddl.literal(rename.to()))));
+                    .map(column -> relabel(table, column, rename)));
+  }
+
+  private String relabel(
+      TableDefinition table, ColumnDefinition column, SchemaAction.RenameLabel rename) {
+    AuxiliaryEdits.refuseUse(
+        catalog,
+        "a foreign key to column " + column.name() + ", whose rows would change",
+        child ->
+            child.constraints(ConstraintDefinition.ForeignKey.class).stream()
+                .anyMatch(
+                    key ->
+                        key.parent() == table.number()
+                            && key.parentPlaces().contains(column.place())),
+        view -> false);
+    // Assigning a column keeps its ON UPDATE expression from applying.
+    String kept =
+        table.columns().stream()
+            .filter(other -> other.onUpdate().isPresent() && !other.equals(column))
+            .map(other -> ", %1$s = %1$s".formatted(quoted(other.name())))
+            .collect(Collectors.joining());
+    return (column.isArray()
+            ? "UPDATE %1$s SET %2$s = MERIDIAN_CALL('array_replace', %2$s, %3$s, %4$s)%5$s WHERE ARRAY_CONTAINS(%2$s, %3$s)"
+            : "UPDATE %1$s SET %2$s = %4$s%5$s WHERE %2$s = %3$s")
+        .formatted(
+            quoted(table.name()),
+            quoted(column.name()),
+            Ddl.literal(rename.from()),
+            Ddl.literal(rename.to()),
+            kept);
   }
 }

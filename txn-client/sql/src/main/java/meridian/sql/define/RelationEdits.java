@@ -24,7 +24,10 @@ record RelationEdits(DefinitionChange change) {
   Catalog declare(Catalog catalog) {
     List<ColumnDeclaration> result =
         change.bound().result().stream()
-            .map(type -> ColumnDeclaration.NONE.typed("", type.enumName()))
+            .map(
+                type ->
+                    ColumnDeclaration.NONE.typed(
+                        type.isArray() && type.enumName().isPresent() ? "[]" : "", type.enumName()))
             .toList();
     if (!result.isEmpty()
         && catalog.named(change.subject()).orElse(null) instanceof ViewDefinition view) {

@@ -109,6 +109,10 @@ record SequenceEdits(DefinitionChange change) {
   /// Gives a sequence a new number, and so a new counter. Unlike resetting the counter, this can be
   /// rolled back.
   private static Catalog renumbered(Catalog catalog, Sequence old) {
+    if (!old.canRetire()) {
+      throw SqlError.unsupported(
+          "RESTART without a value for the range of " + old.name(), "use RESTART WITH");
+    }
     long number = catalog.numberLast() + 1;
     return catalog
         .without(List.of(old.number()))

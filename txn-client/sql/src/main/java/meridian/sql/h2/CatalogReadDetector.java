@@ -3,7 +3,9 @@ package meridian.sql.h2;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 
@@ -11,7 +13,15 @@ import meridian.sql.catalog.ViewDefinition;
 /// information schema, and views that read no table. These statements check the version of the
 /// whole catalog instead.
 final class CatalogReadDetector {
+  private static final Pattern NEXT_VALUE = Pattern.compile("(?i)NEXTVAL\\(|NEXT VALUE FOR");
+
   private CatalogReadDetector() {}
+
+  /// Returns whether a statement uses a sequence that a new one in an earlier schema of the path
+  /// could hide.
+  static boolean searchesSequence(String sql, SearchPath path) {
+    return path.existing().size() > 1 && NEXT_VALUE.matcher(sql).find();
+  }
 
   /// Returns whether a statement may read the information schema or a view without tables. A false
   /// match within a literal or a longer name only costs a read.

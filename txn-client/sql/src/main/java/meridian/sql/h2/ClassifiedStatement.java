@@ -7,6 +7,7 @@ import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import meridian.sql.bind.Translation;
 import meridian.sql.dialect.Dialect;
+import meridian.sql.syntax.SchemaAction;
 import meridian.sql.types.Type;
 import org.h2.value.Value;
 
@@ -163,9 +164,15 @@ public record ClassifiedStatement(
     return kind == Kind.DEFINITION && h2Sql().matches("(?is)CREATE\\s+TABLE\\b.*");
   }
 
-  /// Whether the statement is a DROP TABLE or DROP VIEW with CASCADE, which also drops dependent
-  /// views.
+  /// Whether the statement is a DROP with CASCADE, which also drops dependent views.
   boolean dropsWithViews() {
+    if (translation.actions().stream()
+        .anyMatch(
+            action ->
+                (action instanceof SchemaAction.DropRelations relations && relations.cascades())
+                    || (action instanceof SchemaAction.DropAuxiliary other && other.cascades()))) {
+      return true;
+    }
     return kind == Kind.DEFINITION && h2Sql().matches("(?is)DROP\\s+(TABLE|VIEW)\\b.*\\sCASCADE");
   }
 

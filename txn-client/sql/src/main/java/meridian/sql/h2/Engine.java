@@ -480,11 +480,7 @@ public final class Engine implements AutoCloseable {
         throw invalid.in(plan.sql());
       }
     } else if (plan.kind() == ClassifiedStatement.Kind.SETTING) {
-      for (SchemaAction action :
-          plan.translation()
-              .definition()
-              .map(bound -> bound.statement().actions())
-              .orElse(List.of())) {
+      for (SchemaAction action : plan.translation().actions()) {
         if (action instanceof SchemaAction.SetSearchPath(List<String> schemas)) {
           setSearchPath(schemas);
         }

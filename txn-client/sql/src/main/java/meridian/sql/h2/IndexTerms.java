@@ -12,10 +12,12 @@ import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.define.IndexTexts;
+import meridian.sql.dialect.Dialect;
 import meridian.sql.lower.BoundKeys;
 import org.h2.command.Parser;
 import org.h2.expression.Expression;
 import org.h2.expression.ExpressionColumn;
+import org.h2.message.DbException;
 import org.h2.result.Row;
 import org.h2.table.Column;
 import org.h2.table.TableFilter;
@@ -32,6 +34,10 @@ final class IndexTerms {
 
   private static final Pattern TEXT_CAST =
       Pattern.compile("CAST\\((\"[^\"]++\") AS CHARACTER VARYING\\)|'[^']*+'|\"[^\"]*+\"");
+
+  private static final Pattern INSTANT = Pattern.compile("WITH TIME ZONE '");
+  private static final Pattern WITH_OFFSET =
+      Pattern.compile("\\d:[\\d:.]++ ?(Z|UTC|[+-][\\d:]++)'");
 
   private final IndexExpressions definition;
   private final TableFilter row;
@@ -54,10 +60,27 @@ final class IndexTerms {
           Expression compiled = compile(term.sql(), row);
           Immutability.check(compiled, term.source());
           return new IndexExpressions.Term(
-              text(compiled), IndexTexts.standalone(term.source(), path));
+              text(compiled),
+              withInstants(IndexTexts.standalone(term.source(), path), text(compiled)));
         };
     return new IndexExpressions(
         bound.keys().stream().map(stored).toList(), bound.predicate().map(stored));
+  }
+
+  /// Replaces the user's text by H2's if it has a local time, which a dump or a later ALTER TABLE
+  /// would read in another time zone.
+  private static String withInstants(String source, String sql) {
+    if (WITH_OFFSET.matcher(source).results().count() >= INSTANT.matcher(sql).results().count()) {
+      return source;
+    }
+    if (sql.contains("MERIDIAN_")) {
+      throw DbException.fromUser(
+          "42P17",
+          "a time in "
+              + source
+              + " depends on the time zone: add its offset, as in '2024-01-01 00:00+00'");
+    }
+    return "(" + Dialect.reloadable(sql) + ")";
   }
 
   private static Expression compile(String sql, TableFilter row) {

@@ -3,10 +3,12 @@ package meridian.sql.h2;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDeclaration;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.ConstraintDefinition;
@@ -77,10 +79,7 @@ public final class SchemaPrinter {
         var all = new ArrayList<String>();
         all.add(
             "CREATE VIEW %s(%s) AS\n%s"
-                .formatted(
-                    name(view.name()),
-                    names(view.columns()),
-                    Dialect.reloadable(unqualified(view.query()))));
+                .formatted(name(view.name()), names(view.columns()), query(view)));
         comment("VIEW", name(view.name()), view.comment()).ifPresent(all::add);
         yield all;
       }
@@ -135,6 +134,27 @@ public final class SchemaPrinter {
                                     name(table.name()),
                                     name(column.name()))))
         .toList();
+  }
+
+  /// Returns a view's query. An enum's label is stored as a plain string, so the columns that may
+  /// come from one are cast.
+  private static String query(ViewDefinition view) {
+    String query = Dialect.reloadable(unqualified(view.query()));
+    if (view.declared().isEmpty() || !query.contains("'")) {
+      return query;
+    }
+    var columns = new StringJoiner(", ");
+    for (int i = 0; i < view.columns().size(); i++) {
+      String column = name(view.columns().get(i));
+      ColumnDeclaration declared = view.declared().get(i);
+      columns.add(
+          declared
+              .enumType()
+              .map(type -> column + "::" + name(type) + declared.type())
+              .orElse(column));
+    }
+    return "SELECT %s FROM (%s) %s(%s)"
+        .formatted(columns, query, name(view.name()), names(view.columns()));
   }
 
   /// Returns the CREATE TABLE statement, without standalone indexes.

@@ -12,6 +12,7 @@ import meridian.sql.dialect.ExpiryClause;
 import meridian.sql.dialect.SequenceRestart;
 import meridian.sql.h2.ClassifiedStatement.Kind;
 import meridian.sql.lower.Write;
+import meridian.sql.syntax.SchemaAction;
 import org.h2.command.Command;
 import org.h2.command.CommandInterface;
 import org.h2.command.dml.MergeUsing;
@@ -133,11 +134,13 @@ final class StatementClassifier {
                 && translation.operators().isEmpty()
                 && isOneRequest(session.prepare(sql)),
             isAlter(type),
-            type == CommandInterface.ALTER_TABLE_RENAME
+            // The session may not know the table yet, and then has no statement for H2.
+            translation.actions().stream().anyMatch(SchemaAction.Rename.class::isInstance)
                 || type == CommandInterface.ALTER_TABLE_ALTER_COLUMN_RENAME,
             type == CommandInterface.CREATE_INDEX,
-            CatalogReadDetector.occurIn(
-                translation.operators().isEmpty() ? sql : written, engine.catalog()),
+            CatalogReadDetector.searchesSequence(sql, engine.searchPath())
+                || CatalogReadDetector.occurIn(
+                    translation.operators().isEmpty() ? sql : written, engine.catalog()),
             engine.database().getModificationMetaId());
       } finally {
         command.close();

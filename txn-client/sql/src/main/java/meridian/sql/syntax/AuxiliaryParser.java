@@ -11,7 +11,11 @@ record AuxiliaryParser(Tokens in, UtilityBuilder out) {
     out.withoutH2();
     if (verb.equals("DROP")) {
       List<List<String>> names =
-          in.list(() -> kind == ObjectKind.TYPE ? in.qualifiedName() : List.of(in.name()));
+          in.list(
+              () ->
+                  kind == ObjectKind.TYPE
+                      ? in.qualifiedName()
+                      : List.of(kind == ObjectKind.SCHEMA ? schema() : in.name()));
       boolean cascades = in.takeAny("CASCADE", "RESTRICT").equals("CASCADE");
       names.forEach(name -> out.act(new SchemaAction.DropAuxiliary(kind, name, cascades)));
     } else if (verb.equals("ALTER")) {
@@ -35,7 +39,7 @@ record AuxiliaryParser(Tokens in, UtilityBuilder out) {
 
   private SchemaAction createSchema() {
     in.take("AUTHORIZATION");
-    String name = in.name();
+    String name = schema();
     if (in.take("AUTHORIZATION")) {
       in.label();
     }
@@ -89,5 +93,15 @@ record AuxiliaryParser(Tokens in, UtilityBuilder out) {
       throw in.expected("a string");
     }
     return in.next().value();
+  }
+
+  /// Reads a schema's name. A gateway's client would not expect `main` to denote `public`.
+  private String schema() {
+    if (!in.isJdbc() && in.peek().value().equalsIgnoreCase("main")) {
+      throw new SqlError(
+              "42939", "the schema name main is reserved, as JDBC's name for public: use another")
+          .at(in.offset());
+    }
+    return in.name();
   }
 }

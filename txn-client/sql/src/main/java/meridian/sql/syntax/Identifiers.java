@@ -2,12 +2,16 @@ package meridian.sql.syntax;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Writes names as PostgreSQL does.
 public final class Identifiers {
   private static final Pattern PLAIN = Pattern.compile("[a-z_][a-z0-9_]*");
+  private static final Pattern PART =
+      Pattern.compile("\\G\\s*+(?:\"((?:[^\"]|\"\")*+)\"\\s*+|([^\".]++))(?:\\.(?!\\z)|\\z)");
   private static final Set<String> RESERVED =
       Token.words(
           """
@@ -28,14 +32,19 @@ public final class Identifiers {
     return PLAIN.matcher(name).matches() && !RESERVED.contains(name) ? name : Token.quoted(name);
   }
 
-  /// Splits a name that is given as a text, such as `app."Ids"`.
+  /// Splits a name that is given as a text, such as `app."Ids"`. As in PostgreSQL, a part needs
+  /// quotes only for dots and upper case.
   public static List<String> parts(String text, Profile profile) {
-    var in = new Tokens(Lexer.tokens(text, profile), profile);
     var parts = new ArrayList<String>();
-    do {
-      parts.add(in.label());
-    } while (in.take("."));
-    if (!in.isAtEnd()) {
+    int end = 0;
+    for (Matcher part = PART.matcher(text); part.find(); end = part.end()) {
+      parts.add(
+          part.group(1) != null
+              ? part.group(1).replace("\"\"", "\"")
+              : (profile == Profile.JDBC ? part.group(2) : part.group(2).toLowerCase(Locale.ROOT))
+                  .strip());
+    }
+    if (parts.isEmpty() || end < text.length()) {
       throw new SqlError("42602", "invalid name " + text);
     }
     return parts;
