@@ -1,5 +1,7 @@
 package meridian.jdbc;
 
+import java.sql.Statement;
+
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -86,7 +88,7 @@ record StatementExecution(
     boolean canStream = mayStream && session.canStream(plan);
     if (!canStream || !(isToStream || session.holdsSnapshot()) || plan.mayLockRows()) {
       try {
-        List<Outcome> pieces =
+        if (!request.keys().equals(Statement.NO_GENERATED_KEYS) && plan.kind() == ClassifiedStatement.Kind.CHANGE) { return result(session.execute(plan, timeout, work)); } List<Outcome> pieces =
             session
                 .largeChanges()
                 .run(plan, () -> session.execute(plan, timeout, work), Outcome::count);

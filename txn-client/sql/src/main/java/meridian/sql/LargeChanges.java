@@ -1,5 +1,7 @@
 package meridian.sql;
 
+import meridian.client.PermanentException;
+
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +45,7 @@ public final class LargeChanges {
       try {
         return List.of(execution.run());
       } catch (SQLException failed) {
-        throw TOO_LARGE.equals(failed.getSQLState())
+        throw isTooLarge(failed)
                 && plan.kind() != ClassifiedStatement.Kind.QUERY
             ? withRemedy(plan, failed)
             : failed;
@@ -56,7 +58,12 @@ public final class LargeChanges {
             () -> changesSchema(plan) ? List.of(execution.run()) : inPieces(execution, count));
   }
 
-  private static boolean changesSchema(ClassifiedStatement plan) {
+  /// Whether fewer rows would fit, which does not help a single key or value.
+private static boolean isTooLarge(SQLException failed) {
+ return TOO_LARGE.equals(failed.getSQLState()) && !(SqlErrorTranslator.store(failed).orElse(null) instanceof PermanentException limit && !limit.isTransactionTooLarge());
+}
+
+private static boolean changesSchema(ClassifiedStatement plan) {
     return (plan.kind() == ClassifiedStatement.Kind.DEFINITION && !plan.createsTable())
         || SchemaChanges.isTruncate(plan);
   }
@@ -94,7 +101,7 @@ public final class LargeChanges {
                   ATOMIC_STEPS * DdlBatching.BYTES,
                   execution::run));
     } catch (SQLException failed) {
-      if (!TOO_LARGE.equals(failed.getSQLState())) {
+      if (!isTooLarge(failed)) {
         throw failed;
       }
       // The abandoned scan would make the transaction conflict with every writer.
@@ -129,7 +136,7 @@ public final class LargeChanges {
       try {
         return execution.run();
       } catch (SQLException failed) {
-        if (!(TOO_LARGE.equals(failed.getSQLState()) || "40001".equals(failed.getSQLState()))
+        if (!(isTooLarge(failed) || "40001".equals(failed.getSQLState()))
             || !pieces.shrink()) {
           throw failed;
         }

@@ -501,7 +501,7 @@ public final class SqlSession implements AutoCloseable {
   public <T> T stream(Cursor owner, ClassifiedStatement plan, Work<T> work) throws SQLException {
     openQuery.displace();
     cost = new StatementStats();
-    return openQuery.open(owner, plan.asOf(), transaction.heldSnapshot(), work);
+    advisoryLocks().requireAlive(); return openQuery.open(owner, plan.asOf(), transaction.heldSnapshot(), work);
   }
 
   /// Closes the owner's streaming query, if it is still open.

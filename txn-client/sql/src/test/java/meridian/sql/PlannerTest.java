@@ -157,4 +157,9 @@ class PlannerTest {
     }
     assertEquals("", rows(c, "select * from plain except select * from keyed"));
   }
+
+@Test void aLargeUnionOfIndexesReturnsEachRowOnce() throws SQLException {
+ assertEquals("30000 30000", rows(c, "select count(*), count(distinct id) from sale where buyer = 8 or state in (0, 1)"));
+}
+
 }

@@ -102,7 +102,7 @@ final class PgConnection implements Runnable, SessionActivity.Control {
       while (awaitMessage(protocol.isReady(), session.transaction(), settings)) {
         session.requireLocks();
         protocol.answerNext();
-      }
+      } session.requireLocks();
     } finally {
       server.sessions().release();
     }

@@ -73,7 +73,8 @@ final class PgSession implements AutoCloseable {
                 canceller.restartTimeout();
               }
             });
-    this.names = new StatementRegistry(retained);
+    sql.advisoryLocks().onLoss(channel::endInput); // an idle holder must learn of it too
+this.names = new StatementRegistry(retained);
     this.transaction = new TransactionBlock(sql, settings, names, channel);
     this.planner =
         new Planner(jdbc, settings, canceller, warning -> channel.warn(warning, "01000"));

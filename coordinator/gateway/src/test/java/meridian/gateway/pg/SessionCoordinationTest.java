@@ -1,5 +1,13 @@
 package meridian.gateway.pg;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import meridian.gateway.access.CallerConnectionPool;
+
+import meridian.gateway.access.CallerCredentials;
+
+import meridian.model.Lifetime;
+
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static meridian.sql.Local.state;
@@ -240,4 +248,22 @@ class SessionCoordinationTest {
       assertEquals(List.of("ok"), states.get());
     }
   }
+
+@Test void aGatewayNoticesARestartThatLeavesTheCounterEqual() throws Exception {
+ each(first, "create sequence restarted", "create sequence kept", "select nextval('restarted'), nextval('kept')");
+ each(driver, "alter sequence restarted restart with 17");
+ each(first, "select pg_sleep(1)");
+ assertEquals("17 2", rows(first, "select nextval('restarted'), nextval('kept')"));
+}
+
+@Test void anIdleHolderIsDisconnectedWhenItsLeaseEnds() throws Exception {
+ CallerConnectionPool callers = server.callers();
+ try (var own = new TestGateway(callers); Connection holder = own.connect(); var shared = callers.lease(CallerCredentials.ANONYMOUS, "127.0.0.1")) {
+  each(holder, "select pg_advisory_lock(8)");
+  if (shared.database().lifetime(SqlKeyLayout.advisoryLock(List.of(8L))).orElseThrow() instanceof Lifetime.Leased(var lease)) { shared.database().leases().revoke(lease); }
+  SQLException error = assertThrows(SQLException.class, () -> holder.unwrap(PGConnection.class).getNotifications(10_000));
+  assertTrue(error.toString().contains("lost its advisory locks"), error.toString());
+ }
+}
+
 }

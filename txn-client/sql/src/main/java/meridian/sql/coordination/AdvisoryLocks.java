@@ -1,5 +1,7 @@
 package meridian.sql.coordination;
 
+import java.util.concurrent.ConcurrentSkipListMap;
+
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLTransactionRollbackException;
@@ -36,8 +38,7 @@ public final class AdvisoryLocks implements AutoCloseable {
 
   private final Database kv;
   private final List<Hold> holds = new ArrayList<>();
-  private final Map<Key, Lock> acquired = new TreeMap<>();
-  private Optional<Lease> lease = Optional.empty();
+  private final Map<Key, Lock> acquired = new ConcurrentSkipListMap<>(); private Runnable onLoss = () -> {}; private volatile Optional<Lease> lease = Optional.empty();
   private int openScopes;
 
   private record Hold(Key key, boolean isOfSession) {}
@@ -46,7 +47,10 @@ public final class AdvisoryLocks implements AutoCloseable {
     this.kv = kv;
   }
 
-  /// Adds a hold unless another session has the lock.
+  /// Sets an action that runs on another thread as soon as held locks are lost.
+public void onLoss(Runnable action) { onLoss = action; }
+
+/// Adds a hold unless another session has the lock.
   public boolean tryLock(Key key, boolean isOfSession) throws SQLException {
     if (holds.size() == HOLDS_MAX) {
       throw new SQLException(
@@ -75,7 +79,7 @@ public final class AdvisoryLocks implements AutoCloseable {
     }
     try {
       if (acquired.isEmpty() && lease.filter(Lease::isAlive).isEmpty()) {
-        lease = Optional.of(kv.leases().grant(LEASE_TTL));
+        lease = Optional.of(kv.leases().grant(LEASE_TTL)); var unused = lease.orElseThrow().whenLost().thenRun(() -> { if (isLost()) { onLoss.run(); } });
       }
       kv.tryLock(key, lease.orElseThrow(), wait).ifPresent(lock -> acquired.put(key, lock));
       return acquired.containsKey(key);

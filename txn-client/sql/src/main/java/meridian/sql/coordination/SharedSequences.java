@@ -1,5 +1,11 @@
 package meridian.sql.coordination;
 
+import meridian.client.ReadOptions;
+
+import meridian.txn.Entry;
+
+import meridian.model.Timestamp;
+
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
@@ -36,7 +42,7 @@ public final class SharedSequences {
 
     long used;
     long end;
-    long size = BLOCK_FIRST;
+    long size = BLOCK_FIRST; Timestamp reservedAt = Timestamp.ZERO;
     long checkedNanos = System.nanoTime();
 
     boolean isTrusted() {
@@ -51,10 +57,12 @@ public final class SharedSequences {
       return OptionalLong.of(used);
     }
 
-    /// Returns the counter's expected value, if only a check keeps the block from being used.
-    synchronized OptionalLong toCheck(long count) {
-      return end - used < count ? OptionalLong.empty() : OptionalLong.of(end);
-    }
+    synchronized boolean has(long count) { return end - used >= count; }
+
+/// An equal value is not enough: another process may have restarted the sequence, and reserved as many values.
+synchronized boolean isLastReservation(Entry counter) {
+ return counter.value().equals(Value.number(end)) && counter.version().filter(reservedAt::isBefore).isEmpty();
+}
 
     synchronized void trust() {
       checkedNanos = System.nanoTime();
@@ -65,8 +73,7 @@ public final class SharedSequences {
       return size;
     }
 
-    synchronized long refillAndTake(long from, long to, long count) {
-      used = (from == end ? used : from) + count;
+    synchronized long refillAndTake(long from, long to, long count, Timestamp at) { reservedAt = at; used = (from == end && isTrusted() ? used : from) + count;
       end = to;
       trust();
       return used;
@@ -101,10 +108,7 @@ public final class SharedSequences {
     }
     try {
       OptionalLong end = block.take(count);
-      OptionalLong expected = block.toCheck(count);
-      if (end.isEmpty()
-          && expected.isPresent()
-          && kv.get(counter).equals(Optional.of(Value.number(expected.getAsLong())))) {
+      if (end.isEmpty() && block.has(count) && kv.<Boolean>reading(ReadOptions.STRICT, tx -> tx.getEntry(counter).filter(block::isLastReservation).isPresent())) {
         block.trust();
         end = block.take(count);
       }
@@ -114,7 +118,7 @@ public final class SharedSequences {
               () -> {
                 long size = Math.max(count, block.nextSize(blockMax));
                 long to = kv.add(counter, size);
-                return block.refillAndTake(to - size, to, count);
+                return block.refillAndTake(to - size, to, count, kv.seen());
               }));
     } finally {
       block.requesting.unlock();

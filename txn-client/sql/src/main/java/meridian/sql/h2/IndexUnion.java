@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
 /// Replaces a full scan for `a = 1 OR b = 2` with a search of one index for each alternative.
 final class IndexUnion extends TransientIndex {
 
-  private final KvTable kv;
+  /// After this many rows, a full scan finds the rest, so that no more keys need remembering.
+private static final int REMEMBERED_MAX = 20_000;
+
+private final KvTable kv;
   private final List<Search> searches;
 
   private record Search(Index index, List<IndexCondition> conditions, double rows) {}
@@ -158,9 +161,15 @@ final class IndexUnion extends TransientIndex {
             Cursor rows = pending.getFirst();
             if (!rows.next()) {
               pending.removeFirst();
-            } else if (returned.add(Key.wrap(kv.format().suffix(rows.get())))) {
-              return Optional.of(rows.get());
-            }
+             continue; }
+Key key = Key.wrap(kv.format().suffix(rows.get()));
+if (!returned.contains(key)) {
+ if (returned.size() < REMEMBERED_MAX && returned.add(key) && returned.size() == REMEMBERED_MAX) {
+  pending.clear();
+  pending.add(kv.scan().all());
+ }
+ return Optional.of(rows.get());
+}
           }
           return Optional.empty();
         });
