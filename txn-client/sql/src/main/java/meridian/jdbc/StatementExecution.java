@@ -1,9 +1,8 @@
 package meridian.jdbc;
 
-import java.sql.Statement;
-
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +87,11 @@ record StatementExecution(
     boolean canStream = mayStream && session.canStream(plan);
     if (!canStream || !(isToStream || session.holdsSnapshot()) || plan.mayLockRows()) {
       try {
-        if (!request.keys().equals(Statement.NO_GENERATED_KEYS) && plan.kind() == ClassifiedStatement.Kind.CHANGE) { return result(session.execute(plan, timeout, work)); } List<Outcome> pieces =
+        if (!request.keys().equals(Statement.NO_GENERATED_KEYS)
+            && plan.kind() == ClassifiedStatement.Kind.CHANGE) {
+          return result(session.execute(plan, timeout, work));
+        }
+        List<Outcome> pieces =
             session
                 .largeChanges()
                 .run(plan, () -> session.execute(plan, timeout, work), Outcome::count);

@@ -1,12 +1,11 @@
 package meridian.sql;
 
-import meridian.client.PermanentException;
-
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
+import meridian.client.PermanentException;
 import meridian.client.StatementScope;
 import meridian.client.Transaction;
 import meridian.sql.catalog.SqlKeyLayout;
@@ -45,8 +44,7 @@ public final class LargeChanges {
       try {
         return List.of(execution.run());
       } catch (SQLException failed) {
-        throw isTooLarge(failed)
-                && plan.kind() != ClassifiedStatement.Kind.QUERY
+        throw isTooLarge(failed) && plan.kind() != ClassifiedStatement.Kind.QUERY
             ? withRemedy(plan, failed)
             : failed;
       }
@@ -59,11 +57,13 @@ public final class LargeChanges {
   }
 
   /// Whether fewer rows would fit, which does not help a single key or value.
-private static boolean isTooLarge(SQLException failed) {
- return TOO_LARGE.equals(failed.getSQLState()) && !(SqlErrorTranslator.store(failed).orElse(null) instanceof PermanentException limit && !limit.isTransactionTooLarge());
-}
+  private static boolean isTooLarge(SQLException failed) {
+    return TOO_LARGE.equals(failed.getSQLState())
+        && !(SqlErrorTranslator.store(failed).orElse(null) instanceof PermanentException limit
+            && !limit.isTransactionTooLarge());
+  }
 
-private static boolean changesSchema(ClassifiedStatement plan) {
+  private static boolean changesSchema(ClassifiedStatement plan) {
     return (plan.kind() == ClassifiedStatement.Kind.DEFINITION && !plan.createsTable())
         || SchemaChanges.isTruncate(plan);
   }
@@ -136,8 +136,7 @@ private static boolean changesSchema(ClassifiedStatement plan) {
       try {
         return execution.run();
       } catch (SQLException failed) {
-        if (!(isTooLarge(failed) || "40001".equals(failed.getSQLState()))
-            || !pieces.shrink()) {
+        if (!(isTooLarge(failed) || "40001".equals(failed.getSQLState())) || !pieces.shrink()) {
           throw failed;
         }
       }

@@ -501,7 +501,8 @@ public final class SqlSession implements AutoCloseable {
   public <T> T stream(Cursor owner, ClassifiedStatement plan, Work<T> work) throws SQLException {
     openQuery.displace();
     cost = new StatementStats();
-    advisoryLocks().requireAlive(); return openQuery.open(owner, plan.asOf(), transaction.heldSnapshot(), work);
+    advisoryLocks().requireAlive();
+    return openQuery.open(owner, plan.asOf(), transaction.heldSnapshot(), work);
   }
 
   /// Closes the owner's streaming query, if it is still open.

@@ -349,7 +349,8 @@ final class UserTransaction implements AutoCloseable {
     isAutoCommit = true;
     try {
       return work.run();
-    } catch (SQLException failed) { throw LargeChanges.unfinished("the earlier statements have been committed", failed);
+    } catch (SQLException failed) {
+      throw LargeChanges.unfinished("the earlier statements have been committed", failed);
     } finally {
       isAutoCommit = wasAutoCommit;
       begin();

@@ -13,9 +13,11 @@ import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests `meridian.large_changes`, with steps of ten rows.
+@Tag("slow")
 class LargeChangesTest {
   private final Local local = new Local(1_000);
   private Connection c;
@@ -109,22 +111,28 @@ class LargeChangesTest {
     assertEquals("120000", rows(c, "select length(note) from t where id = 100"));
   }
 
-@Test void cascadesToTheSameTableAndGeneratedKeysKeepAStatementAtomic() throws SQLException {
- each(c, "alter table t add parent int references t on delete set null", "update t set parent = 1 where id = 100", "delete from t where parent is null");
- assertEquals("100", rows(c, "select id from t"));
- try (PreparedStatement update = c.prepareStatement("update keyless set n = n + 1", new String[] {"n"})) {
-  update.executeUpdate();
-  assertEquals(100, rows(update.getGeneratedKeys()).size());
- }
-}
+  @Test
+  void cascadesToTheSameTableAndGeneratedKeysKeepAStatementAtomic() throws SQLException {
+    each(
+        c,
+        "alter table t add parent int references t on delete set null",
+        "update t set parent = 1 where id = 100",
+        "delete from t where parent is null");
+    assertEquals("100", rows(c, "select id from t"));
+    try (PreparedStatement update =
+        c.prepareStatement("update keyless set n = n + 1", new String[] {"n"})) {
+      update.executeUpdate();
+      assertEquals(100, rows(update.getGeneratedKeys()).size());
+    }
+  }
 
-@Test void aFailureSaysWhetherEarlierStatementsHaveCommitted() throws SQLException {
- each(c, "begin", "update t set n = 99 where id = 100");
- assertEquals("54000", state(c, "update t set note = repeat('x', 2000000) where id = 1"));
- each(c, "rollback");
- assertEquals("100", rows(c, "select max(n) from t"));
- each(c, "begin", "update t set n = 99 where id = 100");
- assertEquals("55000", state(c, "create unique index on t(n)"));
-}
-
+  @Test
+  void aFailureSaysWhetherEarlierStatementsHaveCommitted() throws SQLException {
+    each(c, "begin", "update t set n = 99 where id = 100");
+    assertEquals("54000", state(c, "update t set note = repeat('x', 2000000) where id = 1"));
+    each(c, "rollback");
+    assertEquals("100", rows(c, "select max(n) from t"));
+    each(c, "begin", "update t set n = 99 where id = 100");
+    assertEquals("55000", state(c, "create unique index on t(n)"));
+  }
 }

@@ -158,8 +158,17 @@ class PlannerTest {
     assertEquals("", rows(c, "select * from plain except select * from keyed"));
   }
 
-@Test void aLargeUnionOfIndexesReturnsEachRowOnce() throws SQLException {
- assertEquals("30000 30000", rows(c, "select count(*), count(distinct id) from sale where buyer = 8 or state in (0, 1)"));
-}
-
+  @Test
+  void aLargeUnionOfIndexesReturnsEachRowOnce() throws SQLException {
+    check("30000", 31, "select count(*) from sale where buyer = 8 or state in (0, 1)");
+    each(
+        c,
+        "create table grown(id int primary key, a int)",
+        "create index on grown(a)",
+        "analyze grown",
+        "insert into grown select x, 1 from system_range(1, 5500)");
+    assertEquals(
+        "5500 5500",
+        rows(c, "select count(*), count(distinct id) from grown where id = 7 or a = 1"));
+  }
 }

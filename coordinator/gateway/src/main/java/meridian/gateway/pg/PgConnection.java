@@ -102,7 +102,8 @@ final class PgConnection implements Runnable, SessionActivity.Control {
       while (awaitMessage(protocol.isReady(), session.transaction(), settings)) {
         session.requireLocks();
         protocol.answerNext();
-      } session.requireLocks();
+      }
+      session.requireLocks();
     } finally {
       server.sessions().release();
     }

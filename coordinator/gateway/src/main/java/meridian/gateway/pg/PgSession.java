@@ -74,7 +74,7 @@ final class PgSession implements AutoCloseable {
               }
             });
     sql.advisoryLocks().onLoss(channel::endInput); // an idle holder must learn of it too
-this.names = new StatementRegistry(retained);
+    this.names = new StatementRegistry(retained);
     this.transaction = new TransactionBlock(sql, settings, names, channel);
     this.planner =
         new Planner(jdbc, settings, canceller, warning -> channel.warn(warning, "01000"));

@@ -1,19 +1,12 @@
 package meridian.gateway.pg;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-
-import meridian.gateway.access.CallerConnectionPool;
-
-import meridian.gateway.access.CallerCredentials;
-
-import meridian.model.Lifetime;
-
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static meridian.sql.Local.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
@@ -29,7 +22,10 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.client.Database;
+import meridian.gateway.access.CallerConnectionPool;
+import meridian.gateway.access.CallerCredentials;
 import meridian.gateway.access.TestServer;
+import meridian.model.Lifetime;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.SqlKeyLayout;
 import org.junit.jupiter.api.AfterAll;
@@ -249,21 +245,33 @@ class SessionCoordinationTest {
     }
   }
 
-@Test void aGatewayNoticesARestartThatLeavesTheCounterEqual() throws Exception {
- each(first, "create sequence restarted", "create sequence kept", "select nextval('restarted'), nextval('kept')");
- each(driver, "alter sequence restarted restart with 17");
- each(first, "select pg_sleep(1)");
- assertEquals("17 2", rows(first, "select nextval('restarted'), nextval('kept')"));
-}
+  @Test
+  void aGatewayNoticesARestartThatLeavesTheCounterEqual() throws Exception {
+    each(
+        first,
+        "create sequence restarted",
+        "create sequence kept",
+        "select nextval('restarted'), nextval('kept')");
+    each(driver, "alter sequence restarted restart with 17");
+    each(first, "select pg_sleep(1)");
+    assertEquals("17 2", rows(first, "select nextval('restarted'), nextval('kept')"));
+  }
 
-@Test void anIdleHolderIsDisconnectedWhenItsLeaseEnds() throws Exception {
- CallerConnectionPool callers = server.callers();
- try (var own = new TestGateway(callers); Connection holder = own.connect(); var shared = callers.lease(CallerCredentials.ANONYMOUS, "127.0.0.1")) {
-  each(holder, "select pg_advisory_lock(8)");
-  if (shared.database().lifetime(SqlKeyLayout.advisoryLock(List.of(8L))).orElseThrow() instanceof Lifetime.Leased(var lease)) { shared.database().leases().revoke(lease); }
-  SQLException error = assertThrows(SQLException.class, () -> holder.unwrap(PGConnection.class).getNotifications(10_000));
-  assertTrue(error.toString().contains("lost its advisory locks"), error.toString());
- }
-}
-
+  @Test
+  void anIdleHolderIsDisconnectedWhenItsLeaseEnds() throws Exception {
+    CallerConnectionPool callers = server.callers();
+    try (var own = new TestGateway(callers);
+        Connection holder = own.connect();
+        var shared = callers.lease(CallerCredentials.ANONYMOUS, "127.0.0.1")) {
+      each(holder, "select pg_advisory_lock(8)");
+      if (shared.database().lifetime(SqlKeyLayout.advisoryLock(List.of(8L))).orElseThrow()
+          instanceof Lifetime.Leased(var lease)) {
+        shared.database().leases().revoke(lease);
+      }
+      SQLException error =
+          assertThrows(
+              SQLException.class, () -> holder.unwrap(PGConnection.class).getNotifications(10_000));
+      assertTrue(error.toString().contains("lost its advisory locks"), error.toString());
+    }
+  }
 }

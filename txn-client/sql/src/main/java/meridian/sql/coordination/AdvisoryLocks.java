@@ -1,7 +1,5 @@
 package meridian.sql.coordination;
 
-import java.util.concurrent.ConcurrentSkipListMap;
-
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLTransactionRollbackException;
@@ -13,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import meridian.client.Database;
 import meridian.client.Lease;
 import meridian.client.Lock;
@@ -38,7 +37,9 @@ public final class AdvisoryLocks implements AutoCloseable {
 
   private final Database kv;
   private final List<Hold> holds = new ArrayList<>();
-  private final Map<Key, Lock> acquired = new ConcurrentSkipListMap<>(); private Runnable onLoss = () -> {}; private volatile Optional<Lease> lease = Optional.empty();
+  private final Map<Key, Lock> acquired = new ConcurrentSkipListMap<>();
+  private Runnable onLoss = () -> {};
+  private volatile Optional<Lease> lease = Optional.empty();
   private int openScopes;
 
   private record Hold(Key key, boolean isOfSession) {}
@@ -48,9 +49,11 @@ public final class AdvisoryLocks implements AutoCloseable {
   }
 
   /// Sets an action that runs on another thread as soon as held locks are lost.
-public void onLoss(Runnable action) { onLoss = action; }
+  public void onLoss(Runnable action) {
+    onLoss = action;
+  }
 
-/// Adds a hold unless another session has the lock.
+  /// Adds a hold unless another session has the lock.
   public boolean tryLock(Key key, boolean isOfSession) throws SQLException {
     if (holds.size() == HOLDS_MAX) {
       throw new SQLException(
@@ -79,7 +82,17 @@ public void onLoss(Runnable action) { onLoss = action; }
     }
     try {
       if (acquired.isEmpty() && lease.filter(Lease::isAlive).isEmpty()) {
-        lease = Optional.of(kv.leases().grant(LEASE_TTL)); var unused = lease.orElseThrow().whenLost().thenRun(() -> { if (isLost()) { onLoss.run(); } });
+        lease = Optional.of(kv.leases().grant(LEASE_TTL));
+        var unused =
+            lease
+                .orElseThrow()
+                .whenLost()
+                .thenRun(
+                    () -> {
+                      if (isLost()) {
+                        onLoss.run();
+                      }
+                    });
       }
       kv.tryLock(key, lease.orElseThrow(), wait).ifPresent(lock -> acquired.put(key, lock));
       return acquired.containsKey(key);

@@ -1,11 +1,5 @@
 package meridian.sql.coordination;
 
-import meridian.client.ReadOptions;
-
-import meridian.txn.Entry;
-
-import meridian.model.Timestamp;
-
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
@@ -17,9 +11,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
 import meridian.client.Database;
+import meridian.client.ReadOptions;
 import meridian.model.Key;
+import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.txn.Entry;
 
 /// The reserved sequence values that the sessions of one cluster connection share. Each statement
 /// takes only what it needs, so the values follow the order of the statements. Thread-safe.
@@ -42,7 +39,8 @@ public final class SharedSequences {
 
     long used;
     long end;
-    long size = BLOCK_FIRST; Timestamp reservedAt = Timestamp.ZERO;
+    long size = BLOCK_FIRST;
+    Timestamp reservedAt = Timestamp.ZERO;
     long checkedNanos = System.nanoTime();
 
     boolean isTrusted() {
@@ -57,12 +55,16 @@ public final class SharedSequences {
       return OptionalLong.of(used);
     }
 
-    synchronized boolean has(long count) { return end - used >= count; }
+    synchronized boolean has(long count) {
+      return end - used >= count;
+    }
 
-/// An equal value is not enough: another process may have restarted the sequence, and reserved as many values.
-synchronized boolean isLastReservation(Entry counter) {
- return counter.value().equals(Value.number(end)) && counter.version().filter(reservedAt::isBefore).isEmpty();
-}
+    /// An equal value is not enough: another process may have restarted the sequence, and reserved
+    /// as many values.
+    synchronized boolean isLastReservation(Entry counter) {
+      return counter.value().equals(Value.number(end))
+          && counter.version().filter(reservedAt::isBefore).isEmpty();
+    }
 
     synchronized void trust() {
       checkedNanos = System.nanoTime();
@@ -73,7 +75,9 @@ synchronized boolean isLastReservation(Entry counter) {
       return size;
     }
 
-    synchronized long refillAndTake(long from, long to, long count, Timestamp at) { reservedAt = at; used = (from == end && isTrusted() ? used : from) + count;
+    synchronized long refillAndTake(long from, long to, long count, Timestamp at) {
+      reservedAt = at;
+      used = (from == end && isTrusted() ? used : from) + count;
       end = to;
       trust();
       return used;
@@ -108,7 +112,11 @@ synchronized boolean isLastReservation(Entry counter) {
     }
     try {
       OptionalLong end = block.take(count);
-      if (end.isEmpty() && block.has(count) && kv.<Boolean>reading(ReadOptions.STRICT, tx -> tx.getEntry(counter).filter(block::isLastReservation).isPresent())) {
+      if (end.isEmpty()
+          && block.has(count)
+          && kv.<Boolean>reading(
+              ReadOptions.STRICT,
+              tx -> tx.getEntry(counter).filter(block::isLastReservation).isPresent())) {
         block.trust();
         end = block.take(count);
       }

@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
 final class IndexUnion extends TransientIndex {
 
   /// After this many rows, a full scan finds the rest, so that no more keys need remembering.
-private static final int REMEMBERED_MAX = 20_000;
+  private static final int REMEMBERED_MAX = 5_000;
 
-private final KvTable kv;
+  private final KvTable kv;
   private final List<Search> searches;
 
   private record Search(Index index, List<IndexCondition> conditions, double rows) {}
@@ -84,8 +84,8 @@ private final KvTable kv;
               .toList();
       // An ordered scan finds the first of many matches sooner.
       if (searches.size() == alternatives.size()
-          && (isScanned(filter)
-              || searches.stream().mapToDouble(Search::rows).sum() < Limits.PAGE_ROWS_MAX)) {
+          && searches.stream().mapToDouble(Search::rows).sum()
+              < (isScanned(filter) ? REMEMBERED_MAX : Limits.PAGE_ROWS_MAX)) {
         filter.setIndex(new IndexUnion((KvTable) filter.getTable(), searches), false);
         return true;
       }
@@ -161,15 +161,18 @@ private final KvTable kv;
             Cursor rows = pending.getFirst();
             if (!rows.next()) {
               pending.removeFirst();
-             continue; }
-Key key = Key.wrap(kv.format().suffix(rows.get()));
-if (!returned.contains(key)) {
- if (returned.size() < REMEMBERED_MAX && returned.add(key) && returned.size() == REMEMBERED_MAX) {
-  pending.clear();
-  pending.add(kv.scan().all());
- }
- return Optional.of(rows.get());
-}
+              continue;
+            }
+            Key key = Key.wrap(kv.format().suffix(rows.get()));
+            if (!returned.contains(key)) {
+              if (returned.size() < REMEMBERED_MAX
+                  && returned.add(key)
+                  && returned.size() == REMEMBERED_MAX) {
+                pending.clear();
+                pending.add(kv.scan().all());
+              }
+              return Optional.of(rows.get());
+            }
           }
           return Optional.empty();
         });

@@ -65,7 +65,9 @@ public final class TablePieces implements AutoCloseable {
           case Statement.Delete delete -> delete.limit().isEmpty();
           default -> false;
         };
-    return isPlain && !cascadesFrom(table).contains(table) && PlanTree.parts(change, any -> List.of()).stream()
+    return isPlain
+        && !cascadesFrom(table).contains(table)
+        && PlanTree.parts(change, any -> List.of()).stream()
             .noneMatch(
                 part ->
                     part instanceof Rownum
@@ -85,20 +87,26 @@ public final class TablePieces implements AutoCloseable {
   /// Whether an earlier piece may have changed what a subquery reads, also through a view or a
   /// cascade.
   private static boolean mayChange(Table read, KvTable target) {
-    return !(read instanceof KvTable) || read.equals(target) || cascadesFrom(target).contains(read); }
-
-/// Returns the tables that referential actions can change after a change of `target`.
-private static List<Table> cascadesFrom(Table target) {
- var reached = new ArrayList<Table>();
- for (int i = -1; i < reached.size(); i++) {
-  Table parent = i < 0 ? target : reached.get(i);
-  for (Constraint constraint : parent.getConstraints()) {
-   if (constraint instanceof ConstraintReferential key && key.getRefTable().equals(parent) && !reached.contains(key.getTable())
-     && !(key.getDeleteAction().isNoActionOrRestrict() && key.getUpdateAction().isNoActionOrRestrict())) { reached.add(key.getTable()); }
+    return !(read instanceof KvTable) || read.equals(target) || cascadesFrom(target).contains(read);
   }
- }
- return reached;
-}
+
+  /// Returns the tables that referential actions can change after a change of `target`.
+  private static List<Table> cascadesFrom(Table target) {
+    var reached = new ArrayList<Table>();
+    for (int i = -1; i < reached.size(); i++) {
+      Table parent = i < 0 ? target : reached.get(i);
+      for (Constraint constraint : parent.getConstraints()) {
+        if (constraint instanceof ConstraintReferential key
+            && key.getRefTable().equals(parent)
+            && !reached.contains(key.getTable())
+            && !(key.getDeleteAction().isNoActionOrRestrict()
+                && key.getUpdateAction().isNoActionOrRestrict())) {
+          reached.add(key.getTable());
+        }
+      }
+    }
+    return reached;
+  }
 
   /// Moves past the piece that has committed, and returns whether rows may be left.
   public boolean advance() {

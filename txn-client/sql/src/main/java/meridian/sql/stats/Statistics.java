@@ -83,10 +83,10 @@ public final class Statistics {
           kv.get(SqlKeyLayout.statistics(table), BRIEFLY)
               .flatMap(TableStatistics::decode)
               .orElseGet(() -> ofFirstPage(table));
-TableStatistics own = cached(table);
-if (own.at().isAfter(found.at()) && own.rows() >= Limits.PAGE_ROWS_MAX) {
- found = own; // a user who may only read cannot store them
-}
+      TableStatistics own = cached(table);
+      if (own.at().isAfter(found.at()) && own.rows() >= Limits.PAGE_ROWS_MAX) {
+        found = own; // a user who may only read cannot store them
+      }
       remember(table, found);
       // A partial scan must not replace what ANALYZE has found.
       if (found.at().plusMillis(STORED_MILLIS).isBefore(kv.now())
