@@ -1,5 +1,9 @@
 package meridian.gateway.pg.clients;
 
+import java.nio.charset.StandardCharsets;
+
+import java.net.URLEncoder;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,9 +22,9 @@ record Endpoint(int port, String database, String password) {
   static final String USER = "meridian";
 
   Connection connect() throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:postgresql://127.0.0.1:" + port + "/" + database, USER, password);
-  }
+    return DriverManager.getConnection(url()); }
+
+private String url() { return "jdbc:postgresql://127.0.0.1:%d/%s?user=%s&password=%s".formatted(port, database, USER, URLEncoder.encode(password, StandardCharsets.UTF_8)); }
 
   /// Runs a program with libpq's variables set, and returns its output. It must succeed.
   List<String> run(Path directory, List<String> command) throws IOException, InterruptedException {
@@ -45,7 +49,7 @@ record Endpoint(int port, String database, String password) {
                 password,
                 "PGDATABASE",
                 database,
-                "PGTZ",
+                "JDBC_URL", url(), "PGTZ",
                 "UTC",
                 "TZ",
                 "UTC",
