@@ -46,7 +46,8 @@ record CallPrinter(ExpressionPrinter expressions, QueryPrinter queries) {
           + queries.order(" ORDER BY ", call.clauses().order())
           + ")";
     }
-    if (arguments.size() < 2) {
+    if (call.name().equals("meridian_enum_range") && arguments.getFirst() instanceof Expr.Literal type) { return "enum_range(NULL::" + expressions.enumType(type.token().value()) + ")"; }
+if (arguments.size() < 2) {
       return listed(call.name(), arguments);
     }
     String constant =
@@ -57,12 +58,7 @@ record CallPrinter(ExpressionPrinter expressions, QueryPrinter queries) {
           constant.equals("to_json") && last instanceof Expr.Row labels
               ? json(arguments.get(1), labels)
               : listed(constant, arguments.subList(1, arguments.size()));
-      case "meridian_enum" ->
-          "("
-              + expressions.print(last)
-              + ")::"
-              + expressions.enumType(constant)
-              + (last instanceof Expr.Array ? "[]" : "");
+      case "meridian_enum", "meridian_enum_rank" -> expressions.enumCast(call, isArray(last));
       case "extract" -> "EXTRACT(" + field(constant) + " FROM " + expressions.print(last) + ")";
       case "date_trunc" ->
           "date_trunc('"
@@ -87,8 +83,7 @@ record CallPrinter(ExpressionPrinter expressions, QueryPrinter queries) {
   private String listed(String name, List<Expr> arguments) {
     boolean hasArray =
         !arguments.isEmpty()
-            && (arguments.getLast() instanceof Expr.Array
-                || (arguments.getLast() instanceof Expr.Cast cast && cast.type().dimensions() > 0));
+            && isArray(arguments.getLast());
     String form =
         FORMS.getOrDefault(
             name + (hasArray ? "[]/" : "/") + arguments.size(),
@@ -150,4 +145,6 @@ record CallPrinter(ExpressionPrinter expressions, QueryPrinter queries) {
       default -> ofH2.toLowerCase(Locale.ROOT);
     };
   }
+
+private static boolean isArray(Expr value) { return value instanceof Expr.Array || (value instanceof Expr.Cast cast && cast.type().dimensions() > 0); }
 }

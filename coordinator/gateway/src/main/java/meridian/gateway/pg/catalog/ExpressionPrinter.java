@@ -263,7 +263,12 @@ final class ExpressionPrinter {
     return names.enumType(stored);
   }
 
-  String sequenceCall(String function, String stored) {
+  /// @param call one whose arguments are the name of an enum and a value
+String enumCast(Expr.Call call, boolean isArray) {
+  return call.arguments().getFirst() instanceof Expr.Literal type ? "(" + print(call.arguments().getLast()) + ")::" + enumType(type.token().value()) + (isArray ? "[]" : "") : call.name() + "(" + list(call.arguments()) + ")";
+}
+
+String sequenceCall(String function, String stored) {
     return function + "(" + Ddl.literal(relation(stored)) + "::regclass)";
   }
 
@@ -343,7 +348,11 @@ final class ExpressionPrinter {
         && number.category() == Token.Category.NUMBER) {
       return "(" + number.value() + ")::numeric"; // H2 has already rounded a constant
     }
-    // H2 parses JSON only from bytes.
+    if (type.startsWith("text") && cast.operand() instanceof Expr.Call call && call.name().matches("meridian_enum(_range)?")) {
+ // The cast only gives H2 the representation.
+ return call.arguments().size() == 1 ? print(call) : enumCast(call, cast.type().dimensions() > 0);
+}
+// H2 parses JSON only from bytes.
     Expr value =
         type.equals("jsonb")
                 && cast.operand() instanceof Expr.Cast inner
