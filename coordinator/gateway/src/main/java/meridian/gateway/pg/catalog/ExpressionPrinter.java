@@ -380,10 +380,10 @@ String sequenceCall(String function, String stored) {
 
   private String extension(Expr.Extension extension) {
     if (extension.layout().contains("VALUE FOR")) {
-      String quoted = print(extension.operands().getFirst());
+      String name = ((Expr.Name) extension.operands().getFirst()).parts().getLast();
       return sequenceCall(
           extension.layout().contains("NEXT") ? "nextval" : "currval",
-          quoted.substring(1, quoted.length() - 1).replace("\"\"", "\""));
+          name);
     }
     return fill(
         switch (extension.layout()) {
