@@ -1,5 +1,7 @@
 package meridian.sql;
 
+import java.util.Set;
+
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -682,7 +684,14 @@ public final class SqlSession implements AutoCloseable {
 
   // --- support for tools ---
 
-  /// Sets bulk-load mode, for a tool that inserts many rows and retries after a conflict; see
+  /// Runs a statement whose changes to some tables neither check nor cascade along foreign keys. The
+/// caller must verify those keys before the transaction commits.
+public <T> T withoutForeignKeys(Set<Long> tables, Work<T> statement) throws SQLException {
+  engine.setUncheckedTables(tables);
+  try { return statement.run(); } finally { engine.setUncheckedTables(Set.of()); }
+}
+
+/// Sets bulk-load mode, for a tool that inserts many rows and retries after a conflict; see
   /// [Engine#setBulkLoad].
   public void setBulkLoad(boolean on) {
     engine.setBulkLoad(on);

@@ -1,5 +1,7 @@
 package meridian.gateway.pg;
 
+import java.util.Set;
+
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -37,7 +39,7 @@ final class PgSession implements AutoCloseable {
   private final StatementCanceller canceller;
   private final StatementRegistry names;
   private final TransactionBlock transaction;
-  private final Planner planner;
+  private final Planner planner; private final DeferredForeignKeys foreignKeys;
   private final StatementDescriber describer;
   private final Cursors cursors;
   private final CopyProtocol copy;
@@ -75,10 +77,10 @@ final class PgSession implements AutoCloseable {
             });
     sql.advisoryLocks().onLoss(channel::endInput); // an idle holder must learn of it too
     this.names = new StatementRegistry(retained);
-    this.transaction = new TransactionBlock(sql, settings, names, channel);
+    
     this.planner =
         new Planner(jdbc, settings, canceller, warning -> channel.warn(warning, "01000"));
-    this.describer = new StatementDescriber(sql, planner, names);
+    this.foreignKeys = new DeferredForeignKeys(sql, planner); this.transaction = new TransactionBlock(sql, settings, names, channel, foreignKeys); this.describer = new StatementDescriber(sql, planner, names);
     this.cursors = new Cursors(names, transaction, planner);
     this.copy = new CopyProtocol(sql, planner, transaction, settings, channel, canceller);
   }
@@ -156,7 +158,7 @@ final class PgSession implements AutoCloseable {
     List<Value> values = binding.values();
     transaction.checkAllowed(command);
     return switch (command) {
-      case Command.Sql(var nodes) -> transaction.run(planner.job(nodes, binding), isLast);
+      case Command.Sql(var nodes) -> { Result result = transaction.run(planner.job(nodes, binding), isLast); foreignKeys.observe(nodes); yield result; }
       case Command.Empty() -> Result.of("");
       case Command.NoOp(String tag) -> Result.of(tag);
       case Command.Begin(String tag, var modes) -> done(tag, () -> transaction.begin(modes));
@@ -307,7 +309,7 @@ final class PgSession implements AutoCloseable {
     if (transaction.isExplicit()) {
       throw new SQLException("DISCARD ALL cannot run inside a transaction block", "25001");
     }
-    sql.advisoryLocks().unlockAll();
+    sql.advisoryLocks().unlockAll(); foreignKeys.restore(Set.of());
     transaction.listener().unlisten(Optional.empty());
     names.closePortals();
     names.closeStatements();

@@ -25,23 +25,23 @@ final class TransactionBlock {
   }
 
   private record Savepoint(
-      String name, SessionSettings.State settings, long portals, Set<String> channels) {}
+      String name, SessionSettings.State settings, long portals, Set<String> channels, Set<Long> deferredTables) {}
 
   private final SqlSession sql;
   private final SessionSettings settings;
   private final StatementRegistry names;
   private final MessageChannel channel;
-  private final NotificationListener listener;
+  private final NotificationListener listener; private final DeferredForeignKeys foreignKeys;
   private final List<Savepoint> savepoints = new ArrayList<>();
   private State state = State.IMPLICIT;
 
   /// The statements to replay after a conflict; present while the store's transaction is open.
   private Optional<ReplayJournal> journal = Optional.empty();
 
-  private boolean hasAutocommitted;
+  private boolean hasAutocommitted; private boolean isSerializable;
 
   TransactionBlock(
-      SqlSession sql, SessionSettings settings, StatementRegistry names, MessageChannel channel) {
+      SqlSession sql, SessionSettings settings, StatementRegistry names, MessageChannel channel, DeferredForeignKeys foreignKeys) { this.foreignKeys = foreignKeys;
     this.sql = sql;
     this.settings = settings;
     this.names = names;
@@ -96,6 +96,12 @@ final class TransactionBlock {
       return result;
     }
     ReplayJournal open = open();
+if (job.effect() == ExecutableStatement.Effect.OTHER || sql.locking().allowsPieces()) {
+  foreignKeys.verify(); // the statement may commit, or replace a table
+} else if (!foreignKeys.disabled().isEmpty() && job.effect() == ExecutableStatement.Effect.CHANGES_ROWS && isExplicit() && isSerializable) {
+  open.discard(); // a replay would not verify them
+  return foreignKeys.runUnchecked(job.work());
+}
     if (job.effect() == ExecutableStatement.Effect.OTHER
         || sql.locking().allowsPieces() // a replay would repeat what has committed
         || !settings.isOn(Setting.MERIDIAN_REPLAY)) {
@@ -112,7 +118,7 @@ final class TransactionBlock {
 
   private ReplayJournal open() throws SQLException {
     if (journal.isEmpty()) {
-      applyLockSettings();
+      applyLockSettings(); isSerializable = !sql.locking().isReadCommitted();
       // `setReadOnly` is only a hint: it selects snapshot reads, which the levels above READ
       // COMMITTED need, and does not forbid writes. At every level, a transaction that writes still
       // validates its reads.
@@ -128,7 +134,7 @@ final class TransactionBlock {
   }
 
   void applyLockSettings() {
-    sql.locking().allowReadCommitted(settings.isOn(Setting.MERIDIAN_READ_COMMITTED));
+    sql.locking().allowReadCommitted(settings.isOn(Setting.MERIDIAN_READ_COMMITTED) && foreignKeys.disabled().isEmpty());
     sql.locking()
         .requestStrongerLevel(!settings.get(Setting.TRANSACTION_ISOLATION).startsWith("read "));
     sql.locking().allowPieces(settings.get(Setting.MERIDIAN_LARGE_CHANGES).equals("pieces"));
@@ -222,7 +228,7 @@ final class TransactionBlock {
     leave();
     commitSoFar();
     sql.commit(); // releases the advisory locks, which a replay needed
-    listener.commit();
+    listener.commit(); foreignKeys.commit();
     settings.commit();
     names.commit();
   }
@@ -233,7 +239,7 @@ final class TransactionBlock {
       throw new SQLException(
           "COPY cannot commit in pieces after a savepoint: release it first", "25001");
     }
-    Optional<ReplayJournal> ending = journal;
+    foreignKeys.verify(); Optional<ReplayJournal> ending = journal;
     journal = Optional.empty();
     try {
       sql.commitSoFar();
@@ -248,7 +254,7 @@ final class TransactionBlock {
   private void rollback() throws SQLException {
     leave();
     journal = Optional.empty();
-    listener.rollback();
+    listener.rollback(); foreignKeys.rollback();
     settings.rollback();
     names.rollback();
     sql.rollback();
@@ -272,8 +278,9 @@ final class TransactionBlock {
               .formatted(SAVEPOINTS_MAX, NAME_CHARS_MAX),
           "54000");
     }
-    journaled(() -> sql.savepoint(Integer.toString(depth)));
-    savepoints.add(new Savepoint(name, settings.state(), names.mark(), listener.mark()));
+    foreignKeys.verify(); // ROLLBACK TO must not bring back unverified rows
+journaled(() -> sql.savepoint(Integer.toString(depth)));
+    savepoints.add(new Savepoint(name, settings.state(), names.mark(), listener.mark(), foreignKeys.disabled()));
   }
 
   void release(String name) throws SQLException {
@@ -289,7 +296,7 @@ final class TransactionBlock {
     journaled(() -> sql.rollbackTo(Integer.toString(depth)));
     savepoints.subList(depth + 1, savepoints.size()).clear();
     settings.restore(savepoints.getLast().settings());
-    listener.rollbackTo(savepoints.getLast().channels());
+    listener.rollbackTo(savepoints.getLast().channels()); foreignKeys.restore(savepoints.getLast().deferredTables());
     names.rollbackTo(savepoints.getLast().portals());
     state = State.EXPLICIT;
   }

@@ -94,6 +94,10 @@ public final class Engine implements AutoCloseable {
   private Optional<AdvisoryLocks> advisoryLocks = Optional.empty();
   private long executionId;
   private long rowsAdded;
+
+/// The numbers of the tables whose changes ignore foreign keys.
+private Set<Long> uncheckedTables = Set.of();
+
   private final List<Runnable> afterRun = new ArrayList<>();
   private WriteStrategy writes = WriteStrategy.DIRECT;
   private final BeforeImages beforeImages = new BeforeImages();
@@ -727,4 +731,8 @@ public final class Engine implements AutoCloseable {
     h2.session().close();
     h2.admin().close();
   }
+
+public void setUncheckedTables(Set<Long> numbers) { uncheckedTables = numbers; }
+
+boolean checksForeignKeys(long table) { return !uncheckedTables.contains(table); }
 }

@@ -317,7 +317,7 @@ final class KvTable extends TableBase {
   public void fireAfterRow(
       SessionLocal session, @Nullable Row oldRow, @Nullable Row newRow, boolean rollback) {
     for (Constraint constraint : getConstraints()) {
-      if (!constraint.isBefore()) {
+      if (!constraint.isBefore() && (constraint.getConstraintType() != Constraint.Type.REFERENTIAL || engine.checksForeignKeys(layout.number()))) {
         Runnable check =
             () -> {
               MixedTypeForeignKeys.checkRow(this, constraint, oldRow, newRow);

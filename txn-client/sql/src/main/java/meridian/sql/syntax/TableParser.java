@@ -68,7 +68,7 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
       case "RENAME" -> rename();
       case "VALIDATE CONSTRAINT" -> own(new SchemaAction.Validate(in.name()));
       case "ENABLE TRIGGER", "DISABLE TRIGGER" -> {
-        if (in.peek(-2).is("DISABLE") && in.is("ALL")) {
+        if (in.isJdbc() && in.peek(-2).is("DISABLE") && in.is("ALL")) {
           out.warn("DISABLE TRIGGER has no effect: foreign keys are still checked");
         }
         if (in.takeAny("ALL", "USER").isEmpty()) {

@@ -1,0 +1,52 @@
+package meridian.gateway.pg;
+
+import java.util.List;
+
+import org.junit.jupiter.api.AutoClose;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+class DeferredForeignKeysTest {
+  @AutoClose private final TestGateway gateway = new TestGateway();
+  @AutoClose private final WireClient client = WireClient.login(gateway);
+
+  DeferredForeignKeysTest() throws Exception {
+    client.ask("create table p(id int primary key); create table c(p int references p); insert into p values (1)");
+    client.ask("alter table c disable trigger all; alter table public.p disable trigger all");
+  }
+
+  @Test
+  void aChildMayPrecedeItsParentUntilTriggersAreEnabled() throws Exception {
+    assertEquals("C BEGIN, C INSERT 0 2, C INSERT 0 1, C COMMIT, Z I", client.ask("begin; insert into c values (2), (null); insert into p values (2); commit"));
+    assertEquals("C BEGIN, C DELETE 2, E 23503, Z I", client.ask("begin; delete from p; commit"));
+    client.ask("alter table c enable trigger all");
+    client.ask("begin; alter table c disable trigger all; rollback");
+    assertEquals("C BEGIN, E 23503, Z E", client.ask("begin; insert into c values (3)"));
+  }
+
+  @Test
+  void anOrphanNeverCommits() throws Exception {
+    assertEquals("E 23503, Z I", client.ask("insert into c values (2)"));
+    for (String next : List.of("commit", "savepoint s", "alter table c enable trigger all", "set local meridian.large_changes = pieces; update p set id = id")) {
+      assertEquals("C BEGIN, C INSERT 0 1, Z T", client.ask("begin; insert into c values (2)"));
+      assertTrue(client.ask(next).contains("E 23503"), next);
+      client.ask("commit");
+      assertEquals("C SELECT 0, Z I", client.ask("table c"));
+    }
+  }
+
+  @Test
+  void aChildThatIsAddedAfterTheCheckIsAConflict() throws Exception {
+    client.ask("set meridian.read_committed = on");
+    client.ask("begin; delete from p; savepoint verified");
+    try (var other = WireClient.login(gateway)) {
+      assertEquals("E 23503, Z I", other.ask("insert into c values (2)"));
+      assertEquals("C INSERT 0 1, Z I", other.ask("insert into c values (1)"));
+    }
+    assertEquals("E 40001, Z I", client.ask("commit"));
+  }
+}
