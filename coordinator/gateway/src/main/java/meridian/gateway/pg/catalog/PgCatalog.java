@@ -1,5 +1,7 @@
 package meridian.gateway.pg.catalog;
 
+import meridian.gateway.pg.dialect.SelectList;
+
 import static meridian.gateway.pg.dialect.SqlTree.at;
 import static meridian.gateway.pg.dialect.SqlTree.has;
 
@@ -99,7 +101,7 @@ public final class PgCatalog {
     // Users may give system-like names to their own tables and columns. Count the name only if it
     // is used as a function or table, and the user's schema has no object with that name.
     boolean isCall = has(level, index + 1, "(") && !OperandBoundaries.isIdentifier(before);
-    boolean isTable = before.isAny(BEFORE_TABLE) || (index == 1 && before.is("table"));
+    boolean isTable = before.isAny(BEFORE_TABLE) || (before.is(",") && SqlTree.find(level, 0, "from") < index && SelectList.nextClause(level, SqlTree.find(level, 0, "from") + 1) > index) || (index == 1 && before.is("table"));
     return (isCall || isTable) && session.catalog().named(node.text()).isEmpty();
   }
 

@@ -1,5 +1,7 @@
 package meridian.gateway.pg.command;
 
+import meridian.gateway.pg.dialect.OperandBoundaries;
+
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -156,7 +158,7 @@ final class SettingCommands {
       var in = new CommandTokenReader(item);
       in.accept("pg_catalog", ".");
       List<List<Node>> given = in.accept("set_config") ? SqlTree.split(in.group(), ",") : List.of();
-      if (given.size() == 3 && (in.remaining() == 0 || in.accept("as"))) {
+      if (given.size() == 3 && (in.remaining() == 0 || in.accept("as") || (in.remaining() == 1 && OperandBoundaries.isIdentifier(in.peek())))) {
         Node label = Node.quoted(in.remaining() == 0 ? "set_config" : in.name());
         in.end();
         items.add(SqlTree.sql("($1)::text as $2", given.get(1), List.of(label)));

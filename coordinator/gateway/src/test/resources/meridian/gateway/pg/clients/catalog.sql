@@ -2,6 +2,10 @@
 \dn
 \dT archive.*
 \dp book
+\dd
+\do
+\dO
+\df+ missing
 \dD
 \dm
 \d author_id_seq
@@ -13,6 +17,7 @@ select table_schema, table_name, column_name, data_type, udt_schema, udt_name, c
 select attname, format_type(atttypid, atttypmod), attlen, attalign, attbyval, attndims from pg_attribute
   where attrelid in ('author'::regclass, 'archive.book'::regclass) and attnum > 0 order by attrelid, attnum;
 select indkey, indclass[1], pg_get_expr(indexprs, indrelid), indpred is null, pg_get_indexdef(indexrelid, 2, true) from pg_index where indexrelid = 'archive.one_per_shelf'::regclass;
+select amname, pg_index_column_has_property('book_sold', 2, 'desc'), pg_client_encoding() from (values (403)) v(n), pg_am where oid = n;
 select enumlabel, enumsortorder, enumtypid::regtype from pg_enum order by 2;
 select extname, extversion, extnamespace::regnamespace from pg_extension where extname <> 'plpgsql';
 select schemaname, sequencename, data_type, start_value, max_value, last_value is null from pg_sequences order by 1, 2;
