@@ -1,5 +1,9 @@
 package meridian.sql;
 
+import meridian.client.Snapshot;
+
+import meridian.sql.catalog.Definition;
+
 import java.util.Set;
 
 import java.sql.Connection;
@@ -165,7 +169,15 @@ public final class SqlSession implements AutoCloseable {
     transaction.holdSnapshot();
   }
 
-  public boolean holdsSnapshot() {
+  /// Returns the last value reserved from a sequence, as of the held snapshot if there is one.
+public Optional<Long> lastReserved(Definition.Sequence sequence) throws SQLException {
+  return upkeep.lastReserved(sequence, transaction.heldSnapshot().map(Snapshot::reads).orElse(ReadOptions.STRICT));
+}
+
+/// Fails if a shard has lost the held snapshot; see [Snapshot#confirm].
+public void confirmSnapshot() throws SQLException { transaction.confirmSnapshot(); }
+
+public boolean holdsSnapshot() {
     return transaction.heldSnapshot().isPresent();
   }
 

@@ -181,7 +181,7 @@ public final class TableMaintenance {
   }
 
   /// Returns the last value that any session has reserved from a sequence, unless there is none.
-  public Optional<Long> lastReserved(Definition.Sequence sequence) throws SQLException {
+  Optional<Long> lastReserved(Definition.Sequence sequence, ReadOptions reads) throws SQLException {
     try {
       long taken =
           engine
@@ -189,7 +189,7 @@ public final class TableMaintenance {
               .uncommittedCount(sequence)
               .orElseGet(
                   () ->
-                      kv.get(SqlKeyLayout.counter(sequence.number()), ReadOptions.STRICT)
+                      kv.get(SqlKeyLayout.counter(sequence.number()), reads)
                           .map(value -> value.asNumber().orElse(0))
                           .orElse(0L));
       return taken == 0

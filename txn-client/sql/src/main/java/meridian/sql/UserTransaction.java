@@ -1,5 +1,11 @@
 package meridian.sql;
 
+import meridian.model.KeyRange;
+
+import meridian.sql.catalog.SqlKeyLayout;
+
+import meridian.sql.catalog.TableDefinition;
+
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
@@ -179,7 +185,20 @@ final class UserTransaction implements AutoCloseable {
     }
   }
 
-  Optional<Snapshot> heldSnapshot() {
+  void confirmSnapshot() throws SQLException {
+  if (held.isPresent() && !confirmIfReadable(KeyRange.prefix(SqlKeyLayout.root()))) {
+    for (TableDefinition table : engine.catalog().all(TableDefinition.class)) { confirmIfReadable(SqlKeyLayout.under(SqlKeyLayout.table(table.number()))); }
+  }
+}
+
+private boolean confirmIfReadable(KeyRange range) throws SQLException {
+  try { held.orElseThrow().confirm(range); return true; } catch (MeridianException failed) {
+    if (failed.errorReason() != ErrorReason.PERMISSION_DENIED) { throw known.translated(failed); }
+    return false;
+  }
+}
+
+Optional<Snapshot> heldSnapshot() {
     return held;
   }
 

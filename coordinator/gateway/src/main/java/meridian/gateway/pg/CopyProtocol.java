@@ -159,7 +159,8 @@ record CopyProtocol(
                   columns,
                   Collections.nCopies(columns.size(), format.valueFormat()),
                   settings.textStyle(zone)));
-      channel.send(BackendMessage.Signal.COPY_DONE);
+      sql.confirmSnapshot(); // pg_dump sends no COMMIT, so any COPY may be its last read
+channel.send(BackendMessage.Signal.COPY_DONE);
       return Result.of("COPY " + count);
     }
   }

@@ -1,5 +1,7 @@
 package meridian.gateway.pg;
 
+import java.util.Iterator;
+
 import java.util.Set;
 
 import java.sql.Connection;
@@ -257,24 +259,24 @@ final class PgSession implements AutoCloseable {
 
   private Result setConfig(Command.SetConfig config, List<Value> values, boolean isLast)
       throws SQLException {
-    var assignments = new ArrayList<Assignment>();
-    for (List<Value> row : run(new Command.Sql(config.arguments()), values, isLast).buffer()) {
-      for (int i = 0; i < row.size(); i += 3) {
-        assignments.add(
-            new Assignment(
-                String.valueOf(row.get(i).getString()),
-                Optional.ofNullable(row.get(i + 1).getString()),
-                row.get(i + 2).isTrue()));
-      }
-    }
-    if (config.isInWith()) {
-      assign(assignments);
-      return run(new Command.Sql(config.result()), values, isLast);
-    }
-    Result result = run(new Command.Sql(config.result()), values, isLast);
-    result.buffer();
-    assign(assignments);
-    return result;
+    Result evaluated = run(new Command.Sql(config.arguments()), values, isLast);
+int width = evaluated.columns().size() - 2 * config.positions().size();
+var rows = new ArrayList<List<Value>>();
+for (List<Value> row : evaluated.buffer()) {
+  rows.add(row.subList(0, width));
+  Iterator<Value> hidden = row.listIterator(width);
+  for (int position : config.positions()) {
+    assign(List.of(new Assignment(String.valueOf(hidden.next().getString()), Optional.ofNullable(row.get(position).getString()), hidden.next().isTrue())));
+  }
+}
+if (!config.isInWith()) { return new Result("SELECT", true, evaluated.columns().subList(0, width), rows); }
+var constants = new ArrayList<List<Node>>();
+for (Value value : rows.getFirst()) {
+  Node text = value.getString() == null ? Node.word("null") : Node.string(value.getString());
+  constants.add(SqlTree.sql("$1::text as $2", List.of(text), List.of(Node.quoted(evaluated.columns().get(constants.size()).name()))));
+}
+List<Node> whole = config.result();
+return run(new Command.Sql(SqlTree.sql("$1 (select $2) $3", whole.subList(0, 3), SqlTree.join(constants), SqlTree.tail(whole, 4))), values, isLast);
   }
 
   private void lock(Command.Lock lock) throws SQLException {

@@ -59,7 +59,7 @@ if (arguments.size() < 2) {
               ? json(arguments.get(1), labels)
               : listed(constant, arguments.subList(1, arguments.size()));
       case "meridian_enum", "meridian_enum_rank" -> expressions.enumCast(call, isArray(last));
-      case "extract" -> "EXTRACT(" + field(constant) + " FROM " + expressions.print(last) + ")";
+      case "extract" -> extract(field(constant), expressions.print(last));
       case "date_trunc" ->
           "date_trunc('"
               + field(constant)
@@ -136,7 +136,18 @@ if (arguments.size() < 2) {
         + ")";
   }
 
-  private static String field(String ofH2) {
+  /// H2's fields of a second are integers that exclude the larger units.
+private String extract(String field, String value) {
+  String call = "EXTRACT(" + field + " FROM " + value + ")";
+  return switch (expressions.isSource() ? "" : field) {
+    case "second" -> "trunc(" + call + ")";
+    case "millisecond" -> "(trunc(" + call + ") % 1000)";
+    case "microsecond" -> "(" + call + " % 1000000)";
+    default -> call;
+  };
+}
+
+private static String field(String ofH2) {
     return switch (ofH2.toUpperCase(Locale.ROOT)) {
       case "ISO_WEEK" -> "week";
       case "ISO_WEEK_YEAR" -> "isoyear";

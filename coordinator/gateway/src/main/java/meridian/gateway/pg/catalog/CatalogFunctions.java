@@ -95,7 +95,7 @@ public final class CatalogFunctions {
   public static @Nullable Long pgSequenceLastValue(long oid) throws SQLException {
     CatalogContext context = CatalogContext.current();
     if (context.definition(oid).orElse(null) instanceof Definition.Sequence sequence) {
-      return context.session().upkeep().lastReserved(sequence).orElse(null);
+      return context.session().lastReserved(sequence).orElse(null);
     }
     throw new SQLException(
         '"' + names().shown(Category.RELATION, oid) + "\" is not a sequence", "42809");

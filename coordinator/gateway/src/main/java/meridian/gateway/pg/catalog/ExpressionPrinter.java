@@ -249,7 +249,9 @@ final class ExpressionPrinter {
             .collect(Collectors.joining());
   }
 
-  Catalog catalog() {
+  boolean isSource() { return isSource; }
+
+Catalog catalog() {
     return names.catalog();
   }
 

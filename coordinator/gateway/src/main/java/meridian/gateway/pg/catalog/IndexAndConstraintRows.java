@@ -52,7 +52,8 @@ record IndexAndConstraintRows(
     }
     long oid = CatalogRows.oid(table) + CatalogRows.OIDS_PER_DEFINITION;
     for (ConstraintDefinition constraint : table.constraints()) {
-      if (constraint instanceof Unique key && key.isImplied()) {
+      // A guard may yet be withdrawn, so a dump must not make it permanent.
+if (SchemaChangeGuards.isGuard(constraint.name()) || (constraint instanceof Unique key && key.isImplied())) {
         continue;
       }
       Row row =
@@ -61,7 +62,7 @@ record IndexAndConstraintRows(
               .set("conname", ConstraintNames.shown(table, constraint.name()))
               .set("connamespace", relation.get("relnamespace"))
               .set("conrelid", relation.oid())
-              .set("convalidated", !SchemaChangeGuards.isGuard(constraint.name()))
+              .set("convalidated", true)
               .set("confupdtype", " ")
               .set("confdeltype", " ")
               .set("confmatchtype", " ");
@@ -152,7 +153,7 @@ record IndexAndConstraintRows(
             .set("indisunique", isUnique)
             .set("indisprimary", index.kind() == IndexDefinition.Kind.PRIMARY)
             .set("indnullsnotdistinct", !nulls(index).isEmpty())
-            .set("indisvalid", index.isFilled())
+            .set("indisvalid", index.isFilled() && !SchemaChangeGuards.isGuard(name))
             .set(
                 "indkey",
                 keys.stream()
@@ -199,10 +200,10 @@ record IndexAndConstraintRows(
 
   /// @param definitions the usual one, and the pretty one if it differs
   private Row define(Row row, String type, List<Integer> places, String... definitions) {
-    String state = row.get("convalidated").isTrue() ? "" : " NOT VALID";
+    
     return row.set("contype", type)
         .set("conkey", numbers(table, places))
-        .definedAs(Stream.of(definitions).map(text -> text + state).toList());
+        .definedAs(List.of(definitions));
   }
 
   private void check(Row row, Check check) {

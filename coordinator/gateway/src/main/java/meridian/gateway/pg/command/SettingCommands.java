@@ -133,13 +133,12 @@ final class SettingCommands {
   static Command with(List<Node> nodes) throws SQLException {
     if (SqlTree.has(nodes, 2, "as", "(")
         && SqlTree.has(nodes.get(3).children(), 0, "select")
-        && select(nodes.get(3).children()) instanceof Command.SetConfig inner
+        && select(nodes.get(3).children()) instanceof Command.SetConfig inner && SelectList.nextClause(inner.result(), 1) == inner.result().size() && SqlTree.split(inner.result(), ",").size() == inner.positions().size()
         && SqlTree.any(
             SqlTree.tail(nodes, 4), (level, i) -> level.get(i).isName(nodes.get(1).text()))) {
       return new Command.SetConfig(
           SqlTree.sql("$1 ($2) $3", nodes.subList(0, 3), inner.result(), SqlTree.tail(nodes, 4)),
-          inner.arguments(),
-          true);
+          inner.arguments(), inner.positions(), true);
     }
     return new Command.Sql(nodes);
   }
@@ -153,7 +152,7 @@ final class SettingCommands {
       }
     }
     var items = new ArrayList<List<Node>>();
-    var arguments = new ArrayList<List<Node>>();
+    var arguments = new ArrayList<List<Node>>(); var positions = new ArrayList<Integer>();
     for (List<Node> item : SqlTree.split(nodes.subList(1, end), ",")) {
       var in = new CommandTokenReader(item);
       in.accept("pg_catalog", ".");
@@ -161,19 +160,18 @@ final class SettingCommands {
       if (given.size() == 3 && (in.remaining() == 0 || in.accept("as") || (in.remaining() == 1 && OperandBoundaries.isIdentifier(in.peek())))) {
         Node label = Node.quoted(in.remaining() == 0 ? "set_config" : in.name());
         in.end();
-        items.add(SqlTree.sql("($1)::text as $2", given.get(1), List.of(label)));
+        positions.add(items.size()); items.add(SqlTree.sql("($1)::text as $2", given.get(1), List.of(label)));
         arguments.add(
             SqlTree.sql(
-                "($1)::text, ($2)::text, ($3)::boolean", given.get(0), given.get(1), given.get(2)));
+                "($1)::text, ($2)::boolean", given.get(0), given.get(2)));
       } else {
         items.add(item);
       }
     }
-    return arguments.isEmpty()
+    return arguments.isEmpty() || items.stream().anyMatch(item -> SqlTree.last(item).is("*"))
         ? new Command.Sql(nodes)
         : new Command.SetConfig(
             SqlTree.sql("select $1 $2", SqlTree.join(items), SqlTree.tail(nodes, end)),
-            SqlTree.sql("select $1 $2", SqlTree.join(arguments), SqlTree.tail(nodes, end)),
-            false);
+            SqlTree.sql("select $1, $2 $3", SqlTree.join(items), SqlTree.join(arguments), SqlTree.tail(nodes, end)), positions, false);
   }
 }
