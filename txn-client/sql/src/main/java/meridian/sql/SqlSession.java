@@ -1,11 +1,5 @@
 package meridian.sql;
 
-import meridian.client.Snapshot;
-
-import meridian.sql.catalog.Definition;
-
-import java.util.Set;
-
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -13,17 +7,20 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.ReadOptions;
+import meridian.client.Snapshot;
 import meridian.client.Transaction;
 import meridian.model.Isolation;
 import meridian.model.Limits;
 import meridian.model.Value;
 import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.coordination.AdvisoryLocks;
@@ -170,14 +167,17 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// Returns the last value reserved from a sequence, as of the held snapshot if there is one.
-public Optional<Long> lastReserved(Definition.Sequence sequence) throws SQLException {
-  return upkeep.lastReserved(sequence, transaction.heldSnapshot().map(Snapshot::reads).orElse(ReadOptions.STRICT));
-}
+  public Optional<Long> lastReserved(Definition.Sequence sequence) throws SQLException {
+    return upkeep.lastReserved(
+        sequence, transaction.heldSnapshot().map(Snapshot::reads).orElse(ReadOptions.STRICT));
+  }
 
-/// Fails if a shard has lost the held snapshot; see [Snapshot#confirm].
-public void confirmSnapshot() throws SQLException { transaction.confirmSnapshot(); }
+  /// Fails if a shard has lost the held snapshot; see [Snapshot#confirm].
+  public void confirmSnapshot() throws SQLException {
+    transaction.confirmSnapshot();
+  }
 
-public boolean holdsSnapshot() {
+  public boolean holdsSnapshot() {
     return transaction.heldSnapshot().isPresent();
   }
 
@@ -696,14 +696,18 @@ public boolean holdsSnapshot() {
 
   // --- support for tools ---
 
-  /// Runs a statement whose changes to some tables neither check nor cascade along foreign keys. The
-/// caller must verify those keys before the transaction commits.
-public <T> T withoutForeignKeys(Set<Long> tables, Work<T> statement) throws SQLException {
-  engine.setUncheckedTables(tables);
-  try { return statement.run(); } finally { engine.setUncheckedTables(Set.of()); }
-}
+  /// Runs a statement whose changes to some tables neither check nor cascade along foreign keys.
+  /// The caller must verify those keys before the transaction commits.
+  public <T> T withoutForeignKeys(Set<Long> tables, Work<T> statement) throws SQLException {
+    engine.setUncheckedTables(tables);
+    try {
+      return statement.run();
+    } finally {
+      engine.setUncheckedTables(Set.of());
+    }
+  }
 
-/// Sets bulk-load mode, for a tool that inserts many rows and retries after a conflict; see
+  /// Sets bulk-load mode, for a tool that inserts many rows and retries after a conflict; see
   /// [Engine#setBulkLoad].
   public void setBulkLoad(boolean on) {
     engine.setBulkLoad(on);

@@ -1,11 +1,5 @@
 package meridian.sql;
 
-import meridian.model.KeyRange;
-
-import meridian.sql.catalog.SqlKeyLayout;
-
-import meridian.sql.catalog.TableDefinition;
-
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
@@ -23,8 +17,11 @@ import meridian.client.Snapshot;
 import meridian.client.Transaction;
 import meridian.model.ErrorReason;
 import meridian.model.Invariant;
+import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.LockPolicy;
@@ -186,19 +183,26 @@ final class UserTransaction implements AutoCloseable {
   }
 
   void confirmSnapshot() throws SQLException {
-  if (held.isPresent() && !confirmIfReadable(KeyRange.prefix(SqlKeyLayout.root()))) {
-    for (TableDefinition table : engine.catalog().all(TableDefinition.class)) { confirmIfReadable(SqlKeyLayout.under(SqlKeyLayout.table(table.number()))); }
+    if (held.isPresent() && !confirmIfReadable(KeyRange.prefix(SqlKeyLayout.root()))) {
+      for (TableDefinition table : engine.catalog().all(TableDefinition.class)) {
+        confirmIfReadable(SqlKeyLayout.under(SqlKeyLayout.table(table.number())));
+      }
+    }
   }
-}
 
-private boolean confirmIfReadable(KeyRange range) throws SQLException {
-  try { held.orElseThrow().confirm(range); return true; } catch (MeridianException failed) {
-    if (failed.errorReason() != ErrorReason.PERMISSION_DENIED) { throw known.translated(failed); }
-    return false;
+  private boolean confirmIfReadable(KeyRange range) throws SQLException {
+    try {
+      held.orElseThrow().confirm(range);
+      return true;
+    } catch (MeridianException failed) {
+      if (failed.errorReason() != ErrorReason.PERMISSION_DENIED) {
+        throw known.translated(failed);
+      }
+      return false;
+    }
   }
-}
 
-Optional<Snapshot> heldSnapshot() {
+  Optional<Snapshot> heldSnapshot() {
     return held;
   }
 

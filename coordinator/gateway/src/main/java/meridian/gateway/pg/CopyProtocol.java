@@ -160,7 +160,7 @@ record CopyProtocol(
                   Collections.nCopies(columns.size(), format.valueFormat()),
                   settings.textStyle(zone)));
       sql.confirmSnapshot(); // pg_dump sends no COMMIT, so any COPY may be its last read
-channel.send(BackendMessage.Signal.COPY_DONE);
+      channel.send(BackendMessage.Signal.COPY_DONE);
       return Result.of("COPY " + count);
     }
   }

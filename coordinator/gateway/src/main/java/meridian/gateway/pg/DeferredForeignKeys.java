@@ -1,33 +1,22 @@
 package meridian.gateway.pg;
 
-import java.util.stream.Collectors;
-
-import java.util.HashSet;
-
-import meridian.gateway.pg.dialect.SqlTree;
-
 import java.sql.SQLException;
-
-import meridian.sql.catalog.Ddl;
-
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
-
+import java.util.stream.Collectors;
+import meridian.gateway.pg.dialect.Node;
+import meridian.gateway.pg.dialect.SqlTree;
+import meridian.sql.SqlSession;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
+import meridian.sql.catalog.Ddl;
+import meridian.sql.catalog.QualifiedName;
+import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.ConstraintNames;
 
-import meridian.sql.catalog.TableDefinition;
-
-import meridian.sql.catalog.Catalog;
-
-import java.util.List;
-
-import meridian.sql.SqlSession;
-
-import meridian.gateway.pg.dialect.Node;
-import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
-import meridian.sql.catalog.QualifiedName;
-
-/// `ALTER TABLE ... DISABLE TRIGGER ALL`, with which tools load tables in any order. PostgreSQL then
-/// stops checking the table's foreign keys. Here they are only deferred, for this session: its
+/// `ALTER TABLE ... DISABLE TRIGGER ALL`, with which tools load tables in any order. PostgreSQL
+/// then stops checking the table's foreign keys. Here they are only deferred, for this session: its
 /// transaction checks the whole tables before it commits.
 final class DeferredForeignKeys {
   private final SqlSession sql;
@@ -38,21 +27,39 @@ final class DeferredForeignKeys {
   private Set<Long> committed = Set.of();
   private final Set<Long> unverified = new HashSet<>();
 
-  DeferredForeignKeys(SqlSession sql, Planner planner) { this.sql = sql; this.planner = planner; }
+  DeferredForeignKeys(SqlSession sql, Planner planner) {
+    this.sql = sql;
+    this.planner = planner;
+  }
 
   /// Takes note of a statement that has succeeded.
   void observe(List<Node> statement) {
     int action = statement.size() - 3;
-    if (!SqlTree.has(statement, 0, "alter", "table") || !SqlTree.has(statement, action + 1, "trigger", "all")) { return; }
+    if (!SqlTree.has(statement, 0, "alter", "table")
+        || !SqlTree.has(statement, action + 1, "trigger", "all")) {
+      return;
+    }
     String table = SqlTree.at(statement, action - 1).text();
-    List<String> name = SqlTree.has(statement, action - 2, ".") ? List.of(statement.get(action - 3).text(), table) : List.of(table);
-    sql.knownCatalog().table(sql.searchPath().relation(name)).ifPresent(found -> {
-      disabled = new HashSet<>(disabled);
-      if (statement.get(action).is("disable")) { disabled.add(found.number()); } else { disabled.remove(found.number()); }
-    });
+    List<String> name =
+        SqlTree.has(statement, action - 2, ".")
+            ? List.of(statement.get(action - 3).text(), table)
+            : List.of(table);
+    sql.knownCatalog()
+        .table(sql.searchPath().relation(name))
+        .ifPresent(
+            found -> {
+              disabled = new HashSet<>(disabled);
+              if (statement.get(action).is("disable")) {
+                disabled.add(found.number());
+              } else {
+                disabled.remove(found.number());
+              }
+            });
   }
 
-  Set<Long> disabled() { return disabled; }
+  Set<Long> disabled() {
+    return disabled;
+  }
 
   /// Runs a change without the checks. Its transaction must be serializable, and call [#verify].
   Result runUnchecked(SqlSession.Work<Result> change) throws SQLException {
@@ -61,11 +68,15 @@ final class DeferredForeignKeys {
   }
 
   void verify() throws SQLException {
-    if (unverified.isEmpty()) { return; }
+    if (unverified.isEmpty()) {
+      return;
+    }
     Catalog catalog = sql.catalog();
     for (TableDefinition child : catalog.all(TableDefinition.class)) {
       for (ForeignKey key : child.constraints(ForeignKey.class)) {
-        if (unverified.contains(child.number()) || unverified.contains(key.parent())) { verify(catalog, child, key); }
+        if (unverified.contains(child.number()) || unverified.contains(key.parent())) {
+          verify(catalog, child, key);
+        }
       }
     }
     unverified.clear();
@@ -73,12 +84,19 @@ final class DeferredForeignKeys {
 
   private void verify(Catalog catalog, TableDefinition child, ForeignKey key) throws SQLException {
     TableDefinition parent = catalog.table(key.parent()).orElseThrow();
-    String query = "select 1 from %1$s c where %3$s is not null and not exists (select from %2$s p where %4$s = %3$s) limit 1"
-        .formatted(name(catalog, child), name(catalog, parent), columns("c.", child, key.places()), columns("p.", parent, key.parentPlaces()));
+    String query =
+        "select 1 from %1$s c where %3$s is not null and not exists (select from %2$s p where %4$s = %3$s) limit 1"
+            .formatted(
+                name(catalog, child),
+                name(catalog, parent),
+                columns("c.", child, key.places()),
+                columns("p.", parent, key.parentPlaces()));
     try (Result orphans = planner.job(SqlTree.parse(query).getFirst(), List.of()).work().run()) {
       if (orphans.next().isPresent()) {
-        throw new SQLException("table %s violates foreign key constraint %s, which DISABLE TRIGGER only defers: load its parent rows in the same transaction"
-            .formatted(child.name(), ConstraintNames.shown(child, key.name())), "23503");
+        throw new SQLException(
+            "table %s violates foreign key constraint %s, which DISABLE TRIGGER only defers: load its parent rows in the same transaction"
+                .formatted(child.name(), ConstraintNames.shown(child, key.name())),
+            "23503");
       }
     }
   }
@@ -89,12 +107,21 @@ final class DeferredForeignKeys {
   }
 
   private static String columns(String qualifier, TableDefinition table, List<Integer> places) {
-    return places.stream().map(place -> qualifier + Ddl.quoted(table.columnAt(place).name())).collect(Collectors.joining(", ", "(", ")"));
+    return places.stream()
+        .map(place -> qualifier + Ddl.quoted(table.columnAt(place).name()))
+        .collect(Collectors.joining(", ", "(", ")"));
   }
 
-  void commit() { committed = disabled; }
+  void commit() {
+    committed = disabled;
+  }
 
-  void restore(Set<Long> earlier) { disabled = earlier; }
+  void restore(Set<Long> earlier) {
+    disabled = earlier;
+  }
 
-  void rollback() { disabled = committed; unverified.clear(); }
+  void rollback() {
+    disabled = committed;
+    unverified.clear();
+  }
 }

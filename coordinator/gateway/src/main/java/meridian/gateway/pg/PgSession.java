@@ -1,17 +1,15 @@
 package meridian.gateway.pg;
 
-import java.util.Iterator;
-
-import java.util.Set;
-
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import meridian.gateway.access.MessageBudget;
@@ -41,7 +39,8 @@ final class PgSession implements AutoCloseable {
   private final StatementCanceller canceller;
   private final StatementRegistry names;
   private final TransactionBlock transaction;
-  private final Planner planner; private final DeferredForeignKeys foreignKeys;
+  private final Planner planner;
+  private final DeferredForeignKeys foreignKeys;
   private final StatementDescriber describer;
   private final Cursors cursors;
   private final CopyProtocol copy;
@@ -79,10 +78,12 @@ final class PgSession implements AutoCloseable {
             });
     sql.advisoryLocks().onLoss(channel::endInput); // an idle holder must learn of it too
     this.names = new StatementRegistry(retained);
-    
+
     this.planner =
         new Planner(jdbc, settings, canceller, warning -> channel.warn(warning, "01000"));
-    this.foreignKeys = new DeferredForeignKeys(sql, planner); this.transaction = new TransactionBlock(sql, settings, names, channel, foreignKeys); this.describer = new StatementDescriber(sql, planner, names);
+    this.foreignKeys = new DeferredForeignKeys(sql, planner);
+    this.transaction = new TransactionBlock(sql, settings, names, channel, foreignKeys);
+    this.describer = new StatementDescriber(sql, planner, names);
     this.cursors = new Cursors(names, transaction, planner);
     this.copy = new CopyProtocol(sql, planner, transaction, settings, channel, canceller);
   }
@@ -160,7 +161,11 @@ final class PgSession implements AutoCloseable {
     List<Value> values = binding.values();
     transaction.checkAllowed(command);
     return switch (command) {
-      case Command.Sql(var nodes) -> { Result result = transaction.run(planner.job(nodes, binding), isLast); foreignKeys.observe(nodes); yield result; }
+      case Command.Sql(var nodes) -> {
+        Result result = transaction.run(planner.job(nodes, binding), isLast);
+        foreignKeys.observe(nodes);
+        yield result;
+      }
       case Command.Empty() -> Result.of("");
       case Command.NoOp(String tag) -> Result.of(tag);
       case Command.Begin(String tag, var modes) -> done(tag, () -> transaction.begin(modes));
@@ -260,23 +265,42 @@ final class PgSession implements AutoCloseable {
   private Result setConfig(Command.SetConfig config, List<Value> values, boolean isLast)
       throws SQLException {
     Result evaluated = run(new Command.Sql(config.arguments()), values, isLast);
-int width = evaluated.columns().size() - 2 * config.positions().size();
-var rows = new ArrayList<List<Value>>();
-for (List<Value> row : evaluated.buffer()) {
-  rows.add(row.subList(0, width));
-  Iterator<Value> hidden = row.listIterator(width);
-  for (int position : config.positions()) {
-    assign(List.of(new Assignment(String.valueOf(hidden.next().getString()), Optional.ofNullable(row.get(position).getString()), hidden.next().isTrue())));
-  }
-}
-if (!config.isInWith()) { return new Result("SELECT", true, evaluated.columns().subList(0, width), rows); }
-var constants = new ArrayList<List<Node>>();
-for (Value value : rows.getFirst()) {
-  Node text = value.getString() == null ? Node.word("null") : Node.string(value.getString());
-  constants.add(SqlTree.sql("$1::text as $2", List.of(text), List.of(Node.quoted(evaluated.columns().get(constants.size()).name()))));
-}
-List<Node> whole = config.result();
-return run(new Command.Sql(SqlTree.sql("$1 (select $2) $3", whole.subList(0, 3), SqlTree.join(constants), SqlTree.tail(whole, 4))), values, isLast);
+    int width = evaluated.columns().size() - 2 * config.positions().size();
+    var rows = new ArrayList<List<Value>>();
+    for (List<Value> row : evaluated.buffer()) {
+      rows.add(row.subList(0, width));
+      Iterator<Value> hidden = row.listIterator(width);
+      for (int position : config.positions()) {
+        assign(
+            List.of(
+                new Assignment(
+                    String.valueOf(hidden.next().getString()),
+                    Optional.ofNullable(row.get(position).getString()),
+                    hidden.next().isTrue())));
+      }
+    }
+    if (!config.isInWith()) {
+      return new Result("SELECT", true, evaluated.columns().subList(0, width), rows);
+    }
+    var constants = new ArrayList<List<Node>>();
+    for (Value value : rows.getFirst()) {
+      Node text = value.getString() == null ? Node.word("null") : Node.string(value.getString());
+      constants.add(
+          SqlTree.sql(
+              "$1::text as $2",
+              List.of(text),
+              List.of(Node.quoted(evaluated.columns().get(constants.size()).name()))));
+    }
+    List<Node> whole = config.result();
+    return run(
+        new Command.Sql(
+            SqlTree.sql(
+                "$1 (select $2) $3",
+                whole.subList(0, 3),
+                SqlTree.join(constants),
+                SqlTree.tail(whole, 4))),
+        values,
+        isLast);
   }
 
   private void lock(Command.Lock lock) throws SQLException {
@@ -311,7 +335,8 @@ return run(new Command.Sql(SqlTree.sql("$1 (select $2) $3", whole.subList(0, 3),
     if (transaction.isExplicit()) {
       throw new SQLException("DISCARD ALL cannot run inside a transaction block", "25001");
     }
-    sql.advisoryLocks().unlockAll(); foreignKeys.restore(Set.of());
+    sql.advisoryLocks().unlockAll();
+    foreignKeys.restore(Set.of());
     transaction.listener().unlisten(Optional.empty());
     names.closePortals();
     names.closeStatements();

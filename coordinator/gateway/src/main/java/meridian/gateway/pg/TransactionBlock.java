@@ -25,23 +25,34 @@ final class TransactionBlock {
   }
 
   private record Savepoint(
-      String name, SessionSettings.State settings, long portals, Set<String> channels, Set<Long> deferredTables) {}
+      String name,
+      SessionSettings.State settings,
+      long portals,
+      Set<String> channels,
+      Set<Long> deferredTables) {}
 
   private final SqlSession sql;
   private final SessionSettings settings;
   private final StatementRegistry names;
   private final MessageChannel channel;
-  private final NotificationListener listener; private final DeferredForeignKeys foreignKeys;
+  private final NotificationListener listener;
+  private final DeferredForeignKeys foreignKeys;
   private final List<Savepoint> savepoints = new ArrayList<>();
   private State state = State.IMPLICIT;
 
   /// The statements to replay after a conflict; present while the store's transaction is open.
   private Optional<ReplayJournal> journal = Optional.empty();
 
-  private boolean hasAutocommitted; private boolean isSerializable;
+  private boolean hasAutocommitted;
+  private boolean isSerializable;
 
   TransactionBlock(
-      SqlSession sql, SessionSettings settings, StatementRegistry names, MessageChannel channel, DeferredForeignKeys foreignKeys) { this.foreignKeys = foreignKeys;
+      SqlSession sql,
+      SessionSettings settings,
+      StatementRegistry names,
+      MessageChannel channel,
+      DeferredForeignKeys foreignKeys) {
+    this.foreignKeys = foreignKeys;
     this.sql = sql;
     this.settings = settings;
     this.names = names;
@@ -96,12 +107,15 @@ final class TransactionBlock {
       return result;
     }
     ReplayJournal open = open();
-if (job.effect() == ExecutableStatement.Effect.OTHER || sql.locking().allowsPieces()) {
-  foreignKeys.verify(); // the statement may commit, or replace a table
-} else if (!foreignKeys.disabled().isEmpty() && job.effect() == ExecutableStatement.Effect.CHANGES_ROWS && isExplicit() && isSerializable) {
-  open.discard(); // a replay would not verify them
-  return foreignKeys.runUnchecked(job.work());
-}
+    if (job.effect() == ExecutableStatement.Effect.OTHER || sql.locking().allowsPieces()) {
+      foreignKeys.verify(); // the statement may commit, or replace a table
+    } else if (!foreignKeys.disabled().isEmpty()
+        && job.effect() == ExecutableStatement.Effect.CHANGES_ROWS
+        && isExplicit()
+        && isSerializable) {
+      open.discard(); // a replay would not verify them
+      return foreignKeys.runUnchecked(job.work());
+    }
     if (job.effect() == ExecutableStatement.Effect.OTHER
         || sql.locking().allowsPieces() // a replay would repeat what has committed
         || !settings.isOn(Setting.MERIDIAN_REPLAY)) {
@@ -118,7 +132,8 @@ if (job.effect() == ExecutableStatement.Effect.OTHER || sql.locking().allowsPiec
 
   private ReplayJournal open() throws SQLException {
     if (journal.isEmpty()) {
-      applyLockSettings(); isSerializable = !sql.locking().isReadCommitted();
+      applyLockSettings();
+      isSerializable = !sql.locking().isReadCommitted();
       // `setReadOnly` is only a hint: it selects snapshot reads, which the levels above READ
       // COMMITTED need, and does not forbid writes. At every level, a transaction that writes still
       // validates its reads.
@@ -134,7 +149,9 @@ if (job.effect() == ExecutableStatement.Effect.OTHER || sql.locking().allowsPiec
   }
 
   void applyLockSettings() {
-    sql.locking().allowReadCommitted(settings.isOn(Setting.MERIDIAN_READ_COMMITTED) && foreignKeys.disabled().isEmpty());
+    sql.locking()
+        .allowReadCommitted(
+            settings.isOn(Setting.MERIDIAN_READ_COMMITTED) && foreignKeys.disabled().isEmpty());
     sql.locking()
         .requestStrongerLevel(!settings.get(Setting.TRANSACTION_ISOLATION).startsWith("read "));
     sql.locking().allowPieces(settings.get(Setting.MERIDIAN_LARGE_CHANGES).equals("pieces"));
@@ -228,7 +245,8 @@ if (job.effect() == ExecutableStatement.Effect.OTHER || sql.locking().allowsPiec
     leave();
     commitSoFar();
     sql.commit(); // releases the advisory locks, which a replay needed
-    listener.commit(); foreignKeys.commit();
+    listener.commit();
+    foreignKeys.commit();
     settings.commit();
     names.commit();
   }
@@ -239,7 +257,8 @@ if (job.effect() == ExecutableStatement.Effect.OTHER || sql.locking().allowsPiec
       throw new SQLException(
           "COPY cannot commit in pieces after a savepoint: release it first", "25001");
     }
-    foreignKeys.verify(); Optional<ReplayJournal> ending = journal;
+    foreignKeys.verify();
+    Optional<ReplayJournal> ending = journal;
     journal = Optional.empty();
     try {
       sql.commitSoFar();
@@ -254,7 +273,8 @@ if (job.effect() == ExecutableStatement.Effect.OTHER || sql.locking().allowsPiec
   private void rollback() throws SQLException {
     leave();
     journal = Optional.empty();
-    listener.rollback(); foreignKeys.rollback();
+    listener.rollback();
+    foreignKeys.rollback();
     settings.rollback();
     names.rollback();
     sql.rollback();
@@ -279,8 +299,10 @@ if (job.effect() == ExecutableStatement.Effect.OTHER || sql.locking().allowsPiec
           "54000");
     }
     foreignKeys.verify(); // ROLLBACK TO must not bring back unverified rows
-journaled(() -> sql.savepoint(Integer.toString(depth)));
-    savepoints.add(new Savepoint(name, settings.state(), names.mark(), listener.mark(), foreignKeys.disabled()));
+    journaled(() -> sql.savepoint(Integer.toString(depth)));
+    savepoints.add(
+        new Savepoint(
+            name, settings.state(), names.mark(), listener.mark(), foreignKeys.disabled()));
   }
 
   void release(String name) throws SQLException {
@@ -296,7 +318,8 @@ journaled(() -> sql.savepoint(Integer.toString(depth)));
     journaled(() -> sql.rollbackTo(Integer.toString(depth)));
     savepoints.subList(depth + 1, savepoints.size()).clear();
     settings.restore(savepoints.getLast().settings());
-    listener.rollbackTo(savepoints.getLast().channels()); foreignKeys.restore(savepoints.getLast().deferredTables());
+    listener.rollbackTo(savepoints.getLast().channels());
+    foreignKeys.restore(savepoints.getLast().deferredTables());
     names.rollbackTo(savepoints.getLast().portals());
     state = State.EXPLICIT;
   }

@@ -1,13 +1,10 @@
 package meridian.gateway.pg;
 
-import java.util.List;
-
-import org.junit.jupiter.api.AutoClose;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class DeferredForeignKeysTest {
@@ -15,13 +12,16 @@ class DeferredForeignKeysTest {
   @AutoClose private final WireClient client = WireClient.login(gateway);
 
   DeferredForeignKeysTest() throws Exception {
-    client.ask("create table p(id int primary key); create table c(p int references p); insert into p values (1)");
+    client.ask(
+        "create table p(id int primary key); create table c(p int references p); insert into p values (1)");
     client.ask("alter table c disable trigger all; alter table public.p disable trigger all");
   }
 
   @Test
   void aChildMayPrecedeItsParentUntilTriggersAreEnabled() throws Exception {
-    assertEquals("C BEGIN, C INSERT 0 2, C INSERT 0 1, C COMMIT, Z I", client.ask("begin; insert into c values (2), (null); insert into p values (2); commit"));
+    assertEquals(
+        "C BEGIN, C INSERT 0 2, C INSERT 0 1, C COMMIT, Z I",
+        client.ask("begin; insert into c values (2), (null); insert into p values (2); commit"));
     assertEquals("C BEGIN, C DELETE 2, E 23503, Z I", client.ask("begin; delete from p; commit"));
     client.ask("alter table c enable trigger all");
     client.ask("begin; alter table c disable trigger all; rollback");
@@ -31,7 +31,12 @@ class DeferredForeignKeysTest {
   @Test
   void anOrphanNeverCommits() throws Exception {
     assertEquals("E 23503, Z I", client.ask("insert into c values (2)"));
-    for (String next : List.of("commit", "savepoint s", "alter table c enable trigger all", "set local meridian.large_changes = pieces; update p set id = id")) {
+    for (String next :
+        List.of(
+            "commit",
+            "savepoint s",
+            "alter table c enable trigger all",
+            "set local meridian.large_changes = pieces; update p set id = id")) {
       assertEquals("C BEGIN, C INSERT 0 1, Z T", client.ask("begin; insert into c values (2)"));
       assertTrue(client.ask(next).contains("E 23503"), next);
       client.ask("commit");

@@ -95,8 +95,8 @@ public final class Engine implements AutoCloseable {
   private long executionId;
   private long rowsAdded;
 
-/// The numbers of the tables whose changes ignore foreign keys.
-private Set<Long> uncheckedTables = Set.of();
+  /// The numbers of the tables whose changes ignore foreign keys.
+  private Set<Long> uncheckedTables = Set.of();
 
   private final List<Runnable> afterRun = new ArrayList<>();
   private WriteStrategy writes = WriteStrategy.DIRECT;
@@ -732,7 +732,11 @@ private Set<Long> uncheckedTables = Set.of();
     h2.admin().close();
   }
 
-public void setUncheckedTables(Set<Long> numbers) { uncheckedTables = numbers; }
+  public void setUncheckedTables(Set<Long> numbers) {
+    uncheckedTables = numbers;
+  }
 
-boolean checksForeignKeys(long table) { return !uncheckedTables.contains(table); }
+  boolean checksForeignKeys(long table) {
+    return !uncheckedTables.contains(table);
+  }
 }

@@ -317,7 +317,9 @@ final class KvTable extends TableBase {
   public void fireAfterRow(
       SessionLocal session, @Nullable Row oldRow, @Nullable Row newRow, boolean rollback) {
     for (Constraint constraint : getConstraints()) {
-      if (!constraint.isBefore() && (constraint.getConstraintType() != Constraint.Type.REFERENTIAL || engine.checksForeignKeys(layout.number()))) {
+      if (!constraint.isBefore()
+          && (constraint.getConstraintType() != Constraint.Type.REFERENTIAL
+              || engine.checksForeignKeys(layout.number()))) {
         Runnable check =
             () -> {
               MixedTypeForeignKeys.checkRow(this, constraint, oldRow, newRow);

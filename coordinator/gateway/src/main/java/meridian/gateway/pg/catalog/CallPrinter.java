@@ -46,8 +46,11 @@ record CallPrinter(ExpressionPrinter expressions, QueryPrinter queries) {
           + queries.order(" ORDER BY ", call.clauses().order())
           + ")";
     }
-    if (call.name().equals("meridian_enum_range") && arguments.getFirst() instanceof Expr.Literal type) { return "enum_range(NULL::" + expressions.enumType(type.token().value()) + ")"; }
-if (arguments.size() < 2) {
+    if (call.name().equals("meridian_enum_range")
+        && arguments.getFirst() instanceof Expr.Literal type) {
+      return "enum_range(NULL::" + expressions.enumType(type.token().value()) + ")";
+    }
+    if (arguments.size() < 2) {
       return listed(call.name(), arguments);
     }
     String constant =
@@ -81,9 +84,7 @@ if (arguments.size() < 2) {
   }
 
   private String listed(String name, List<Expr> arguments) {
-    boolean hasArray =
-        !arguments.isEmpty()
-            && isArray(arguments.getLast());
+    boolean hasArray = !arguments.isEmpty() && isArray(arguments.getLast());
     String form =
         FORMS.getOrDefault(
             name + (hasArray ? "[]/" : "/") + arguments.size(),
@@ -137,17 +138,17 @@ if (arguments.size() < 2) {
   }
 
   /// H2's fields of a second are integers that exclude the larger units.
-private String extract(String field, String value) {
-  String call = "EXTRACT(" + field + " FROM " + value + ")";
-  return switch (expressions.isSource() ? "" : field) {
-    case "second" -> "trunc(" + call + ")";
-    case "millisecond" -> "(trunc(" + call + ") % 1000)";
-    case "microsecond" -> "(" + call + " % 1000000)";
-    default -> call;
-  };
-}
+  private String extract(String field, String value) {
+    String call = "EXTRACT(" + field + " FROM " + value + ")";
+    return switch (expressions.isSource() ? "" : field) {
+      case "second" -> "trunc(" + call + ")";
+      case "millisecond" -> "(trunc(" + call + ") % 1000)";
+      case "microsecond" -> "(" + call + " % 1000000)";
+      default -> call;
+    };
+  }
 
-private static String field(String ofH2) {
+  private static String field(String ofH2) {
     return switch (ofH2.toUpperCase(Locale.ROOT)) {
       case "ISO_WEEK" -> "week";
       case "ISO_WEEK_YEAR" -> "isoyear";
@@ -157,5 +158,8 @@ private static String field(String ofH2) {
     };
   }
 
-private static boolean isArray(Expr value) { return value instanceof Expr.Array || (value instanceof Expr.Cast cast && cast.type().dimensions() > 0); }
+  private static boolean isArray(Expr value) {
+    return value instanceof Expr.Array
+        || (value instanceof Expr.Cast cast && cast.type().dimensions() > 0);
+  }
 }

@@ -1,9 +1,8 @@
 package meridian.gateway.pg.catalog;
 
-import java.util.Locale;
-
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Predicate;
 import meridian.gateway.pg.catalog.ObjectNames.Category;
 import meridian.gateway.pg.dialect.SqlStates;
@@ -127,22 +126,31 @@ public final class CatalogFunctions {
     return "UTF8";
   }
 
-  public static int pgCharToEncoding(String name) { return "UTF8".equalsIgnoreCase(name) ? UTF8 : -1; }
+  public static int pgCharToEncoding(String name) {
+    return "UTF8".equalsIgnoreCase(name) ? UTF8 : -1;
+  }
 
-public static String getdatabaseencoding() { return "UTF8"; }
+  public static String getdatabaseencoding() {
+    return "UTF8";
+  }
 
-public static @Nullable String pgClientEncoding() { return CatalogContext.current().values().settings().get("client_encoding"); }
+  public static @Nullable String pgClientEncoding() {
+    return CatalogContext.current().values().settings().get("client_encoding");
+  }
 
-public static @Nullable Boolean pgIndexColumnHasProperty(long index, int column, String property) {
-  if (column < 1 || definition("pg_class", index, column) == null) { return null; }
-  return switch (String.valueOf(property).toLowerCase(Locale.ROOT)) {
-    case "asc", "nulls_last", "orderable", "returnable", "search_array", "search_nulls" -> true;
-    case "desc", "nulls_first", "distance_orderable" -> false;
-    default -> null;
-  };
-}
+  public static @Nullable Boolean pgIndexColumnHasProperty(
+      long index, int column, String property) {
+    if (column < 1 || definition("pg_class", index, column) == null) {
+      return null;
+    }
+    return switch (String.valueOf(property).toLowerCase(Locale.ROOT)) {
+      case "asc", "nulls_last", "orderable", "returnable", "search_array", "search_nulls" -> true;
+      case "desc", "nulls_first", "distance_orderable" -> false;
+      default -> null;
+    };
+  }
 
-/// Always false, since every gateway accepts writes.
+  /// Always false, since every gateway accepts writes.
   public static boolean pgIsInRecovery() {
     return false;
   }

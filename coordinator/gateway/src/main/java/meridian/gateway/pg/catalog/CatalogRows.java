@@ -1,7 +1,5 @@
 package meridian.gateway.pg.catalog;
 
-import meridian.sql.catalog.ConstraintDefinition.Check;
-
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
@@ -211,7 +209,11 @@ final class CatalogRows {
             .set("relam", HEAP)
             .set("relreplident", "d")
             .set("relhasindex", !table.indexes().isEmpty())
-            .set("relchecks", table.constraints(ConstraintDefinition.Check.class).stream().filter(check -> !SchemaChangeGuards.isGuard(check.name())).count());
+            .set(
+                "relchecks",
+                table.constraints(ConstraintDefinition.Check.class).stream()
+                    .filter(check -> !SchemaChangeGuards.isGuard(check.name()))
+                    .count());
     rows.comment(relation, 0, table.comment());
     for (int i = 0; i < columns.size(); i++) {
       column(relation, i + 1, columns.get(i));

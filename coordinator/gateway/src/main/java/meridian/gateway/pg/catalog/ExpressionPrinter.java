@@ -249,9 +249,11 @@ final class ExpressionPrinter {
             .collect(Collectors.joining());
   }
 
-  boolean isSource() { return isSource; }
+  boolean isSource() {
+    return isSource;
+  }
 
-Catalog catalog() {
+  Catalog catalog() {
     return names.catalog();
   }
 
@@ -266,11 +268,17 @@ Catalog catalog() {
   }
 
   /// @param call one whose arguments are the name of an enum and a value
-String enumCast(Expr.Call call, boolean isArray) {
-  return call.arguments().getFirst() instanceof Expr.Literal type ? "(" + print(call.arguments().getLast()) + ")::" + enumType(type.token().value()) + (isArray ? "[]" : "") : call.name() + "(" + list(call.arguments()) + ")";
-}
+  String enumCast(Expr.Call call, boolean isArray) {
+    return call.arguments().getFirst() instanceof Expr.Literal type
+        ? "("
+            + print(call.arguments().getLast())
+            + ")::"
+            + enumType(type.token().value())
+            + (isArray ? "[]" : "")
+        : call.name() + "(" + list(call.arguments()) + ")";
+  }
 
-String sequenceCall(String function, String stored) {
+  String sequenceCall(String function, String stored) {
     return function + "(" + Ddl.literal(relation(stored)) + "::regclass)";
   }
 
@@ -350,11 +358,15 @@ String sequenceCall(String function, String stored) {
         && number.category() == Token.Category.NUMBER) {
       return "(" + number.value() + ")::numeric"; // H2 has already rounded a constant
     }
-    if (type.startsWith("text") && cast.operand() instanceof Expr.Call call && call.name().matches("meridian_enum(_range)?")) {
- // The cast only gives H2 the representation.
- return call.arguments().size() == 1 ? print(call) : enumCast(call, cast.type().dimensions() > 0);
-}
-// H2 parses JSON only from bytes.
+    if (type.startsWith("text")
+        && cast.operand() instanceof Expr.Call call
+        && call.name().matches("meridian_enum(_range)?")) {
+      // The cast only gives H2 the representation.
+      return call.arguments().size() == 1
+          ? print(call)
+          : enumCast(call, cast.type().dimensions() > 0);
+    }
+    // H2 parses JSON only from bytes.
     Expr value =
         type.equals("jsonb")
                 && cast.operand() instanceof Expr.Cast inner
@@ -383,9 +395,7 @@ String sequenceCall(String function, String stored) {
   private String extension(Expr.Extension extension) {
     if (extension.layout().contains("VALUE FOR")) {
       String name = ((Expr.Name) extension.operands().getFirst()).parts().getLast();
-      return sequenceCall(
-          extension.layout().contains("NEXT") ? "nextval" : "currval",
-          name);
+      return sequenceCall(extension.layout().contains("NEXT") ? "nextval" : "currval", name);
     }
     return fill(
         switch (extension.layout()) {

@@ -53,7 +53,8 @@ record IndexAndConstraintRows(
     long oid = CatalogRows.oid(table) + CatalogRows.OIDS_PER_DEFINITION;
     for (ConstraintDefinition constraint : table.constraints()) {
       // A guard may yet be withdrawn, so a dump must not make it permanent.
-if (SchemaChangeGuards.isGuard(constraint.name()) || (constraint instanceof Unique key && key.isImplied())) {
+      if (SchemaChangeGuards.isGuard(constraint.name())
+          || (constraint instanceof Unique key && key.isImplied())) {
         continue;
       }
       Row row =
@@ -200,7 +201,7 @@ if (SchemaChangeGuards.isGuard(constraint.name()) || (constraint instanceof Uniq
 
   /// @param definitions the usual one, and the pretty one if it differs
   private Row define(Row row, String type, List<Integer> places, String... definitions) {
-    
+
     return row.set("contype", type)
         .set("conkey", numbers(table, places))
         .definedAs(List.of(definitions));

@@ -88,13 +88,19 @@ public final class NameFunctions {
     return isVisible(Category.COLLATION, oid);
   }
 
-  public static @Nullable Boolean pgOperatorIsVisible(long oid) { return isVisible(Category.OPERATOR, oid); }
+  public static @Nullable Boolean pgOperatorIsVisible(long oid) {
+    return isVisible(Category.OPERATOR, oid);
+  }
 
-public static @Nullable Boolean pgOpclassIsVisible(long oid) { return isVisible(Category.OPCLASS, oid); }
+  public static @Nullable Boolean pgOpclassIsVisible(long oid) {
+    return isVisible(Category.OPCLASS, oid);
+  }
 
-public static @Nullable Boolean pgOpfamilyIsVisible(long oid) { return isVisible(Category.OPFAMILY, oid); }
+  public static @Nullable Boolean pgOpfamilyIsVisible(long oid) {
+    return isVisible(Category.OPFAMILY, oid);
+  }
 
-public static String formatType(long oid, @Nullable Integer modifier) {
+  public static String formatType(long oid, @Nullable Integer modifier) {
     return PgType.of((int) oid)
         .map(type -> Types.format(type, modifier == null ? -1 : modifier))
         .or(

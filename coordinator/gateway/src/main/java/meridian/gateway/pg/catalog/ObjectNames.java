@@ -21,7 +21,10 @@ record ObjectNames(CatalogContents contents, SessionValues session) {
     TYPE("pg_type", "typ", "42704"),
     FUNCTION("pg_proc", "pro", "42883"),
     COLLATION("pg_collation", "coll", "42704"),
-    OPERATOR("pg_operator", "opr", "42883"), OPCLASS("pg_opclass", "opc", "42704"), OPFAMILY("pg_opfamily", "opf", "42704"), SCHEMA("pg_namespace", "nsp", "3F000"),
+    OPERATOR("pg_operator", "opr", "42883"),
+    OPCLASS("pg_opclass", "opc", "42704"),
+    OPFAMILY("pg_opfamily", "opf", "42704"),
+    SCHEMA("pg_namespace", "nsp", "3F000"),
     ROLE("pg_roles", "rol", "42704");
 
     private final String table;

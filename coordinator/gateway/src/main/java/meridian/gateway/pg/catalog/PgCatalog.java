@@ -1,7 +1,5 @@
 package meridian.gateway.pg.catalog;
 
-import meridian.gateway.pg.dialect.SelectList;
-
 import static meridian.gateway.pg.dialect.SqlTree.at;
 import static meridian.gateway.pg.dialect.SqlTree.has;
 
@@ -13,6 +11,7 @@ import java.util.regex.Pattern;
 import meridian.gateway.pg.dialect.Node;
 import meridian.gateway.pg.dialect.OperandBoundaries;
 import meridian.gateway.pg.dialect.PgDialect;
+import meridian.gateway.pg.dialect.SelectList;
 import meridian.gateway.pg.dialect.SessionValues;
 import meridian.gateway.pg.dialect.SqlStates;
 import meridian.gateway.pg.dialect.SqlTree;
@@ -101,7 +100,12 @@ public final class PgCatalog {
     // Users may give system-like names to their own tables and columns. Count the name only if it
     // is used as a function or table, and the user's schema has no object with that name.
     boolean isCall = has(level, index + 1, "(") && !OperandBoundaries.isIdentifier(before);
-    boolean isTable = before.isAny(BEFORE_TABLE) || (before.is(",") && SqlTree.find(level, 0, "from") < index && SelectList.nextClause(level, SqlTree.find(level, 0, "from") + 1) > index) || (index == 1 && before.is("table"));
+    boolean isTable =
+        before.isAny(BEFORE_TABLE)
+            || (before.is(",")
+                && SqlTree.find(level, 0, "from") < index
+                && SelectList.nextClause(level, SqlTree.find(level, 0, "from") + 1) > index)
+            || (index == 1 && before.is("table"));
     return (isCall || isTable) && session.catalog().named(node.text()).isEmpty();
   }
 

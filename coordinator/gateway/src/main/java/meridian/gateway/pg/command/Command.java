@@ -27,10 +27,14 @@ public sealed interface Command {
   /// A SELECT that calls `set_config`.
   ///
   /// @param result the query with each call replaced by its value
-  /// @param arguments the SELECT that has the calls, with two more columns for each: the name, and whether it is local
-/// @param positions the column of each call, from 0
-/// @param isInWith whether that SELECT is the first WITH query of `result`, and has nothing but calls
-record SetConfig(List<Node> result, List<Node> arguments, List<Integer> positions, boolean isInWith) implements Command {}
+  /// @param arguments the SELECT that has the calls, with two more columns for each: the name, and
+  ///   whether it is local
+  /// @param positions the column of each call, from 0
+  /// @param isInWith whether that SELECT is the first WITH query of `result`, and has nothing but
+  ///   calls
+  record SetConfig(
+      List<Node> result, List<Node> arguments, List<Integer> positions, boolean isInWith)
+      implements Command {}
 
   /// LOCK TABLE in a mode that lets other sessions read and write.
   ///

@@ -16,7 +16,8 @@ public final class PgCommandParser {
   private static final Set<String> QUERIES = SqlTree.words("select with values table (");
   static final Set<String> DATA_STATEMENTS =
       SqlTree.words("select with values table ( insert update delete merge");
-  private static final Set<String> OBJECTS = SqlTree.words("table index view sequence schema type extension");
+  private static final Set<String> OBJECTS =
+      SqlTree.words("table index view sequence schema type extension");
 
   private PgCommandParser() {}
 

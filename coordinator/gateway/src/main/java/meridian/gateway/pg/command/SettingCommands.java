@@ -1,7 +1,5 @@
 package meridian.gateway.pg.command;
 
-import meridian.gateway.pg.dialect.OperandBoundaries;
-
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import meridian.gateway.pg.dialect.Node;
+import meridian.gateway.pg.dialect.OperandBoundaries;
 import meridian.gateway.pg.dialect.SelectList;
 import meridian.gateway.pg.dialect.SqlStates;
 import meridian.gateway.pg.dialect.SqlTree;
@@ -133,12 +132,16 @@ final class SettingCommands {
   static Command with(List<Node> nodes) throws SQLException {
     if (SqlTree.has(nodes, 2, "as", "(")
         && SqlTree.has(nodes.get(3).children(), 0, "select")
-        && select(nodes.get(3).children()) instanceof Command.SetConfig inner && SelectList.nextClause(inner.result(), 1) == inner.result().size() && SqlTree.split(inner.result(), ",").size() == inner.positions().size()
+        && select(nodes.get(3).children()) instanceof Command.SetConfig inner
+        && SelectList.nextClause(inner.result(), 1) == inner.result().size()
+        && SqlTree.split(inner.result(), ",").size() == inner.positions().size()
         && SqlTree.any(
             SqlTree.tail(nodes, 4), (level, i) -> level.get(i).isName(nodes.get(1).text()))) {
       return new Command.SetConfig(
           SqlTree.sql("$1 ($2) $3", nodes.subList(0, 3), inner.result(), SqlTree.tail(nodes, 4)),
-          inner.arguments(), inner.positions(), true);
+          inner.arguments(),
+          inner.positions(),
+          true);
     }
     return new Command.Sql(nodes);
   }
@@ -152,18 +155,21 @@ final class SettingCommands {
       }
     }
     var items = new ArrayList<List<Node>>();
-    var arguments = new ArrayList<List<Node>>(); var positions = new ArrayList<Integer>();
+    var arguments = new ArrayList<List<Node>>();
+    var positions = new ArrayList<Integer>();
     for (List<Node> item : SqlTree.split(nodes.subList(1, end), ",")) {
       var in = new CommandTokenReader(item);
       in.accept("pg_catalog", ".");
       List<List<Node>> given = in.accept("set_config") ? SqlTree.split(in.group(), ",") : List.of();
-      if (given.size() == 3 && (in.remaining() == 0 || in.accept("as") || (in.remaining() == 1 && OperandBoundaries.isIdentifier(in.peek())))) {
+      if (given.size() == 3
+          && (in.remaining() == 0
+              || in.accept("as")
+              || (in.remaining() == 1 && OperandBoundaries.isIdentifier(in.peek())))) {
         Node label = Node.quoted(in.remaining() == 0 ? "set_config" : in.name());
         in.end();
-        positions.add(items.size()); items.add(SqlTree.sql("($1)::text as $2", given.get(1), List.of(label)));
-        arguments.add(
-            SqlTree.sql(
-                "($1)::text, ($2)::boolean", given.get(0), given.get(2)));
+        positions.add(items.size());
+        items.add(SqlTree.sql("($1)::text as $2", given.get(1), List.of(label)));
+        arguments.add(SqlTree.sql("($1)::text, ($2)::boolean", given.get(0), given.get(2)));
       } else {
         items.add(item);
       }
@@ -172,6 +178,12 @@ final class SettingCommands {
         ? new Command.Sql(nodes)
         : new Command.SetConfig(
             SqlTree.sql("select $1 $2", SqlTree.join(items), SqlTree.tail(nodes, end)),
-            SqlTree.sql("select $1, $2 $3", SqlTree.join(items), SqlTree.join(arguments), SqlTree.tail(nodes, end)), positions, false);
+            SqlTree.sql(
+                "select $1, $2 $3",
+                SqlTree.join(items),
+                SqlTree.join(arguments),
+                SqlTree.tail(nodes, end)),
+            positions,
+            false);
   }
 }

@@ -79,26 +79,33 @@ class PgCatalogTest {
     }
   }
 
-@Test
-void storedExpressionsKeepTheirMeaningAndGuardsAreHidden() throws SQLException {
-  try (Connection connection = store.connect()) {
-    Local.each(connection, "create table e(t timestamp check (extract(millisecond from t) = 750), constraint pending_0123abcd_1 check (t is not null))");
-    assertEquals(List.of("1 ((trunc(EXTRACT(millisecond FROM t)) % 1000) = 750)"), query(connection, "select relchecks || ' ' || conbin from pg_constraint join pg_class c on c.oid = conrelid"));
+  @Test
+  void storedExpressionsKeepTheirMeaningAndGuardsAreHidden() throws SQLException {
+    try (Connection connection = store.connect()) {
+      Local.each(
+          connection,
+          "create table e(t timestamp check (extract(millisecond from t) = 750), constraint pending_0123abcd_1 check (t is not null))");
+      assertEquals(
+          List.of("1 ((trunc(EXTRACT(millisecond FROM t)) % 1000) = 750)"),
+          query(
+              connection,
+              "select relchecks || ' ' || conbin from pg_constraint join pg_class c on c.oid = conrelid"));
+    }
   }
-}
 
-@Test
-void anExportReadsSequencesFromItsSnapshotAndConfirmsIt() throws SQLException {
-  try (Connection reader = store.connect(); Connection writer = store.connect()) {
-    Local.each(writer, "create sequence s", "alter sequence s restart with 101");
-    Local.each(reader, "begin read only");
-    SqlSession export = reader.unwrap(SqlSession.class);
-    export.holdSnapshot();
-    Local.each(writer, "alter sequence s restart with 1");
-    assertEquals(List.of("100"), query(reader, "select last_value from s"));
-    store.resetRequests();
-    export.confirmSnapshot();
-    assertEquals("2 read, 0 commit", store.requests()); // one for each shard with SQL keys
+  @Test
+  void anExportReadsSequencesFromItsSnapshotAndConfirmsIt() throws SQLException {
+    try (Connection reader = store.connect();
+        Connection writer = store.connect()) {
+      Local.each(writer, "create sequence s", "alter sequence s restart with 101");
+      Local.each(reader, "begin read only");
+      SqlSession export = reader.unwrap(SqlSession.class);
+      export.holdSnapshot();
+      Local.each(writer, "alter sequence s restart with 1");
+      assertEquals(List.of("100"), query(reader, "select last_value from s"));
+      store.resetRequests();
+      export.confirmSnapshot();
+      assertEquals("2 read, 0 commit", store.requests()); // one for each shard with SQL keys
+    }
   }
-}
 }

@@ -1,13 +1,5 @@
 package meridian.gateway.pg.clients;
 
-import java.util.Set;
-
-import org.junit.jupiter.params.provider.ValueSource;
-
-import java.util.stream.Stream;
-
-import meridian.gateway.access.TestServer;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -23,6 +15,9 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import meridian.gateway.access.TestServer;
 import meridian.gateway.pg.TestGateway;
 import meridian.sql.postgres.Postgres;
 import org.junit.jupiter.api.AfterAll;
@@ -32,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs one script of each client against PostgreSQL and against a gateway. The outputs are equal
 /// except for the lines in `NAME.diff`, where `-` marks PostgreSQL's and `+` the gateway's.
@@ -41,9 +36,10 @@ class ClientsTest {
   private static Optional<Postgres> postgres = Optional.empty();
 
   /// The clients that ask for rights, locks or notifications, which the store in memory lacks.
-private static final Set<String> NEED_SERVER = Set.of("catalog", "postgresjs", "kysely", "drizzle", "rails", "flyway", "liquibase");
+  private static final Set<String> NEED_SERVER =
+      Set.of("catalog", "postgresjs", "kysely", "drizzle", "rails", "flyway", "liquibase");
 
-private interface Client {
+  private interface Client {
     List<String> run(Endpoint endpoint) throws Exception;
   }
 
@@ -70,103 +66,173 @@ private interface Client {
   }
 
   @Test
-  void catalog(@TempDir Path directory) throws Exception { compare("catalog", directory, endpoint -> runPsql(endpoint, directory, "catalog.sql")); }
-
-@Test
-void pgjdbc(@TempDir Path directory) throws Exception { compare("pgjdbc", directory, withSchema(JdbcScript::run)); }
-
-@Test
-void dumpsRestoreInBothDirections(@TempDir Path directory) throws Exception {
-  copyScripts(directory);
-  List<String> expected = dumpLibrary(newDatabase("original"), directory, "postgres.sql");
-  assertEquals(expected, onGateway("original", directory, endpoint -> dumpLibrary(endpoint, directory, "gateway.sql")));
-  assertEquals(expected, restore(newDatabase("restored"), directory, "gateway.sql"));
-  for (String dump : List.of("gateway.sql", "postgres.sql")) {
-    assertEquals(expected, onGateway("restored", directory, endpoint -> restore(endpoint, directory, dump)), dump);
+  void catalog(@TempDir Path directory) throws Exception {
+    compare("catalog", directory, endpoint -> runPsql(endpoint, directory, "catalog.sql"));
   }
-}
 
-private static List<String> dumpLibrary(Endpoint endpoint, Path directory, String file) throws Exception {
-  load(endpoint, directory, "library.sql");
-  assertEquals(List.of(), endpoint.run(directory, List.of(program("pg_dump"), "-f", file)));
-  return runPsql(endpoint, directory, "library_checks.sql");
-}
+  @Test
+  void pgjdbc(@TempDir Path directory) throws Exception {
+    compare("pgjdbc", directory, withSchema(JdbcScript::run));
+  }
 
-private static List<String> restore(Endpoint endpoint, Path directory, String file) throws Exception {
-  load(endpoint, directory, file);
-  return runPsql(endpoint, directory, "library_checks.sql");
-}
+  @Test
+  void dumpsRestoreInBothDirections(@TempDir Path directory) throws Exception {
+    copyScripts(directory);
+    List<String> expected = dumpLibrary(newDatabase("original"), directory, "postgres.sql");
+    assertEquals(
+        expected,
+        onGateway(
+            "original", directory, endpoint -> dumpLibrary(endpoint, directory, "gateway.sql")));
+    assertEquals(expected, restore(newDatabase("restored"), directory, "gateway.sql"));
+    for (String dump : List.of("gateway.sql", "postgres.sql")) {
+      assertEquals(
+          expected,
+          onGateway("restored", directory, endpoint -> restore(endpoint, directory, dump)),
+          dump);
+    }
+  }
 
-private static void load(Endpoint endpoint, Path directory, String file) throws Exception {
-  endpoint.run(directory, List.of(program("psql"), "-Xq", "-v", "ON_ERROR_STOP=1", "-f", file));
-}
+  private static List<String> dumpLibrary(Endpoint endpoint, Path directory, String file)
+      throws Exception {
+    load(endpoint, directory, "library.sql");
+    assertEquals(List.of(), endpoint.run(directory, List.of(program("pg_dump"), "-f", file)));
+    return runPsql(endpoint, directory, "library_checks.sql");
+  }
 
-private static List<String> runPsql(Endpoint endpoint, Path directory, String file) throws Exception {
-  return endpoint.run(directory, List.of(program("psql"), "-XA", "-f", file));
-}
+  private static List<String> restore(Endpoint endpoint, Path directory, String file)
+      throws Exception {
+    load(endpoint, directory, file);
+    return runPsql(endpoint, directory, "library_checks.sql");
+  }
 
-private static String program(String name) { return Postgres.programs().orElseThrow().resolve(name).toString(); }
+  private static void load(Endpoint endpoint, Path directory, String file) throws Exception {
+    endpoint.run(directory, List.of(program("psql"), "-Xq", "-v", "ON_ERROR_STOP=1", "-f", file));
+  }
+
+  private static List<String> runPsql(Endpoint endpoint, Path directory, String file)
+      throws Exception {
+    return endpoint.run(directory, List.of(program("psql"), "-XA", "-f", file));
+  }
+
+  private static String program(String name) {
+    return Postgres.programs().orElseThrow().resolve(name).toString();
+  }
 
   @ParameterizedTest
-  @ValueSource(strings = {"psycopg.py", "asyncpg.py", "sqlalchemy.py", "django.py", "pg.js", "knex.js", "pgx.go"})
+  @ValueSource(
+      strings = {
+        "psycopg.py",
+        "asyncpg.py",
+        "sqlalchemy.py",
+        "django.py",
+        "pg.js",
+        "knex.js",
+        "pgx.go"
+      })
   @EnabledIfSystemProperty(
       named = "postgres.clients",
       matches = "true",
       disabledReason = "needs -Dpostgres.clients=true and the clients' libraries")
-  void library(String script, @TempDir Path directory) throws Exception { compare(stem(script), directory, withSchema(endpoint -> runScript(endpoint, directory, script))); }
-
-/// Each of these creates its own tables, uses them, and migrates them.
-@ParameterizedTest
-@ValueSource(strings = {"postgresjs.js", "kysely.js", "sequelize.js", "typeorm.js", "drizzle.js", "alembic.py", "rails.rb", "hibernate.java", "flyway.java", "liquibase.java"})
-@EnabledIfSystemProperty(named = "postgres.clients", matches = "true", disabledReason = "needs -Dpostgres.clients=true and the clients' libraries")
-void framework(String script, @TempDir Path directory) throws Exception { compare(stem(script), directory, endpoint -> runScript(endpoint, directory, script)); }
-
-private static String stem(String script) { return script.substring(0, script.indexOf('.')); }
-
-private static List<String> runScript(Endpoint endpoint, Path parent, String script) throws Exception {
-  Path directory = Files.createTempDirectory(parent, "run");
-  copyScripts(directory);
-  String file = "use_" + script;
-  List<String> command = switch (script.substring(script.indexOf('.'))) {
-    case ".py" -> List.of("python3", file);
-    case ".js" -> List.of("node", file);
-    case ".rb" -> List.of("ruby", file);
-    case ".go" -> List.of("go", "run", file);
-    default -> List.of(System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1", "-cp", System.getenv("CLIENT_JARS") + "/*", file);
-  };
-  return endpoint.run(directory, command).stream().map(line -> line.replace(":" + endpoint.port() + "/", "/")).toList();
-}
-
-private static void copyScripts(Path directory) throws Exception {
-  try (Stream<Path> files = Files.list(Path.of(ClientsTest.class.getResource("schema.sql").toURI()).getParent())) {
-    for (Path file : files.toList()) { Files.copy(file, directory.resolve(file.getFileName())); }
+  void library(String script, @TempDir Path directory) throws Exception {
+    compare(
+        stem(script), directory, withSchema(endpoint -> runScript(endpoint, directory, script)));
   }
-}
 
-private static Endpoint newDatabase(String name) throws SQLException {
-  Postgres real = postgres.orElseThrow();
-  execute(real.connect(), "create database " + name + " owner " + Endpoint.USER);
-  return new Endpoint(real.port(), name, real.password());
-}
-
-private static List<String> onGateway(String name, Path directory, Client client) throws Exception {
-  if (!NEED_SERVER.contains(name)) { try (var gateway = new TestGateway()) { return client.run(new Endpoint(gateway.port(), name, "")); } }
-try (var server = new TestServer(Files.createTempDirectory(directory, "server")); var gateway = new TestGateway(server.callers())) {
-    return client.run(new Endpoint(gateway.port(), name, ""));
+  /// Each of these creates its own tables, uses them, and migrates them.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "postgresjs.js",
+        "kysely.js",
+        "sequelize.js",
+        "typeorm.js",
+        "drizzle.js",
+        "alembic.py",
+        "rails.rb",
+        "hibernate.java",
+        "flyway.java",
+        "liquibase.java"
+      })
+  @EnabledIfSystemProperty(
+      named = "postgres.clients",
+      matches = "true",
+      disabledReason = "needs -Dpostgres.clients=true and the clients' libraries")
+  void framework(String script, @TempDir Path directory) throws Exception {
+    compare(stem(script), directory, endpoint -> runScript(endpoint, directory, script));
   }
-}
 
-private static void compare(String name, Path directory, Client client) throws Exception {
-copyScripts(directory);
-List<String> expected = client.run(newDatabase(name));
-List<String> actual = onGateway(name, directory, client);
-assertFalse(expected.isEmpty());
+  private static String stem(String script) {
+    return script.substring(0, script.indexOf('.'));
+  }
+
+  private static List<String> runScript(Endpoint endpoint, Path parent, String script)
+      throws Exception {
+    Path directory = Files.createTempDirectory(parent, "run");
+    copyScripts(directory);
+    String file = "use_" + script;
+    List<String> command =
+        switch (script.substring(script.indexOf('.'))) {
+          case ".py" -> List.of("python3", file);
+          case ".js" -> List.of("node", file);
+          case ".rb" -> List.of("ruby", file);
+          case ".go" -> List.of("go", "run", file);
+          default ->
+              List.of(
+                  System.getProperty("java.home") + "/bin/java",
+                  "-XX:TieredStopAtLevel=1",
+                  "-cp",
+                  System.getenv("CLIENT_JARS") + "/*",
+                  file);
+        };
+    return endpoint.run(directory, command).stream()
+        .map(line -> line.replace(":" + endpoint.port() + "/", "/"))
+        .toList();
+  }
+
+  private static void copyScripts(Path directory) throws Exception {
+    try (Stream<Path> files =
+        Files.list(Path.of(ClientsTest.class.getResource("schema.sql").toURI()).getParent())) {
+      for (Path file : files.toList()) {
+        Files.copy(file, directory.resolve(file.getFileName()));
+      }
+    }
+  }
+
+  private static Endpoint newDatabase(String name) throws SQLException {
+    Postgres real = postgres.orElseThrow();
+    execute(real.connect(), "create database " + name + " owner " + Endpoint.USER);
+    return new Endpoint(real.port(), name, real.password());
+  }
+
+  private static List<String> onGateway(String name, Path directory, Client client)
+      throws Exception {
+    if (!NEED_SERVER.contains(name)) {
+      try (var gateway = new TestGateway()) {
+        return client.run(new Endpoint(gateway.port(), name, ""));
+      }
+    }
+    try (var server = new TestServer(Files.createTempDirectory(directory, "server"));
+        var gateway = new TestGateway(server.callers())) {
+      return client.run(new Endpoint(gateway.port(), name, ""));
+    }
+  }
+
+  private static void compare(String name, Path directory, Client client) throws Exception {
+    copyScripts(directory);
+    List<String> expected = client.run(newDatabase(name));
+    List<String> actual = onGateway(name, directory, client);
+    assertFalse(expected.isEmpty());
     List<String> listed =
         resource(name + ".diff").lines().filter(line -> !line.startsWith("#")).toList();
     assertEquals(String.join("\n", listed), String.join("\n", differences(expected, actual)));
   }
 
-  private static Client withSchema(Client client) { return endpoint -> { execute(endpoint.connect(), resource("schema.sql")); return client.run(endpoint); }; }
+  private static Client withSchema(Client client) {
+    return endpoint -> {
+      execute(endpoint.connect(), resource("schema.sql"));
+      return client.run(endpoint);
+    };
+  }
 
   /// The lines outside a longest common subsequence.
   private static List<String> differences(List<String> left, List<String> right) {

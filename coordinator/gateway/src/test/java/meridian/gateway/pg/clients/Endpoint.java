@@ -1,13 +1,11 @@
 package meridian.gateway.pg.clients;
 
-import java.nio.charset.StandardCharsets;
-
-import java.net.URLEncoder;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -22,9 +20,13 @@ record Endpoint(int port, String database, String password) {
   static final String USER = "meridian";
 
   Connection connect() throws SQLException {
-    return DriverManager.getConnection(url()); }
+    return DriverManager.getConnection(url());
+  }
 
-private String url() { return "jdbc:postgresql://127.0.0.1:%d/%s?user=%s&password=%s".formatted(port, database, USER, URLEncoder.encode(password, StandardCharsets.UTF_8)); }
+  private String url() {
+    return "jdbc:postgresql://127.0.0.1:%d/%s?user=%s&password=%s"
+        .formatted(port, database, USER, URLEncoder.encode(password, StandardCharsets.UTF_8));
+  }
 
   /// Runs a program with libpq's variables set, and returns its output. It must succeed.
   List<String> run(Path directory, List<String> command) throws IOException, InterruptedException {
@@ -49,7 +51,9 @@ private String url() { return "jdbc:postgresql://127.0.0.1:%d/%s?user=%s&passwor
                 password,
                 "PGDATABASE",
                 database,
-                "JDBC_URL", url(), "PGTZ",
+                "JDBC_URL",
+                url(),
+                "PGTZ",
                 "UTC",
                 "TZ",
                 "UTC",

@@ -46,6 +46,9 @@ class UseLiquibase {
   }
 
   static Liquibase open() throws Exception {
-    return new Liquibase("changes.yaml", new DirectoryResourceAccessor(Path.of("").toRealPath()), new JdbcConnection(DriverManager.getConnection(URL)));
+    return new Liquibase(
+        "changes.yaml",
+        new DirectoryResourceAccessor(Path.of("").toRealPath()),
+        new JdbcConnection(DriverManager.getConnection(URL)));
   }
 }
