@@ -147,6 +147,9 @@ class BackupServiceTest {
         "create sequence ticket",
         "create table orders(id serial primary key, code text unique, city text references city, parent int references orders, total int check (total > 0), n bigint default nextval('ticket'))",
         "insert into orders(code, city, total) values ('a', 'Oslo', 1)",
+        "create type state as enum ('new')",
+        "alter table orders add states state[] default '{new}'",
+        "create unique index by_code on orders(upper(code)) where total > 0",
         "create table heap(n int)",
         "insert into heap values (1)");
     try (var service = service("1d", "7d")) {
@@ -164,7 +167,7 @@ class BackupServiceTest {
       assertEquals(rows, sql("select * from orders"));
       assertHas("omit --at", restore(ExitCode.USAGE, "--table=orders", "--at", late));
       assertHas("--as", restore(ExitCode.CANNOT_CREATE, "--table=orders", "--at", early));
-      assertHas("--table", restore(ExitCode.CANNOT_CREATE));
+      assertHas("--table", restore(ExitCode.CANNOT_CREATE, "--at", early));
       assertHas("no key", restore(ExitCode.USAGE, "--prefix=orders"));
       assertHas("FOREIGN KEY", restore(0, "--table=ORDERS", "--as=earlier", "--at", early));
       restore(0, "--table=heap", "--as=pile", "--at", early);

@@ -510,8 +510,8 @@ class ChangeCaptureTest {
         "UPDATE t SET price = NULL",
         "TRUNCATE TABLE t",
         "INSERT INTO t VALUES (3, 2)",
-        "CREATE TABLE u (d DATE, z TIMESTAMP WITH TIME ZONE, b BYTEA)",
-        "INSERT INTO u VALUES ('2026-01-02', '2026-01-02 03:00:00+01', X'ff')",
+        "CREATE TABLE u (d DATE, z TIMESTAMP WITH TIME ZONE, b BYTEA, a INT[])",
+        "INSERT INTO u VALUES ('2026-01-02', '2026-01-02 03:00:00+01', X'ff', '{1,NULL}')",
         "DROP TABLE t",
         "ALTER TABLE u RENAME TO t");
     String token = JSON.readTree(Files.readString(file)).at("/source/token").asText();
@@ -528,7 +528,7 @@ class ChangeCaptureTest {
         {op:d,before:{id:2,price:null},after:null}
         {op:c,before:null,after:{id:3,price:2.00}}
         {op:t,before:null,after:null}
-        {op:c,before:null,after:{d:2026-01-02,z:2026-01-02T02:00:00Z,b:/w==}}
+        {op:c,before:null,after:{d:2026-01-02,z:2026-01-02T02:00:00Z,b:/w==,a:[1,null]}}
         """,
         lines(file, "op", "before", "after"));
   }
