@@ -10,6 +10,8 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import meridian.jdbc.MeridianDriver;
 import meridian.sql.h2.StatementStats;
 import org.junit.jupiter.api.AfterAll;
@@ -170,5 +172,14 @@ class PlannerTest {
     assertEquals(
         "5500 5500",
         rows(c, "select count(*), count(distinct id) from grown where id = 7 or a = 1"));
+  }
+
+  @Test
+  void aLargeJoinStartsAtItsSelectiveTable() throws SQLException {
+    String joins =
+        IntStream.range(1, 30)
+            .mapToObj(i -> " join buyer b%d on b%1$d.id = b%d.id".formatted(i, i - 1))
+            .collect(Collectors.joining());
+    check("b7", 1, "select b0.name from buyer b0" + joins + " where b17.id = 7");
   }
 }

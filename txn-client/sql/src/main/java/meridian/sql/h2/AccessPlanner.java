@@ -2,8 +2,10 @@ package meridian.sql.h2;
 
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +15,7 @@ import meridian.model.Limits;
 import meridian.model.Loops;
 import meridian.sql.stats.TableStatistics;
 import org.h2.index.Index;
+import org.h2.index.IndexCondition;
 import org.h2.table.Column;
 import org.h2.table.PlanItem;
 import org.h2.table.TableFilter;
@@ -32,6 +35,7 @@ final class AccessPlanner {
   /// The assumed number of rows of a subquery or function at the start of a join.
   private static final double OTHER_ROWS = 100;
 
+  private static final int SMALL_JOIN_TABLES = 4;
   private static final Field COST = H2Internals.field(PlanItem.class, "cost");
 
   private final Engine engine;
@@ -39,11 +43,21 @@ final class AccessPlanner {
   /// The estimates for the join order that H2 is examining, up to each of its tables.
   private final Map<TableFilter, Prefix> prefixes = new WeakHashMap<>();
 
+  /// H2 examines thousands of orders of a large join, in which the same situations recur.
+  private final Map<TableFilter, Map<Situation, Choice>> choices = new WeakHashMap<>();
+
   /// @param cost in H2's unit
   private record Prefix(double rows, double cost) {}
 
   /// @param share the fraction of its rows that are read before LIMIT is reached
   private record Path(Index index, double cost, double share) {}
+
+  private record Choice(Path path, double rowsLeft) {}
+
+  /// What the choice for a later table of a join depends on.
+  ///
+  /// @param conditions the positions of the index conditions that the earlier tables make usable
+  private record Situation(BitSet conditions, long searches) {}
 
   AccessPlanner(Engine engine) {
     this.engine = engine;
@@ -55,6 +69,45 @@ final class AccessPlanner {
       filter = filter.getNestedJoin();
     }
     IndexConditions.remove(filter);
+    Prefix before = before(order, position);
+    Choice best =
+        position > 0 && order.length > SMALL_JOIN_TABLES
+            ? recall(filter, order, position, before)
+            : choose(filter, order, position, before);
+    double cost = H2_UNITS * best.path().cost();
+    prefixes.put(
+        filter,
+        new Prefix(
+            Math.max(1, before.rows() * best.rowsLeft() * best.path().share()),
+            before.cost() + cost));
+    // H2 computes `total += total * cost`. Dividing by the total turns that into a sum.
+    return item(best.path().index(), cost / before.cost());
+  }
+
+  private Choice recall(TableFilter filter, TableFilter[] order, int position, Prefix before) {
+    var table = (KvTable) filter.getTable();
+    if (!table.getIndexes().containsAll(table.namedIndexes())) {
+      return choose(
+          filter, order, position, before); // a computed index depends on other conditions too
+    }
+    List<IndexCondition> conditions = IndexConditions.conditions(filter);
+    var usable = new BitSet();
+    for (int i = 0; i < conditions.size(); i++) {
+      usable.set(i, conditions.get(i).isEvaluatable());
+    }
+    return choices
+        .computeIfAbsent(filter, any -> new HashMap<>())
+        .computeIfAbsent(
+            new Situation(usable, Long.highestOneBit((long) before.rows())),
+            situation ->
+                choose(
+                    filter,
+                    order,
+                    position,
+                    new Prefix((double) situation.searches(), before.cost())));
+  }
+
+  private Choice choose(TableFilter filter, TableFilter[] order, int position, Prefix before) {
     Restrictions known = Restrictions.of(filter);
     KvTable table = known.table();
     List<Index> usable =
@@ -62,7 +115,7 @@ final class AccessPlanner {
     boolean hasChoice =
         order.length > 1 || (usable.size() > 1 && !Loops.any(usable, known::findsOneRow));
     TableStatistics statistics = hasChoice ? table.statistics() : table.cachedStatistics();
-    Prefix before = before(order, position);
+
     double rowsLeft = known.rowsLeft(statistics);
     double wanted =
         position == 0 && keepsMostRows(order)
@@ -116,14 +169,7 @@ final class AccessPlanner {
       paths.removeIf(path -> path.index().equals(table.scan()));
       paths.add(new Path(computed.get(), searchCost(false, before.rows(), rows), 1));
     }
-    Path best = Collections.min(paths, Comparator.comparingDouble(Path::cost));
-    prefixes.put(
-        filter,
-        new Prefix(
-            Math.max(1, before.rows() * rowsLeft * best.share()),
-            before.cost() + H2_UNITS * best.cost()));
-    // H2 computes `total += total * cost`. Dividing by the total turns that into a sum.
-    return item(best.index(), H2_UNITS * best.cost() / before.cost());
+    return new Choice(Collections.min(paths, Comparator.comparingDouble(Path::cost)), rowsLeft);
   }
 
   private static boolean isNarrower(Restrictions known, Index index, Index than) {
