@@ -1,5 +1,7 @@
 package meridian.sql;
 
+import meridian.sql.catalog.Definition;
+
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.Optional;
@@ -139,7 +141,10 @@ final class CatalogCache {
   /// Records that an attempt has committed, so the cached catalog matches the store.
   void markCommitted(TxnId attempt) {
     confirm(attempt);
-    beforeChange = Optional.empty();
+beforeChange.ifPresent(before -> before.all(Definition.Sequence.class).stream()
+  .filter(sequence -> !engine.catalog().definitions().containsKey(sequence.number()))
+  .forEach(engine.sequences()::discardShared));
+beforeChange = Optional.empty();
     engine.sequences().settle(true);
   }
 

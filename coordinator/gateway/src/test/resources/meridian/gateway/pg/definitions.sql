@@ -196,3 +196,11 @@ truncate d restart identity
 insert into d(g) values (1) returning *
 drop table d
 select nextval('ids_seq')
+-- DROP TABLE keeps a view
+create view kept as select 1 n
+drop table if exists kept
+select * from kept
+-- The length of an array in a check
+create table tagged(tags text[] check (array_length(tags, 1) between 1 and 2))
+insert into tagged values ('{a,b}'), ('{}'), (null)
+insert into tagged values ('{a,b,c}')

@@ -351,8 +351,7 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
         });
     for (long number : before.definitions.keySet()) {
       if (!definitions.containsKey(number)) {
-        if (before.get(number) instanceof Definition.Sequence replaced
-            && named(replaced.name()).isPresent()) {
+        if (before.get(number) instanceof Definition.Sequence dropped && dropped.canRetire()) {
           tx.put(SqlKeyLayout.counter(number), Value.number(Definition.Sequence.RETIRED));
         }
         tx.delete(SqlKeyLayout.definition(number));

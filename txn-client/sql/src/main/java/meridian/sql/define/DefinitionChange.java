@@ -62,6 +62,7 @@ public record DefinitionChange(BoundDefinition bound, CatalogNames names, Profil
 
   /// Returns the statements that H2 must run first.
   public List<String> prerequisites() {
+ if (profile == Profile.GATEWAY) { new TargetCheck(this).run(); }
     if (bound.statement().actions().stream()
         .anyMatch(
             action ->

@@ -70,6 +70,9 @@ public sealed interface SchemaAction {
   /// The option SEQUENCE NAME of an identity column.
   record NameSequence(String column, List<String> name) implements OnSequence {}
 
+  /// One table of DROP TABLE, which is checked before H2 drops it.
+  record DropTable(List<String> name) implements SchemaAction {}
+
   /// DROP of a list of views, indexes or sequences.
   record DropRelations(ObjectKind kind, List<List<String>> names, boolean cascades)
       implements SchemaAction {}
