@@ -1,7 +1,5 @@
 package meridian.sql;
 
-import meridian.sql.catalog.Definition;
-
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.Optional;
@@ -13,6 +11,7 @@ import meridian.client.RetriableException;
 import meridian.client.Transaction;
 import meridian.model.TxnId;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.Engine;
@@ -141,10 +140,12 @@ final class CatalogCache {
   /// Records that an attempt has committed, so the cached catalog matches the store.
   void markCommitted(TxnId attempt) {
     confirm(attempt);
-beforeChange.ifPresent(before -> before.all(Definition.Sequence.class).stream()
-  .filter(sequence -> !engine.catalog().definitions().containsKey(sequence.number()))
-  .forEach(engine.sequences()::discardShared));
-beforeChange = Optional.empty();
+    beforeChange.ifPresent(
+        before ->
+            before.all(Definition.Sequence.class).stream()
+                .filter(sequence -> !engine.catalog().definitions().containsKey(sequence.number()))
+                .forEach(engine.sequences()::discardShared));
+    beforeChange = Optional.empty();
     engine.sequences().settle(true);
   }
 

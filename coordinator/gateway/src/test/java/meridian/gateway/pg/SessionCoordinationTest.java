@@ -275,34 +275,47 @@ class SessionCoordinationTest {
     }
   }
 
+  @Test
+  void otherSessionsLeaveAReplacedSequence() throws SQLException {
+    String next = "select nextval('replaced')";
+    each(first, "create sequence replaced");
+    assertEquals("1", rows(second, next));
+    each(first, "alter sequence replaced restart");
+    assertEquals("1", rows(first, next));
+    assertEquals("2", rows(second, next));
+    assertEquals("3", rows(first, next));
+    each(driver, next);
 
-@Test
-void otherSessionsLeaveAReplacedSequence() throws SQLException {
-  String next = "select nextval('replaced')";
-  each(first, "create sequence replaced");
-  assertEquals("1", rows(second, next));
-  each(first, "alter sequence replaced restart");
-  assertEquals("1", rows(first, next));
-  assertEquals("2", rows(second, next));
-  assertEquals("3", rows(first, next));
-  each(driver, next);
-
-  each(first, "drop sequence replaced", "create sequence replaced start with 500");
-  assertEquals("500", rows(second, next));
-  each(driver, next + " from generate_series(1, 7)"); // the rest of its block
-  assertTrue(Long.parseLong(rows(driver, next)) > 500);
-}
-
-@Test
-void aNameInAnotherCaseDropsOnlyWhatJdbcHasCreated() throws SQLException {
-  each(first, "create schema \"App\"", "create table \"Post\"(id int, \"userId\" int)", "insert into \"Post\" values (1, 2)");
-  for (String sql : List.of("drop table if exists post", "create table if not exists post(id int)",
-      "alter table \"Post\" drop column if exists userid", "drop schema if exists app cascade", "create schema if not exists app")) {
-    assertEquals("0A000", state(second, sql), sql);
+    each(first, "drop sequence replaced", "create sequence replaced start with 500");
+    assertEquals("500", rows(second, next));
+    each(driver, next + " from generate_series(1, 7)"); // the rest of its block
+    assertTrue(Long.parseLong(rows(driver, next)) > 500);
   }
-  assertEquals("1 2", rows(first, "select * from post"));
-  each(driver, "create table Orders(Id int, Note text)");
-  each(first, "alter table Orders add n int", "alter table Orders drop Note", "drop table Orders, public.\"Post\"", "drop schema \"App\"", "create schema if not exists public");
-}
 
+  @Test
+  void aNameInAnotherCaseDropsOnlyWhatJdbcHasCreated() throws SQLException {
+    each(
+        first,
+        "create schema \"App\"",
+        "create table \"Post\"(id int, \"userId\" int)",
+        "insert into \"Post\" values (1, 2)");
+    for (String sql :
+        List.of(
+            "drop table if exists post",
+            "create table if not exists post(id int)",
+            "alter table \"Post\" drop column if exists userid",
+            "drop schema if exists app cascade",
+            "create schema if not exists app")) {
+      assertEquals("0A000", state(second, sql), sql);
+    }
+    assertEquals("1 2", rows(first, "select * from post"));
+    each(driver, "create table Orders(Id int, Note text)");
+    each(
+        first,
+        "alter table Orders add n int",
+        "alter table Orders drop Note",
+        "drop table Orders, public.\"Post\"",
+        "drop schema \"App\"",
+        "create schema if not exists public");
+  }
 }

@@ -111,10 +111,16 @@ final class Calls {
                   Type.INT4,
                   Sql.node(Sql.Trait.GROUPING, arguments.stream().map(Typed::sql).toList())));
       // A table's definition cannot call the library.
- case "array_length" -> binder.isIn(Place.TABLE) && arguments.size() == 2 && Casts.dimensions(first.type()) == 1
-   ? Optional.of(Typed.of(Type.INT4, "CASE WHEN #2 = 1 THEN NULLIF(CARDINALITY(#1), 0) END", first, arguments.getLast()))
-   : Optional.empty();
- case "array_upper", "array_lower" ->
+      case "array_length" ->
+          binder.isIn(Place.TABLE) && arguments.size() == 2 && Casts.dimensions(first.type()) == 1
+              ? Optional.of(
+                  Typed.of(
+                      Type.INT4,
+                      "CASE WHEN #2 = 1 THEN NULLIF(CARDINALITY(#1), 0) END",
+                      first,
+                      arguments.getLast()))
+              : Optional.empty();
+      case "array_upper", "array_lower" ->
           listed(name, arguments)
               .map(bound -> bound.wrapped(first.kind() == Kind.VECTOR ? "(# - 1)" : "#"));
       case "array_cat", "array_append" ->

@@ -24,8 +24,8 @@ public sealed interface Definition {
   record Sequence(
       long number, String name, long first, long step, long least, long most, boolean isOfColumn)
       implements Named {
-    /// The counter of a dropped sequence. It lies outside the bounds, so a session that still
-    /// knows the sequence gets no values, and reloads the catalog.
+    /// The counter of a dropped sequence. It lies outside the bounds, so a session that still knows
+    /// the sequence gets no values, and reloads the catalog.
     public static final long RETIRED = Long.MIN_VALUE / 2;
 
     public boolean canRetire() {

@@ -62,7 +62,9 @@ public record DefinitionChange(BoundDefinition bound, CatalogNames names, Profil
 
   /// Returns the statements that H2 must run first.
   public List<String> prerequisites() {
- if (profile == Profile.GATEWAY) { new TargetCheck(this).run(); }
+    if (profile == Profile.GATEWAY) {
+      new TargetCheck(this).run();
+    }
     if (bound.statement().actions().stream()
         .anyMatch(
             action ->

@@ -73,7 +73,7 @@ final class Prerequisites {
       case SchemaAction.OnAuxiliary other -> Stream.empty();
       case SchemaAction.OnSequence other -> Stream.empty();
       case SchemaAction.RenameColumn other -> Stream.empty();
- case SchemaAction.DropTable other -> Stream.empty();
+      case SchemaAction.DropTable other -> Stream.empty();
       case SchemaAction.SetSearchPath other -> Stream.empty();
     };
   }

@@ -1,19 +1,14 @@
 package meridian.sql.define;
 
+import java.util.List;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.Ddl;
+import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.SqlError;
 
-import meridian.sql.catalog.Ddl;
-
-import meridian.sql.catalog.ColumnDefinition;
-
-import meridian.sql.catalog.ViewDefinition;
-
-import java.util.List;
-
-import meridian.sql.syntax.SchemaAction;
-
-/// Refuses a gateway's schema change that would drop or reuse an object which PostgreSQL would leave
-/// alone. H2 matches names in any letter case, and its DROP TABLE also drops views.
+/// Refuses a gateway's schema change that would drop or reuse an object which PostgreSQL would
+/// leave alone. H2 matches names in any letter case, and its DROP TABLE also drops views.
 record TargetCheck(DefinitionChange change) {
   void run() {
     var statement = change.bound().statement();
@@ -32,11 +27,14 @@ record TargetCheck(DefinitionChange change) {
       checkTable(stored);
     } else if (action instanceof SchemaAction.DropColumn drop) {
       checkTable(change.subject());
-      change.before().table(change.subject())
+      change
+          .before()
+          .table(change.subject())
           .flatMap(table -> table.columnNamed(drop.name()))
           .filter(TargetCheck::isFromGateway)
           .ifPresent(column -> checkCase(drop.name(), column.name()));
-    } else if (action instanceof SchemaAction.DropAuxiliary drop && drop.kind() == SchemaAction.ObjectKind.SCHEMA) {
+    } else if (action instanceof SchemaAction.DropAuxiliary drop
+        && drop.kind() == SchemaAction.ObjectKind.SCHEMA) {
       checkSchema(drop.name().getLast());
     } else if (action instanceof SchemaAction.CreateSchema(String name) && change.isConditional()) {
       checkSchema(name);
@@ -48,9 +46,13 @@ record TargetCheck(DefinitionChange change) {
   }
 
   /// The first column shows who has created the table; either interface may have added others.
- private void checkTable(String name) {
-    change.before().table(name)
-        .filter(table -> table.columns().stream().findFirst().filter(TargetCheck::isFromGateway).isPresent())
+  private void checkTable(String name) {
+    change
+        .before()
+        .table(name)
+        .filter(
+            table ->
+                table.columns().stream().findFirst().filter(TargetCheck::isFromGateway).isPresent())
         .ifPresent(table -> checkCase(name, table.name()));
   }
 
@@ -62,7 +64,8 @@ record TargetCheck(DefinitionChange change) {
   private static void checkCase(String written, String existing) {
     if (!written.equals(existing)) {
       throw SqlError.unsupported(
-          "the name %s beside %s, which differs only in letter case,".formatted(Ddl.quoted(written), Ddl.quoted(existing)),
+          "the name %s beside %s, which differs only in letter case,"
+              .formatted(Ddl.quoted(written), Ddl.quoted(existing)),
           "quote the existing name exactly, or choose another");
     }
   }

@@ -227,7 +227,9 @@ final class DefinitionParser {
             () ->
                 out.name(
                     kind == ObjectKind.INDEX ? Statement.Role.INDEX : Statement.Role.RELATION));
-    if (kind == ObjectKind.TABLE) { names.forEach(name -> out.act(new SchemaAction.DropTable(name))); }
+    if (kind == ObjectKind.TABLE) {
+      names.forEach(name -> out.act(new SchemaAction.DropTable(name)));
+    }
     // H2 takes a list only of tables, and CASCADE only for tables and views.
     if (kind != ObjectKind.TABLE
         && (names.size() > 1
