@@ -16,6 +16,8 @@ import org.h2.index.IndexCondition;
 import org.h2.message.DbException;
 import org.h2.table.Column;
 import org.h2.table.TableFilter;
+import org.h2.value.Value;
+import org.h2.value.ValueDecfloat;
 
 /// The index conditions on one table reference, and the number of rows that they leave.
 record Restrictions(KvTable table, List<IndexCondition> conditions) {
@@ -24,6 +26,9 @@ record Restrictions(KvTable table, List<IndexCondition> conditions) {
 
   /// The assumed number of values of an array or a subquery in IN.
   private static final int LIST_SIZE = 10;
+
+  /// Numbers with a larger exponent get no estimate: converting one writes out all its digits.
+  private static final int EXPONENT_MAX = 1_000;
 
   static Restrictions of(TableFilter filter) {
     return new Restrictions(
@@ -143,12 +148,16 @@ record Restrictions(KvTable table, List<IndexCondition> conditions) {
     if (!value.isConstant()) {
       return Optional.empty();
     }
+    Value constant = value.getValue(table.session());
+    if (constant instanceof ValueDecfloat number
+        && number.isFinite()
+        && Math.abs((long) number.getBigDecimal().scale()) > EXPONENT_MAX) {
+      return Optional.empty();
+    }
     try {
       var out = new TupleWriter();
       RowCodec.writeRow(
-          out,
-          value.getValue(table.session()).convertTo(column.getType(), table.session()),
-          column.getType());
+          out, constant.convertTo(column.getType(), table.session()), column.getType());
       return Optional.of(ColumnStatistics.shortened(out.toBytes()));
     } catch (DbException | IllegalArgumentException outOfRange) {
       return Optional.empty();

@@ -15,7 +15,7 @@ record AuxiliaryParser(Tokens in, UtilityBuilder out) {
               () ->
                   kind == ObjectKind.TYPE
                       ? in.qualifiedName()
-                      : List.of(kind == ObjectKind.SCHEMA ? schema() : in.name()));
+                      : List.of(kind == ObjectKind.SCHEMA ? droppedSchema() : in.name()));
       boolean cascades = in.takeAny("CASCADE", "RESTRICT").equals("CASCADE");
       names.forEach(name -> out.act(new SchemaAction.DropAuxiliary(kind, name, cascades)));
     } else if (verb.equals("ALTER")) {
@@ -103,5 +103,15 @@ record AuxiliaryParser(Tokens in, UtilityBuilder out) {
           .at(in.offset());
     }
     return in.name();
+  }
+
+  private String droppedSchema() {
+    if (in.isJdbc() && in.peek().value().equalsIgnoreCase("main")) {
+      throw new SqlError(
+              "0A000",
+              "the schema main cannot be dropped: to empty it, use DROP SCHEMA public CASCADE")
+          .at(in.offset());
+    }
+    return schema();
   }
 }
