@@ -556,10 +556,7 @@ public final class SqlSession implements AutoCloseable {
         single.setReads(reads);
         transaction.setRequiresSnapshot(reads.requiresSnapshot());
       }
-      case RESTART_SEQUENCE -> {
-        willChangeSequence();
-        upkeep.restart(SequenceRestart.of(plan.sql(), searchPath()).orElseThrow());
-      }
+      case RESTART_SEQUENCE -> restartSequence(plan);
       case BEGIN -> begin();
       case BEGIN_READ_ONLY -> transaction.beginReadOnly();
       case COMMIT -> commit();
@@ -581,6 +578,20 @@ public final class SqlSession implements AutoCloseable {
   public void setSequence(List<String> name, long value, boolean isCalled) throws SQLException {
     willChangeSequence();
     upkeep.setSequence(searchPath().relation(name), value, isCalled);
+  }
+
+  private void restartSequence(ClassifiedStatement plan) throws SQLException {
+    Optional<Transaction> open = transaction.forStatement();
+    willChangeSequence();
+    if (open.isPresent()) {
+      transaction.noteStatement(plan);
+      try {
+        known.beginChange(open.get());
+      } catch (MeridianException failed) {
+        throw transaction.translated(failed);
+      }
+    }
+    upkeep.restart(SequenceRestart.of(plan.sql(), searchPath()).orElseThrow(), open.isPresent());
   }
 
   private void willChangeSequence() throws SQLException {

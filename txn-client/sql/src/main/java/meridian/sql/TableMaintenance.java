@@ -145,7 +145,9 @@ public final class TableMaintenance {
 
   /// Restarts a sequence at a new value. Other sessions first use up the values that they have
   /// reserved.
-  void restart(SequenceRestart restart) throws SQLException {
+  ///
+  /// @param isTransactional whether the new counter commits with the open transaction
+  void restart(SequenceRestart restart, boolean isTransactional) throws SQLException {
     Definition.Sequence sequence = sequence(restart);
     BigInteger[] given =
         restart
@@ -169,7 +171,9 @@ public final class TableMaintenance {
           "90009");
     }
     long taken = given[0].longValueExact();
-    if (!engine.sequences().restart(sequence, taken)) {
+    if (isTransactional) {
+      engine.sequences().restartInTransaction(sequence, taken);
+    } else if (!engine.sequences().restart(sequence, taken)) {
       try {
         kv.put(SqlKeyLayout.counter(sequence.number()), Value.number(taken));
       } catch (MeridianException failed) {
@@ -212,9 +216,10 @@ public final class TableMaintenance {
           "22003");
     }
     BigInteger skipped = BigInteger.valueOf(isCalled ? sequence.step() : 0);
-    restart(new SequenceRestart(name, Optional.empty(), BigInteger.valueOf(value).add(skipped)));
+    restart(
+        new SequenceRestart(name, Optional.empty(), BigInteger.valueOf(value).add(skipped)), false);
     if (isCalled) {
-      LastSequenceValues.setCurrent(engine, sequence.name(), value);
+      LastSequenceValues.setCurrent(engine, sequence.number(), value);
     }
   }
 

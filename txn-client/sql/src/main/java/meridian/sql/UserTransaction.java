@@ -77,7 +77,11 @@ final class UserTransaction implements AutoCloseable {
   /// A position in the transaction, and the catalog at that point if the transaction had changed
   /// it.
   private record Savepoint(
-      Transaction.Mark mark, Optional<Catalog> catalog, Runnable releaseRows, int advisoryHolds) {}
+      Transaction.Mark mark,
+      Optional<Catalog> catalog,
+      Runnable releaseRows,
+      Runnable undoRestarts,
+      int advisoryHolds) {}
 
   UserTransaction(Database kv, Engine engine, CatalogCache known, LockSettings locking) {
     this.locking = locking;
@@ -418,7 +422,11 @@ final class UserTransaction implements AutoCloseable {
     savepoints.put(
         name,
         new Savepoint(
-            mark, known.uncommitted(), releaseRows, engine.advisoryLocks().transactionHolds()));
+            mark,
+            known.uncommitted(),
+            releaseRows,
+            engine.sequences().savepoint(),
+            engine.advisoryLocks().transactionHolds()));
   }
 
   void rollbackTo(String name) throws SQLException {
@@ -427,6 +435,7 @@ final class UserTransaction implements AutoCloseable {
     Savepoint to = Invariant.present(savepoints.get(name), "there is no savepoint %s", name);
     tx.undoTo(to.mark());
     to.releaseRows().run();
+    to.undoRestarts().run();
     engine.advisoryLocks().keepTransactionHolds(to.advisoryHolds());
     // Later savepoints refer to writes that were just undone.
     savepoints.keySet().removeAll(later.subList(1, later.size()));

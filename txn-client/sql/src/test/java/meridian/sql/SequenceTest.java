@@ -114,4 +114,17 @@ class SequenceTest {
     assertEquals(
         "10001", rows(c, "select count(distinct next value for s) from system_range(1, 10001)"));
   }
+
+  @Test
+  void aRolledBackRestartRepeatsNoValue() throws SQLException {
+    String insert = "insert into t(n) values (0)";
+    String restart = "alter table t alter id restart with 1";
+    each(c, "create table t(id serial, n int)", insert, insert, insert);
+    c.setAutoCommit(false);
+    each(c, restart, insert, "rollback", insert);
+    each(c, "create sequence s", "savepoint p", restart, insert, "rollback to p", insert, "commit");
+    assertEquals("5", rows(c, "select count(distinct id) from t"));
+    each(c, restart, "commit");
+    assertEquals("1", rows(c, insert + " returning id"));
+  }
 }

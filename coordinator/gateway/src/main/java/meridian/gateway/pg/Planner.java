@@ -222,11 +222,6 @@ final class Planner implements AutoCloseable {
               isDescribable(nodes) ? sql.resultColumns() : Optional.empty(), rows.getMetaData()),
           rows);
     }
-    if (nodes.getFirst().is("alter")
-        && SqlTree.find(nodes, 0, "restart", "with") < nodes.size()
-        && sql.isInTransaction()) {
-      warnings.accept("the sequence has restarted, and ROLLBACK will not undo that");
-    }
     return Result.of(countsRows ? tag + " " + statement.getLargeUpdateCount() : tag);
   }
 

@@ -288,7 +288,7 @@ class SessionCoordinationTest {
 
     each(first, "drop sequence replaced", "create sequence replaced start with 500");
     assertEquals("500", rows(second, next));
-    each(driver, next + " from generate_series(1, 7)"); // the rest of its block
+
     assertTrue(Long.parseLong(rows(driver, next)) > 500);
   }
 
@@ -302,6 +302,8 @@ class SessionCoordinationTest {
     for (String sql :
         List.of(
             "drop table if exists post",
+            "truncate post",
+            "truncate t, public.post cascade",
             "create table if not exists post(id int)",
             "alter table \"Post\" drop column if exists userid",
             "drop schema if exists app cascade",
@@ -312,10 +314,54 @@ class SessionCoordinationTest {
     each(driver, "create table Orders(Id int, Note text)");
     each(
         first,
+        "truncate Orders, PUBLIC.\"Post\"",
         "alter table Orders add n int",
         "alter table Orders drop Note",
         "drop table Orders, public.\"Post\"",
         "drop schema \"App\"",
         "create schema if not exists public");
+  }
+
+  @Test
+  void otherSessionsLeaveARenamedSequence() throws SQLException {
+    String next = "select nextval('reused')";
+    each(first, "create sequence reused");
+    each(second, next);
+    each(driver, next);
+    each(first, "alter sequence reused rename to former", "create sequence reused start with 500");
+    assertEquals("500", rows(second, next));
+    assertTrue(Long.parseLong(rows(driver, "select next value for reused")) > 500);
+    assertEquals("1", rows(second, "select currval('former')"));
+  }
+
+  @Test
+  void aRestartBelongsToItsTransaction() throws SQLException {
+    String insert = "insert into undone(n) values (0) returning id";
+    String restart = "alter sequence undone_id_seq restart with ";
+    each(first, "create table undone(id serial, n int)", insert, "begin", restart + 1);
+    assertEquals("1", rows(first, insert));
+    assertEquals("2", rows(second, insert));
+    each(first, "rollback");
+    assertEquals("3", rows(first, insert));
+
+    each(
+        first, "begin", restart + 100, insert, "savepoint s", restart + 1, insert, "rollback to s");
+    assertEquals("101", rows(first, insert));
+    each(first, "commit");
+    assertEquals("102", rows(second, insert));
+  }
+
+  @Test
+  void lastvalFollowsSetvalOfTheLastSequenceUsed() throws SQLException {
+    each(
+        first,
+        "create sequence early",
+        "create sequence late",
+        "select nextval('early')",
+        "select nextval('late')",
+        "select setval('early', 20)");
+    assertEquals("1", rows(first, "select lastval()"));
+    each(first, "select setval('late', 30)", "select setval('late', 40, false)");
+    assertEquals("30 20", rows(first, "select lastval(), currval('early')"));
   }
 }

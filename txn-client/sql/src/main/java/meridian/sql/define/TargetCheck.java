@@ -3,13 +3,14 @@ package meridian.sql.define;
 import java.util.List;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Ddl;
+import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.SqlError;
 
 /// Refuses a gateway's schema change that would drop or reuse an object which PostgreSQL would
 /// leave alone. H2 matches names in any letter case, and its DROP TABLE also drops views.
-record TargetCheck(DefinitionChange change) {
+public record TargetCheck(DefinitionChange change) {
   void run() {
     var statement = change.bound().statement();
     if (statement.createsSubject() && statement.isConditional()) {
@@ -45,15 +46,16 @@ record TargetCheck(DefinitionChange change) {
     change.before().schema(name).ifPresent(existing -> checkCase(name, existing));
   }
 
-  /// The first column shows who has created the table; either interface may have added others.
   private void checkTable(String name) {
-    change
-        .before()
-        .table(name)
-        .filter(
-            table ->
-                table.columns().stream().findFirst().filter(TargetCheck::isFromGateway).isPresent())
-        .ifPresent(table -> checkCase(name, table.name()));
+    change.before().table(name).ifPresent(table -> checkName(name, table));
+  }
+
+  /// Refuses a name that has found a gateway's table only because letter case is ignored.
+  public static void checkName(String name, TableDefinition table) {
+    // The first column shows who has created the table; either interface may have added others.
+    if (table.columns().stream().limit(1).anyMatch(TargetCheck::isFromGateway)) {
+      checkCase(name, table.name());
+    }
   }
 
   /// JDBC keeps the case of unquoted names, which a gateway folds, so those must match in any case.

@@ -5,26 +5,22 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 
 /// Detects statements that rely on definitions which no per-table version check covers: the
-/// information schema, and views that read no table. These statements check the version of the
-/// whole catalog instead.
+/// information schema, sequences, and views that read no table. These statements check the version
+/// of the whole catalog instead.
+///
+/// So no statement draws from a cached sequence without checking its definition: by the table's
+/// stamp if a column draws the value, and otherwise by the catalog's version.
 final class CatalogReadDetector {
-  private static final Pattern NEXT_VALUE = Pattern.compile("(?i)NEXTVAL\\(|NEXT VALUE FOR");
+  private static final Pattern NEXT_VALUE = Pattern.compile("NEXTVAL|NEXT\\s+VALUE");
 
   private CatalogReadDetector() {}
 
-  /// Returns whether a statement uses a sequence that a new one in an earlier schema of the path
-  /// could hide.
-  static boolean searchesSequence(String sql, SearchPath path) {
-    return path.existing().size() > 1 && NEXT_VALUE.matcher(sql).find();
-  }
-
-  /// Returns whether a statement may read the information schema or a view without tables. A false
-  /// match within a literal or a longer name only costs a read.
+  /// Returns whether a statement may rely on such a definition. A false match within a literal or a
+  /// longer name only costs a read.
   static boolean occurIn(String sql, Catalog catalog) {
     return occurIn(sql, new ArrayList<>(catalog.all(ViewDefinition.class)), catalog);
   }
@@ -40,6 +36,7 @@ final class CatalogReadDetector {
     unvisited.removeAll(named);
     return text.contains("INFORMATION_SCHEMA")
         || text.contains("ENUM_RANGE")
+        || NEXT_VALUE.matcher(text).find()
         || named.stream()
             .anyMatch(
                 view -> readsNoTable(view, catalog) || occurIn(view.query(), unvisited, catalog));

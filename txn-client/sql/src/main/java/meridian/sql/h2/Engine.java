@@ -262,6 +262,7 @@ public final class Engine implements AutoCloseable {
   /// Replaces H2's schema with the given catalog.
   public void install(Catalog definitions) throws SQLException {
     setRun(Optional.empty());
+    var lastValues = new LastSequenceValues(this);
     sequences.clear();
     if (definitions.isOfOtherEpoch(catalog)) {
       sequences.discardReserved();
@@ -272,6 +273,7 @@ public final class Engine implements AutoCloseable {
     installing = Optional.of(definitions);
     try {
       invalid = new CatalogInstaller(this, fresh, definitions, sequences).install();
+      lastValues.restore();
     } finally {
       order.setEnabled(true);
       installing = Optional.empty();

@@ -5,45 +5,76 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
+import meridian.sql.catalog.Definition;
 import org.h2.engine.SessionLocal;
 import org.h2.schema.Sequence;
 import org.h2.value.Value;
 import org.h2.value.ValueBigint;
+import org.jspecify.annotations.Nullable;
 
 /// Saves and restores the results of `lastval` and `currval`. A statement may run several times,
 /// and must not see the sequence values of a discarded run.
 public final class LastSequenceValues {
   private static final Field CURRENT = H2Internals.field(SessionLocal.class, "currentValueFor");
 
-  private final SessionLocal session;
-  private final Value last;
-  private final Map<Sequence, Value> saved = new HashMap<>();
+  private final Engine engine;
+  private Value last;
+  private final Optional<Long> lastUsed;
 
-  public LastSequenceValues(Engine engine) {
-    session = engine.session();
-    last = session.getLastIdentity();
-    current().ifPresent(saved::putAll);
+  /// By sequence number, since installing a catalog replaces H2's sequences.
+  private final Map<Long, Value> saved = new HashMap<>();
+
+  /// H2's results of `currval`. H2 itself does not record which sequence `lastval` refers to.
+  private static final class CurrentValues extends WeakHashMap<Sequence, Value> {
+    Optional<Sequence> lastUsed = Optional.empty();
+
+    @Override
+    public @Nullable Value put(Sequence sequence, Value value) {
+      lastUsed = Optional.of(sequence);
+      return super.put(sequence, value);
+    }
   }
 
-  /// Sets the result of `currval`, but not that of `lastval`.
-  public static void setCurrent(Engine engine, String sequence, long value) {
-    var values = new WeakHashMap<>(new LastSequenceValues(engine).saved);
-    values.put(
-        engine.database().getSchema(Engine.SCHEMA).getSequence(sequence), ValueBigint.get(value));
-    H2Internals.write(CURRENT, engine.session(), values);
+  public LastSequenceValues(Engine engine) {
+    this.engine = engine;
+    last = engine.session().getLastIdentity();
+    Optional<Map<Sequence, Value>> current = H2Internals.read(CURRENT, engine.session());
+    Map<Sequence, Value> values = current.orElse(Map.of());
+    values.forEach(
+        (sequence, value) -> numberOf(sequence).ifPresent(number -> saved.put(number, value)));
+    lastUsed =
+        values instanceof CurrentValues tracked
+            ? tracked.lastUsed.flatMap(this::numberOf)
+            : Optional.empty();
+  }
+
+  private Optional<Long> numberOf(Sequence sequence) {
+    return engine.sequences().definition(sequence).map(Definition.Sequence::number);
+  }
+
+  /// Sets the result of `currval`, and that of `lastval` if the last value came from this sequence.
+  public static void setCurrent(Engine engine, long sequence, long value) {
+    var values = new LastSequenceValues(engine);
+    values.saved.put(sequence, ValueBigint.get(value));
+    if (values.lastUsed.equals(Optional.of(sequence))) {
+      values.last = ValueBigint.get(value);
+    }
+    values.restore();
   }
 
   public void restore() {
-    session.setLastIdentity(last);
-    current()
-        .ifPresent(
-            values -> {
-              values.clear();
-              values.putAll(saved);
-            });
-  }
-
-  private Optional<Map<Sequence, Value>> current() {
-    return H2Internals.read(CURRENT, session);
+    var values = new CurrentValues();
+    if (!saved.isEmpty()) {
+      engine
+          .sequences()
+          .forEach(
+              (sequence, definition) ->
+                  Optional.ofNullable(saved.get(definition.number()))
+                      .ifPresent(value -> values.put(sequence, value)));
+      values.lastUsed =
+          values.keySet().stream().filter(one -> numberOf(one).equals(lastUsed)).findAny();
+    }
+    engine.session().setLastIdentity(last);
+    H2Internals.write(CURRENT, engine.session(), values);
   }
 }

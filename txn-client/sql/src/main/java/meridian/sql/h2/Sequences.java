@@ -2,13 +2,16 @@ package meridian.sql.h2;
 
 import java.math.BigInteger;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import meridian.client.Database;
 import meridian.client.Transaction;
 import meridian.model.Key;
@@ -42,9 +45,12 @@ public final class Sequences {
   /// sequences.
   private final Map<Definition.Sequence, Block> left = new HashMap<>();
 
-  /// The number of values reserved from each sequence that the open transaction created. These
-  /// counters commit with the definitions, so a rollback leaves no gap.
+  /// The number of values reserved from each sequence that the open transaction created or
+  /// restarted. These counters commit with the definitions, so a rollback leaves no gap.
   private final NavigableMap<Long, Long> uncommitted = new TreeMap<>();
+
+  /// Undoes each restart of the open transaction, oldest first.
+  private final List<Runnable> restartUndos = new ArrayList<>();
 
   /// The values that the last statement used.
   private Map<Definition.Sequence, Block> drawn = Map.of();
@@ -166,13 +172,44 @@ public final class Sequences {
   /// @return true if the sequence is uncommitted; otherwise the caller must update the stored
   ///   counter
   public boolean restart(Definition.Sequence definition, long taken) {
+    discardOwn(definition.number());
+    return uncommitted.replace(definition.number(), taken) != null;
+  }
+
+  /// Restarts a sequence for the open transaction. Others use the stored counter until it commits.
+  public void restartInTransaction(Definition.Sequence definition, long taken) {
+    long number = definition.number();
+    discardOwn(number);
+    Long before = uncommitted.put(number, taken);
+    restartUndos.add(
+        () -> {
+          discardOwn(number);
+          uncommitted.compute(number, (same, restarted) -> before);
+        });
+  }
+
+  /// Returns an action that undoes the transaction's later restarts.
+  public Runnable savepoint() {
+    int kept = restartUndos.size();
+    return () -> {
+      while (restartUndos.size() > kept) {
+        restartUndos.removeLast().run();
+      }
+    };
+  }
+
+  private void discardOwn(long number) {
+    left.keySet().removeIf(one -> one.number() == number);
     known.forEach(
         (sequence, one) -> {
-          if (one.equals(definition)) {
+          if (one.number() == number) {
             exhaust(sequence);
           }
         });
-    return uncommitted.computeIfPresent(definition.number(), (number, old) -> taken) != null;
+  }
+
+  void forEach(BiConsumer<Sequence, Definition.Sequence> action) {
+    known.forEach(action);
   }
 
   /// Turns an identity column's sequence into a standalone sequence.
@@ -191,12 +228,12 @@ public final class Sequences {
 
   // --- uncommitted sequences ---
 
-  /// Returns the number of values taken from a sequence, if the open transaction has created it.
+  /// Returns the number of values taken from a sequence, if its counter is uncommitted.
   public Optional<Long> uncommittedCount(Definition.Sequence sequence) {
     return Optional.ofNullable(uncommitted.get(sequence.number()));
   }
 
-  /// Writes the counters of the sequences that a transaction has created.
+  /// Writes the counters of the sequences that a transaction has created or restarted.
   ///
   /// @param catalog the catalog that the transaction commits
   public void write(Transaction tx, Catalog catalog) {
@@ -211,16 +248,19 @@ public final class Sequences {
         });
   }
 
-  /// Stops tracking the sequences that a transaction created, once it has ended.
+  /// Stops tracking the sequences that a transaction created or restarted, once it has ended.
   ///
   /// @param isCommitted whether it committed; if not, the values reserved from these sequences are
   ///   discarded, since other sessions may reuse the sequences' catalog numbers
   public void settle(boolean isCommitted) {
-    if (!isCommitted) {
+    if (isCommitted) {
+      shared.ifPresent(source -> uncommitted.keySet().forEach(source::discard));
+    } else {
       left.keySet().removeIf(definition -> uncommitted.containsKey(definition.number()));
       known.values().removeIf(definition -> uncommitted.containsKey(definition.number()));
     }
     uncommitted.clear();
+    restartUndos.clear();
   }
 
   // --- allocating values ---
@@ -268,7 +308,10 @@ public final class Sequences {
 
     private void supply(Sequence sequence) {
       Definition.Sequence is = known.get(sequence);
-      if (is != null && !start.containsKey(is) && !borrowed.containsKey(is)) {
+      if (is != null
+          && !uncommitted.containsKey(is.number())
+          && !start.containsKey(is)
+          && !borrowed.containsKey(is)) {
         shared.orElseThrow().takeReserved(is.number(), 1).ifPresent(one -> accept(is, 1, one));
         Optional.ofNullable(start.get(is)).ifPresent(block -> give(sequence, block));
       }

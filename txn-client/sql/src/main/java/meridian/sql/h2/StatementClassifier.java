@@ -138,9 +138,8 @@ final class StatementClassifier {
             translation.actions().stream().anyMatch(SchemaAction.Rename.class::isInstance)
                 || type == CommandInterface.ALTER_TABLE_ALTER_COLUMN_RENAME,
             type == CommandInterface.CREATE_INDEX,
-            CatalogReadDetector.searchesSequence(sql, engine.searchPath())
-                || CatalogReadDetector.occurIn(
-                    translation.operators().isEmpty() ? sql : written, engine.catalog()),
+            CatalogReadDetector.occurIn(
+                translation.operators().isEmpty() ? sql : written, engine.catalog()),
             engine.database().getModificationMetaId());
       } finally {
         command.close();

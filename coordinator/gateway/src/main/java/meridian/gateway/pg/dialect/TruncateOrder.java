@@ -15,6 +15,8 @@ import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.define.TargetCheck;
+import meridian.sql.syntax.SqlError;
 
 /// Orders the tables of a TRUNCATE so that referencing tables come first. The SQL engine truncates
 /// one table at a time, and refuses a table that rows still reference.
@@ -48,6 +50,11 @@ public final class TruncateOrder {
       if (!(catalog.named(path.relation(parts)).orElse(null) instanceof TableDefinition table)) {
         throw new SQLException("table \"" + name.text() + "\" does not exist", "42P01");
       }
+      try {
+        TargetCheck.checkName(path.relation(parts), table);
+      } catch (SqlError refused) {
+        throw refused.in(SqlTree.text(nodes));
+      }
       listed.add(table.number());
       order.visit(table);
       end += 2;
@@ -73,8 +80,7 @@ public final class TruncateOrder {
   }
 
   /// Returns statements that give a table's identity columns new sequences. Unlike restarting a
-  /// sequence, this is transactional, and invalidates the values that other connections have
-  /// reserved.
+  /// sequence, this invalidates the values that other connections have reserved.
   private List<String> newSequences(TableDefinition table) {
     var statements = new ArrayList<String>();
     for (ColumnDefinition column : table.columns()) {
