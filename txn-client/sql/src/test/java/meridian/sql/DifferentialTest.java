@@ -46,6 +46,9 @@ class DifferentialTest {
         String sql = random.next(i);
         log.add(sql);
         String our = outcome(ours, sql);
+        if (!our.startsWith("error")) {
+          dropIndexesOfDroppedColumn(plain, sql);
+        }
         String its = outcome(plain, sql);
         done++;
         errors += our.startsWith("error") ? 1 : 0;
@@ -58,6 +61,21 @@ class DifferentialTest {
                   .formatted(seed, i, sql, our, its, String.join(";\n", log)));
           return;
         }
+      }
+    }
+  }
+
+  /// Meridian, like PostgreSQL, drops a composite index with any of its columns. H2 would refuse.
+  private static void dropIndexesOfDroppedColumn(Connection plain, String sql) throws SQLException {
+    if (!sql.contains(" drop column ")) {
+      return;
+    }
+    try (Statement s = plain.createStatement()) {
+      String query =
+          "select distinct index_name from information_schema.index_columns where lower(column_name) = '%s'"
+              .formatted(sql.substring(sql.lastIndexOf(' ') + 1));
+      for (String index : Local.rows(s.executeQuery(query))) {
+        s.execute("drop index " + index);
       }
     }
   }

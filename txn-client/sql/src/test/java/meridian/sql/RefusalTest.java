@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -80,7 +79,7 @@ class RefusalTest {
 
   /// H2 can read files, run Java and open connections. No user statement may reach those features.
   @Test
-  void noStatementReadsAFileRunsJavaOrOpensAConnection(@TempDir Path folder) throws IOException {
+  void noStatementReadsAFileRunsJavaOrOpensAConnection(@TempDir Path folder) throws Exception {
     Path secret = Files.writeString(folder.resolve("secret"), "a\n1\n");
     String file = "'" + secret + "'";
     String made = "'" + folder.resolve("made") + "'";
@@ -115,13 +114,15 @@ class RefusalTest {
             "set lazy_query_execution 1",
             "drop schema main cascade",
             "drop all objects",
-            "create table public.p(x int)",
             "create local temporary table tt(x int)",
             "create memory table information_schema.x(a int)",
             "select * from information_schema.users, information_schema.rights where 1/0=1",
             "select 1; drop all objects")) {
       assertNotEquals("ok", state(c, sql), sql);
     }
+    // The name public denotes the stored default schema, and not H2's own in memory.
+    each(c, "create table public.p(x int)");
+    assertEquals("0", rows(c, "select count(*) from main.p"));
     // A view's definition may call such a function, but querying the view grants no extra
     // privileges.
     state(c, "create view v as select file_read(" + file + ") x");
