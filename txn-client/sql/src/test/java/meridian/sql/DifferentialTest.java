@@ -72,7 +72,7 @@ class DifferentialTest {
     }
     try (Statement s = plain.createStatement()) {
       String query =
-          "select distinct index_name from information_schema.index_columns where lower(column_name) = '%s'"
+          "select distinct index_name from INFORMATION_SCHEMA.INDEX_COLUMNS where lower(column_name) = '%s'"
               .formatted(sql.substring(sql.lastIndexOf(' ') + 1));
       for (String index : Local.rows(s.executeQuery(query))) {
         s.execute("drop index " + index);
