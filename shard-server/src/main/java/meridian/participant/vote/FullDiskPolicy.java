@@ -21,12 +21,14 @@ public final class FullDiskPolicy {
   /// The maximum size of the bookkeeping writes in one part.
   static final int BOOKKEEPING_BYTES_MAX = 256 * 1024;
 
-  // The key prefixes of SQL definitions and of notes (state that tools store outside the tables),
-  // in hexadecimal: the numbers 0 and -2, as `meridian.sql.catalog.SqlKeyLayout` encodes them.
+  // The key prefixes of SQL definitions, of sequence counters (which dropping a sequence sets), and
+  // of notes (state that tools store outside the tables), in hexadecimal: the numbers 0, -1 and -2,
+  // as `meridian.sql.catalog.SqlKeyLayout` encodes them.
   private static final String SQL_DEFINITIONS = "14";
+  private static final String SQL_COUNTERS = "13fe";
   private static final String SQL_NOTES = "13fd";
   private static final List<Key> PREFIXES =
-      List.of(UserSpace.RECEIPTS.root(), sql(SQL_DEFINITIONS), sql(SQL_NOTES));
+      List.of(UserSpace.RECEIPTS.root(), sql(SQL_DEFINITIONS), sql(SQL_COUNTERS), sql(SQL_NOTES));
 
   /// A positive number in an SQL key begins with this code plus its length.
   private static final int ZERO_CODE = 0x14;
