@@ -158,3 +158,10 @@ groups:
         annotations:
           summary: No backup has the writes of the last 15 minutes
           runbook_url: docs/operate/alerts.md#meridianbackupstale
+      - alert: MeridianBackupTaskFailing
+        expr: max by (job, feed) (meridian_backup_task_failing) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The backup service fails to take, verify or prune backups
+          runbook_url: docs/operate/alerts.md#meridianbackuptaskfailing

@@ -11,6 +11,15 @@ import yaml
 from chart import CHART, TERRAFORM, ZONES, Refused, pod_templates, render
 
 
+def chart_that_finds(installed, scratch):
+    """Returns a copy of the chart whose lookups read a file instead of asking Kubernetes."""
+    chart = shutil.copytree(CHART, Path(scratch, "chart"))
+    (chart / "installed").write_text(json.dumps(installed))
+    rules = chart / "templates/validation.yaml"
+    rules.write_text(re.sub(r"\(lookup .*?\)", '(.Files.Get "installed" | fromJson)', rules.read_text()))
+    return chart
+
+
 def server_sets(objects):
     return [objects[f"StatefulSet/shop-server-{zone}"]["spec"] for zone in ZONES]
 
@@ -76,17 +85,21 @@ class RenderingTest(unittest.TestCase):
 
     def test_an_upgrade_keeps_the_cluster_file_and_undrained_servers(self):
         with tempfile.TemporaryDirectory() as scratch:
-            # Without Kubernetes, a file stands in for the installed ConfigMap.
-            chart = shutil.copytree(CHART, Path(scratch, "chart"))
-            (chart / "installed").write_text(json.dumps(render(servers=5)["ConfigMap/shop"]))
-            rules = chart / "templates/validation.yaml"
-            rules.write_text(re.sub(r"\(lookup .*?\)", '(.Files.Get "installed" | fromJson)', rules.read_text()))
+            chart = chart_that_finds(render(servers=5)["ConfigMap/shop"], scratch)
             with self.assertRaisesRegex(Refused, "fixed at installation"):
                 render(chart=chart, servers=5, zones=["b", "a", "c"])
             with self.assertRaisesRegex(Refused, "Drain and retire"):
                 render(chart=chart, servers=3, retiredDownTo=4)
             render(chart=chart, servers=4, retiredDownTo=4)
             render(chart=chart, servers=6)
+
+    def test_no_cluster_is_created_beside_a_volume_that_init_does_not_check(self):
+        claims = [{"metadata": {"name": name}} for name in ("data-shop-server-a-0", "data-shop-server-b-1")]
+        with tempfile.TemporaryDirectory() as scratch:
+            chart = chart_that_finds({"items": claims}, scratch)
+            with self.assertRaisesRegex(Refused, "server-b-1 may hold a cluster"):
+                render(chart=chart)
+            render(chart=chart, init=False)
 
     def test_the_chart_and_the_compose_file_name_the_same_image(self):
         image = server_sets(render())[0]["template"]["spec"]["containers"][0]["image"]

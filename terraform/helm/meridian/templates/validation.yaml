@@ -48,3 +48,12 @@
     {{- fail (printf "servers: the cluster has %s. Drain and retire the last ones, then add --set retiredDownTo=%d" .servers $servers) }}
   {{- end }}
 {{- end }}
+
+{{- /* `init` checks only the first server of each zone, but a further one may hold the last copy of a cluster. */}}
+{{- if and .Values.init .Release.IsInstall }}
+  {{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items }}
+    {{- if regexMatch (printf "^data-%s-server-.+-[1-9][0-9]*$" $.Release.Name) .metadata.name }}
+      {{- fail (printf "init: the volume %s may hold a cluster: add --set init=false to use it, or delete its claim" .metadata.name) }}
+    {{- end }}
+  {{- end }}
+{{- end }}

@@ -2,9 +2,10 @@ package meridian.control;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import meridian.client.MeridianException;
 import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap;
@@ -15,8 +16,10 @@ import meridian.directory.RecoveryPlan;
 import meridian.directory.RecoveryPlan.Fate;
 import meridian.directory.RecoveryState;
 import meridian.identity.Epoch;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.model.Timestamp;
 
 /// Carries out `admin recover` (rules N26 to N28). Each step follows from a new [RecoveryPlan], so
 /// any survivor can continue an interrupted recovery:
@@ -71,9 +74,11 @@ public final class ClusterRecovery {
 
   /// Takes the next step. The caller repeats this, also after a temporary refusal.
   ///
-  /// @param invalidation invalidates what clients have cached, and reports any damage that it finds
+  /// @param invalidation receives the lost key ranges, invalidates what clients have cached, and
+  ///   reports any damage that it finds
   /// @return what was done, or empty if the recovery is finished
-  public Optional<String> step(Consent consent, Supplier<List<RecoveryFinding>> invalidation)
+  public Optional<String> step(
+      Consent consent, Function<List<KeyRange>, List<RecoveryFinding>> invalidation)
       throws ChangeRefusedException {
     List<NodeId> absent = survey.absent();
     List<NodeId> present = survey.present();
@@ -108,6 +113,8 @@ public final class ClusterRecovery {
         || !isRecovering()) {
       throw ChangeRefusedException.temporary("the directory is collecting the survivors' maps");
     }
+    Timestamp now = host.directory().now();
+    local.change(map -> RecoveryState.begun(map, host.epoch(), now));
     record(survey.losses(plan));
     List<RecoveryPlan.Shard> broken = plan.with(Fate::isRebuilt);
     return Optional.of(broken.isEmpty() ? finish(plan, invalidation) : rebuild(broken));
@@ -183,7 +190,8 @@ public final class ClusterRecovery {
     return done.toString();
   }
 
-  private String finish(RecoveryPlan plan, Supplier<List<RecoveryFinding>> invalidation)
+  private String finish(
+      RecoveryPlan plan, Function<List<KeyRange>, List<RecoveryFinding>> invalidation)
       throws ChangeRefusedException {
     if (plan.mustCancelSplit() && MapRecovery.awaitedServers(plan.map()).isEmpty()) {
       var _ = admin.cancelSplit(false);
@@ -192,10 +200,16 @@ public final class ClusterRecovery {
     if (!plan.unsettled().isEmpty()) {
       throw ChangeRefusedException.temporary(plan.unsettled() + " must start to serve");
     }
+    List<KeyRange> lost =
+        plan.with(Fate.LOST::equals).stream()
+            .map(
+                shard ->
+                    Objects.requireNonNull(plan.map().shards().get(shard.id())).shard().range())
+            .toList();
     try {
-      record(invalidation.get());
+      record(invalidation.apply(lost));
     } catch (MeridianException unavailable) {
-      if (plan.with(Fate.LOST::equals).isEmpty()) {
+      if (lost.isEmpty()) {
         throw unavailable;
       }
       record(
@@ -203,7 +217,7 @@ public final class ClusterRecovery {
               new RecoveryFinding(
                   "unchecked",
                   "SQL",
-                  "some keys are unavailable: reopen all SQL connections, and check the sequences")));
+                  "its definitions are unavailable: if you use SQL, restore a backup into a new cluster")));
     }
     local.change(map -> RecoveryState.finished(map, host.epoch()));
     local.recordEvent(

@@ -8,6 +8,7 @@ import meridian.identity.Epoch;
 import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.NodeId;
+import meridian.model.TxnId;
 import meridian.rights.RequestAuthorizer;
 import meridian.txn.ClientMessage;
 
@@ -33,10 +34,22 @@ public record RecoveryGate(
         : rights.refusal(client, request);
   }
 
+  @Override
+  public int epochNumber() {
+    return epoch.get().number();
+  }
+
+  @Override
+  public boolean mayHaveLostVotes(NodeId client, TxnId txn) {
+    return !isInternal(client) && RecoveryState.precedes(txn.begin(), map.get(), epoch.get());
+  }
+
   private static boolean isExempt(NodeId client, ClientMessage.Request request) {
-    return client.equals(NodeId.DIRECTORY_CLIENT)
-        || client.equals(NodeId.REAPER_CLIENT)
-        || request instanceof ClientMessage.Hello;
+    return isInternal(client) || request instanceof ClientMessage.Hello;
+  }
+
+  private static boolean isInternal(NodeId client) {
+    return client.equals(NodeId.DIRECTORY_CLIENT) || client.equals(NodeId.REAPER_CLIENT);
   }
 
   @Override

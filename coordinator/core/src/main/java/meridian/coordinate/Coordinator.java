@@ -1,7 +1,9 @@
 package meridian.coordinate;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.LeaderlessMessage;
@@ -28,9 +30,12 @@ import meridian.coordinate.routing.DirectorySearch;
 import meridian.coordinate.routing.LoadReporter;
 import meridian.coordinate.routing.ReplicaProber;
 import meridian.coordinate.routing.Router;
+import meridian.model.ClusterEpoch;
 import meridian.model.Complaint;
 import meridian.model.Hlc;
+import meridian.model.Key;
 import meridian.model.NodeId;
+import meridian.model.Outcome;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -53,6 +58,7 @@ public final class Coordinator implements Node {
   private final RegionId region;
   private final Predicate<Feature> isInUse;
   private final RequestAuthorizer gate;
+  private final LongSupplier clusterIdentity;
   private final BiFunction<ClientMessage.OfDirectory, NodeId, Optional<ClientMessage.Reply>>
       procedures;
   private final Hlc hlc;
@@ -94,6 +100,7 @@ public final class Coordinator implements Node {
     this.procedures = host.procedures();
     this.isInUse = host.isInUse();
     this.gate = host.gate();
+    this.clusterIdentity = host.clusterIdentity();
     this.hlc = hlc;
     this.router = router;
     this.load = new LoadReporter(self, router);
@@ -205,11 +212,28 @@ public final class Coordinator implements Node {
 
   @Override
   public void step(Input input, Now now, Effects out) {
-    int first = out.sends().size();
+    List<Effects.Send> replies = out.sendsAhead(); // Replies to clients do not wait for the disk.
+    int first = replies.size();
     handle(input, now, out);
-    for (int i = first; i < out.sends().size(); i++) {
-      shedder.sent(out.sends().get(i), now);
+    for (int i = first; i < replies.size(); i++) {
+      replies.set(i, withoutUnprovenAbort(replies.get(i)));
+      shedder.sent(replies.get(i), now);
     }
+  }
+
+  /// Reports an abort as unknown if a recovery may have lost one of the votes. Another shard may
+  /// have committed its part, which a retry would apply again (rule N29).
+  private Effects.Send withoutUnprovenAbort(Effects.Send send) {
+    if (send.message() instanceof ClientMessage.Ended ended
+        && ended.outcome() instanceof Outcome.Aborted
+        && gate.mayHaveLostVotes(send.to(), ended.txn())) {
+      // Given a token without participants, the client keeps its own.
+      var unknown = new Outcome.Unknown(new Outcome.Token(ended.txn(), List.of(), Key.EMPTY));
+      return new Effects.Send(
+          send.to(),
+          new ClientMessage.Ended(ended.id(), ended.txn(), unknown, List.of(), ended.clock()));
+    }
+    return send;
   }
 
   private void handle(Input input, Now now, Effects out) {
@@ -338,7 +362,8 @@ public final class Coordinator implements Node {
                   gate.organization(),
                   gate.organization() == 0
                       && !client.equals(NodeId.DIRECTORY_CLIENT)
-                      && !client.equals(NodeId.REAPER_CLIENT)));
+                      && !client.equals(NodeId.REAPER_CLIENT),
+                  new ClusterEpoch(clusterIdentity.getAsLong(), gate.epochNumber())));
       case ClientMessage.Read m -> {
         if (client.equals(NodeId.DIRECTORY_CLIENT)) {
           search.began(now);

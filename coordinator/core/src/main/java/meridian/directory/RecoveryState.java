@@ -9,11 +9,13 @@ import java.util.stream.Collectors;
 import meridian.identity.Epoch;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.model.Timestamp;
 
 /// What the cluster map records of recoveries: the last one that has finished, and the replica
 /// counts that shards have yet to regain.
 public final class RecoveryState {
   private static final String FINISHED = "rebuild.epoch";
+  private static final String BEGAN = "rebuild.began.";
   private static final String REPORT = "rebuild.report";
   private static final String REPLICAS = "rebuild.replicas.";
 
@@ -22,6 +24,23 @@ public final class RecoveryState {
   /// Whether the recovery that began an epoch is unfinished, as far as this map shows.
   public static boolean isRecovering(ClusterMap map, Epoch epoch) {
     return number(map, FINISHED) < epoch.number();
+  }
+
+  /// Returns the map with the time at which an epoch's recovery began, unless it has one.
+  public static ClusterMap begun(ClusterMap map, Epoch epoch, Timestamp now) {
+    String name = BEGAN + epoch.number();
+    return map.wishes().settings().containsKey(name)
+        ? map
+        : map.with(map.wishes().with(Map.of(name, String.valueOf(now.millis()))));
+  }
+
+  /// Whether a timestamp may precede the recovery that began an epoch.
+  public static boolean precedes(Timestamp time, ClusterMap map, Epoch epoch) {
+    return !epoch.isFirst()
+        && (isRecovering(map, epoch)
+            || time.millis()
+                <= Long.parseLong(
+                    map.wishes().settings().getOrDefault(BEGAN + epoch.number(), "0")));
   }
 
   /// The number of the last epoch whose recovery has finished.

@@ -3,6 +3,7 @@ package meridian.rights;
 import java.util.Optional;
 import meridian.model.Complaint;
 import meridian.model.NodeId;
+import meridian.model.TxnId;
 import meridian.txn.ClientMessage;
 
 /// Authorizes clients' requests at a coordinator.
@@ -29,5 +30,15 @@ public interface RequestAuthorizer {
   /// (rule U3).
   default int organization() {
     return 0;
+  }
+
+  /// The number of the cluster's epoch, which increases with each recovery.
+  default int epochNumber() {
+    return 0;
+  }
+
+  /// Whether a recovery may have lost a vote on a client's transaction.
+  default boolean mayHaveLostVotes(NodeId client, TxnId txn) {
+    return false;
   }
 }

@@ -366,6 +366,11 @@ class BackupServiceTest {
     Files.writeString(Path.of(location, "full-000001", "000001.gz"), "damaged");
     try (var service = service("1d", "7d")) {
       service.awaitMatch("(verified \\S+full-000002)");
+      Look.await(
+          "the status reports the damage",
+          () ->
+              run(0, new AdminCommand(), "status", "--at", cluster.endpoints())
+                  .contains("last verification has failed"));
     }
     restore(ExitCode.DATA, "--check");
     String periods = restore(0, "--list");

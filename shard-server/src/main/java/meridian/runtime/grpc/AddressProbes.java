@@ -26,6 +26,7 @@ final class AddressProbes {
   private final Consumer<Consumer<Gatekeeper>> update;
   private final Function<HostPort, PeerDialler> diallers;
   private final Map<HostPort, PeerDialler> running = new HashMap<>();
+  private final Set<HostPort> silent = new HashSet<>();
   private boolean isFindingCluster;
 
   AddressProbes(
@@ -79,6 +80,11 @@ final class AddressProbes {
   }
 
   private void report(HostPort address, Optional<PeerFrame.Hello> hello) {
+    if (hello.isPresent()) {
+      silent.remove(address);
+    } else if (!silent.add(address)) {
+      return; // Nothing has changed, and each update reviews all streams.
+    }
     boolean hadConflict = gatekeeper.conflict().isPresent();
     update.accept(
         gate ->
@@ -99,6 +105,7 @@ final class AddressProbes {
     for (var probe : Map.copyOf(running).entrySet()) {
       if (!wanted.contains(probe.getKey())) {
         running.remove(probe.getKey());
+        silent.remove(probe.getKey());
         probe.getValue().close();
         update.accept(gate -> gate.splitBrain().forget(probe.getKey().toString()));
       }

@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.model.Access;
 import meridian.model.AccessChange;
+import meridian.model.ClusterEpoch;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -618,6 +619,13 @@ public final class Database implements AutoCloseable {
   /// Stops reporting new transactions to a listener.
   public void removeListener(ClientListener listener) {
     driver.listeners().remove(listener);
+  }
+
+  /// Asks for the cluster's epoch. A job of many transactions can compare the epochs at its start
+  /// and end, to detect that a disaster recovery may have lost some of them.
+  public ClusterEpoch epoch() {
+    Session session = driver.query(own -> own);
+    return driver.await(false, done -> session.askEpoch(micros(options.timeout()), done));
   }
 
   /// Returns this client's estimate of the cluster's time. The estimate lags by the transit time of

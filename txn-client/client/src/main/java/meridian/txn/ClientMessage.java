@@ -7,6 +7,7 @@ import meridian.model.AccessChange;
 import meridian.model.ChangeCursor;
 import meridian.model.ChangeFeed;
 import meridian.model.ChangePage;
+import meridian.model.ClusterEpoch;
 import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.Isolation;
@@ -352,7 +353,8 @@ public sealed interface ClientMessage extends Message {
       boolean isLearner,
       Optional<LeaderHints> hints,
       int organization,
-      boolean knowsTurns)
+      boolean knowsTurns,
+      ClusterEpoch epoch)
       implements Reply {
     /// The region that a learner reports.
     public static final RegionId LEARNER_REGION = new RegionId("(learner)");
@@ -390,7 +392,8 @@ public sealed interface ClientMessage extends Message {
           isLearner,
           hints,
           organization,
-          false);
+          false,
+          ClusterEpoch.UNKNOWN);
     }
 
     /// Creates a reply without leader hints.

@@ -10,8 +10,8 @@ import meridian.txn.ClientMessage.OfDirectory;
 import meridian.txn.ClientMessage.Refused;
 import meridian.txn.ClientMessage.Reply;
 
-/// Sends requests about the directory's data (permissions, procedures, metadata and feeds) to a
-/// coordinator.
+/// Sends requests about the directory's data (permissions, procedures, metadata, feeds and the
+/// epoch) to a coordinator.
 final class DirectoryRequester {
   private final Session session;
   private final RequestRegistry requests;
@@ -49,7 +49,10 @@ final class DirectoryRequester {
     }
   }
 
-  <T> void ask(LongFunction<OfDirectory> request, long timeoutMicros, ReplyCallbacks<T> asked) {
+  <T> void ask(
+      LongFunction<? extends ClientMessage.Request> request,
+      long timeoutMicros,
+      ReplyCallbacks<T> asked) {
     long deadlineMicros = requests.timers().nowMicros() + timeoutMicros;
     session.connect(
         deadlineMicros,
@@ -71,7 +74,8 @@ final class DirectoryRequester {
     return new AttemptAbortedException(AbortReason.of(Kind.DEADLINE, why));
   }
 
-  private record DirectoryCall<T>(LongFunction<OfDirectory> request, ReplyCallbacks<T> asked)
+  private record DirectoryCall<T>(
+      LongFunction<? extends ClientMessage.Request> request, ReplyCallbacks<T> asked)
       implements RetryingRequest.RequestCallbacks {
     @Override
     public ClientMessage.Request request(long number, long timeoutMicros) {
@@ -109,7 +113,7 @@ final class DirectoryRequester {
 
     @Override
     public boolean isRepeatable() {
-      return !request.apply(0).isChange();
+      return !(request.apply(0) instanceof OfDirectory sent && sent.isChange());
     }
 
     private void fail(String why, boolean inDoubt) {

@@ -12,6 +12,7 @@ import java.util.random.RandomGenerator;
 import meridian.model.AbortReason;
 import meridian.model.Access;
 import meridian.model.AccessChange;
+import meridian.model.ClusterEpoch;
 import meridian.model.Digest;
 import meridian.model.Limits;
 import meridian.model.NodeId;
@@ -280,6 +281,21 @@ public final class Session {
                         ? Optional.of(page.rows())
                         : Optional.empty(),
                 rows -> {},
+                done));
+  }
+
+  /// Asks a coordinator for the cluster's current epoch.
+  public void askEpoch(long timeoutMicros, Consumer<CallbackResult<ClusterEpoch>> done) {
+    new DirectoryRequester(this, requests, "has no epochs")
+        .ask(
+            ClientMessage.Hello::new,
+            timeoutMicros,
+            new DirectoryRequester.ReplyCallbacks<>(
+                reply ->
+                    reply instanceof ClientMessage.Welcome welcome
+                        ? Optional.of(welcome.epoch())
+                        : Optional.empty(),
+                epoch -> {},
                 done));
   }
 

@@ -1,5 +1,6 @@
 package meridian.wire;
 
+import meridian.model.ClusterEpoch;
 import meridian.model.Limits;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -249,6 +250,8 @@ public final class ClientCodec {
     out.optional(20, welcome.hints(), HintsCodec::write);
     out.number(21, welcome.organization());
     out.flag(30, welcome.knowsTurns());
+    out.fixed(31, welcome.epoch().cluster());
+    out.number(32, welcome.epoch().number());
   }
 
   private static Welcome welcome(WireReader in) throws BadMessage {
@@ -268,7 +271,8 @@ public final class ClientCodec {
         in.flag(15),
         in.optional(20, HintsCodec::read),
         in.smallNatural(21),
-        in.flag(30));
+        in.flag(30),
+        new ClusterEpoch(in.fixed(31), in.smallNatural(32)));
   }
 
   private static void readDone(WireWriter out, ReadDone done) {

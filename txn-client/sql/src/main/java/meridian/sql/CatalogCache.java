@@ -11,6 +11,7 @@ import meridian.client.RetriableException;
 import meridian.client.Transaction;
 import meridian.model.TxnId;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
@@ -123,6 +124,9 @@ final class CatalogCache {
     if (beforeChange.isEmpty()) {
       refresh(tx);
       beforeChange = Optional.of(catalog());
+    }
+    if (catalog().version() == 0 && CatalogFence.raiseIfEmpty(kv, tx)) {
+      load(tx);
     }
   }
 

@@ -33,6 +33,8 @@ import meridian.admin.AdminException;
 import meridian.admin.ClusterRequest;
 import meridian.admin.Routes;
 import meridian.admin.client.AdminClient;
+import meridian.backup.BackupException;
+import meridian.backup.EpochCheck;
 import meridian.client.Database;
 import meridian.client.Login;
 import meridian.client.Meridian;
@@ -532,7 +534,7 @@ class ServersComeAndGoTest {
     try (Database db = Meridian.connect("meridian://" + address(1));
         var connection = MeridianDriver.connect(db);
         var sql = connection.createStatement()) {
-      assertEquals(Map.of(), CatalogFence.raise(db, 1));
+      assertEquals(Map.of(), CatalogFence.raise(db, 1, List.of()));
       assertEquals(1, db.scan(KeyRange.ALL).stream().count());
       sql.execute("create sequence s");
       sql.execute("create table t(id serial primary key, n bigint default nextval('s'))");
@@ -543,7 +545,7 @@ class ServersComeAndGoTest {
           .forEach(one -> db.delete(SqlKeyLayout.counter(one.number())));
       db.put(SqlKeyLayout.stamp(9), Value.number(9));
 
-      assertEquals(Set.of("table number 9"), CatalogFence.raise(db, 1).keySet());
+      assertEquals(Set.of("table number 9"), CatalogFence.raise(db, 1, List.of()).keySet());
       assertEquals(
           List.of("advanced", "checked"),
           new RecoveredTablesCheck(db, new PrintWriter(new StringWriter()))
@@ -592,5 +594,32 @@ class ServersComeAndGoTest {
     stop("n3");
     start("n3-lost", "cluster: cluster.yaml, node: 3");
     assertDismissed("n3-lost", NodeRejectedException.Reason.SUPERSEDED);
+  }
+
+  @Test
+  void bulkWritesAndAnEmptySqlCatalogNoticeARecovery() throws Exception {
+    found(3);
+    try (Database db = Meridian.connect("meridian://" + address(1));
+        var connection = MeridianDriver.connect(db);
+        var sql = connection.createStatement()) {
+      var check = EpochCheck.begin(db);
+      check.confirm();
+      stop("n2", "n3");
+      run(new AdminCommand(), "recover --apply --fence n2,n3");
+
+      assertEquals(ExitCode.GONE, assertThrows(BackupException.class, check::confirm).exitCode());
+      sql.execute("create table t(id serial primary key)");
+      assertTrue(db.read(ReadOptions.STRICT, Catalog::read).isOfOtherEpoch(Catalog.EMPTY));
+      assertEquals(1, sql.executeUpdate("insert into t default values"));
+
+      // With the table's shard lost, the fence must leave its keys alone, and still advance the
+      // catalog.
+      Catalog before = db.read(ReadOptions.STRICT, Catalog::read);
+      Key stamp = SqlKeyLayout.stamp(before.table("t").orElseThrow().number());
+      assertEquals(Map.of(), CatalogFence.raise(db, 2, List.of(KeyRange.from(stamp))));
+      Catalog after = db.read(ReadOptions.STRICT, Catalog::read);
+      assertTrue(after.isOfOtherEpoch(before));
+      assertEquals(before.table("t"), after.table("t"));
+    }
   }
 }

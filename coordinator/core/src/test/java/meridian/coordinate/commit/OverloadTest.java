@@ -8,6 +8,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import meridian.commit.ParticipantMessage;
+import meridian.coordinate.CoordinatorFixture;
 import meridian.model.Key;
 import meridian.model.LeaseId;
 import meridian.model.LeaseSpace;
@@ -16,6 +18,7 @@ import meridian.model.Outcome;
 import meridian.model.RegionId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.Effects;
@@ -155,6 +158,30 @@ class OverloadTest {
     assertTrue(admits(0, flooder, LeaseSpace.keepAlive(new LeaseId("", 1))));
     assertTrue(admits(0, NodeId.DIRECTORY_CLIENT, Key.utf8("k")));
     assertTrue(admits(0, new NodeId(999_999), Key.utf8("k")));
+  }
+
+  @Test
+  void aCoordinatorMeasuresItsQueueByItsReplies() {
+    var fixture = new CoordinatorFixture();
+    Deque<TxnPart> undecided = new ArrayDeque<>();
+    for (int round = 0; round < 40; round++) {
+      // Commits arrive three times as fast as the shard votes.
+      for (int i = 0; i < 15; i++) {
+        fixture.sent.clear();
+        fixture.commit(CoordinatorFixture.put("a"));
+        fixture.take(ParticipantMessage.PrepareTxn.class).stream()
+            .limit(1)
+            .forEach(sent -> undecided.add(sent.part()));
+      }
+      fixture.pass(60 * MILLIS);
+      for (int i = 0; i < 5; i++) {
+        fixture.chosen(
+            CoordinatorFixture.LOW,
+            CoordinatorFixture.yes(
+                undecided.remove(), 1 + 5L * round + i, fixture.clock().packed()));
+      }
+    }
+    assertTrue(fixture.coordinator.shed() > 0);
   }
 
   private boolean admits(long id, NodeId client, Key key) {

@@ -68,6 +68,10 @@ final class MetricsRoutes {
   private static void feeds(Scrape scrape, HostedNode node) {
     FeedSync feeds = node.map().feeds();
     for (FeedLag lag : FeedLag.of(feeds)) {
+      if (lag.failedBackupTask().isPresent()) {
+        scrape.add(MetricCatalog.BACKUP_FAILING, 1, lag.feed());
+        continue;
+      }
       scrape.add(MetricCatalog.FEED_LAG, lag.millis() / 1e3, lag.feed());
       scrape.add(MetricCatalog.FEED_KEEP, lag.keepMillis() / 1e3, lag.feed());
     }

@@ -10,6 +10,7 @@ import meridian.config.MapFile;
 import meridian.control.ClusterRecovery;
 import meridian.directory.ChangeRefusedException;
 import meridian.directory.RecoveryFinding;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.server.host.HostedNode;
 import meridian.sql.catalog.CatalogFence;
@@ -68,9 +69,10 @@ record RecoveryRoute(HostedNode node) {
         progress.isPresent() ? List.of() : shown(recovery.report(), hidesKeys));
   }
 
-  private List<RecoveryFinding> fenceSql() {
+  private List<RecoveryFinding> fenceSql(List<KeyRange> lost) {
     try {
-      return CatalogFence.raise(node.server().reaper(), node.server().features().epoch().number())
+      return CatalogFence.raise(
+              node.server().reaper(), node.server().features().epoch().number(), lost)
           .entrySet()
           .stream()
           .map(table -> new RecoveryFinding("damaged", table.getKey(), table.getValue()))

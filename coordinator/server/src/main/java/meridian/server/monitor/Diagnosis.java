@@ -203,7 +203,15 @@ public final class Diagnosis {
   }
 
   private void checkFeed(FeedLag lag) {
-    if (lag.millis() > lag.keepMillis()) {
+    Optional<String> task = lag.failedBackupTask();
+    if (task.isPresent()) {
+      add(
+          NOTICE,
+          "The backup service's last " + task.get() + " has failed",
+          "See the log of meridian backup. If that service is retired, drop the feed "
+              + lag.feed()
+              + ".");
+    } else if (lag.millis() > lag.keepMillis()) {
       add(
           NOTICE,
           "Feed " + lag.feed() + " has expired",

@@ -269,6 +269,12 @@ public final class MetricCatalog {
           Metric.Type.GAUGE,
           "",
           "Newest time that a continuous backup of all keys can restore");
+  public static final Metric BACKUP_FAILING =
+      add(
+          "meridian_backup_task_failing",
+          Metric.Type.GAUGE,
+          "feed",
+          "1 while a backup service fails to take, verify or prune backups");
   public static final Metric GATEWAY_READY =
       add("meridian_gateway_ready", Metric.Type.GAUGE, "", "On a gateway: 1 if `/readyz` succeeds");
   public static final Metric GATEWAY_SESSIONS =

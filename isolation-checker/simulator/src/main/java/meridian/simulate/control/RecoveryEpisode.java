@@ -54,7 +54,7 @@ final class RecoveryEpisode {
         () -> {
           Optional<String> done =
               operator.retryUntilDone(
-                  "a step of the recovery", server -> on(server).step(consent, List::of));
+                  "a step of the recovery", server -> on(server).step(consent, _ -> List.of()));
           done.ifPresent(step -> cluster.trace("operator", NodeId.NONE, step));
           interruption.run();
           returnOldServers();

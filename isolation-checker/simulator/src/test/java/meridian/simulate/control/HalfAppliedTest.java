@@ -103,7 +103,7 @@ class HalfAppliedTest {
         });
   }
 
-  /// Demonstrates a limitation that `docs/operate/rebuild.md` documents.
+  /// Demonstrates a limitation of `admin rebuild` that `docs/operate/rebuild.md` documents.
   @Test
   void anAutomaticRetryRepeatsTheAppliedHalf() {
     play(

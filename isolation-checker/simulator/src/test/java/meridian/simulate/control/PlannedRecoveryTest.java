@@ -3,12 +3,14 @@ package meridian.simulate.control;
 import static meridian.simulate.control.SimOperator.SECONDS;
 import static meridian.simulate.control.StalledChangeTest.play;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
 import meridian.client.Batch;
+import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.control.ClusterRecovery;
 import meridian.directory.RecoveryFinding;
@@ -16,7 +18,9 @@ import meridian.directory.RecoveryPlan;
 import meridian.directory.RecoveryState;
 import meridian.model.Key;
 import meridian.model.NodeId;
+import meridian.model.Outcome;
 import meridian.model.ShardId;
+import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.shard.Tuning;
 import meridian.simulate.kernel.Trace;
@@ -61,6 +65,30 @@ class PlannedRecoveryTest {
               .forEach(shard -> assertEquals(3, shard.members().size()));
           recovery.returnOldCopy();
         });
+  }
+
+  @Test
+  void aTornTransactionIsNotReportedAsAborted() {
+    play(
+        (cluster, operator) -> {
+          var writer = new ScriptedClient(cluster, LOST.getFirst());
+          var client = new ScriptedClient(cluster, SURVIVOR);
+          lagIn(S2, cluster, operator);
+          TxnId torn = writer.call(operator, db -> db.execute(both("torn")).txn());
+          lose(cluster, operator);
+          new RecoveryEpisode(cluster, operator, LOST).recover(() -> {});
+
+          assertInstanceOf(
+              Outcome.Unknown.class, client.call(operator, db -> outcomeInS2(db, torn)));
+          assertInstanceOf(
+              Outcome.Aborted.class,
+              client.call(
+                  operator, db -> outcomeInS2(db, new TxnId(db.now(), torn.incarnation(), 99, 0))));
+        });
+  }
+
+  private static Outcome outcomeInS2(Database db, TxnId txn) {
+    return db.outcome(new Outcome.Token(txn, List.of(), Key.utf8("z-torn")));
   }
 
   @Test
@@ -199,6 +227,6 @@ class PlannedRecoveryTest {
         SURVIVOR,
         server ->
             RecoveryEpisode.on(server)
-                .step(new ClusterRecovery.Consent(absent, false, false), List::of));
+                .step(new ClusterRecovery.Consent(absent, false, false), _ -> List.of()));
   }
 }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import meridian.backup.BackupException;
 import meridian.backup.BatchWriter;
+import meridian.backup.EpochCheck;
 import meridian.backup.csv.CsvOptions;
 import meridian.backup.text.Csv;
 import meridian.backup.text.ImportRun;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Option;
       "65:a row is invalid; from a file nothing was imported, from a pipe the preceding rows",
       "69:the cluster is unreachable or refuses the request",
       "74:the file could not be read",
+      "75:the cluster was recovered or replaced meanwhile; run the same command again",
       ExitCode.HELP_NO_PERMISSION
     },
     footer = {
@@ -106,9 +108,17 @@ public final class ImportCommand extends ImportExportCommand {
     }
     try (RowParser rows = parser(file.isPresent() ? Files.newInputStream(file.get()) : System.in);
         Database database = open()) {
+      var epoch = EpochCheck.begin(database);
       var writer = new BatchWriter(database);
       try {
-        new ImportRun(rows, skipsBad, err).run("imported", writer::put, writer::finish);
+        new ImportRun(rows, skipsBad, err)
+            .run(
+                "imported",
+                writer::put,
+                () -> {
+                  writer.finish();
+                  epoch.confirm();
+                });
       } finally {
         rows.notices().forEach(err::println);
         writer.finish(); // from a pipe, the rows before an invalid one are still imported

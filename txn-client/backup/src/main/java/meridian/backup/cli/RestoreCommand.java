@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import meridian.backup.BackupException;
+import meridian.backup.EpochCheck;
 import meridian.backup.KeyMapping;
 import meridian.backup.KeyUtils;
 import meridian.backup.ProgressReporter;
@@ -323,8 +324,10 @@ public final class RestoreCommand implements Callable<Integer> {
         var chosen =
             new MetadataRestore(database.metadata(), rows.stream().filter(this::isChosen).toList());
         if (!skipsKeys) {
+          var epoch = EpochCheck.begin(database);
           var run = new RestoreRun(database, backup, mapping, err);
           long keys = selected.isPresent() ? run.runBesideWriters() : run.run();
+          epoch.confirm();
           out.printf(Locale.ROOT, "%s is restored: %,d keys written%n", what, keys);
         }
         chosen.run(out);

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 import meridian.backup.BackupException;
+import meridian.backup.EpochCheck;
 import meridian.backup.KeyMapping;
 import meridian.backup.ProgressReporter;
 import meridian.backup.Row;
@@ -70,6 +71,7 @@ public final class TableRestore {
     try (var replay = new LogReplay(needed, LogReplay.SORT_BYTES)) {
       Backup state = replay.until(Optional.of(source.at()), new ProgressReporter(err, "replayed"));
       List<Value> counters = counters(state, table);
+      var epoch = EpochCheck.begin(database);
       long number = database.transaction(tx -> reserve(tx, 1 + counters.size()));
       var copied = new ArrayList<Long>();
       for (int index : table.indexes()) {
@@ -97,6 +99,7 @@ public final class TableRestore {
                     : "note: if this command is interrupted after the table appears, run ")
                 + statement);
       }
+      epoch.confirm();
       err.flush();
       database.transact(
           tx -> {
@@ -156,6 +159,7 @@ public final class TableRestore {
 
   /// An earlier run's copy is dropped rather than resumed: that run may still be writing to it.
   private long reserve(Transaction tx, int count) {
+    CatalogFence.raiseIfEmpty(database, tx);
     Catalog stored = Catalog.read(tx);
     var definitions = new TreeMap<>(stored.definitions());
     tx.get(claim)

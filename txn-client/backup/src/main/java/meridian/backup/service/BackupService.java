@@ -17,6 +17,7 @@ import meridian.backup.format.BackupSeries;
 import meridian.backup.format.BackupSeries.Generation;
 import meridian.backup.format.Manifest;
 import meridian.backup.job.BackupRun;
+import meridian.backup.service.FailureMarkers.Task;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.RetriableException;
@@ -50,6 +51,7 @@ public final class BackupService {
   private final Settings settings;
   private final PrintWriter log;
   private final RetentionSweep sweep;
+  private final FailureMarkers markers;
 
   /// One for each generation that has a feed, oldest first.
   private final List<LogFollower> followers = new ArrayList<>();
@@ -57,6 +59,7 @@ public final class BackupService {
   private long attemptDueNanos = System.nanoTime();
   private long verificationDueNanos = System.nanoTime();
   private boolean isNewestVerified;
+  private long maintenanceFailures;
 
   /// The last generation that an earlier owner began, and may still be writing to.
   private long inheritedNumber;
@@ -67,6 +70,7 @@ public final class BackupService {
     this.settings = settings;
     this.log = new PrintWriter(log, true);
     this.sweep = new RetentionSweep(series, this.log);
+    this.markers = new FailureMarkers(database, series, settings.keys(), this.log);
   }
 
   /// Runs until it is interrupted, or a failure needs an operator.
@@ -185,7 +189,13 @@ public final class BackupService {
     // An attempt that seemed to fail may have finished its backup.
     if (System.nanoTime() - attemptDueNanos >= 0 && !followNewGenerations()) {
       attemptDueNanos = retryTimeNanos();
-      takeFullBackup(lease);
+      boolean hasFailed = true;
+      try {
+        takeFullBackup(lease);
+        hasFailed = false;
+      } finally {
+        markers.set(Task.BACKUP, hasFailed);
+      }
     }
   }
 
@@ -195,11 +205,21 @@ public final class BackupService {
   }
 
   private void verify(LogFollower newest) throws IOException {
-    switch (sweep.verify(newest.generation())) {
+    RetentionSweep.Verdict verdict = sweep.verify(newest.generation());
+    if (verdict != RetentionSweep.Verdict.INTACT) {
+      markers.set(Task.VERIFICATION, true);
+    }
+    switch (verdict) {
       case INTACT -> {
         dropFeedsOfLostGenerations(newest.generation());
         isNewestVerified = true;
-        tryTo("verify an earlier backup", () -> sweep.verifyOneBefore(newest.generation()));
+        // Only a check of all backups shows that known damage is gone.
+        tryTo(
+            "verify an earlier backup",
+            () ->
+                markers.set(
+                    Task.VERIFICATION,
+                    !sweep.verifyBefore(newest.generation(), markers.isSet(Task.VERIFICATION))));
       }
       case DAMAGED -> newest.close();
       case UNREADABLE -> verificationDueNanos = retryTimeNanos();
@@ -300,6 +320,7 @@ public final class BackupService {
   }
 
   private void prune(OwnerLease lease) {
+    long failuresBefore = maintenanceFailures;
     tryTo(
         "prune " + series.root(),
         () -> {
@@ -316,6 +337,7 @@ public final class BackupService {
             }
           }
         });
+    markers.set(Task.PRUNING, maintenanceFailures > failuresBefore);
   }
 
   private void deleteIfUnfinished(Generation generation, OwnerLease lease) {
@@ -343,6 +365,7 @@ public final class BackupService {
     try {
       work.run();
     } catch (IOException | BackupException | MeridianException failure) {
+      maintenanceFailures++;
       if (!Thread.currentThread().isInterrupted()) {
         log.printf("error: cannot %s: %s%n", what, failure.getMessage());
       }

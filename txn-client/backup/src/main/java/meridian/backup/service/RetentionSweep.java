@@ -36,13 +36,17 @@ record RetentionSweep(BackupSeries series, PrintWriter log) {
     }
   }
 
-  /// Verifies one earlier generation, at random. Reading all could outlast the schedule.
-  void verifyOneBefore(Generation newest) throws IOException {
+  /// Verifies the earlier generations, and returns whether they are intact.
+  ///
+  /// @param readsAll otherwise only one is read, at random: reading all could outlast the schedule
+  boolean verifyBefore(Generation newest, boolean readsAll) throws IOException {
     List<Generation> earlier =
         series.finished().stream().filter(one -> one.number() < newest.number()).toList();
-    if (!earlier.isEmpty()) {
-      verify(earlier.get(ThreadLocalRandom.current().nextInt(earlier.size())));
-    }
+    List<Generation> chosen =
+        readsAll || earlier.isEmpty()
+            ? earlier
+            : List.of(earlier.get(ThreadLocalRandom.current().nextInt(earlier.size())));
+    return chosen.stream().allMatch(one -> verify(one) == Verdict.INTACT);
   }
 
   /// Returns the finished generations before the newest intact one that begins by the horizon,

@@ -32,16 +32,17 @@ public final class CatalogFence {
   ///
   /// @param epoch the number of the recovery. A later one skips further, since it may lose this
   ///   change
+  /// @param lost the key ranges that stay unavailable
   /// @return the tables whose rows and definitions disagree, each with a description
-  public static SortedMap<String, String> raise(Database kv, int epoch) {
+  public static SortedMap<String, String> raise(Database kv, int epoch, List<KeyRange> lost) {
     return kv.transact(
         tx -> {
           Catalog stored = Catalog.read(tx);
           SortedMap<String, String> damage = new TreeMap<>();
           long numberLast = stored.numberLast();
-          for (Optional<Long> orphan = tableAfter(tx, numberLast);
+          for (Optional<Long> orphan = tableAfter(tx, numberLast, lost);
               orphan.isPresent();
-              orphan = tableAfter(tx, numberLast)) {
+              orphan = tableAfter(tx, numberLast, lost)) {
             numberLast = orphan.get();
             tx.delete(SqlKeyLayout.stamp(numberLast));
             damage.put(
@@ -49,10 +50,15 @@ public final class CatalogFence {
                 "its definition is lost: restore the table from a backup");
           }
           if (numberLast > 0) {
-            compareStamps(tx, stored, damage);
-            skipValues(tx, stored);
+            List<TableDefinition> tables =
+                stored.all(TableDefinition.class).stream()
+                    .filter(table -> isAvailable(SqlKeyLayout.stamp(table.number()), lost))
+                    .toList();
+            compareStamps(tx, tables, damage);
+            skipValues(tx, stored, lost);
             restamped(
                     stored,
+                    tables,
                     stored.version() + epoch * VERSION_STEP,
                     numberLast + epoch * NUMBER_STEP)
                 .write(tx, stored);
@@ -61,17 +67,36 @@ public final class CatalogFence {
         });
   }
 
-  private static Optional<Long> tableAfter(Transaction tx, long number) {
+  /// Raises the fence before the first schema change of a recovered store, and returns whether it
+  /// has done so. A recovery cannot tell a store that has lost all its SQL keys from one that never
+  /// had any.
+  public static boolean raiseIfEmpty(Database kv, Transaction tx) {
+    int epoch = Catalog.version(tx) == 0 ? kv.epoch().number() : 0;
+    if (epoch > 0) {
+      new Catalog(epoch * VERSION_STEP, epoch * NUMBER_STEP, new TreeMap<>())
+          .write(tx, Catalog.EMPTY);
+    }
+    return epoch > 0;
+  }
+
+  private static boolean isAvailable(Key key, List<KeyRange> lost) {
+    return lost.stream().noneMatch(range -> range.contains(key));
+  }
+
+  private static Optional<Long> tableAfter(Transaction tx, long number, List<KeyRange> lost) {
     KeyRange later =
         KeyRange.of(
             Key.wrap(SqlKeyLayout.table(number + 1)), Key.wrap(SqlKeyLayout.table(Long.MAX_VALUE)));
+    if (lost.stream().anyMatch(later::overlaps)) {
+      return Optional.empty();
+    }
     return tx.scan(later).limit(1).stream()
         .findFirst()
         .flatMap(row -> SqlKeyLayout.tableOf(row.key()));
   }
 
-  private static void compareStamps(Transaction tx, Catalog stored, Map<String, String> damage) {
-    List<TableDefinition> tables = stored.all(TableDefinition.class);
+  private static void compareStamps(
+      Transaction tx, List<TableDefinition> tables, Map<String, String> damage) {
     Map<Key, Value> stamps =
         tx.getAll(tables.stream().map(table -> SqlKeyLayout.stamp(table.number())).toList());
     for (TableDefinition table : tables) {
@@ -83,8 +108,11 @@ public final class CatalogFence {
     }
   }
 
-  private static void skipValues(Transaction tx, Catalog stored) {
-    List<Definition.Sequence> sequences = stored.all(Definition.Sequence.class);
+  private static void skipValues(Transaction tx, Catalog stored, List<KeyRange> lost) {
+    List<Definition.Sequence> sequences =
+        stored.all(Definition.Sequence.class).stream()
+            .filter(one -> isAvailable(SqlKeyLayout.counter(one.number()), lost))
+            .toList();
     Map<Key, Value> counters =
         tx.getAll(sequences.stream().map(one -> SqlKeyLayout.counter(one.number())).toList());
     for (Definition.Sequence sequence : sequences) {
@@ -95,11 +123,10 @@ public final class CatalogFence {
     }
   }
 
-  private static Catalog restamped(Catalog stored, long version, long numberLast) {
+  private static Catalog restamped(
+      Catalog stored, List<TableDefinition> tables, long version, long numberLast) {
     var definitions = new TreeMap<>(stored.definitions());
-    stored
-        .all(TableDefinition.class)
-        .forEach(table -> definitions.put(table.number(), table.stamped(version)));
+    tables.forEach(table -> definitions.put(table.number(), table.stamped(version)));
     return new Catalog(version, numberLast, definitions);
   }
 
