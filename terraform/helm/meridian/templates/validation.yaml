@@ -53,7 +53,7 @@
 {{- if and .Values.init .Release.IsInstall }}
   {{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items }}
     {{- if regexMatch (printf "^data-%s-server-.+-[1-9][0-9]*$" $.Release.Name) .metadata.name }}
-      {{- fail (printf "init: the volume %s may hold a cluster: add --set init=false to use it, or delete its claim" .metadata.name) }}
+      {{- fail (printf "init: the volume %s may hold a cluster: add --set init=false to use it, or delete its claim if it never held data" .metadata.name) }}
     {{- end }}
   {{- end }}
 {{- end }}

@@ -6,6 +6,9 @@ package meridian.txn;
 public final class QueueingDelay {
   private static final long INTERVAL_MICROS_MIN = 50_000;
 
+  /// An interval whose fastest commit is this close to the baseline had no queue.
+  private static final long UNQUEUED_MICROS = 5_000;
+
   private boolean hasBegun;
   private long beganMicros;
   private long fastestMicros = Long.MAX_VALUE;
@@ -13,6 +16,14 @@ public final class QueueingDelay {
   private long previousMicros;
   private boolean wasAlwaysLight = true;
   private long baseMicros = Long.MAX_VALUE;
+  private long totalMicros;
+
+  /// The mean latencies of the last two intervals without a queue. If most shards are distant, an
+  /// interval without a nearby commit is that slow too. Only the lower one counts, since a queue
+  /// may have drained during the other.
+  private long unqueuedMeanMicros;
+
+  private long earlierUnqueuedMeanMicros;
   private long delayMicros;
   private double perMicro;
 
@@ -26,6 +37,7 @@ public final class QueueingDelay {
     }
     fastestMicros = Math.min(fastestMicros, latencyMicros);
     samples++;
+    totalMicros += latencyMicros;
     wasAlwaysLight &= isLoadLight;
     long elapsedMicros = nowMicros - beganMicros;
     if (elapsedMicros < Math.max(INTERVAL_MICROS_MIN, fastestMicros)) {
@@ -37,11 +49,16 @@ public final class QueueingDelay {
             ? fastestMicros
             : Math.min(baseMicros, Math.max(fastestMicros, previousMicros));
     previousMicros = fastestMicros;
-    delayMicros = Math.max(0, fastestMicros - baseMicros);
+    if (fastestMicros <= baseMicros + UNQUEUED_MICROS) {
+      earlierUnqueuedMeanMicros = unqueuedMeanMicros;
+      unqueuedMeanMicros = totalMicros / samples;
+    }
+    delayMicros = Math.max(0, fastestMicros - unqueuedMicros());
     perMicro = (double) samples / elapsedMicros;
     beganMicros = nowMicros;
     fastestMicros = Long.MAX_VALUE;
     samples = 0;
+    totalMicros = 0;
     wasAlwaysLight = true;
     return true;
   }
@@ -58,6 +75,10 @@ public final class QueueingDelay {
   /// Returns how many commits can be in flight, at the recent throughput, before each is queued for
   /// the given time (Little's law).
   public long capacity(long queuedMicros) {
-    return (long) (perMicro * ((double) baseMicros + queuedMicros));
+    return (long) (perMicro * ((double) unqueuedMicros() + queuedMicros));
+  }
+
+  private long unqueuedMicros() {
+    return Math.max(baseMicros, Math.min(unqueuedMeanMicros, earlierUnqueuedMeanMicros));
   }
 }

@@ -273,7 +273,7 @@ public final class Session {
       Consumer<CallbackResult<List<MetadataRow>>> done) {
     new DirectoryRequester(this, requests, "backs up and restores only keys")
         .ask(
-            request::apply,
+            request,
             timeoutMicros,
             new DirectoryRequester.ReplyCallbacks<>(
                 reply ->
@@ -284,7 +284,8 @@ public final class Session {
                 done));
   }
 
-  /// Asks a coordinator for the cluster's current epoch.
+  /// Asks a coordinator for the cluster's current epoch. A learner does not know it, so the request
+  /// fails after a failover to one.
   public void askEpoch(long timeoutMicros, Consumer<CallbackResult<ClusterEpoch>> done) {
     new DirectoryRequester(this, requests, "has no epochs")
         .ask(
@@ -293,6 +294,7 @@ public final class Session {
             new DirectoryRequester.ReplyCallbacks<>(
                 reply ->
                     reply instanceof ClientMessage.Welcome welcome
+                            && (!welcome.isLearner() || isOnLearner())
                         ? Optional.of(welcome.epoch())
                         : Optional.empty(),
                 epoch -> {},

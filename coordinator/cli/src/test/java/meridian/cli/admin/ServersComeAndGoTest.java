@@ -616,7 +616,9 @@ class ServersComeAndGoTest {
       // catalog.
       Catalog before = db.read(ReadOptions.STRICT, Catalog::read);
       Key stamp = SqlKeyLayout.stamp(before.table("t").orElseThrow().number());
-      assertEquals(Map.of(), CatalogFence.raise(db, 2, List.of(KeyRange.from(stamp))));
+      db.put(SqlKeyLayout.stamp(50_000), Value.number(1));
+      var lost = KeyRange.of(stamp, SqlKeyLayout.stamp(40_000));
+      assertEquals(Set.of("table number 50000"), CatalogFence.raise(db, 2, List.of(lost)).keySet());
       Catalog after = db.read(ReadOptions.STRICT, Catalog::read);
       assertTrue(after.isOfOtherEpoch(before));
       assertEquals(before.table("t"), after.table("t"));

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
 import meridian.model.NodeId;
+import meridian.model.Outcome;
 import meridian.model.Timestamp;
 import meridian.node.Effects;
 import meridian.node.Now;
@@ -104,7 +105,9 @@ public final class LoadShedder {
     } else if (send.message() instanceof ClientMessage.Ended ended) {
       OptionalLong arrived = remove(new Id(send.to(), ended.id()));
       long nowMicros = now.monotonicMicros();
+      // A timeout may come from an unavailable shard, and does not measure the queue.
       if (arrived.isPresent()
+          && !(ended.outcome() instanceof Outcome.Unknown)
           && arrived.getAsLong() < nowMicros
           && delay.add(nowMicros - arrived.getAsLong(), inFlight.size() <= LIGHT_LOAD, nowMicros)
           && delay.micros() > CONGESTED_MICROS) {

@@ -24,6 +24,7 @@ import meridian.model.Write;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.txn.ClientMessage;
+import meridian.txn.QueueingDelay;
 import meridian.txn.Session;
 import meridian.txn.SessionConfig;
 import meridian.txn.SessionOutput;
@@ -182,6 +183,16 @@ class OverloadTest {
       }
     }
     assertTrue(fixture.coordinator.shed() > 0);
+  }
+
+  @Test
+  void rareNearbyCommitsDoNotMakeDistantOnesLookQueued() {
+    var delay = new QueueingDelay();
+    var random = new Random(1);
+    for (long now = 0; now < 60_000 * MILLIS; now += MILLIS) {
+      delay.add((random.nextInt(200) == 0 ? 2 : 200) * MILLIS, false, now);
+      assertTrue(delay.micros() < 20 * MILLIS);
+    }
   }
 
   private boolean admits(long id, NodeId client, Key key) {

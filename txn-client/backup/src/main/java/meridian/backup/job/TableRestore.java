@@ -99,11 +99,11 @@ public final class TableRestore {
                     : "note: if this command is interrupted after the table appears, run ")
                 + statement);
       }
-      epoch.confirm();
       err.flush();
       database.transact(
           tx -> {
             publish(tx, table, number, counters);
+            epoch.confirm(); // A later recovery invalidates the reads of this transaction.
           });
       if (!isCopy) {
         foreignKeys.forEach(this::addForeignKey);

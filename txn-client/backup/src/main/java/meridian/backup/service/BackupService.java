@@ -69,8 +69,8 @@ public final class BackupService {
     this.series = series;
     this.settings = settings;
     this.log = new PrintWriter(log, true);
-    this.sweep = new RetentionSweep(series, this.log);
     this.markers = new FailureMarkers(database, series, settings.keys(), this.log);
+    this.sweep = new RetentionSweep(series, this.log, () -> markers.set(Task.VERIFICATION, true));
   }
 
   /// Runs until it is interrupted, or a failure needs an operator.
@@ -189,12 +189,11 @@ public final class BackupService {
     // An attempt that seemed to fail may have finished its backup.
     if (System.nanoTime() - attemptDueNanos >= 0 && !followNewGenerations()) {
       attemptDueNanos = retryTimeNanos();
-      boolean hasFailed = true;
       try {
         takeFullBackup(lease);
-        hasFailed = false;
-      } finally {
-        markers.set(Task.BACKUP, hasFailed);
+      } catch (IOException | RuntimeException failure) {
+        markers.set(Task.BACKUP, true);
+        throw failure;
       }
     }
   }
@@ -205,14 +204,13 @@ public final class BackupService {
   }
 
   private void verify(LogFollower newest) throws IOException {
-    RetentionSweep.Verdict verdict = sweep.verify(newest.generation());
-    if (verdict != RetentionSweep.Verdict.INTACT) {
-      markers.set(Task.VERIFICATION, true);
-    }
-    switch (verdict) {
+    switch (sweep.verify(newest.generation())) {
       case INTACT -> {
         dropFeedsOfLostGenerations(newest.generation());
         isNewestVerified = true;
+        if (newest.generation().number() > inheritedNumber) {
+          markers.set(Task.BACKUP, false);
+        }
         // Only a check of all backups shows that known damage is gone.
         tryTo(
             "verify an earlier backup",

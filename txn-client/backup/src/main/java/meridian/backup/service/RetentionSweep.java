@@ -14,7 +14,7 @@ import meridian.model.Timestamp;
 
 /// Verifies generations, and finds those that the retention period no longer needs. A generation
 /// that cannot be read is logged, and does not stop the sweep.
-record RetentionSweep(BackupSeries series, PrintWriter log) {
+record RetentionSweep(BackupSeries series, PrintWriter log, Runnable onFailure) {
   enum Verdict {
     INTACT,
     DAMAGED,
@@ -89,6 +89,7 @@ record RetentionSweep(BackupSeries series, PrintWriter log) {
   private void report(Generation generation, Exception failure) {
     if (!Thread.currentThread().isInterrupted()) {
       log.printf("error: cannot verify %s: %s%n", generation, failure.getMessage());
+      onFailure.run();
     }
   }
 }

@@ -45,7 +45,7 @@ class RetentionSweepTest {
             .append(new ChangeLogSegment(second, "token", Optional.empty(), List.of()), 1);
       }
     }
-    var sweep = new RetentionSweep(series, log);
+    var sweep = new RetentionSweep(series, log, () -> {});
     assertEquals(List.of(), sweep.obsolete(second.minusMillis(1)));
     assertEquals(List.of(series.generation(1)), sweep.obsolete(second));
     BackupLocation first = series.generation(1).folder();

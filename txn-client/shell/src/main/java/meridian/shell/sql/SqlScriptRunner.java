@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.exit.ExitCode;
 import meridian.shell.ShellError;
+import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.TableDefinition;
 
 /// One run of a script: statements and commands, or the dump of another database.
@@ -28,6 +29,9 @@ final class SqlScriptRunner {
 
   /// The exit code of the first failure.
   private int exitCode = ExitCode.OK;
+
+  /// The catalog after the previous statement.
+  private Catalog catalog = Catalog.EMPTY;
 
   SqlScriptRunner(SqlShell shell, Reader text, Optional<String> name, boolean keepsGoing) {
     this.shell = shell;
@@ -51,6 +55,7 @@ final class SqlScriptRunner {
       } else {
         for (String statement : sql.add(line.get().text(), line.get().end())) {
           statement(statement, where);
+          checkForRecovery(where);
         }
       }
     }
@@ -64,11 +69,27 @@ final class SqlScriptRunner {
       statement(last.get(), where);
     }
     flush(where);
+    checkForRecovery(where);
     if (shouldContinue() && isCutOff) {
       fail(new ShellError(ExitCode.USAGE, "the text ends within quotes or a comment"), where);
     } else if (shouldContinue() && source.orElse(null) instanceof SqliteDump) {
       fail(
           new ShellError(ExitCode.FAILED, "the dump ends before its COMMIT: it is incomplete"),
+          where);
+    }
+  }
+
+  /// After a recovery, the first statement on a table loads a catalog of the new epoch (rule N28).
+  private void checkForRecovery(String where) {
+    Catalog before = catalog;
+    catalog = shell.session().knownCatalog();
+    if (before.version() > 0
+        && catalog.version() > before.version()
+        && catalog.isOfOtherEpoch(before)) {
+      fail(
+          new ShellError(
+              ExitCode.FAILED,
+              "the cluster was recovered meanwhile, so earlier changes of this script may be lost: check its tables, or drop them and run it again"),
           where);
     }
   }

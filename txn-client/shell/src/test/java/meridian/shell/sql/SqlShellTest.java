@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.client.Database;
 import meridian.client.Meridian;
@@ -26,6 +27,7 @@ import meridian.jdbc.MeridianDriver;
 import meridian.shell.AnsiStyle;
 import meridian.shell.ClusterCommands;
 import meridian.shell.ShellError;
+import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.TableDefinition;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.AfterEach;
@@ -371,5 +373,15 @@ class SqlShellTest {
     // progress, and commits the rows; then records its completion.
     assertEquals(
         "Read Read " + "Read Read Commit " + "Read Commit", String.join(" ", sent.values()));
+  }
+
+  @Test
+  void aScriptStopsAfterARecovery() {
+    CatalogFence.raise(database, 1, List.of());
+    assertEquals(
+        ExitCode.FAILED,
+        shell.run("select 1;\ninsert into city(id) values (4);\ninsert into city(id) values (5);"));
+    assertTrue(err.toString().contains("recovered meanwhile"), err::toString);
+    assertEquals("n\n4\n", run(".mode csv\nselect max(id) n from city;"));
   }
 }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.Transaction;
 import meridian.model.Key;
@@ -87,12 +88,25 @@ public final class CatalogFence {
     KeyRange later =
         KeyRange.of(
             Key.wrap(SqlKeyLayout.table(number + 1)), Key.wrap(SqlKeyLayout.table(Long.MAX_VALUE)));
-    if (lost.stream().anyMatch(later::overlaps)) {
-      return Optional.empty();
-    }
-    return tx.scan(later).limit(1).stream()
+    return without(later, lost).stream()
+        .flatMap(part -> tx.scan(part).limit(1).stream())
         .findFirst()
         .flatMap(row -> SqlKeyLayout.tableOf(row.key()));
+  }
+
+  /// Returns the parts of a range that are not lost, in key order.
+  private static List<KeyRange> without(KeyRange range, List<KeyRange> lost) {
+    List<KeyRange> parts = List.of(range);
+    for (KeyRange gap : lost) {
+      KeyRange below = KeyRange.of(Key.EMPTY, gap.start());
+      KeyRange above = gap.end().map(KeyRange::from).orElse(KeyRange.NONE);
+      parts =
+          parts.stream()
+              .flatMap(part -> Stream.of(part.intersect(below), part.intersect(above)))
+              .filter(part -> !part.isEmpty())
+              .toList();
+    }
+    return parts;
   }
 
   private static void compareStamps(
