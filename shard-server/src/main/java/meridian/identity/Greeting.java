@@ -33,6 +33,8 @@ public record Greeting(
           Feature.COMPUTED_TUPLES,
           Feature.REBUILD_MARKS,
           Feature.STATE_BLOCKS,
+          Feature.SORTED_RUNS,
+          Feature.COPY_WINDOWS,
           Feature.COMPLETE_SWEEPS,
           Feature.TURNS,
           Feature.FEEDS,

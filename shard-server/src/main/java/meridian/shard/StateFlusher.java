@@ -166,7 +166,9 @@ final class StateFlusher {
     flushBegunMicros = now.monotonicMicros();
     flushingEntryBytes = freshEntryBytes;
     freshEntryBytes = 0;
-    begin(FlushKind.STATE, chains.addTo(versions().flush(shardState().tables())), out);
+    StateFlush flush = chains.addTo(versions().flush(shardState().tables()));
+    begin(
+        FlushKind.STATE, owner.group().isInUse(Feature.SORTED_RUNS) ? flush.inRuns() : flush, out);
   }
 
   /// Returns the flush interval, which is longer for a shard without writes.

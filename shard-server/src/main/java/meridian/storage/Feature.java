@@ -84,6 +84,12 @@ public enum Feature {
   /// Old versions and outcomes in blocks. An earlier release would misread the state store.
   STATE_BLOCKS("state-blocks", true),
 
+  /// Scattered writes in sorted runs. An earlier release would not see them.
+  SORTED_RUNS("sorted-runs", true),
+
+  /// Several chunks of a migration in flight. An earlier release would refuse all but one.
+  COPY_WINDOWS("copy-windows", true),
+
   /// Range tombstones that are dropped as soon as per-key deletions have replaced them. An earlier
   /// release would keep them.
   COMPLETE_SWEEPS("complete-sweeps", true),

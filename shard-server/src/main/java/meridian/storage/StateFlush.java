@@ -35,11 +35,13 @@ public record StateFlush(
   /// Controls how the store writes a flush.
   ///
   /// @param usesBlocks whether the store may write the layout of [Feature#STATE_BLOCKS]
+  /// @param usesRuns whether it may write the layout of [Feature#SORTED_RUNS]
   /// @param forgetsUnder a shard map. If present, the store deletes the outcomes that no
   ///   participant needs according to this map and the metadata (rule G3)
   /// @param listsAllKeys whether [StateReader#listedKeys] must include every row
-  public record Options(boolean usesBlocks, Optional<ShardMap> forgetsUnder, boolean listsAllKeys) {
-    static final Options DEFAULT = new Options(false, Optional.empty(), false);
+  public record Options(
+      boolean usesBlocks, boolean usesRuns, Optional<ShardMap> forgetsUnder, boolean listsAllKeys) {
+    static final Options DEFAULT = new Options(false, false, Optional.empty(), false);
   }
 
   public StateFlush {
@@ -56,11 +58,19 @@ public record StateFlush(
 
   /// The same flush in the layout of [Feature#STATE_BLOCKS].
   public StateFlush inBlocks(Optional<ShardMap> forgetsUnder) {
-    return copy(chain, new Options(true, forgetsUnder, options.listsAllKeys()));
+    return copy(chain, new Options(true, options.usesRuns(), forgetsUnder, options.listsAllKeys()));
+  }
+
+  /// The same flush in the layout of [Feature#SORTED_RUNS].
+  public StateFlush inRuns() {
+    return copy(
+        chain,
+        new Options(options.usesBlocks(), true, options.forgetsUnder(), options.listsAllKeys()));
   }
 
   public StateFlush listingAllKeys() {
-    return copy(chain, new Options(options.usesBlocks(), options.forgetsUnder(), true));
+    return copy(
+        chain, new Options(options.usesBlocks(), options.usesRuns(), options.forgetsUnder(), true));
   }
 
   /// Returns a flush that erases the next part of a shard.

@@ -1,7 +1,10 @@
 package meridian.storage.cells;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import meridian.model.Key;
+import meridian.model.Loops;
 import meridian.model.ShardId;
 
 /// Classifies cells by name, for fault injection.
@@ -24,6 +27,18 @@ public final class CellNames {
   public static byte[] acrossReplicas(byte[] name) {
     boolean isBlock = name[0] == StateCellNames.HISTORY || OutcomeBlock.isBlock(name);
     return Arrays.copyOf(name, isBlock ? StateCellNames.PREFIX_BYTES : name.length);
+  }
+
+  /// Whether the cell is a list of runs, a block of a run, or part of a run's filter.
+  public static boolean isOfRuns(byte[] name) {
+    return name[0] >= StateCellNames.RUNS && name[0] <= StateCellNames.RUN_FILTER;
+  }
+
+  /// Returns the names and contents of the versions in a block of a run; none for other cells.
+  public static List<Map.Entry<byte[], byte[]>> versionsInRun(byte[] name, byte[] content) {
+    return name[0] == StateCellNames.RUN_BLOCK
+        ? Loops.map(new RunBlock(content).versions(), one -> Map.entry(one.name(), one.content()))
+        : List.of();
   }
 
   public static boolean isOutcome(byte[] name) {

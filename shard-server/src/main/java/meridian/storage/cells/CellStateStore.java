@@ -43,22 +43,35 @@ public final class CellStateStore implements StateStore {
 
   private final CheckedCells cells;
   private final RecordFormat format;
+  private final RunPolicy policy;
+  private final RunFilters filters;
 
   public CellStateStore(Cells cells, RecordFormat format) {
+    this(cells, format, RunPolicy.DEFAULT);
+  }
+
+  public CellStateStore(Cells cells, RecordFormat format, RunPolicy policy) {
+    this.policy = policy;
+    this.filters = new RunFilters(policy.cachedSegments());
     this.cells = new CheckedCells(cells);
     this.format = format;
   }
 
   @Override
   public Optional<Version> version(ShardId shard, Key key, Timestamp atMost) {
-    return cells.read(reader -> VersionCells.newest(reader, shard, key, atMost));
+    return cells.read(
+        reader ->
+            VersionCells.newest(SortedRuns.ofKey(reader, shard, key, filters), shard, key, atMost));
   }
 
   @Override
   public List<SnapshotRow> rows(ShardId shard, KeyRange range, boolean reverse, int keysMax) {
     return range.isEmpty()
         ? List.of()
-        : cells.read(reader -> VersionCells.rows(reader, shard, range, reverse, keysMax));
+        : cells.read(
+            reader ->
+                VersionCells.rows(
+                    SortedRuns.ofShard(reader, shard), shard, range, reverse, keysMax));
   }
 
   @Override
@@ -67,7 +80,15 @@ public final class CellStateStore implements StateStore {
     return range.isEmpty()
         ? new StateChunk(List.of(), true)
         : cells.read(
-            reader -> VersionCells.page(reader, shard, range, reverse, at, keysMax, bytesMax));
+            reader ->
+                VersionCells.page(
+                    SortedRuns.ofShard(reader, shard),
+                    shard,
+                    range,
+                    reverse,
+                    at,
+                    keysMax,
+                    bytesMax));
   }
 
   @Override
@@ -77,18 +98,27 @@ public final class CellStateStore implements StateStore {
 
   @Override
   public List<Version> versionsSince(ShardId shard, Key key, Timestamp atLeast, int versionsMax) {
-    return cells.read(reader -> VersionCells.oldest(reader, shard, key, atLeast, versionsMax));
+    return cells.read(
+        reader ->
+            VersionCells.oldest(
+                SortedRuns.ofKey(reader, shard, key, filters), shard, key, atLeast, versionsMax));
   }
 
   @Override
   public StateChunk piece(ShardId shard, KeyRange range, Timestamp atMost, long bytesMax) {
-    return cells.read(reader -> VersionCells.piece(reader, shard, range, atMost, bytesMax));
+    return cells.read(
+        reader ->
+            VersionCells.piece(SortedRuns.ofShard(reader, shard), shard, range, atMost, bytesMax));
   }
 
   @Override
   public SnapshotRow intactVersions(ShardId shard, Key key, long bytesMax) {
     return cells.read(
-        reader -> new SnapshotRow(key, VersionCells.intactVersions(reader, shard, key, bytesMax)));
+        reader ->
+            new SnapshotRow(
+                key,
+                VersionCells.intactVersions(
+                    SortedRuns.ofKey(reader, shard, key, filters), shard, key, bytesMax)));
   }
 
   @Override
@@ -172,8 +202,11 @@ public final class CellStateStore implements StateStore {
   /// earlier step overwrites that cell with empty metadata, in case it was damaged.
   private void erase(ShardId shard, Cells.Writer writer) {
     ShardMetadata everything = ShardMetadata.empty();
+    writer.delete(StateCellNames.runs(shard));
     boolean isAny =
-        VersionWriter.of(writer, shard, everything).erase(ERASED_KEYS)
+        deleteSome(writer, StateCellNames.runBlocksOf(shard))
+            || deleteSome(writer, StateCellNames.runFiltersOf(shard))
+            || VersionWriter.of(writer, shard, everything).erase(ERASED_KEYS)
             || deleteSome(writer, StateCellNames.outcomes(shard))
             || deleteSome(writer, StateCellNames.garbageOf(shard))
             || deleteSome(writer, StateCellNames.historyOf(shard))
@@ -214,18 +247,12 @@ public final class CellStateStore implements StateStore {
       new OutcomeCollector(writer, outcomes, flush.tables(), flush.options().forgetsUnder().get())
           .collect(flush.outcomes().size());
     }
-    put(writer, StateCellNames.tables(shard), format.encode(flush.tables()));
 
     var versions = VersionWriter.of(writer, shard, flush.tables());
     List<SnapshotRow> rows = new ArrayList<>(flush.rows());
     rows.sort(Comparator.comparing(SnapshotRow::key)); // Adjacent keys share pages.
-    if (flush.options().usesBlocks() && flush.repaired().isEmpty()) {
-      // Pack old versions into history blocks. A repair skips this, since it
-      // needs one cell per version.
-      new VersionPacker(versions).write(rows);
-    } else {
-      rows.forEach(versions::write);
-    }
+    int changed = writeRows(flush, rows, versions);
+    put(writer, StateCellNames.tables(shard), format.encode(flush.tables()));
     for (Key key : flush.repaired()) {
       versions.dropDamaged(key, flush.tables().horizon());
       versions.collectRepaired(key);
@@ -238,8 +265,54 @@ public final class CellStateStore implements StateStore {
       rows.forEach(row -> versions.garbage().add(row.key()));
     }
     versions.garbage().write();
-    versions.collectListed(Math.max(LISTED_MAX, LISTED_PER_CHANGED * rows.size()));
+    versions.collectListed(Math.max(LISTED_MAX, LISTED_PER_CHANGED * changed));
     sweep(versions);
+  }
+
+  /// Writes sorted rows to the base or to a new run. Returns the number of keys that this has
+  /// changed, including those that were merged from runs.
+  private int writeRows(StateFlush flush, List<SnapshotRow> rows, VersionWriter versions) {
+    var runs = new RunWriter(versions, policy, filters);
+    boolean isRegular =
+        !versions.isPieced() && flush.repaired().isEmpty() && flush.substitutes().isEmpty();
+    ScatteredRows divided =
+        isRegular && flush.options().usesRuns() && !runs.isFull() && rows.size() >= policy.rowsMin()
+            ? ScatteredRows.of(
+                versions.cells(),
+                flush.shard(),
+                rows,
+                storedTsMax(versions.cells(), flush.shard()),
+                policy)
+            : ScatteredRows.none(rows);
+    List<SnapshotRow> forBase = new ArrayList<>(divided.forBase());
+    forBase.forEach(row -> runs.moveToBase(row.key()));
+    flush.repaired().forEach(runs::moveToBase);
+    flush.substitutes().forEach(row -> runs.moveToBase(row.key()));
+    if (isRegular && forBase.addAll(runs.sweep(divided.forRun()))) {
+      forBase.sort(Comparator.comparing(SnapshotRow::key));
+    }
+    runs.finish(divided.forRun());
+    if (flush.options().usesBlocks() && flush.repaired().isEmpty()) {
+      // Pack old versions into history blocks. A repair skips this, since it
+      // needs one cell per version.
+      new VersionPacker(versions).write(forBase);
+    } else {
+      forBase.forEach(versions::write);
+    }
+    return forBase.size() + divided.forRun().size();
+  }
+
+  /// Returns an upper bound for the timestamps of a shard's stored versions. Only the intact
+  /// metadata of a complete state gives one.
+  private Timestamp storedTsMax(Cells.Reader reader, ShardId shard) {
+    byte[] name = StateCellNames.tables(shard);
+    return reader
+        .get(name)
+        .flatMap(content -> CellChecksums.body(name, content))
+        .map(format::tables)
+        .filter(stored -> stored.isComplete() && stored.ctsMax().isAfter(Timestamp.ZERO))
+        .map(ShardMetadata::ctsMax)
+        .orElse(Timestamp.MAX);
   }
 
   /// Continues the shard's garbage sweep from its stored position, wrapping around at the end.

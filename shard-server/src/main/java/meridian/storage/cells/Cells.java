@@ -43,8 +43,8 @@ public interface Cells extends AutoCloseable {
   @Override
   void close();
 
-  /// A read cursor over the cells.
-  interface Reader {
+  /// The operations of a read cursor that suffice to read versions.
+  interface Cursor {
     /// Moves to the first cell at or after a name; false if there is none.
     boolean seek(byte[] name);
 
@@ -54,15 +54,6 @@ public interface Cells extends AutoCloseable {
     /// Moves to the next cell; false if there is none. Valid only after a successful seek, and
     /// before any change.
     boolean next();
-
-    /// Moves to the previous cell; false if there is none. Has the same precondition as `next`.
-    boolean previous();
-
-    /// Moves to the first cell without comparing names; false if the map is empty.
-    boolean first();
-
-    /// Moves to the last cell without comparing names; false if the map is empty.
-    boolean last();
 
     /// Returns the current cell's name.
     byte[] name();
@@ -84,6 +75,18 @@ public interface Cells extends AutoCloseable {
       byte[] start = contentStart(offset + bytesMax);
       return Arrays.copyOfRange(start, Math.min(offset, start.length), start.length);
     }
+  }
+
+  /// A read cursor over the cells.
+  interface Reader extends Cursor {
+    /// Moves to the previous cell; false if there is none. Has the same precondition as `next`.
+    boolean previous();
+
+    /// Moves to the first cell without comparing names; false if the map is empty.
+    boolean first();
+
+    /// Moves to the last cell without comparing names; false if the map is empty.
+    boolean last();
 
     /// Returns the content of the named cell, if it exists.
     Optional<byte[]> get(byte[] name);

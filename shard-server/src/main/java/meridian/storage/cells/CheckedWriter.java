@@ -1,5 +1,7 @@
 package meridian.storage.cells;
 
+import java.util.Arrays;
+
 /// Modifies the state's cells, and verifies that each new cell is in order with its neighbours
 /// (rule M3). A cell inserted next to a damaged name could be out of order, and hide the damage
 /// from searches. So every method throws [DamagedName] at such a name, and the update restarts.
@@ -16,6 +18,11 @@ final class CheckedWriter extends CheckedReader implements Cells.Writer {
   }
 
   private final Cells.Writer stored;
+
+  /// The last inserted name and its verified successor. No cell lies between them.
+  private byte[] gapStart = {};
+
+  private byte[] gapEnd = {};
 
   CheckedWriter(Cells.Writer stored) {
     super(
@@ -41,12 +48,29 @@ final class CheckedWriter extends CheckedReader implements Cells.Writer {
       var _ = identify();
       return false;
     }
-    written(name);
-    var _ = previous() ? stored.next() : stored.first();
-    written(name);
-    var _ = next() ? stored.previous() : stored.last();
+    if (!isInGap(name)) {
+      written(name);
+      var _ = previous() ? stored.next() : stored.first();
+      written(name);
+      boolean hasNext = next();
+      gapEnd = hasNext ? name() : new byte[] {(byte) 0xff};
+      var _ = hasNext ? stored.previous() : stored.last();
+    }
+    gapStart = name;
     written(name);
     return true;
+  }
+
+  /// Whether the cell just inserted belongs in the known gap and has landed there. Consecutive
+  /// insertions then need not verify the same neighbours again. The cursor stays at the cell.
+  private boolean isInGap(byte[] name) {
+    if (Arrays.compareUnsigned(name, gapStart) <= 0 || Arrays.compareUnsigned(name, gapEnd) >= 0) {
+      return false;
+    }
+    boolean hasPrevious = stored.previous();
+    boolean follows = hasPrevious && Arrays.equals(stored.name(), gapStart);
+    var _ = hasPrevious ? stored.next() : stored.first();
+    return follows;
   }
 
   @Override
@@ -63,6 +87,7 @@ final class CheckedWriter extends CheckedReader implements Cells.Writer {
 
   @Override
   public void deleteHere() {
+    gapEnd = gapStart;
     stored.deleteHere();
   }
 }

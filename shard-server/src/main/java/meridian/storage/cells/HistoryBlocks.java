@@ -34,18 +34,18 @@ final class HistoryBlocks {
   }
 
   /// Returns the stream position before which all blocks have been dropped.
-  static long liveFrom(Cells.Reader cells, ShardId shard) {
+  static long liveFrom(Cells.Cursor cells, ShardId shard) {
     return seek(cells, shard, 0) && cells.contentBytes() == BODY_AT
         ? StateCellNames.endOfHistory(cells.name())
         : 0;
   }
 
   /// The bytes that are not collected yet.
-  static long liveBytes(Cells.Reader cells, ShardId shard) {
+  static long liveBytes(Cells.Cursor cells, ShardId shard) {
     return end(cells, shard) - liveFrom(cells, shard);
   }
 
-  private static long end(Cells.Reader cells, ShardId shard) {
+  private static long end(Cells.Cursor cells, ShardId shard) {
     return cells.seekBelow(StateCellNames.history(shard, Long.MAX_VALUE, 0))
             && isAtBlock(cells, shard)
         ? StateCellNames.endOfHistory(cells.name())
@@ -53,17 +53,17 @@ final class HistoryBlocks {
   }
 
   /// Moves to the first block that ends after a position.
-  private static boolean seek(Cells.Reader cells, ShardId shard, long position) {
+  private static boolean seek(Cells.Cursor cells, ShardId shard, long position) {
     return cells.seek(StateCellNames.history(shard, position + 1, 0)) && isAtBlock(cells, shard);
   }
 
-  private static boolean isAtBlock(Cells.Reader cells, ShardId shard) {
+  private static boolean isAtBlock(Cells.Cursor cells, ShardId shard) {
     return KeyTrieLayer.startsWith(cells.name(), StateCellNames.historyOf(shard));
   }
 
   /// Reads the encoded version at a pointer, which must not have been collected. The result carries
   /// its own checksums.
-  static byte[] read(Cells.Reader cells, ShardId shard, VersionPointer pointer) {
+  static byte[] read(Cells.Cursor cells, ShardId shard, VersionPointer pointer) {
     if (seek(cells, shard, pointer.position())) {
       long fromEnd = StateCellNames.endOfHistory(cells.name()) - pointer.position();
       long offset = cells.contentBytes() - fromEnd;

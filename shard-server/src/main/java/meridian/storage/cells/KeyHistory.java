@@ -14,7 +14,7 @@ import meridian.storage.Version;
 /// are older than all of the key's cells, and only its oldest cell points to them. Every method may
 /// move the cursor of the cells.
 final class KeyHistory {
-  private final Cells.Reader cells;
+  private final Cells.Cursor cells;
   private final ShardId shard;
   private final Key key;
   private final long liveFrom;
@@ -25,7 +25,7 @@ final class KeyHistory {
   private Position position;
 
   /// Starts at the version that has these pointers.
-  KeyHistory(Cells.Reader cells, ShardId shard, Key key, List<VersionPointer> pointers) {
+  KeyHistory(Cells.Cursor cells, ShardId shard, Key key, List<VersionPointer> pointers) {
     this.cells = cells;
     this.shard = shard;
     this.key = key;
@@ -34,7 +34,7 @@ final class KeyHistory {
   }
 
   /// Starts at the key's oldest cell.
-  static KeyHistory of(Cells.Reader cells, ShardId shard, Key key) {
+  static KeyHistory of(Cells.Cursor cells, ShardId shard, Key key) {
     boolean exists = VersionCells.seekOldest(cells, shard, key);
     return new KeyHistory(cells, shard, key, exists ? VersionPointer.atCursor(cells) : List.of());
   }

@@ -32,10 +32,10 @@ public final class LiveSizeCounter {
   }
 
   /// Counts the next batch of keys, and returns whether more may remain.
-  boolean countNextBatch(Cells.Reader cells) {
+  boolean countNextBatch(Cells.Cursor cells) {
+    Optional<Key> next = VersionCells.from(cells, shard, rest.start());
     for (int i = 0; i < KEYS; i++) {
-      Optional<Key> next = VersionCells.from(cells, shard, rest.start()).filter(rest::contains);
-      if (next.isEmpty()) {
+      if (next.filter(rest::contains).isEmpty()) {
         return false;
       }
       if (VersionContent.head(cells).filter(head -> !VersionContent.isDeletion(head)).isPresent()) {
@@ -44,6 +44,7 @@ public final class LiveSizeCounter {
         count(next.get(), cells.contentBytes() - pointerBytes);
       }
       rest = new KeyRange(next.get().next(), rest.end());
+      next = VersionCells.after(cells, shard, next.get());
     }
     return true;
   }

@@ -34,7 +34,10 @@ public final class ShardSizeScanner {
 
   /// Measures all versions of a shard, stopping early if `hasTime` becomes false.
   public Amount of(ShardId shard, BooleanSupplier hasTime) {
-    long inBlocks = cells.read(reader -> HistoryBlocks.liveBytes(reader, shard));
+    long inBlocks =
+        cells.read(
+            reader ->
+                HistoryBlocks.liveBytes(reader, shard) + SortedRuns.read(reader, shard).bytes());
     return of(KeyTrieLayer.of(shard, Key.EMPTY), hasTime).plus(new Amount(inBlocks, true));
   }
 
@@ -43,7 +46,7 @@ public final class ShardSizeScanner {
     LiveSizeCounter count = new LiveSizeCounter(shard, keys);
     boolean more = true;
     while (more && hasTime.getAsBoolean()) {
-      more = cells.read(count::countNextBatch);
+      more = cells.read(reader -> count.countNextBatch(SortedRuns.ofShard(reader, shard)));
     }
     return count;
   }

@@ -17,6 +17,9 @@ final class StateCellNames {
   static final byte BLOCK = 7;
   static final byte HISTORY = 8;
   static final byte FORGETTING = 9;
+  static final byte RUNS = 10;
+  static final byte RUN_BLOCK = 11;
+  static final byte RUN_FILTER = 12;
 
   /// The size of a name's prefix: the cell's kind and the shard number.
   static final int PREFIX_BYTES = 1 + Integer.BYTES;
@@ -129,6 +132,36 @@ final class StateCellNames {
 
   static long expiryOfHistory(byte[] name) {
     return ByteBuffer.wrap(name).getLong(PREFIX_BYTES + Long.BYTES);
+  }
+
+  /// Returns the name of a shard's list of [SortedRuns].
+  static byte[] runs(ShardId shard) {
+    return ofShard(RUNS, shard, 0).array();
+  }
+
+  static byte[] runBlocksOf(ShardId shard) {
+    return ofShard(RUN_BLOCK, shard, 0).array();
+  }
+
+  /// Returns the name of a run's block that ends with a version. The name of every version in a run
+  /// fits with room to spare, so truncating a longer search target does not change the result.
+  static byte[] runBlock(ShardId shard, long run, byte[] version) {
+    int bytes = Math.min(version.length, Cells.NAME_BYTES_MAX - PREFIX_BYTES - Long.BYTES);
+    return ofShard(RUN_BLOCK, shard, Long.BYTES + bytes)
+        .putLong(run)
+        .put(version, 0, bytes)
+        .array();
+  }
+
+  static byte[] runFiltersOf(ShardId shard) {
+    return ofShard(RUN_FILTER, shard, 0).array();
+  }
+
+  static byte[] runFilter(ShardId shard, long run, int number) {
+    return ofShard(RUN_FILTER, shard, Long.BYTES + Integer.BYTES)
+        .putLong(run)
+        .putInt(number)
+        .array();
   }
 
   private static ByteBuffer ofShard(byte kind, ShardId shard, int more) {

@@ -18,10 +18,12 @@ final class VersionCells {
   /// The approximate overhead of a version beyond its key and value.
   private static final int VERSION_BYTES = 16;
 
+  private static final int STEPS_MAX = 3;
+
   private VersionCells() {}
 
   /// The newest version at or before a timestamp.
-  static Optional<Version> newest(Cells.Reader cells, ShardId shard, Key key, Timestamp atMost) {
+  static Optional<Version> newest(Cells.Cursor cells, ShardId shard, Key key, Timestamp atMost) {
     KeyTrieLayer layer = KeyTrieLayer.of(shard, key);
     if (cells.seek(layer.version(key, atMost))
         && KeyTrieLayer.startsWith(cells.name(), layer.versions(key))) {
@@ -35,7 +37,7 @@ final class VersionCells {
   }
 
   /// Moves to the oldest cell of a key; false if it has none.
-  static boolean seekOldest(Cells.Reader cells, ShardId shard, Key key) {
+  static boolean seekOldest(Cells.Cursor cells, ShardId shard, Key key) {
     KeyTrieLayer layer = KeyTrieLayer.of(shard, key);
     return cells.seekBelow(layer.link(key))
         && KeyTrieLayer.startsWith(cells.name(), layer.versions(key));
@@ -43,7 +45,7 @@ final class VersionCells {
 
   /// See [meridian.storage.StateReader#versionsSince].
   static List<Version> oldest(
-      Cells.Reader cells, ShardId shard, Key key, Timestamp atLeast, int versionsMax) {
+      Cells.Cursor cells, ShardId shard, Key key, Timestamp atLeast, int versionsMax) {
     KeyTrieLayer layer = KeyTrieLayer.of(shard, key);
     byte[] name = layer.version(key, atLeast);
     // Seek the last cell at or before `name`, by seeking below `name` plus a zero byte. Newer
@@ -63,7 +65,7 @@ final class VersionCells {
 
   /// See [meridian.storage.StateReader#page].
   static StateChunk page(
-      Cells.Reader cells,
+      Cells.Cursor cells,
       ShardId shard,
       KeyRange range,
       boolean reverse,
@@ -94,7 +96,7 @@ final class VersionCells {
       }
       if (reverse) {
         key = below(cells, shard, key);
-      } else if (isOnKey && cells.next() && isNextKey(cells.name(), layer, prefix)) {
+      } else if (isOnKey && stepToNextKey(cells, layer, prefix)) {
         key = Optional.of(firstBehind(cells, layer, cells.name()));
       } else {
         key = from(cells, shard, found.next());
@@ -103,25 +105,39 @@ final class VersionCells {
     return new StateChunk(rows, key.filter(range::contains).isEmpty());
   }
 
-  /// Whether a cell belongs to the next key. The next cell nearly always does, which saves a much
+  /// Moves from a cell of a key to the newest version of the next key, and returns that key.
+  static Optional<Key> after(Cells.Cursor cells, ShardId shard, Key key) {
+    KeyTrieLayer layer = KeyTrieLayer.of(shard, key);
+    return stepToNextKey(cells, layer, layer.versions(key))
+        ? Optional.of(firstBehind(cells, layer, cells.name()))
+        : from(cells, shard, key.next());
+  }
+
+  /// Moves to the next key if it is within a few cells. It nearly always is, which saves a much
   /// slower search.
-  private static boolean isNextKey(byte[] name, KeyTrieLayer layer, byte[] versionsBefore) {
-    return layer.holds(name) && !KeyTrieLayer.startsWith(name, versionsBefore);
+  private static boolean stepToNextKey(
+      Cells.Cursor cells, KeyTrieLayer layer, byte[] versionsBefore) {
+    for (int i = 0; i < STEPS_MAX && cells.next(); i++) {
+      if (!KeyTrieLayer.startsWith(cells.name(), versionsBefore)) {
+        return layer.holds(cells.name());
+      }
+    }
+    return false;
   }
 
   /// All versions, newest first.
-  static List<Version> all(Cells.Reader cells, ShardId shard, Key key) {
+  static List<Version> all(Cells.Cursor cells, ShardId shard, Key key) {
     return readVersions(cells, shard, key, Timestamp.MAX, false, Long.MAX_VALUE);
   }
 
   /// Returns the newest versions, until their size reaches `bytesMax` or one is damaged. Older ones
   /// are omitted, since the damaged one may be their deletion.
-  static List<Version> intactVersions(Cells.Reader cells, ShardId shard, Key key, long bytesMax) {
+  static List<Version> intactVersions(Cells.Cursor cells, ShardId shard, Key key, long bytesMax) {
     return readVersions(cells, shard, key, Timestamp.MAX, true, bytesMax);
   }
 
   private static List<Version> readVersions(
-      Cells.Reader cells,
+      Cells.Cursor cells,
       ShardId shard,
       Key key,
       Timestamp atMost,
@@ -156,7 +172,7 @@ final class VersionCells {
   /// Returns a range's versions until their size reaches `bytesMax`. For the first key, returns
   /// only those at or before `atMost`.
   static StateChunk piece(
-      Cells.Reader cells, ShardId shard, KeyRange range, Timestamp atMost, long bytesMax) {
+      Cells.Cursor cells, ShardId shard, KeyRange range, Timestamp atMost, long bytesMax) {
     List<SnapshotRow> rows = new ArrayList<>();
     long bytesLeft = bytesMax;
     Optional<Key> key = from(cells, shard, range.start());
@@ -188,7 +204,7 @@ final class VersionCells {
 
   /// The keys of a range with all their versions.
   static List<SnapshotRow> rows(
-      Cells.Reader cells, ShardId shard, KeyRange range, boolean reverse, int keysMax) {
+      Cells.Cursor cells, ShardId shard, KeyRange range, boolean reverse, int keysMax) {
     List<SnapshotRow> rows = new ArrayList<>();
     Optional<Key> key =
         reverse ? below(cells, shard, range.end()) : from(cells, shard, range.start());
@@ -211,7 +227,7 @@ final class VersionCells {
   ///
   /// @return the next key; empty if there is none, or if the versions have reached `bytesMax`
   private static Optional<Key> readAndAdvance(
-      Cells.Reader cells, ShardId shard, Key key, List<Version> versions, long bytesMax) {
+      Cells.Cursor cells, ShardId shard, Key key, List<Version> versions, long bytesMax) {
     long bytes = 0;
     KeyTrieLayer layer = KeyTrieLayer.of(shard, key);
     byte[] prefix = layer.versions(key);
@@ -241,7 +257,7 @@ final class VersionCells {
   }
 
   /// Returns the first key at or after `start`.
-  static Optional<Key> from(Cells.Reader cells, ShardId shard, Key start) {
+  static Optional<Key> from(Cells.Cursor cells, ShardId shard, Key start) {
     int deepest = KeyTrieLayer.depthOf(start);
     for (int depth = deepest; depth >= 0; depth--) {
       KeyTrieLayer layer = KeyTrieLayer.of(shard, start, depth);
@@ -254,7 +270,7 @@ final class VersionCells {
   }
 
   /// Returns the last key before `end`, or the shard's last key if `end` is empty.
-  static Optional<Key> below(Cells.Reader cells, ShardId shard, Optional<Key> end) {
+  static Optional<Key> below(Cells.Cursor cells, ShardId shard, Optional<Key> end) {
     if (end.isEmpty()) {
       KeyTrieLayer layer = KeyTrieLayer.of(shard, Key.EMPTY);
       return cells.seekBelow(layer.end()) && layer.holds(cells.name())
@@ -275,7 +291,7 @@ final class VersionCells {
   /// Returns the key of the current cell or, if that cell is a link, the first key below it.
   ///
   /// @param here the name of the current cell
-  private static Key firstBehind(Cells.Reader cells, KeyTrieLayer start, byte[] here) {
+  private static Key firstBehind(Cells.Cursor cells, KeyTrieLayer start, byte[] here) {
     KeyTrieLayer layer = start;
     byte[] name = here;
     while (layer.isLink(name)) {
@@ -289,7 +305,7 @@ final class VersionCells {
     return layer.keyOf(name);
   }
 
-  private static Key lastBehind(Cells.Reader cells, KeyTrieLayer start) {
+  private static Key lastBehind(Cells.Cursor cells, KeyTrieLayer start) {
     KeyTrieLayer layer = start;
     while (layer.isLink(cells.name())) {
       byte[] link = cells.name();

@@ -50,7 +50,7 @@ final class VersionContent {
   }
 
   /// Returns the head of the version at the cursor, unless it is damaged.
-  static Optional<ByteBuffer> head(Cells.Reader cells) {
+  static Optional<ByteBuffer> head(Cells.Cursor cells) {
     return CellChecksums.head(
         cells.name(), cells.contentStart(CellChecksums.bytesBeforeBody(HEAD_BYTES)), HEAD_BYTES);
   }
@@ -81,7 +81,7 @@ final class VersionContent {
   /// The version at the cursor.
   ///
   /// @throws CorruptRecord if it is damaged
-  static Version read(Cells.Reader cells, ShardId shard, Key key) {
+  static Version read(Cells.Cursor cells, ShardId shard, Key key) {
     byte[] start = cells.contentStart(START);
     if (VersionPointer.bytesIn(start) > 0) {
       start = cells.contentStart(START + VersionPointer.bytesIn(start));

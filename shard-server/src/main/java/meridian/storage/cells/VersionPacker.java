@@ -1,6 +1,8 @@
 package meridian.storage.cells;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import meridian.model.Key;
@@ -19,27 +21,66 @@ final class VersionPacker {
   /// added versions. A key may have many after an upgrade or a state transfer.
   private static final int BACKLOG_CELLS_MAX = 64;
 
+  /// The size of the new keys that are encoded at a time.
+  private static final int NEW_BYTES_MAX = 64 * 1024;
+
+  private final KeyTrieLayer firstLayer;
   private final VersionWriter versions;
   private final Cells.Writer cells;
   private final HistoryBlocks history;
 
   VersionPacker(VersionWriter versions) {
+    this.firstLayer = KeyTrieLayer.of(versions.shard(), Key.EMPTY);
     this.versions = versions;
     this.cells = versions.cells();
     this.history = new HistoryBlocks(cells, versions.shard());
   }
 
-  /// Adds rows with distinct keys, and drops the blocks that the horizon has passed.
+  /// Adds rows with distinct keys in key order, and drops the blocks that the horizon has passed.
   void write(List<SnapshotRow> rows) {
-    for (SnapshotRow row : rows) {
-      if (versions.isPieced()) {
+    int next = 0;
+    while (next < rows.size()) {
+      SnapshotRow row = rows.get(next);
+      Optional<byte[]> found =
+          cells.seek(KeyTrieLayer.of(versions.shard(), row.key()).versions(row.key()))
+              ? Optional.of(cells.name())
+              : Optional.empty();
+      List<VersionCell> fresh = newKeys(rows, next, found);
+      next += Math.max(1, fresh.size());
+      if (!fresh.isEmpty()) {
+        fresh.forEach(version -> cells.put(version.name(), version.content()));
+      } else if (versions.isPieced()) {
         versions.write(row); // Do not pack: later chunks may add versions in between.
-      } else if (!isPackable(row.versions()) || !overwrite(row.key(), row.versions())) {
+      } else if (!isPackable(row.versions())
+          || !overwrite(row.key(), row.versions(), found.isPresent())) {
         versions.write(row);
         pack(row.key(), BACKLOG_CELLS_MAX + 2 * row.versions().size());
       }
     }
     history.finish(versions.horizonSlot());
+  }
+
+  /// Encodes the leading rows, from index `first` on, that are single values of new keys. They need
+  /// no further search and leave no garbage, which makes loads, splits and transfers cheap.
+  ///
+  /// @param gapEnd the name of the first cell at or after the first row's key
+  private List<VersionCell> newKeys(List<SnapshotRow> rows, int first, Optional<byte[]> gapEnd) {
+    List<VersionCell> fresh = new ArrayList<>();
+    long bytes = 0;
+    for (int i = first; i < rows.size() && bytes < NEW_BYTES_MAX; i++) {
+      Key key = rows.get(i).key();
+      List<Version> added = rows.get(i).versions();
+      if (added.size() != 1
+          || added.getFirst().value().isEmpty()
+          || KeyTrieLayer.depthOf(key) > 0
+          || (gapEnd.isPresent()
+              && Arrays.compareUnsigned(gapEnd.get(), firstLayer.link(key)) < 0)) {
+        break;
+      }
+      fresh.add(VersionCell.of(firstLayer, key, added.getFirst()));
+      bytes += fresh.getLast().bytes();
+    }
+    return fresh;
   }
 
   private boolean isPackable(List<Version> added) {
@@ -50,16 +91,24 @@ final class VersionPacker {
         return false;
       }
     }
-    return !added.isEmpty() && added.getLast().slot() > versions.horizonSlot();
+    if (added.isEmpty() || added.getLast().slot() > versions.horizonSlot()) {
+      return !added.isEmpty();
+    }
+    // One value may be behind the horizon, as most are when they leave a run.
+    return added.getLast().value().isPresent()
+        && (added.size() == 1 || added.get(added.size() - 2).slot() > versions.horizonSlot());
   }
 
   /// Handles the common case: the key has no cell, or one that is small and older than the added
   /// versions. Otherwise changes nothing and returns false.
-  private boolean overwrite(Key key, List<Version> added) {
+  ///
+  /// @param isAtCell whether the cursor is at the first cell at or after the key; false if none
+  ///   exists
+  private boolean overwrite(Key key, List<Version> added, boolean isAtCell) {
     KeyTrieLayer layer = KeyTrieLayer.of(versions.shard(), key);
     byte[] prefix = layer.versions(key);
     List<VersionPointer> pointers = List.of();
-    if (cells.seek(prefix) && KeyTrieLayer.startsWith(cells.name(), prefix)) {
+    if (isAtCell && KeyTrieLayer.startsWith(cells.name(), prefix)) {
       byte[] name = cells.name();
       if (cells.contentBytes() > PACKED_BYTES_MAX
           || !KeyTrieLayer.timestampOf(name).isBefore(added.getLast().ts())) {
@@ -69,8 +118,17 @@ final class VersionPacker {
       if (!isOldestCell(prefix, content)) {
         return false;
       }
+      boolean isObsolete = added.getLast().slot() <= versions.horizonSlot();
+      if (isObsolete
+          && VersionContent.head(cells)
+              .filter(head -> head.getLong() <= versions.horizonSlot())
+              .isEmpty()) {
+        return false;
+      }
       cells.deleteHere();
-      pointers = history.append(name, content, added.getLast().slot());
+      if (!isObsolete) {
+        pointers = history.append(name, content, added.getLast().slot());
+      }
     }
     for (int i = added.size() - 1; i > 0; i--) {
       byte[] name = layer.version(key, added.get(i).ts());

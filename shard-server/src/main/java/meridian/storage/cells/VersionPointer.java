@@ -60,7 +60,7 @@ record VersionPointer(Timestamp ts, long position, int length) {
   }
 
   /// The pointers of the version at the cursor. Does not read its body.
-  static List<VersionPointer> atCursor(Cells.Reader cells) {
+  static List<VersionPointer> atCursor(Cells.Cursor cells) {
     int bytes = bytesIn(start(cells.name(), cells.contentStart(START)));
     return bytes == 0 ? List.of() : decode(cells.contentSlice(START, bytes));
   }

@@ -15,6 +15,9 @@
 /// - `06 shard` and `07 shard height`: the ledger archive
 /// - `08 shard end slot`: a block of overwritten versions
 /// - `09 shard`: the position of outcome collection
+/// - `0a shard`: the list of [SortedRuns]
+/// - `0b shard run version`: a block of a run that ends with this version
+/// - `0c shard run number`: part of a run's Bloom filter
 ///
 /// [CellChecksums] covers each cell's content and name, and [CheckedCells] verifies the names.
 /// Pure: no clock, thread, socket or file.

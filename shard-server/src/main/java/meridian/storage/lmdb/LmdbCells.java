@@ -130,13 +130,15 @@ final class LmdbCells implements Cells {
     }
   }
 
+  /// Opens an environment without readahead, with which each page fault would read hundreds of
+  /// unrelated pages.
   private static Env<ByteBuffer> environment(Path folder, long mapBytes) {
     LmdbLibrary.load(folder);
     return Env.create()
         .setMapSize(mapBytes)
         .setMaxDbs(0)
         .setMaxReaders(READERS_MAX)
-        .open(folder.toFile(), FILE_MODE, EnvFlags.MDB_NOTLS);
+        .open(folder.toFile(), FILE_MODE, EnvFlags.MDB_NOTLS, EnvFlags.MDB_NORDAHEAD);
   }
 
   private LmdbCells(

@@ -10,11 +10,13 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import meridian.model.Digest;
 import meridian.model.Key;
+import meridian.model.Loops;
 import meridian.model.ShardId;
 import meridian.storage.StateStore;
 import meridian.storage.cells.CellNames;
 import meridian.storage.cells.CellStateStore;
 import meridian.storage.cells.RecordFormat;
+import meridian.storage.cells.RunPolicy;
 
 /// The disk of a simulated node. It outlives the stores that are opened on it, and injects the
 /// faults of real disks: loss of unsynced writes, lack of space, bit rot and total loss.
@@ -37,6 +39,7 @@ public final class MemoryDisk {
   private final List<String> flippedVersions = new ArrayList<>();
 
   private long archiveBytesMax = Long.MAX_VALUE;
+  private RunPolicy runPolicy = RunPolicy.DEFAULT;
 
   /// An empty disk.
   public MemoryDisk(RecordFormat format) {
@@ -65,7 +68,12 @@ public final class MemoryDisk {
     stateHandle.ifPresent(MemoryCells.Handle::close);
     MemoryCells.Handle handle = state.new Handle(true);
     stateHandle = Optional.of(handle);
-    return new CellStateStore(handle, format);
+    return new CellStateStore(handle, format, runPolicy);
+  }
+
+  /// Sets the policy of the state stores that are opened from now on.
+  public void setRunPolicy(RunPolicy policy) {
+    runPolicy = policy;
   }
 
   /// Simulates a process or machine crash. A random prefix of the unsynced batches survives, each
@@ -117,6 +125,30 @@ public final class MemoryDisk {
   /// Flips a bit of some version of the given key; false if there is none.
   public boolean corruptVersion(ShardId shard, Key key, RandomGenerator random) {
     return corrupt(state, name -> CellNames.isVersionOf(name, shard, key), random);
+  }
+
+  /// Flips a bit in a run's block or filter, or in a list of runs; false if there is no run.
+  public boolean corruptRun(RandomGenerator random) {
+    List<byte[]> names = candidates(state, CellNames::isOfRuns);
+    if (names.isEmpty()) {
+      return false;
+    }
+    byte[] name = hit(state, names, random);
+    String before = text(state.content(name));
+    state.flip(name, random.nextInt(state.bitsOf(name)));
+    flippedVersions.add(text(state.content(name)));
+    for (var version : CellNames.versionsInRun(name, state.content(name))) {
+      if (!before.contains(text(version.getValue()))) {
+        flippedVersions.add(text(version.getValue()));
+        spared.ifPresent(all -> all.add(ByteBuffer.wrap(version.getKey())));
+      }
+    }
+    return true;
+  }
+
+  /// Whether any shard has a sorted run.
+  public boolean hasRuns() {
+    return !state.names((name, _) -> CellNames.isOfRuns(name)).isEmpty();
   }
 
   /// Flips a bit of some outcome; false if there is none. Reads of it will throw CorruptRecord.
@@ -172,6 +204,7 @@ public final class MemoryDisk {
   public MemoryDisk copy() {
     var copy = new MemoryDisk(format, log.copy(), state.copy());
     copy.flippedVersions.addAll(flippedVersions);
+    copy.runPolicy = runPolicy;
     return copy;
   }
 
@@ -217,6 +250,8 @@ public final class MemoryDisk {
                 && (cells.equals(log)
                     || (CellNames.isIntact(name, content)
                         && !isSpared(name)
+                        && !Loops.any(
+                            CellNames.versionsInRun(name, content), one -> isSpared(one.getKey()))
                         && !holdsFlippedVersion(content))));
   }
 

@@ -53,6 +53,7 @@ import meridian.storage.StoreUnusable;
 import meridian.storage.lmdb.DataDirectory;
 import meridian.storage.lmdb.LmdbStores;
 import meridian.storage.lmdb.MapLimits;
+import meridian.storage.lmdb.PageCacheWarmer;
 
 /// Starts one [HostedNode]: opens its stores, assembles the node, and binds its address.
 final class HostedNodeFactory {
@@ -110,6 +111,7 @@ final class HostedNodeFactory {
     stores.add(log);
     CachedStateStore state = new CachedStateStore(opened.state(), colocation.heapBytes() / 8);
     stores.add(state);
+    stores.add(PageCacheWarmer.start(data, colocation.heapBytes()));
     Timestamp bound = log.recoveredClockBound();
 
     boolean hasTakenPart =

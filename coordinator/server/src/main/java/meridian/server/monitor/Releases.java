@@ -38,6 +38,8 @@ public final class Releases {
       case REBUILD_MARKS -> "reads of a rebuilt shard identify the rebuild";
       case SIBLINGS -> "a server can run several nodes, to use more cores";
       case STATE_BLOCKS -> "servers store old versions and transaction outcomes in blocks";
+      case SORTED_RUNS -> "servers store scattered writes in sorted runs";
+      case COPY_WINDOWS -> "splits and merges send several chunks at once";
       case EPOCHS -> "nodes from before a recovery are fenced";
       case LEDGER -> "shards record their history in a signed ledger";
       case SEGMENT_LOG -> "servers move their logs from LMDB to segment files";

@@ -20,6 +20,7 @@ import meridian.storage.LogWrite;
 import meridian.storage.StateStore;
 import meridian.storage.cells.CellStateStore;
 import meridian.storage.cells.RecordFormat;
+import meridian.storage.cells.RunPolicy;
 import meridian.storage.cells.ShardSizeScanner;
 import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryDisk;
@@ -27,6 +28,9 @@ import meridian.storage.memory.MemoryDisk;
 /// One machine's log and state stores, in memory, with production's layout and codec.
 public final class SimStores implements SimDisk.Stores {
   public static final String JOURNAL_READS = "pages of change journals read";
+
+  public static final String WITH_RUNS = "disks that end with sorted runs";
+  public static final String DAMAGED_RUNS = "fault: rot in sorted runs";
 
   private static final RecordFormat FORMAT = new WireRecordFormat();
 
@@ -41,6 +45,7 @@ public final class SimStores implements SimDisk.Stores {
   private final boolean isCached;
   private Optional<CellStateStore> opened = Optional.empty();
   private long journalReads;
+  private long damagedRuns;
 
   /// @param isCached whether the state is read through the production cache
   public SimStores(boolean isCached) {
@@ -48,6 +53,7 @@ public final class SimStores implements SimDisk.Stores {
   }
 
   SimStores(boolean isCached, BooleanSupplier usesSegments) {
+    disk.setRunPolicy(RunPolicy.TINY);
     this.isCached = isCached;
     this.usesSegments = usesSegments;
     this.log = new SegmentedLog(usesSegments, disk, FORMAT);
@@ -70,7 +76,7 @@ public final class SimStores implements SimDisk.Stores {
   }
 
   /// Flips one bit of the stored state: in the storage key of any record, in a transaction outcome,
-  /// or in a version.
+  /// in a sorted run or its filter, or in a version.
   ///
   /// @param hit the storage keys of records that are already corrupted, which are skipped; the new
   ///   one is added
@@ -78,9 +84,15 @@ public final class SimStores implements SimDisk.Stores {
     disk.spare(hit);
     if (chance.percent(35)) {
       disk.corruptName(chance);
+    } else if (chance.percent(40) && disk.corruptRun(chance)) {
+      damagedRuns++;
     } else if (!(chance.percent(25) && disk.corruptOutcome(chance))) {
       disk.corruptVersion(chance);
     }
+  }
+
+  public long damagedRuns() {
+    return damagedRuns;
   }
 
   boolean hasSegments() {

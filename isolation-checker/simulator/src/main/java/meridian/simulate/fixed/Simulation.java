@@ -649,9 +649,10 @@ public final class Simulation {
     world.tally().count("snapshots read", oracles.promises().snapshots());
     world.tally().count("reads of the present by the clock", oracles.promises().clockBasedReads());
     for (NodeId server : cluster.servers()) {
-      world
-          .tally()
-          .count(SimStores.JOURNAL_READS, cluster.machine(server).volume().stores().journalReads());
+      SimStores stores = cluster.machine(server).volume().stores();
+      world.tally().count(SimStores.JOURNAL_READS, stores.journalReads());
+      world.tally().count(SimStores.WITH_RUNS, stores.disk().hasRuns() ? 1 : 0);
+      world.tally().count(SimStores.DAMAGED_RUNS, stores.damagedRuns());
     }
     world.tally().count("leaders handed over", handovers.asked());
     world.tally().count("fault: change of members", changes.memberChanges());

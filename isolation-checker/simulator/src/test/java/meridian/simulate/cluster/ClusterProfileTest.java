@@ -65,6 +65,7 @@ class ClusterProfileTest {
             });
     operator.await("a flush", () -> !flushes.isEmpty());
     assertEquals(isCurrent, flushes.getLast().options().usesBlocks());
+    assertEquals(isCurrent, flushes.getLast().options().usesRuns());
     cluster
         .servers()
         .forEach(

@@ -41,6 +41,7 @@ class MixedLoadTest {
             ContinuousBackup.RESTORES,
             RepeatedRequests.ANSWERED,
             LeaseHolder.RENEWED,
+            SimStores.WITH_RUNS,
             SimStores.JOURNAL_READS));
   }
 
