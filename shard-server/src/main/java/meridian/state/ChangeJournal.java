@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -28,12 +27,12 @@ public final class ChangeJournal {
   public final class Generation {
     private Timestamp oldest = Timestamp.MAX;
     private Timestamp newest = Timestamp.ZERO;
-    private Optional<Set<Key>> inMemory;
+    private Optional<UnflushedVersions> inMemory;
     private long slot;
     private long versions;
     private boolean isListed;
 
-    private Generation(Set<Key> keys) {
+    private Generation(UnflushedVersions keys) {
       this.inMemory = Optional.of(keys);
     }
 
@@ -55,7 +54,7 @@ public final class ChangeJournal {
       if (inMemory.isEmpty()) {
         return page -> isListed ? flushed.listedKeys(shard, slot, page) : Optional.empty();
       }
-      List<Key> keys = inMemory.get().stream().filter(range::contains).toList();
+      List<Key> keys = inMemory.get().keys().filter(range::contains).toList();
       return page -> Optional.of(page == 0 ? keys : List.of());
     }
   }
@@ -76,8 +75,9 @@ public final class ChangeJournal {
 
   /// Creates a journal that covers the versions after `flushedTsMax`.
   ///
-  /// @param keys a live view of the unflushed keys
-  ChangeJournal(ShardId shard, StateReader flushed, Timestamp flushedTsMax, Set<Key> keys) {
+  /// @param keys the active memtable
+  ChangeJournal(
+      ShardId shard, StateReader flushed, Timestamp flushedTsMax, UnflushedVersions keys) {
     this.shard = shard;
     this.flushed = flushed;
     this.completeAfter = flushedTsMax;
@@ -121,7 +121,7 @@ public final class ChangeJournal {
   /// Begins the next generation, and returns the flush of the current one.
   ///
   /// @param tsMax the largest timestamp that is stored after the flush
-  StateFlush rotate(StateFlush flush, Timestamp tsMax, Set<Key> nextKeys) {
+  StateFlush rotate(StateFlush flush, Timestamp tsMax, UnflushedVersions nextKeys) {
     Generation ended = fresh;
     ended.slot = flush.tables().slot();
     ended.isListed = readers > 0 && completeAfter.isBefore(Timestamp.MAX);

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -13,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
@@ -25,7 +25,6 @@ import meridian.storage.StateFlush;
 import meridian.storage.StateReader;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
-import org.jspecify.annotations.Nullable;
 
 /// The multi-version store of one shard: its versions and transaction outcomes as of the last
 /// applied slot. It combines the flushed data with the memtables written since. Old versions are
@@ -55,6 +54,10 @@ public final class VersionStore {
   /// without a disk read.
   private Timestamp flushedTsMax;
 
+  /// An upper bound for the flushed keys, known if this instance has flushed them all. The target
+  /// of a split receives its keys in order, and so need not look for any of them on disk.
+  private Optional<Key> flushedKeyMax;
+
   /// The size of all versions written here, and of those that have been flushed.
   private long writtenBytes;
 
@@ -64,47 +67,8 @@ public final class VersionStore {
 
   /// The changes between two flushes.
   private static final class Memtable {
-    /// The versions by key, in insertion order. Nearly all lookups are for single keys, for which a
-    /// large tree would be slow.
-    final Map<Key, List<Version>> versions = new LinkedHashMap<>();
-
-    /// The same lists in key order, except for the keys in `unsorted`. Only scans pay for sorting.
-    private final NavigableMap<Key, List<Version>> sorted = new TreeMap<>();
-
-    private final List<Key> unsorted = new ArrayList<>();
-
-    void put(Key key, Version version) {
-      List<Version> known = versions.get(key);
-      if (known == null) {
-        known = new ArrayList<>(1);
-        versions.put(key, known);
-        unsorted.add(key);
-      }
-      known.addFirst(version);
-    }
-
-    /// Undoes the last `put`. No scan may have run since.
-    Version takeBack(Key key) {
-      List<Version> known = versions.getOrDefault(key, List.of());
-      if (known.size() == 1) {
-        versions.remove(key);
-        unsorted.removeLast();
-      }
-      return known.removeFirst();
-    }
-
-    /// Returns the versions in a range, in key order.
-    NavigableMap<Key, List<Version>> within(KeyRange range) {
-      for (Key key : unsorted) {
-        sorted.put(key, versions.getOrDefault(key, List.of()));
-      }
-      unsorted.clear();
-      NavigableMap<Key, List<Version>> tail = sorted.tailMap(range.start(), true);
-      return range.end().map(end -> tail.headMap(end, false)).orElse(tail);
-    }
-
-    /// The outcomes by transaction, in the order in which they were recorded.
-    final Map<TxnId, TxnRecord> outcomes = new LinkedHashMap<>();
+    final UnflushedVersions versions = new UnflushedVersions();
+    final UnflushedOutcomes outcomes = new UnflushedOutcomes();
 
     /// The earliest begin time and the largest id among the outcomes, if there are any.
     Timestamp outcomesFrom = Timestamp.MAX;
@@ -113,7 +77,7 @@ public final class VersionStore {
 
     void remember(TxnRecord outcome) {
       TxnId txn = outcome.txn();
-      outcomes.put(txn, outcome);
+      outcomes.put(outcome);
       outcomesFrom = Timestamp.min(outcomesFrom, txn.begin());
       outcomesThrough = later(outcomesThrough, txn);
     }
@@ -127,8 +91,10 @@ public final class VersionStore {
     this.shard = shard;
     this.flushed = flushed;
     this.flushedThrough = flushed.newestOutcome(shard);
-    this.flushedTsMax = flushed.tables(shard).map(VersionStore::tsMax).orElse(Timestamp.ZERO);
-    this.journal = new ChangeJournal(shard, flushed, flushedTsMax, fresh.versions.keySet());
+    Optional<ShardMetadata> stored = flushed.tables(shard);
+    this.flushedKeyMax = stored.isEmpty() ? Optional.of(Key.EMPTY) : Optional.empty();
+    this.flushedTsMax = stored.map(VersionStore::tsMax).orElse(Timestamp.ZERO);
+    this.journal = new ChangeJournal(shard, flushed, flushedTsMax, fresh.versions);
   }
 
   /// Returns an upper bound for the timestamps of the rows stored with this metadata. A partial
@@ -145,6 +111,7 @@ public final class VersionStore {
   /// memtable.
   public void markPartial() {
     flushedTsMax = Timestamp.MAX;
+    flushedKeyMax = Optional.empty();
     journal.invalidate();
   }
 
@@ -155,8 +122,17 @@ public final class VersionStore {
   /// Returns whether a memtable has a version of a key. That hides all its flushed versions, even
   /// newer ones.
   public boolean isInMemory(Key key) {
-    return fresh.versions.containsKey(key)
-        || flushing.filter(f -> f.versions.containsKey(key)).isPresent();
+    return !newestInMemory(key).isEmpty();
+  }
+
+  /// Returns a key's versions in the newest memtable that has any.
+  private List<Version> newestInMemory(Key key) {
+    List<Version> young = fresh.versions.of(key);
+    return young.isEmpty() ? beingFlushed(key) : young;
+  }
+
+  private List<Version> beingFlushed(Key key) {
+    return flushing.isPresent() ? flushing.get().versions.of(key) : List.of();
   }
 
   /// The applied range tombstones. Reads show their effect as ordinary deletions.
@@ -195,7 +171,7 @@ public final class VersionStore {
 
   /// Adds a version, which must not be older than any other of its key.
   public void put(Key key, Version version) {
-    fresh.put(key, version);
+    fresh.versions.put(key, version);
     journal.written(version.ts());
     count(key, version, 1);
   }
@@ -218,7 +194,7 @@ public final class VersionStore {
         }
       }
     } catch (CorruptRecord damaged) {
-      added.reversed().forEach(key -> count(key, fresh.takeBack(key), -1));
+      added.reversed().forEach(key -> count(key, fresh.versions.takeBack(key), -1));
       throw damaged;
     }
     for (int i = 0; i < added.size(); i++) {
@@ -242,14 +218,10 @@ public final class VersionStore {
 
   /// Like [#latest], but ignores range tombstones.
   public Optional<Version> latestStored(Key key) {
-    List<Version> young = fresh.versions.get(key);
-    if (young != null) {
-      return Optional.of(young.getFirst());
-    }
-    List<Version> middle = flushing.map(f -> f.versions.get(key)).orElse(null);
-    return middle != null
-        ? Optional.of(middle.getFirst())
-        : flushed.version(shard, key, Timestamp.MAX);
+    List<Version> young = newestInMemory(key);
+    return young.isEmpty()
+        ? flushed.version(shard, key, Timestamp.MAX)
+        : Optional.of(young.getFirst());
   }
 
   /// Returns the newest version of a key, if it is from this timestamp or later.
@@ -260,16 +232,19 @@ public final class VersionStore {
     if (tombstones.coversSince(key, ts)) {
       return latest(key).filter(version -> !version.ts().isBefore(ts));
     }
-    List<Version> young = fresh.versions.get(key);
-    if (young == null && flushing.isPresent()) {
-      young = flushing.get().versions.get(key);
-    }
-    if (young == null && flushedTsMax.isBefore(ts)) {
+    List<Version> young = newestInMemory(key);
+    if (young.isEmpty() && (flushedTsMax.isBefore(ts) || isAboveFlushedKeys(key))) {
       return Optional.empty();
     }
     Optional<Version> newest =
-        young != null ? Optional.of(young.getFirst()) : flushed.version(shard, key, Timestamp.MAX);
+        !young.isEmpty()
+            ? Optional.of(young.getFirst())
+            : flushed.version(shard, key, Timestamp.MAX);
     return newest.filter(version -> !version.ts().isBefore(ts));
+  }
+
+  private boolean isAboveFlushedKeys(Key key) {
+    return flushedKeyMax.isPresent() && key.compareTo(flushedKeyMax.get()) > 0;
   }
 
   /// Returns the version of a key as of a timestamp, which may be a deletion.
@@ -286,8 +261,7 @@ public final class VersionStore {
 
   /// Like [#storedAsOf], but searches only the memtables.
   Optional<Version> inMemoryAsOf(Key key, Timestamp at) {
-    return newest(fresh.versions.get(key), at)
-        .or(() -> flushing.flatMap(f -> newest(f.versions.get(key), at)));
+    return newest(fresh.versions.of(key), at).or(() -> newest(beingFlushed(key), at));
   }
 
   /// Like [#storedAsOf], but searches only the flushed versions.
@@ -297,15 +271,21 @@ public final class VersionStore {
     return flushed.version(shard, key, at);
   }
 
-  static Optional<Version> newest(@Nullable List<Version> versions, Timestamp at) {
-    if (versions != null) {
-      for (Version version : versions) {
-        if (!version.ts().isAfter(at)) {
-          return Optional.of(version);
-        }
+  static Optional<Version> newest(List<Version> newestFirst, Timestamp at) {
+    Optional<Version> found = Optional.empty();
+    int low = 0;
+    int high = newestFirst.size();
+    // A binary search that first tries the newest version, which most reads want.
+    for (int probe = 0; low < high; probe = (low + high) >>> 1) {
+      Version version = newestFirst.get(probe);
+      if (version.ts().isAfter(at)) {
+        low = probe + 1;
+      } else {
+        found = Optional.of(version);
+        high = probe;
       }
     }
-    return Optional.empty();
+    return found;
   }
 
   /// Visits the stored versions of a key, the newest first, until the visitor returns false.
@@ -313,9 +293,8 @@ public final class VersionStore {
   /// @throws meridian.storage.CorruptRecord if a visited version is damaged
   public void history(Key key, Visitor visitor) {
     Timestamp atMost = Timestamp.MAX;
-    List<Version> middle = flushing.map(f -> f.versions.get(key)).orElse(List.of());
     Iterator<Version> inMemory =
-        concatenated(middle, fresh.versions.getOrDefault(key, List.of())).iterator();
+        Stream.concat(fresh.versions.of(key).stream(), beingFlushed(key).stream()).iterator();
     while (true) {
       Optional<Version> next =
           inMemory.hasNext() ? Optional.of(inMemory.next()) : flushed.version(shard, key, atMost);
@@ -342,9 +321,7 @@ public final class VersionStore {
 
   /// The oldest version in memory at or after a timestamp.
   Optional<Version> inMemorySince(Key key, Timestamp ts) {
-    return VersionCursor.older(
-        flushing.flatMap(f -> oldest(f.versions.getOrDefault(key, List.of()), ts)),
-        oldest(fresh.versions.getOrDefault(key, List.of()), ts));
+    return VersionCursor.older(oldest(beingFlushed(key), ts), oldest(fresh.versions.of(key), ts));
   }
 
   /// Returns the deletion, if any, by which a range tombstone hides the value that a key had just
@@ -393,7 +370,7 @@ public final class VersionStore {
     } else if (!range.isEmpty()) {
       // Only the active memtable can have versions at or after `ts`, because `flushedTsMax` also
       // bounds those of the memtable that is being flushed.
-      for (Map.Entry<Key, List<Version>> row : fresh.within(range).entrySet()) {
+      for (Map.Entry<Key, List<Version>> row : fresh.versions.within(range).entrySet()) {
         if (!visitor.visit(row.getKey(), row.getValue().getFirst())) {
           return;
         }
@@ -427,16 +404,10 @@ public final class VersionStore {
       new MergedScan(shard, flushed, reverse, at)
           .run(
               range,
-              fresh.within(range),
-              flushing.map(f -> f.within(range)).orElse(Collections.emptyNavigableMap()),
+              fresh.versions.within(range),
+              flushing.map(f -> f.versions.within(range)).orElse(Collections.emptyNavigableMap()),
               visitor);
     }
-  }
-
-  private static List<Version> concatenated(List<Version> older, List<Version> younger) {
-    List<Version> all = new ArrayList<>(younger);
-    all.addAll(older);
-    return all;
   }
 
   /// A visitor that may bound the bytes that its scan reads (rule S11).
@@ -481,14 +452,14 @@ public final class VersionStore {
 
   /// Returns a transaction's outcome, if it is stored.
   public Optional<TxnRecord> outcome(TxnId txn) {
-    TxnRecord young = fresh.outcomes.get(txn);
-    if (young != null || fresh.forgotten.contains(txn)) {
-      return Optional.ofNullable(young);
+    Optional<TxnRecord> young = fresh.outcomes.get(txn);
+    if (young.isPresent() || fresh.forgotten.contains(txn)) {
+      return young;
     }
     if (flushing.isPresent()) {
-      TxnRecord middle = flushing.get().outcomes.get(txn);
-      if (middle != null || flushing.get().forgotten.contains(txn)) {
-        return Optional.ofNullable(middle);
+      Optional<TxnRecord> middle = flushing.get().outcomes.get(txn);
+      if (middle.isPresent() || flushing.get().forgotten.contains(txn)) {
+        return middle;
       }
     }
     boolean mayBeFlushed = flushedThrough.filter(last -> txn.compareTo(last) <= 0).isPresent();
@@ -497,12 +468,12 @@ public final class VersionStore {
 
   /// Returns whether a memtable has a pending deletion of an outcome.
   private boolean isForgotten(TxnId txn) {
-    if (fresh.outcomes.containsKey(txn)) {
+    if (fresh.outcomes.get(txn).isPresent()) {
       return false;
     }
     return fresh.forgotten.contains(txn)
         || flushing
-            .filter(f -> f.forgotten.contains(txn) && !f.outcomes.containsKey(txn))
+            .filter(f -> f.forgotten.contains(txn) && f.outcomes.get(txn).isEmpty())
             .isPresent();
   }
 
@@ -545,7 +516,7 @@ public final class VersionStore {
     if (table.outcomesFrom.isAfter(begin)) {
       return; // The common case: outcomes old enough to be dropped were flushed long ago.
     }
-    for (TxnRecord record : table.outcomes.values()) {
+    for (TxnRecord record : table.outcomes.all()) {
       if (!record.txn().begin().isAfter(begin) && outcome(record.txn()).isPresent()) {
         found.put(record.txn(), record);
       }
@@ -554,22 +525,24 @@ public final class VersionStore {
 
   /// Starts to flush the active memtable. Only one flush may run at a time.
   public StateFlush flush(ShardMetadata tables) {
-    List<SnapshotRow> rows = new ArrayList<>();
-    fresh.versions.forEach((key, versions) -> rows.add(new SnapshotRow(key, versions)));
+    List<SnapshotRow> rows = fresh.versions.rows();
     StateFlush flush =
-        new StateFlush(
-            shard,
-            rows,
-            List.copyOf(fresh.outcomes.values()),
-            List.copyOf(fresh.forgotten),
-            tables);
+        new StateFlush(shard, rows, fresh.outcomes.all(), List.copyOf(fresh.forgotten), tables);
     if (fresh.outcomesThrough.isPresent()) {
       flushedThrough = later(flushedThrough, fresh.outcomesThrough.get());
     }
     flushedTsMax = tsMax(tables);
+    flushedKeyMax =
+        flushedKeyMax
+            .filter(_ -> tables.isComplete())
+            .map(
+                max ->
+                    rows.stream()
+                        .map(SnapshotRow::key)
+                        .reduce(max, (a, b) -> a.compareTo(b) < 0 ? b : a));
     flushing = Optional.of(fresh);
     fresh = new Memtable();
-    return journal.rotate(flush, flushedTsMax, fresh.versions.keySet());
+    return journal.rotate(flush, flushedTsMax, fresh.versions);
   }
 
   /// Called when the running flush is durable.

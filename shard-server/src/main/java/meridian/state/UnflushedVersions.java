@@ -1,0 +1,194 @@
+package meridian.state;
+
+import java.nio.ByteBuffer;
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.RandomAccess;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.storage.SnapshotRow;
+import meridian.storage.Version;
+
+/// The versions of a memtable. They live for seconds, so as objects they would survive garbage
+/// collections and prolong their pauses. They are therefore kept as bytes, and decoded on demand.
+///
+/// A record has the address of the key's previous version, then either the complement of an index
+/// into `unpacked`, or the value's length, the timestamp, the slot and the value.
+final class UnflushedVersions {
+  /// Larger values are too few to burden the collector, and would be expensive to copy.
+  private static final int PACKED_BYTES_MAX = 512;
+
+  /// A key with more versions gets an array of their addresses, for binary searches.
+  private static final int CHAIN_MAX = 8;
+
+  /// The length that marks a deletion.
+  private static final int DELETED = Integer.MAX_VALUE;
+
+  private final ByteIndex keys = new ByteIndex();
+  private final ByteChunks records = new ByteChunks();
+  private final List<Version> unpacked = new ArrayList<>();
+
+  /// By the number of a key: the address of its newest version, and its number of versions.
+  private long[] newest = {};
+
+  private int[] counts = {};
+
+  /// The addresses of the versions that follow a key's first `CHAIN_MAX - 1`, oldest first.
+  private final Map<Integer, long[]> longHistories = new LinkedHashMap<>();
+
+  /// The keys with numbers below `sortedKeys`. Only scans pay for sorting.
+  private final NavigableMap<Key, List<Version>> sorted = new TreeMap<>();
+
+  private int sortedKeys;
+
+  /// A live view of a key's versions, newest first.
+  private final class History extends AbstractList<Version> implements RandomAccess {
+    private final int number;
+
+    History(int number) {
+      this.number = number;
+    }
+
+    @Override
+    public int size() {
+      return counts[number];
+    }
+
+    @Override
+    public Version get(int index) {
+      return decode(address(number, Objects.checkIndex(index, size())));
+    }
+  }
+
+  void put(Key key, Version version) {
+    int number = keys.add(key.unsafeBytes());
+    if (number == counts.length) {
+      counts = Arrays.copyOf(counts, 2 * number + 1);
+      newest = Arrays.copyOf(newest, counts.length);
+    }
+    if (counts[number] == 0) {
+      sortedKeys = Math.min(sortedKeys, number); // A scan may have skipped it after `takeBack`.
+    }
+    newest[number] = encode(version, newest[number]);
+    int position = ++counts[number] - CHAIN_MAX;
+    if (position >= 0) {
+      long[] addresses =
+          longHistories.compute(
+              number,
+              (_, known) -> withRoomAt(position, known == null ? new long[CHAIN_MAX] : known));
+      addresses[position] = newest[number];
+    }
+  }
+
+  private static long[] withRoomAt(int position, long[] array) {
+    return position < array.length ? array : Arrays.copyOf(array, 2 * position);
+  }
+
+  /// Undoes the last `put` of a key. No scan may have run since.
+  Version takeBack(Key key) {
+    int number = keys.find(key.unsafeBytes());
+    Version version = decode(newest[number]);
+    newest[number] = records.at(newest[number]).getLong();
+    counts[number]--;
+    return version;
+  }
+
+  /// Returns a key's versions, newest first.
+  List<Version> of(Key key) {
+    int number = keys.find(key.unsafeBytes());
+    return number == ByteIndex.ABSENT ? List.of() : new History(number);
+  }
+
+  /// Returns the versions in a range, in key order.
+  NavigableMap<Key, List<Version>> within(KeyRange range) {
+    for (; sortedKeys < keys.size(); sortedKeys++) {
+      if (counts[sortedKeys] > 0) {
+        sorted.put(key(sortedKeys), new History(sortedKeys));
+      }
+    }
+    NavigableMap<Key, List<Version>> tail = sorted.tailMap(range.start(), true);
+    return range.end().map(end -> tail.headMap(end, false)).orElse(tail);
+  }
+
+  Stream<Key> keys() {
+    return numbers().mapToObj(this::key);
+  }
+
+  /// Decodes all rows, in the order in which their keys were first written.
+  List<SnapshotRow> rows() {
+    return numbers()
+        .mapToObj(
+            number ->
+                new SnapshotRow(
+                    key(number),
+                    counts[number] == 1 ? List.of(decode(newest[number])) : new History(number)))
+        .toList();
+  }
+
+  private IntStream numbers() {
+    return IntStream.range(0, keys.size()).filter(number -> counts[number] > 0);
+  }
+
+  private Key key(int number) {
+    return Key.wrap(keys.get(number));
+  }
+
+  /// Returns the address of the version that has `index` newer ones.
+  private long address(int number, int index) {
+    int last = counts[number] - CHAIN_MAX;
+    int skipped = Math.clamp(last, 0, index);
+    long address =
+        skipped == 0
+            ? newest[number]
+            : Objects.requireNonNull(longHistories.get(number))[last - skipped];
+    for (int i = skipped; i < index; i++) {
+      address = records.at(address).getLong();
+    }
+    return address;
+  }
+
+  private long encode(Version version, long previous) {
+    byte[] value = version.value().orElse(Value.EMPTY).unsafeBytes();
+    boolean isPacked = value.length <= PACKED_BYTES_MAX && version.lifetime().isNone();
+    long address =
+        records.allocate(
+            Long.BYTES + Integer.BYTES + (isPacked ? 2 * Long.BYTES + value.length : 0));
+    ByteBuffer record = records.at(address).putLong(previous);
+    if (isPacked) {
+      record.putInt(version.value().isPresent() ? value.length : DELETED);
+      record.putLong(version.ts().packed()).putLong(version.slot()).put(value);
+    } else {
+      record.putInt(~unpacked.size());
+      unpacked.add(version);
+    }
+    return address;
+  }
+
+  private Version decode(long address) {
+    ByteBuffer record = records.at(address + Long.BYTES);
+    int length = record.getInt();
+    if (length < 0) {
+      return unpacked.get(~length);
+    }
+    var ts = new Timestamp(record.getLong());
+    long slot = record.getLong();
+    if (length == DELETED) {
+      return new Version(ts, slot, Optional.empty());
+    }
+    byte[] value = new byte[length];
+    record.get(value);
+    return new Version(ts, slot, Optional.of(Value.wrap(value)));
+  }
+}
