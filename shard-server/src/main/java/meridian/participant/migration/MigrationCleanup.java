@@ -27,6 +27,7 @@ final class MigrationCleanup {
   private static final long BYTES_PER_STEP = 1024 * 1024;
 
   private final ShardState shardState;
+  private final StepPacer pacer = new StepPacer();
   private KeyRange rest;
   private long dueMicros;
   private long slotLogged;
@@ -49,7 +50,10 @@ final class MigrationCleanup {
   ///
   /// @throws meridian.storage.CorruptRecord if a scanned version is damaged
   void tick(Voter voter, Now now, Effects out) {
-    if (rest.isEmpty() || shardState.slot() < slotLogged || now.monotonicMicros() < dueMicros) {
+    if (rest.isEmpty()
+        || !pacer.isDue(now)
+        || shardState.slot() < slotLogged
+        || now.monotonicMicros() < dueMicros) {
       return;
     }
     dueMicros = now.monotonicMicros() + STEP_MICROS;
@@ -59,6 +63,7 @@ final class MigrationCleanup {
         .anyMatch(p -> shardState.ownership().touchesMigratedKeys(p.part()))) {
       return;
     }
+    pacer.stepped(now);
     Step step = new Step();
     shardState.scan(rest, false, step);
     rest = rest.intersect(step.rest);

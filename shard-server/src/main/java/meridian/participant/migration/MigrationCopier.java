@@ -3,6 +3,7 @@ package meridian.participant.migration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -58,6 +59,9 @@ public final class MigrationCopier {
   private final NavigableMap<Key, Timestamp> unsent = new TreeMap<>();
 
   private long unsentBytes;
+
+  /// The newest versions that the last scan has read. Valid only while one chunk is built.
+  private final Map<Key, Version> scanned = new LinkedHashMap<>();
 
   private final CopyProgressBudget progress;
   private boolean isConverging = true;
@@ -131,7 +135,7 @@ public final class MigrationCopier {
     return isConverging;
   }
 
-  /// Returns the next chunk. The target must have it before it gets another.
+  /// Returns the next chunk. The target must have it before it gets another with any of its keys.
   ///
   /// @throws CorruptRecord if the chunk's first version is damaged
   public Import next() {
@@ -151,6 +155,8 @@ public final class MigrationCopier {
       if (rows.isEmpty()) {
         throw damaged;
       }
+    } finally {
+      scanned.clear();
     }
     isConverging = progress.spend(taken, bytes) || isDone();
     return new Import(rows, shardState.horizon());
@@ -175,6 +181,7 @@ public final class MigrationCopier {
 
   /// Adds the first keys of a range to the backlog, and returns the rest of the range.
   private KeyRange scan(KeyRange range, Timestamp from) {
+    scanned.clear();
     Found found = new Found();
     shardState.scan(range, false, found);
     found.keys.forEach(key -> note(key, from));
@@ -183,7 +190,7 @@ public final class MigrationCopier {
 
   /// Collects the next keys of a range. The scan also reads their newest values, so those count
   /// toward its size limit.
-  private static final class Found implements VersionStore.Visitor {
+  private final class Found implements VersionStore.Visitor {
     final List<Key> keys = new ArrayList<>();
     long bytes;
 
@@ -195,6 +202,7 @@ public final class MigrationCopier {
     @Override
     public boolean visit(Key key, Version newest) {
       keys.add(key);
+      scanned.put(key, newest);
       bytes += newest.value().map(Value::size).orElse(0);
       return !isFull();
     }
@@ -212,14 +220,21 @@ public final class MigrationCopier {
     List<Import.Row> taken = new ArrayList<>();
     long bytes = 0;
     var history = new VersionCursor(shardState.versions(), key, next.getValue());
-    Optional<Version> version = history.next();
+    // Most keys need no further read: a newest value behind the horizon makes all others obsolete.
+    Optional<Version> newest =
+        Optional.ofNullable(scanned.get(key))
+            .filter(one -> one.value().isPresent() && !one.ts().isBefore(next.getValue()));
+    Optional<Version> version = newest.filter(this::isBehindHorizon).or(history::next);
     while (version.isPresent() && bytes < CHUNK_BYTES) {
       Version here = version.get();
-      version = history.next();
+      boolean isNewest = version.equals(newest);
+      version = isNewest ? Optional.empty() : history.next();
       Import.Row row = new Import.Row(key, here.ts(), here.value(), here.lifetime());
       boolean isCollectable =
           version.filter(this::isBehindHorizon).isPresent()
-              || (isBehindHorizon(here) && (here.value().isEmpty() || isGone(key, here)));
+              || (!isNewest
+                  && isBehindHorizon(here)
+                  && (here.value().isEmpty() || isGone(key, here)));
       if (!isCollectable) {
         taken.add(row);
       }

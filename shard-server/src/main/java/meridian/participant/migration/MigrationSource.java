@@ -53,7 +53,11 @@ final class MigrationSource {
   private final Voter voter;
   private final RandomGenerator random;
   private final MigrationTargetClient targetClient;
+  private final StepPacer pacer = new StepPacer();
   private Optional<MigrationCopier> copier = Optional.empty();
+
+  /// The next chunk, while it waits for one in flight that has some of its keys.
+  private Optional<Command.Import> held = Optional.empty();
 
   /// Whether the last chunk left nothing to send.
   private boolean hasCaughtUp;
@@ -77,7 +81,7 @@ final class MigrationSource {
   /// (rule N11).
   private boolean wasInDoubt;
 
-  /// When the migration last made progress: the target had acknowledged all chunks, the copy was
+  /// When the migration last made progress: the target was acknowledging chunks, the copy was
   /// catching up with client writes, and [#isCutoffNear] held.
   private OptionalLong progressMicros = OptionalLong.empty();
 
@@ -95,12 +99,11 @@ final class MigrationSource {
   }
 
   void on(ParticipantMessage.TargetReply m, Now now) {
-    boolean wasAsking = !targetClient.isIdle();
-    targetClient.on(m, now);
-    if (wasAsking && targetClient.isIdle()) {
+    if (targetClient.on(m, now)) {
       // A different leader may be the survivor of a rebuild and lack earlier chunks, so the copy
       // restarts (rule N11).
       if (acceptedBy.filter(last -> !last.equals(m.leader())).isPresent()) {
+        held = Optional.empty();
         copier = Optional.empty();
         hasCaughtUp = false;
       }
@@ -182,7 +185,7 @@ final class MigrationSource {
     boolean isConverging =
         closures <= CLOSURES_MAX && copier.map(MigrationCopier::isConverging).orElse(true);
     if (progressMicros.isEmpty()
-        || (isConverging && targetClient.isIdle() && isCutoffNear(clock))) {
+        || (isConverging && targetClient.hasRoom() && isCutoffNear(clock))) {
       progressMicros = OptionalLong.of(now.monotonicMicros());
     }
     Migrations told = group.map().migrations();
@@ -226,25 +229,41 @@ final class MigrationSource {
       turnMicros = now.monotonicMicros() + CLOSED_MICROS_MAX;
       voter.close(isClosed ? plan.keys() : KeyRange.NONE, out);
     }
+    boolean isDue = pacer.isDue(now);
+    if (held.isPresent()) {
+      if (targetClient.isIdle()) {
+        send(held.get(), map.migrations(), now, out);
+        held = Optional.empty();
+      }
+      return;
+    }
+    // A copy that has caught up drains its window, since the keys close only then.
+    boolean maySend =
+        (isClosed || hasCaughtUp) ? targetClient.isIdle() : (isDue && targetClient.isReady(now));
     // Once the keys are closed, send their last writes in a single chunk: a second would have to
     // wait for the first.
-    if (!targetClient.isIdle() || (isClosed && !voter.isDrained())) {
+    if (!maySend || (isClosed && !voter.isDrained())) {
       return;
     }
     // An empty chunk checks that the target still has the same leader, and so has not lost the copy
     // in a rebuild (rule N11).
     boolean isAnswerOld = now.monotonicMicros() - acceptedMicros > ACCEPTED_MICROS_MAX;
     if (!running.isDone() || (isClosed && isAnswerOld)) {
+      pacer.stepped(now);
       Command.Import piece = running.next();
       hasCaughtUp = running.isDone();
-      send(piece, map.migrations(), now, out);
+      if (targetClient.overlaps(piece)) {
+        held = Optional.of(piece);
+      } else {
+        send(piece, map.migrations(), now, out);
+      }
     } else if (isClosed && isCutoffNear(clock)) {
       end(map.ceded(voter.tail().beginMax()), out);
     }
   }
 
   private boolean mayClose(Timestamp clock) {
-    return hasCaughtUp && targetClient.isIdle() && isCutoffNear(clock);
+    return hasCaughtUp && held.isEmpty() && targetClient.isIdle() && isCutoffNear(clock);
   }
 
   /// Returns whether the latest begin time of any logged transaction is close to the clock. After

@@ -1,9 +1,12 @@
 package meridian.participant.migration;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import meridian.commit.ParticipantMessage;
 import meridian.entry.Command;
 import meridian.entry.Configuration;
+import meridian.model.Loops;
 import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.ShardMap;
@@ -24,7 +27,7 @@ final class MigrationTarget {
   private final Group group;
   private final ShardState shardState;
   private final Voter voter;
-  private Optional<Logged> logged = Optional.empty();
+  private final List<Logged> logged = new ArrayList<>();
 
   MigrationTarget(Group group, ShardState shardState, Voter voter) {
     this.group = group;
@@ -34,8 +37,14 @@ final class MigrationTarget {
 
   /// Logs the source's chunk or handoff, and returns whether the request was accepted.
   boolean take(ParticipantMessage.ToTarget request, NodeId from, Effects out) {
-    if (logged.isPresent()) {
-      return logged.get().request().id() == request.id();
+    if (Loops.any(logged, one -> one.request().id() == request.id())) {
+      return true;
+    }
+    if (logged.size()
+        >= (request instanceof ParticipantMessage.CopyKeys
+            ? MigrationTargetClient.WINDOW_MAX
+            : 1)) {
+      return false;
     }
     switch (request) {
       case ParticipantMessage.CopyKeys m -> {
@@ -62,7 +71,7 @@ final class MigrationTarget {
         }
       }
     }
-    logged = Optional.of(new Logged(request, from, group.log().slotLast()));
+    logged.add(new Logged(request, from, group.log().slotLast()));
     reply(out);
     return true;
   }
@@ -127,15 +136,15 @@ final class MigrationTarget {
         && shardState.versions().unflushedBytes() < UNFLUSHED_BYTES_MAX;
   }
 
-  /// Acknowledges the pending request once its entry is applied, so that the source hands off no
+  /// Acknowledges each pending request once its entry is applied, so that the source hands off no
   /// keys that this shard lacks (rule H2).
   void reply(Effects out) {
-    if (logged.isPresent() && logged.get().slot() <= shardState.slot()) {
-      ParticipantMessage.ToTarget request = logged.get().request();
+    while (!logged.isEmpty() && logged.getFirst().slot() <= shardState.slot()) {
+      Logged applied = logged.removeFirst();
+      ParticipantMessage.ToTarget request = applied.request();
       out.send(
-          logged.get().from(),
+          applied.from(),
           new ParticipantMessage.TargetReply(request.from(), request.id(), true, group.self()));
-      logged = Optional.empty();
     }
   }
 }

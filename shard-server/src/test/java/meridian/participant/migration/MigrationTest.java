@@ -187,6 +187,64 @@ class MigrationTest {
     assertTrue(hasCeded(), queued.size() + " pieces are still queued");
   }
 
+  /// Returns the most chunks that were in flight. The target applies them in reverse order.
+  private int copyInReverse() {
+    begin(PLANNED);
+    int most = 0;
+    for (int round = 0; round < 20 && !hasCeded(); round++) {
+      IntStream.range(0, 30).forEach(_ -> fixture.pass(10_000));
+      List<CopyKeys> window = fixture.take(CopyKeys.class);
+      most = Math.max(most, window.size());
+      assertTrue(window.isEmpty() || !hasCeded());
+      for (CopyKeys m : window.reversed()) {
+        copied.addAll(m.piece().rows());
+        fixture.from(PEER, new TargetReply(SHARD, m.id(), true, PEER));
+      }
+    }
+    assertTrue(hasCeded());
+    return most;
+  }
+
+  @Test
+  void aQuickTargetGetsAWindowOfChunks() {
+    IntStream.range(0, 8).forEach(i -> fixture.written("h" + i, "v".repeat(1 << 20)));
+    assertEquals(MigrationTargetClient.WINDOW_MAX, copyInReverse());
+    assertEquals(8, copied.size());
+  }
+
+  @Test
+  void versionsOfOneKeyNeverOvertakeEachOther() {
+    IntStream.range(0, 4).forEach(_ -> fixture.written("h", "v".repeat(1 << 20)));
+    var _ = copyInReverse();
+    List<Timestamp> arrived = copied.stream().map(Command.Import.Row::ts).toList();
+    assertEquals(4, arrived.size());
+    assertEquals(arrived.stream().sorted().toList(), arrived);
+  }
+
+  @Test
+  void aSlowStepIsFollowedByAnEqualPause() {
+    IntStream.range(0, 2).forEach(i -> fixture.written("h" + i, "v".repeat(1 << 20)));
+    begin(PLANNED);
+    acceptPieces();
+    for (int chunks : List.of(1, 2)) {
+      fixture.skip(200_000);
+      fixture.tick();
+      acceptPieces();
+      assertEquals(chunks, copied.size());
+    }
+  }
+
+  @Test
+  void aTargetLogsSeveralChunksAtOnce() {
+    awaitKeys();
+    offer("a", 2);
+    offer("b", 3);
+    fixture.chooseAll();
+    assertEquals(
+        List.of(true, true),
+        fixture.take(TargetReply.class).stream().map(TargetReply::isDone).toList());
+  }
+
   @Test
   void nothingIsCollectedDuringTheCopy() {
     begin(PLANNED);
