@@ -101,16 +101,26 @@ public final class BatchWriter {
 
   public void put(Row row) {
     Key key = row.key();
-    if (key.compareTo(largest) > 0) {
-      largest = key;
-    } else if (inFlight.values().stream().anyMatch(other -> other.containsKey(key))) {
+    if (key.compareTo(largest) <= 0
+        && inFlight.values().stream().anyMatch(other -> other.containsKey(key))) {
       awaitCommits();
     }
-    batch.put(key, row);
+    putDistinct(row);
+  }
+
+  /// Like [#put], for a key that no batch in flight has.
+  public void putDistinct(Row row) {
+    largest = row.key().compareTo(largest) > 0 ? row.key() : largest;
+    batch.put(row.key(), row);
     bytes += row.size();
     if (batch.size() == BATCH_ROWS || bytes >= BATCH_BYTES) {
       send();
     }
+  }
+
+  /// Whether the next row begins a batch.
+  public boolean isBetweenBatches() {
+    return batch.isEmpty();
   }
 
   /// Returns when everything is committed.

@@ -7,6 +7,7 @@ import java.util.Optional;
 import meridian.backup.BackupException;
 import meridian.backup.ProgressReporter;
 import meridian.backup.RequestRetrier;
+import meridian.client.Address;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
@@ -37,13 +38,7 @@ final class ClusterConnectionOptions {
   /// @throws BackupException if no address was given
   /// @throws meridian.client.MeridianException if no coordinator answers for two minutes
   Database open(PrintWriter err) {
-    String where =
-        endpoints
-            .or(() -> Optional.ofNullable(System.getenv("MERIDIAN_CONNECT")))
-            .orElseThrow(
-                () ->
-                    new BackupException(
-                        ExitCode.USAGE, "no cluster specified: use --connect HOST:PORT"));
+    String where = where();
     try {
       Options options = Options.defaults().withTls(TlsFiles.parse(tls, Path.of("")));
       var progress = new ProgressReporter(err, "connected");
@@ -60,5 +55,19 @@ final class ClusterConnectionOptions {
     } catch (IllegalArgumentException wrong) {
       throw new BackupException(ExitCode.USAGE, String.valueOf(wrong.getMessage()));
     }
+  }
+
+  /// Returns the address that [#open] has accepted.
+  Address address() {
+    return Address.parse(where(), TlsFiles.parse(tls, Path.of("")));
+  }
+
+  private String where() {
+    return endpoints
+        .or(() -> Optional.ofNullable(System.getenv("MERIDIAN_CONNECT")))
+        .orElseThrow(
+            () ->
+                new BackupException(
+                    ExitCode.USAGE, "no cluster specified: use --connect HOST:PORT"));
   }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
 import meridian.backup.BackupException;
 import meridian.backup.EpochCheck;
@@ -124,6 +125,13 @@ public final class RestoreCommand implements Callable<Integer> {
               + " procedures, or all. Existing entries of the same name are kept.")
   private List<Kind> kinds = new ArrayList<>();
 
+  @Option(
+      names = "--shards",
+      paramLabel = "N",
+      description =
+          "First split the empty range into up to N shards of similar size, as an administrator.")
+  private int shards = 1;
+
   @Option(names = "--no-keys", description = "Restore only what --with names.")
   private boolean skipsKeys;
 
@@ -194,6 +202,10 @@ public final class RestoreCommand implements Callable<Integer> {
     refuseTogether("--table", "--prefix", "--under", "--with", "--check");
     refuseTogether("--prefix", "--with", "--check");
     refuseTogether("--as", "--under");
+    refuseTogether("--shards", "--table", "--prefix", "--no-keys", "--check", "--list");
+    if (shards < 1) {
+      throw new BackupException(ExitCode.USAGE, "--shards must be at least 1");
+    }
     refuseTogether("--list", "--table", "--prefix", "--under", "--with", "--check", "--at");
     if (!isList && format.value() != OutputFormat.TABLE) {
       throw new BackupException(ExitCode.USAGE, "--format requires --list");
@@ -326,7 +338,10 @@ public final class RestoreCommand implements Callable<Integer> {
         if (!skipsKeys) {
           var epoch = EpochCheck.begin(database);
           var run = new RestoreRun(database, backup, mapping, err);
-          long keys = selected.isPresent() ? run.runBesideWriters() : run.run();
+          long keys =
+              selected.isPresent()
+                  ? run.runBesideWriters()
+                  : run.run(() -> split(backup, mapping, err));
           epoch.confirm();
           out.printf(Locale.ROOT, "%s is restored: %,d keys written%n", what, keys);
         }
@@ -336,6 +351,21 @@ public final class RestoreCommand implements Callable<Integer> {
     List<MetadataRow> left = rows.stream().filter(row -> !isChosen(row)).toList();
     if (!left.isEmpty() && selected.isEmpty()) {
       out.printf("the backup also has %s; --with restores them%n", MetadataRestore.summary(left));
+    }
+  }
+
+  private void split(Backup backup, KeyMapping mapping, PrintWriter err) {
+    List<KeyRange> gaps = backup.gaps(mapping.from(), shards).stream().map(mapping::apply).toList();
+    if (gaps.size() + 1 < shards) {
+      err.printf(
+          "note: the backup's files allow only %d of the %d shards%n", gaps.size() + 1, shards);
+      err.flush();
+    }
+    if (!gaps.isEmpty()) {
+      ServiceLoader.load(ShardSplitter.class)
+          .findFirst()
+          .orElseThrow()
+          .split(connection.address(), gaps, spec);
     }
   }
 

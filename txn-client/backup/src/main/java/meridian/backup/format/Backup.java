@@ -160,6 +160,26 @@ public final class Backup {
     return newestFirst.stream().mapToInt(layer -> layer.manifest().longest()).max().orElse(0);
   }
 
+  /// Divides the keys with a prefix into at most `count` parts of similar size, at the boundaries
+  /// of the full backup's files. Returns the gaps between the parts, each from the last key of one
+  /// to the first key of the next.
+  public List<KeyRange> gaps(Key prefix, int count) {
+    List<Part> parts =
+        newestFirst.getLast().manifest().parts().stream()
+            .filter(part -> part.first().startsWith(prefix) || part.last().startsWith(prefix))
+            .toList();
+    long total = parts.stream().mapToLong(Part::bytes).sum();
+    List<KeyRange> gaps = new ArrayList<>();
+    long before = 0;
+    for (int i = 1; i < parts.size(); i++) {
+      before += parts.get(i - 1).bytes();
+      if ((before + parts.get(i).bytes() / 2) * count > (gaps.size() + 1L) * total) {
+        gaps.add(KeyRange.of(parts.get(i - 1).last(), parts.get(i).first()));
+      }
+    }
+    return gaps;
+  }
+
   /// Returns the total size of the data files, in bytes.
   long bytes() {
     return newestFirst.stream().mapToLong(layer -> layer.manifest().bytes()).sum();

@@ -72,7 +72,12 @@ public final class RestoreRun {
 
   /// @return how many rows were written
   public long run() throws IOException {
-    return write(io.writer(), RestoreRun::refuseOther, true);
+    return run(() -> {});
+  }
+
+  /// @param ifEmpty runs before the first write, if the target has no rows
+  public long run(Runnable ifEmpty) throws IOException {
+    return write(io.writer(), RestoreRun::refuseOther, true, ifEmpty);
   }
 
   /// Like [#run], but safe while other clients write to the target. In place, the target may have
@@ -92,7 +97,8 @@ public final class RestoreRun {
         write(
             BatchWriter.ofAbsentKeys(database, overtaken),
             merges ? _ -> differing.increment() : RestoreRun::refuseOther,
-            !merges);
+            !merges,
+            () -> {});
     long kept = differing.sum() + overtaken.sum();
     if (kept > 0 && !merges) {
       throw new BackupException(
@@ -111,7 +117,8 @@ public final class RestoreRun {
 
   /// @param onOtherData receives each key of the target that differs from the backup
   /// @param comparesFirst whether to refuse such keys before writing anything
-  private long write(BatchWriter writer, Consumer<Change> onOtherData, boolean comparesFirst)
+  private long write(
+      BatchWriter writer, Consumer<Change> onOtherData, boolean comparesFirst, Runnable ifEmpty)
       throws IOException {
     refuseLongKeys();
     // Witnesses are keys that are reread at the end, to detect that the cluster was replaced during
@@ -128,29 +135,53 @@ public final class RestoreRun {
     int found = witnesses.size();
     var progress = new ProgressReporter(err, "written");
 
-    long written = 0;
-    try (RowDiff changes = changes(!isEmpty, ProgressReporter.silent())) {
-      for (var change = changes.next(); change.isPresent(); change = changes.next()) {
-        if (change.get().before().isPresent()) {
-          onOtherData.accept(change.get());
-          continue;
-        }
-        Row row = change.get().after().orElseThrow();
-        writer.put(row);
-        if (witnesses.size() == found && row.deadline().isEmpty()) {
-          // This row is a witness, so commit it before sending later rows. Otherwise the later rows
-          // could go to the original cluster while a retry writes the witness to a replacement
-          // cluster. The final check would then pass although those rows are missing.
-          writer.finish();
-          witnesses.add(row.key());
-        }
-        progress.add(1, row.size());
-        written++;
-      }
+    var written = new LongAdder();
+    Consumer<Row> put =
+        row -> {
+          writer.putDistinct(row);
+          if (witnesses.size() == found && row.deadline().isEmpty()) {
+            // This row is a witness, so commit it before sending later rows. Otherwise the later
+            // rows
+            // could go to the original cluster while a retry writes the witness to a replacement
+            // cluster. The final check would then pass although those rows are missing.
+            writer.finish();
+            witnesses.add(row.key());
+          }
+          progress.add(1, row.size());
+          written.increment();
+        };
+    if (isEmpty) {
+      ifEmpty.run();
+      putAll(writer, put);
+    } else {
+      putMissing(put, onOtherData);
     }
     writer.finish();
     confirmCluster(witnesses);
-    return written;
+    return written.sum();
+  }
+
+  private void putAll(BatchWriter writer, Consumer<Row> put) throws IOException {
+    try (var lanes = new RestoreLanes(backup, mapping)) {
+      for (var row = lanes.next(); row.isPresent(); row = lanes.next()) {
+        put.accept(row.get());
+        if (writer.isBetweenBatches()) {
+          lanes.rotate();
+        }
+      }
+    }
+  }
+
+  private void putMissing(Consumer<Row> put, Consumer<Change> onOtherData) throws IOException {
+    try (RowDiff changes = changes(ProgressReporter.silent())) {
+      for (var change = changes.next(); change.isPresent(); change = changes.next()) {
+        if (change.get().before().isPresent()) {
+          onOtherData.accept(change.get());
+        } else {
+          put.accept(change.get().after().orElseThrow());
+        }
+      }
+    }
   }
 
   private Optional<Key> firstPermanentKey() throws IOException {
@@ -190,7 +221,7 @@ public final class RestoreRun {
   }
 
   private void refuseOtherData() throws IOException {
-    try (RowDiff changes = changes(true, new ProgressReporter(err, "compared"))) {
+    try (RowDiff changes = changes(new ProgressReporter(err, "compared"))) {
       for (var change = changes.next(); change.isPresent(); change = changes.next()) {
         refuseOther(change.get());
       }
@@ -208,8 +239,8 @@ public final class RestoreRun {
   }
 
   /// Returns the differences between the cluster and the backup.
-  private RowDiff changes(boolean readsCluster, ProgressReporter progress) throws IOException {
-    RowIterator there = readsCluster ? io.reader().apply(target, progress) : RowIterator.none();
+  private RowDiff changes(ProgressReporter progress) throws IOException {
+    RowIterator there = io.reader().apply(target, progress);
     return new RowDiff(there, mapping.apply(backup.rows(mapping.from())));
   }
 }
