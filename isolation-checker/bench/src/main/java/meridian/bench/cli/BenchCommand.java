@@ -51,6 +51,7 @@ import picocli.CommandLine.Spec;
       BackupBenchCommand.class,
       ChangesBenchCommand.class,
       FailoverBenchCommand.class,
+      LargeDataBenchCommand.class,
       OverloadBenchCommand.class,
       PostgresBenchCommand.class,
       SqlBenchCommand.class,

@@ -3,6 +3,7 @@ package meridian.bench.cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,13 +18,22 @@ import java.util.stream.Stream;
 /// Linux's scheduling and I/O counters for a set of processes. Empty on other systems.
 ///
 /// @param threads the counters of each thread, by its directory in `/proc`
-/// @param writtenBytes the bytes sent to storage, in whole pages
-public record KernelCounters(Map<Path, OfThread> threads, OptionalLong writtenBytes) {
+/// @param dirtiedBytes the size of the page cache's folios that writes have made dirty. A folio may
+///   be many times larger than the write
+/// @param passedBytes the bytes passed to write calls, including some on sockets
+/// @param readBytes the bytes read from storage
+public record KernelCounters(
+    Map<Path, OfThread> threads,
+    OptionalLong dirtiedBytes,
+    OptionalLong passedBytes,
+    OptionalLong readBytes) {
   private static final Pattern COMPILER = Pattern.compile("^Name:\\s+C[12] Compiler");
   private static final Pattern WAITS = Pattern.compile("(?m)^voluntary_ctxt_switches:\\s+(\\d+)");
   private static final Pattern PREEMPTIONS =
       Pattern.compile("nonvoluntary_ctxt_switches:\\s+(\\d+)");
-  private static final Pattern WRITTEN = Pattern.compile("(?m)^write_bytes: (\\d+)");
+  private static final Pattern DIRTIED = Pattern.compile("(?m)^write_bytes: (\\d+)");
+  private static final Pattern PASSED = Pattern.compile("(?m)^wchar: (\\d+)");
+  private static final Pattern READ = Pattern.compile("(?m)^read_bytes: (\\d+)");
   private static final Pattern CPU_NANOS = Pattern.compile("^(\\d+)");
 
   /// @param compilerNanos the thread's CPU time if it is a JIT compiler, otherwise 0
@@ -33,17 +43,37 @@ public record KernelCounters(Map<Path, OfThread> threads, OptionalLong writtenBy
     private static final OfThread NEW = new OfThread(0, 0, 0);
   }
 
-  static KernelCounters of(List<ProcessHandle> processes) {
+  public static KernelCounters of(List<ProcessHandle> processes) {
     Map<Path, OfThread> threads = new HashMap<>();
-    LongStream.Builder written = LongStream.builder();
+    List<String> io = new ArrayList<>();
     for (ProcessHandle process : processes) {
       Path directory = Path.of("/proc", Long.toString(process.pid()));
-      read(directory.resolve("io")).ifPresent(io -> written.add(number(WRITTEN, io)));
+      read(directory.resolve("io")).ifPresent(io::add);
       for (Path task : list(directory.resolve("task"))) {
         read(task.resolve("status")).ifPresent(status -> threads.put(task, thread(task, status)));
       }
     }
-    return new KernelCounters(threads, written.build().reduce(Long::sum));
+    return new KernelCounters(threads, sum(DIRTIED, io), sum(PASSED, io), sum(READ, io));
+  }
+
+  private static OptionalLong sum(Pattern counter, List<String> files) {
+    return files.stream().mapToLong(text -> number(counter, text)).reduce(Long::sum);
+  }
+
+  /// Returns the bytes written to files since an earlier sample. Linux has no such counter for a
+  /// process, so this is the smaller of two that overstate it.
+  public OptionalLong writtenSince(KernelCounters before) {
+    return LongStream.concat(
+            growth(before.dirtiedBytes, dirtiedBytes), growth(before.passedBytes, passedBytes))
+        .min();
+  }
+
+  public OptionalLong readSince(KernelCounters before) {
+    return growth(before.readBytes, readBytes).findAny();
+  }
+
+  private static LongStream growth(OptionalLong before, OptionalLong after) {
+    return before.stream().flatMap(first -> after.stream().map(last -> last - first));
   }
 
   /// Returns a counter's increase since an earlier sample. Increases are summed per thread, because

@@ -283,6 +283,12 @@ public final class ServerProcesses implements TargetCluster {
         .awaitOutput(ClusterLauncher.LISTENING, Duration.ofSeconds(START_SECONDS));
   }
 
+  /// Kills an initial server with SIGKILL, and starts it again without waiting for it.
+  public void killAndRestart(int node) throws IOException {
+    launcher.server(node).kill();
+    launcher.start(node, new ProcessBuilder(meridian), settings(node));
+  }
+
   /// Runs `meridian admin` on this cluster, and returns what it has printed.
   public String admin(String... arguments) throws BenchmarkException {
     var out = new StringWriter();

@@ -49,7 +49,7 @@ public record Costs(Map<Cost, Double> known) {
         case COMPILER_MICROS -> ofThreads(OfThread::compilerNanos);
         case WAITS -> ofThreads(OfThread::waits);
         case SWITCHES -> ofThreads(thread -> thread.waits() + thread.preemptions());
-        case WRITTEN_BYTES -> growth(usage -> usage.kernel().writtenBytes());
+        case WRITTEN_BYTES -> after.kernel().writtenSince(before.kernel());
         case ALLOCATED_BYTES -> growth(ResourceUsage::allocatedBytes);
       };
     }
