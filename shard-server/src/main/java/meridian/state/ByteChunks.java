@@ -6,7 +6,7 @@ import java.util.List;
 
 /// Append-only records in a few large arrays, which cost the garbage collector almost nothing.
 final class ByteChunks {
-  private static final int FIRST_BYTES = 256;
+  private static final int FIRST_BYTES = 16;
   private static final int CHUNK_BYTES = 64 * 1024;
 
   private final List<byte[]> chunks = new ArrayList<>();

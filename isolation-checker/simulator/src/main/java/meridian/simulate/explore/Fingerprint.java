@@ -223,7 +223,9 @@ record Fingerprint(long high, long low) {
             add(one);
           }
         }
-        case Optional<?> optional -> {
+        case long[] numbers -> { add(numbers.length); for (long one : numbers) { add(one); } }
+case int[] numbers -> { add(numbers.length); for (int one : numbers) { add(one); } }
+case Optional<?> optional -> {
           add(optional.isPresent() ? 5 : 6);
           optional.ifPresent(this::visit);
         }
