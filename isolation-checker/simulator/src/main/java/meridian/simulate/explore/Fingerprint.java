@@ -91,6 +91,7 @@ record Fingerprint(long high, long low) {
           "meridian.shard.ShardReplica.chosenElsewhere",
           // Read when a client connects or sends a program, but constant.
           "meridian.coordinate.Coordinator.isInUse",
+          "meridian.coordinate.Coordinator.clusterIdentity",
           "meridian.coordinate.program.ProgramHandler.isInUse",
           "meridian.coordinate.Coordinator.gate",
           "meridian.coordinate.Coordinator.procedures");
@@ -223,9 +224,19 @@ record Fingerprint(long high, long low) {
             add(one);
           }
         }
-        case long[] numbers -> { add(numbers.length); for (long one : numbers) { add(one); } }
-case int[] numbers -> { add(numbers.length); for (int one : numbers) { add(one); } }
-case Optional<?> optional -> {
+        case long[] numbers -> {
+          add(numbers.length);
+          for (long one : numbers) {
+            add(one);
+          }
+        }
+        case int[] numbers -> {
+          add(numbers.length);
+          for (int one : numbers) {
+            add(one);
+          }
+        }
+        case Optional<?> optional -> {
           add(optional.isPresent() ? 5 : 6);
           optional.ifPresent(this::visit);
         }
