@@ -52,17 +52,14 @@ public final class SqlSession implements AutoCloseable {
   private final Database kv;
   private final Engine engine;
   private final CatalogCache known;
-  private final StatementRunner runner;
+  private final StatementPlanner planner;
   private final UserTransaction transaction;
-  private final AutocommitExecutor single;
+  private final StatementDispatcher dispatcher; private final ControlStatements controls;
   private final StreamingQuery openQuery;
   private final TableMaintenance upkeep;
   private final LockSettings locking = new LockSettings();
-  private StatementStats cost = new StatementStats();
   private Optional<List<Type.Member>> resultColumns = Optional.empty();
-  private Duration defaultTimeout = Duration.ZERO;
   private OptionalLong requiredSchema = OptionalLong.empty();
-  private Consumer<Catalog> catalogListener = any -> {};
 
   /// An operation on H2 that may be run more than once.
   @FunctionalInterface
@@ -87,9 +84,8 @@ public final class SqlSession implements AutoCloseable {
     this.engine = new Engine();
     engine.setAdvisoryLocks(new AdvisoryLocks(kv));
     this.known = new CatalogCache(kv, engine);
-    this.runner = new StatementRunner(kv, engine, known);
     this.transaction = new UserTransaction(kv, engine, known, locking);
-    this.single = new AutocommitExecutor(kv, engine, known, runner, locking);
+    this.planner = new StatementPlanner(engine, transaction, locking); this.dispatcher = new StatementDispatcher(kv, engine, known, transaction, locking); this.controls = new ControlStatements(this, transaction, known, dispatcher);
     this.openQuery = new StreamingQuery(kv, engine, known);
     this.upkeep = new TableMaintenance(kv, engine);
     try {
@@ -143,8 +139,7 @@ public final class SqlSession implements AutoCloseable {
 
   /// Passes the session's cached catalog to a listener, immediately and after each statement.
   public void reportCatalogTo(Consumer<Catalog> listener) {
-    catalogListener = listener;
-    listener.accept(engine.catalog());
+dispatcher.reportCatalogTo(listener);
   }
 
   /// The definitions that the last statement has used, without a request to the store.
@@ -156,7 +151,7 @@ public final class SqlSession implements AutoCloseable {
   ///
   /// @return whether the catalog may have changed
   public boolean refresh() throws SQLException {
-    return !holdsSnapshot() && known.refresh(transaction.open());
+return transaction.refreshCatalog();
   }
 
   /// If the open transaction is READ ONLY and has a snapshot, lets its later queries stream from
@@ -192,45 +187,10 @@ public final class SqlSession implements AutoCloseable {
   /// as `round(?)`.
   public ClassifiedStatement plan(String sql, IntFunction<org.h2.value.Value> parameters)
       throws SQLException {
-    if (locking.isSetBy(sql)) {
-      return ClassifiedStatement.own(sql, Kind.SET_LOCKING);
-    }
-    if (!transaction.isOpen()) {
-      engine.adoptStatistics();
-    }
-    try {
-      return planWithNewest(sql, parameters);
-    } catch (SQLException refused) {
-      throw SqlErrorTranslator.about(sql, refused);
-    } catch (StackOverflowError deep) {
-      throw SqlErrorTranslator.tooDeep();
-    } catch (OutOfMemoryError full) { // H2 evaluates constants while it plans
-      throw SqlErrorTranslator.outOfMemory(full);
-    } catch (ArithmeticException overflow) {
-      throw new SQLException("a number is out of range", "22003", overflow);
-    }
+return planner.plan(sql, parameters);
   }
 
-  private ClassifiedStatement planWithNewest(String sql, IntFunction<org.h2.value.Value> parameters)
-      throws SQLException {
-    try {
-      return engine.plan(sql, parameters);
-    } catch (SQLException wrong) {
-      // The statement may refer to an object that another connection has created.
-      if (isAboutSyntax(wrong) || !refresh()) {
-        throw NameSuggestions.with(SqlErrorTranslator.explained(wrong), engine.catalog());
-      }
-      try {
-        return engine.plan(sql, parameters);
-      } catch (SQLException stillWrong) {
-        throw NameSuggestions.with(SqlErrorTranslator.explained(stillWrong), engine.catalog());
-      }
-    }
-  }
 
-  private static boolean isAboutSyntax(SQLException error) {
-    return error.getSQLState() != null && error.getSQLState().startsWith("4260");
-  }
 
   /// Resolves names in the [#knownCatalog].
   public SearchPath searchPath() {
@@ -273,17 +233,9 @@ public final class SqlSession implements AutoCloseable {
   /// Sets the timeout of [#execute] for statements that have none. The session does not stop H2
   /// when this timeout expires; the caller must cancel the statement.
   public void setDefaultTimeout(Duration timeout) {
-    defaultTimeout = timeout;
-    transaction.setStoreTimeout(storeTimeout(timeout));
+dispatcher.setDefaultTimeout(timeout);
   }
 
-  /// Returns the timeout for store requests. A statement's timeout can extend the connection's, up
-  /// to the maximum lifetime of a transaction.
-  private Duration storeTimeout(Duration timeout) {
-    return timeout.compareTo(kv.options().timeout()) <= 0
-        ? kv.options().timeout()
-        : Duration.ofMillis(Math.min(timeout.toMillis(), Limits.TXN_MILLIS_MAX));
-  }
 
   /// Invalidates cached plans, so that statements evaluate their constant expressions again.
   public void invalidatePlans() {
@@ -359,111 +311,14 @@ public final class SqlSession implements AutoCloseable {
   /// Runs a statement with a timeout that may be longer than the connection's.
   public <T> T execute(ClassifiedStatement plan, Duration timeout, Work<T> work)
       throws SQLException {
-    openQuery.displace();
-    cost = new StatementStats();
-    if (plan.kind() == Kind.SETTING) {
-      return work.run();
-    }
-    advisoryLocks().requireAlive();
-    int heldBefore = advisoryLocks().transactionHolds();
-    try (AdvisoryLocks.Scope locks = advisoryLocks().scope()) {
-      T result = runAwaitingLocks(plan, timeout, repeatable(work, locks));
-      locks.keep();
-      if (!transaction.isOpen()) {
-        advisoryLocks().keepTransactionHolds(heldBefore);
-      }
-      return result;
-    } catch (MeridianException failed) {
-      throw known.translated(failed);
-    }
+openQuery.displace(); return dispatcher.execute(plan, timeout, work);
   }
 
-  private <T> T runAwaitingLocks(ClassifiedStatement plan, Duration timeout, Work<T> work)
-      throws SQLException {
-    while (true) {
-      try {
-        return runWithCurrentGrants(plan, timeout, work);
-      } catch (EffectFunctions.LockBusy busy) {
-        advisoryLocks().await(busy.key(), locking.timeout());
-        transaction.restartIfUnused();
-      }
-    }
-  }
 
-  private <T> T runWithCurrentGrants(ClassifiedStatement plan, Duration timeout, Work<T> repeatable)
-      throws SQLException {
-    try {
-      return run(plan, timeout, repeatable);
-    } catch (SQLException failed) {
-      // After a permission error, retry once if the catalog was stale. TRUNCATE or ALTER TABLE may
-      // have moved the table and its grants to a new key prefix, while this statement still used
-      // the old prefix.
-      if (!"42501".equals(failed.getSQLState()) || !refresh()) {
-        throw failed;
-      }
-      return run(plan, timeout, repeatable);
-    }
-  }
 
-  /// Wraps a statement or batch so that each rerun starts with the same advisory locks, `lastval`
-  /// and `currval` as the first run.
-  private <T> Work<T> repeatable(Work<T> work, AdvisoryLocks.Scope locks) {
-    var numbers = new LastSequenceValues(engine);
-    return () -> {
-      numbers.restore();
-      locks.rewind();
-      if (transaction.isOpen()) {
-        return work.run();
-      }
-      // An autocommitted batch is one transaction, so all its statements get the same `now()`.
-      engine.time().begin();
-      try {
-        return work.run();
-      } finally {
-        engine.time().end();
-      }
-    };
-  }
 
-  private <T> T run(ClassifiedStatement plan, Duration timeout, Work<T> work) throws SQLException {
-    try {
-      Optional<Transaction> open = transaction.forStatement();
-      return open.isPresent()
-          ? runWithin(open.get(), plan, work)
-          : runAlone(plan, timeout.isZero() ? defaultTimeout : timeout, work);
-    } catch (MeridianException failed) {
-      throw transaction.translated(failed);
-    } finally {
-      catalogListener.accept(engine.catalog());
-    }
-  }
 
-  /// Runs a statement in its own transaction. If the statement computes beyond the transaction's
-  /// time limit, a retry would too. So unless its own timeout has also expired, it fails with a
-  /// limit error (SQLSTATE 54000) instead of a retriable one. For a query, the JDBC driver responds
-  /// to that error by rerunning the query on a snapshot.
-  private <T> T runAlone(ClassifiedStatement plan, Duration timeout, Work<T> work)
-      throws SQLException {
-    try {
-      return single(timeout).run(plan, work, cost);
-    } catch (AutocommitExecutor.Overrun late) {
-      boolean hasTimeLeft =
-          timeout.toMillis() > Limits.TXN_MILLIS_MAX
-              || (timeout.isZero() && plan.kind() == Kind.QUERY);
-      throw hasTimeLeft ? late : transaction.translated(late.deadline);
-    }
-  }
 
-  private AutocommitExecutor single(Duration timeout) {
-    if (timeout.compareTo(kv.options().timeout()) <= 0) {
-      return single;
-    }
-    var patient =
-        new AutocommitExecutor(
-            kv.withTimeout(storeTimeout(timeout)), engine, known, runner, locking);
-    patient.setReads(single.reads());
-    return patient;
-  }
 
   /// Translates an error thrown by an H2 result set, unwrapping the store error that caused it, if
   /// any.
@@ -473,35 +328,7 @@ public final class SqlSession implements AutoCloseable {
         .orElseGet(() -> SqlErrorTranslator.explained(error));
   }
 
-  private <T> T runWithin(Transaction open, ClassifiedStatement plan, Work<T> work)
-      throws SQLException {
-    if (plan.asOf().isPresent()) {
-      throw new SQLException(
-          "AS OF SYSTEM TIME is not allowed within a transaction: COMMIT or ROLLBACK first",
-          "25001");
-    }
-    if (!transaction.isReadOnly()) {
-      transaction.noteStatement(plan);
-      try {
-        return runWithin(open, Optional.of(open), plan, work);
-      } catch (SQLException failed) {
-        throw transaction.validated(failed, plan.kind() == Kind.QUERY);
-      }
-    }
-    if (plan.kind() != Kind.QUERY) {
-      throw SqlErrorTranslator.readOnly();
-    }
-    return runWithin(open, Optional.empty(), plan, work);
-  }
 
-  private <T> T runWithin(
-      Transaction open, Optional<Transaction> writer, ClassifiedStatement plan, Work<T> work)
-      throws SQLException {
-    Optional<LockPolicy> policy = transaction.lockPolicy();
-    return policy.isPresent()
-        ? runner.runLocking(open, writer, plan, work, cost, policy.get())
-        : runner.run(open, writer, plan, work, cost);
-  }
 
   /// Returns whether a statement can be streamed from a snapshot, without a size limit. Only
   /// queries outside a transaction can, and those after [#holdSnapshot].
@@ -514,7 +341,7 @@ public final class SqlSession implements AutoCloseable {
   /// ends it.
   public <T> T stream(Cursor owner, ClassifiedStatement plan, Work<T> work) throws SQLException {
     openQuery.displace();
-    cost = new StatementStats();
+    dispatcher.resetCost();
     advisoryLocks().requireAlive();
     return openQuery.open(owner, plan.asOf(), transaction.heldSnapshot(), work);
   }
@@ -528,106 +355,28 @@ public final class SqlSession implements AutoCloseable {
   ///
   /// @return an H2 query that yields the statement's result rows, if it has any
   public Optional<String> control(ClassifiedStatement plan) throws SQLException {
-    cost = new StatementStats();
-    switch (plan.kind()) {
-      case CHECK_TABLE -> {
-        return Optional.of(upkeep.check(StatementTokenReader.tablesToCheck(plan.sql())));
-      }
-      case ANALYZE -> {
-        refresh();
-        upkeep.analyze(
-            StatementTokenReader.tablesToAnalyze(plan.sql()).stream()
-                .map(searchPath()::relation)
-                .toList());
-      }
-
-      case UPGRADE_CATALOG -> upkeep.upgradeCatalog(transaction.isOpen());
-      case REINDEX -> upkeep.reindex(plan.sql(), transaction.isOpen());
-      case GRANT -> privileges().change(Grant.parse(plan.sql()));
-      case SHOW_GRANTS -> {
-        return Optional.of(privileges().show(Grant.shownFor(plan.sql())));
-      }
-      case SHOW_READS -> {
-        return Optional.of("SELECT '" + single.reads().text() + "' AS READS");
-      }
-      case SET_LOCKING -> locking.set(plan.sql());
-      case SET_READS -> {
-        ReadsSetting reads = ReadsSetting.parse(plan.sql());
-        single.setReads(reads);
-        transaction.setRequiresSnapshot(reads.requiresSnapshot());
-      }
-      case RESTART_SEQUENCE -> restartSequence(plan);
-      case BEGIN -> begin();
-      case BEGIN_READ_ONLY -> transaction.beginReadOnly();
-      case COMMIT -> commit();
-      case ROLLBACK -> rollback();
-      case SAVEPOINT -> savepoint(plan.savepointName());
-      case ROLLBACK_TO_SAVEPOINT -> rollbackTo(plan.savepointName());
-      case RELEASE_SAVEPOINT -> releaseSavepoint(plan.savepointName());
-      case AUTOCOMMIT_ON -> setAutoCommit(true);
-      case AUTOCOMMIT_OFF -> setAutoCommit(false);
-      case QUERY, CHANGE, DEFINITION, SETTING ->
-          throw new IllegalArgumentException(plan.kind() + " is for H2");
-    }
-    return Optional.empty();
+dispatcher.resetCost(); return controls.run(plan);
   }
 
   /// PostgreSQL's `setval`.
   ///
   /// @param isCalled whether the sequence continues after the value, rather than with it
   public void setSequence(List<String> name, long value, boolean isCalled) throws SQLException {
-    willChangeSequence();
-    upkeep.setSequence(searchPath().relation(name), value, isCalled);
+controls.setSequence(name, value, isCalled);
   }
 
-  private void restartSequence(ClassifiedStatement plan) throws SQLException {
-    Optional<Transaction> open = transaction.forStatement();
-    willChangeSequence();
-    if (open.isPresent()) {
-      transaction.noteStatement(plan);
-      try {
-        known.beginChange(open.get());
-      } catch (MeridianException failed) {
-        throw transaction.translated(failed);
-      }
-    }
-    upkeep.restart(SequenceRestart.of(plan.sql(), searchPath()).orElseThrow(), open.isPresent());
-  }
 
-  private void willChangeSequence() throws SQLException {
-    if (transaction.isOpen() && transaction.isReadOnly()) {
-      throw SqlErrorTranslator.readOnly();
-    }
-    refresh();
-  }
 
-  private Privileges privileges() throws SQLException {
-    if (transaction.isOpen()) {
-      throw new SQLException(
-          "privileges cannot be changed within a transaction: COMMIT or ROLLBACK first", "25001");
-    }
-    return new Privileges(kv, new SearchPath(catalog(), searchPath().schemas()));
-  }
 
   /// Returns the execution statistics of the last statement.
   public StatementStats cost() {
-    return cost;
+return dispatcher.cost();
   }
 
   /// Returns the line that EXPLAIN adds to H2's plan: how the statement reads the store or, with
   /// ANALYZE, the requests that it made.
   public String explained(ClassifiedStatement plan) throws SQLException {
-    String inner = plan.sql().replaceFirst("(?is)^\\s*EXPLAIN\\s+(PLAN\\s+FOR\\s|ANALYZE\\s)?", "");
-    if (plan.sql().toUpperCase(Locale.ROOT).matches("(?s)\\s*EXPLAIN\\s+ANALYZE\\s.*")) {
-      return "%d run(s), %d request(s) for %d keys and ranges, %d attempt(s), shards %s"
-          .formatted(cost.runs(), cost.rounds(), cost.ranges(), cost.attempts(), cost.shards());
-    }
-    if (!single.reads().isStrict() && !transaction.isOpen()) {
-      return "reads according to SET READS: " + single.reads().text();
-    }
-    return plan(inner).isOneRequest()
-        ? "one strict read, without a commit"
-        : "reads of the nearest replicas, which a commit validates";
+return controls.explained(plan);
   }
 
   // --- explicit transactions ---
@@ -724,32 +473,11 @@ public final class SqlSession implements AutoCloseable {
     engine.setBulkLoad(on);
   }
 
-  /// Returns the note that a tool has stored under a name, such as an import's progress.
-  public Optional<String> note(String name) throws SQLException {
-    try {
-      return transaction
-          .open()
-          .map(tx -> tx.get(SqlKeyLayout.note(name)))
-          .orElseGet(() -> kv.get(SqlKeyLayout.note(name)))
-          .map(Value::toUtf8);
-    } catch (MeridianException failed) {
-      throw known.translated(failed);
-    }
-  }
 
-  /// Stores a tool's note in the open transaction, or deletes it if `text` is empty.
-  public void note(String name, Optional<String> text) throws SQLException {
-    Transaction tx = transaction.open().orElseThrow();
-    try {
-      text.ifPresentOrElse(
-          some -> tx.put(SqlKeyLayout.note(name), Value.utf8(some)),
-          () -> tx.delete(SqlKeyLayout.note(name)));
-    } catch (MeridianException failed) {
-      throw known.translated(failed);
-    }
-  }
 
-  /// Whether the store answers, and the session can still use it.
+  public ToolNotes notes() { return new ToolNotes(kv, transaction, known); }
+
+/// Whether the store answers, and the session can still use it.
   public boolean isReachable(Duration within) {
     try {
       return !advisoryLocks().isLost()

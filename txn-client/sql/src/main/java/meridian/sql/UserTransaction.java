@@ -206,7 +206,10 @@ final class UserTransaction implements AutoCloseable {
     }
   }
 
-  Optional<Snapshot> heldSnapshot() {
+  /// Loads the schema changes of other sessions, and returns whether there may have been any.
+boolean refreshCatalog() throws SQLException { return held.isEmpty() && known.refresh(open); }
+
+Optional<Snapshot> heldSnapshot() {
     return held;
   }
 

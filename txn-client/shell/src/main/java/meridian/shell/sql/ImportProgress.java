@@ -48,7 +48,7 @@ final class ImportProgress {
     // Use the table's number: a recreated table with the same name has none of these rows.
     this.name = table.number() + " " + realPath(file);
     this.version = " " + Files.size(file) + " " + Files.getLastModifiedTime(file).toMillis();
-    this.storedProgress = session.note(name);
+    this.storedProgress = session.notes().get(name);
   }
 
   /// Resets the progress if the imported rows have been deleted.
@@ -137,15 +137,15 @@ final class ImportProgress {
   private Optional<String> attempt(SqlSession.Work<Optional<String>> work) throws SQLException {
     session.begin();
     Optional<String> next = work.run();
-    if (!session.note(name).equals(storedProgress)) {
+    if (!session.notes().get(name).equals(storedProgress)) {
       session.rollback();
-      if (session.note(name).equals(storedProgress)) {
+      if (session.notes().get(name).equals(storedProgress)) {
         throw new SQLException("the nearest replica lacks the last rows of this import", "40001");
       }
       throw new ShellError(
           ExitCode.FAILED, "another import of " + file + " into this table has overtaken this one");
     }
-    session.note(name, next);
+    session.notes().set(name, next);
     try {
       session.commit();
     } catch (SQLException error) {

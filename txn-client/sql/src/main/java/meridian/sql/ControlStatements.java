@@ -1,0 +1,135 @@
+package meridian.sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import meridian.client.Database;
+import meridian.client.MeridianException;
+import meridian.client.ReadOptions;
+import meridian.client.Snapshot;
+import meridian.client.Transaction;
+import meridian.model.Isolation;
+import meridian.model.Limits;
+import meridian.model.Value;
+import meridian.sql.bind.SessionFacts;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.SearchPath;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.coordination.AdvisoryLocks;
+import meridian.sql.coordination.SharedSequences;
+import meridian.sql.dialect.Grant;
+import meridian.sql.dialect.SequenceRestart;
+import meridian.sql.dialect.StatementTokenReader;
+import meridian.sql.h2.ClassifiedStatement;
+import meridian.sql.h2.ClassifiedStatement.Kind;
+import meridian.sql.h2.EffectFunctions;
+import meridian.sql.h2.Engine;
+import meridian.sql.h2.LastSequenceValues;
+import meridian.sql.h2.LockPolicy;
+import meridian.sql.h2.StatementStats;
+import meridian.sql.stats.Statistics;
+import meridian.sql.syntax.Profile;
+import meridian.sql.types.Type;
+import org.h2.util.TimeZoneProvider;
+import org.h2.value.ValueNull;
+
+/// Executes the statements that H2 does not handle, such as COMMIT or GRANT.
+record ControlStatements(SqlSession session, UserTransaction transaction, CatalogCache known, StatementDispatcher dispatcher) {
+  Optional<String> run(ClassifiedStatement plan) throws SQLException {
+    
+    switch (plan.kind()) {
+      case CHECK_TABLE -> {
+        return Optional.of(session.upkeep().check(StatementTokenReader.tablesToCheck(plan.sql())));
+      }
+      case ANALYZE -> {
+        session.refresh();
+        session.upkeep().analyze(
+            StatementTokenReader.tablesToAnalyze(plan.sql()).stream()
+                .map(session.searchPath()::relation)
+                .toList());
+      }
+
+      case UPGRADE_CATALOG -> session.upkeep().upgradeCatalog(transaction.isOpen());
+      case REINDEX -> session.upkeep().reindex(plan.sql(), transaction.isOpen());
+      case GRANT -> privileges().change(Grant.parse(plan.sql()));
+      case SHOW_GRANTS -> {
+        return Optional.of(privileges().show(Grant.shownFor(plan.sql())));
+      }
+      case SHOW_READS -> {
+        return Optional.of("SELECT '" + dispatcher.reads().text() + "' AS READS");
+      }
+      case SET_LOCKING -> session.locking().set(plan.sql());
+      case SET_READS -> dispatcher.setReads(ReadsSetting.parse(plan.sql()));
+      case RESTART_SEQUENCE -> restartSequence(plan);
+      case BEGIN -> session.begin();
+      case BEGIN_READ_ONLY -> transaction.beginReadOnly();
+      case COMMIT -> session.commit();
+      case ROLLBACK -> session.rollback();
+      case SAVEPOINT -> session.savepoint(plan.savepointName());
+      case ROLLBACK_TO_SAVEPOINT -> session.rollbackTo(plan.savepointName());
+      case RELEASE_SAVEPOINT -> session.releaseSavepoint(plan.savepointName());
+      case AUTOCOMMIT_ON -> session.setAutoCommit(true);
+      case AUTOCOMMIT_OFF -> session.setAutoCommit(false);
+      case QUERY, CHANGE, DEFINITION, SETTING ->
+          throw new IllegalArgumentException(plan.kind() + " is for H2");
+    }
+    return Optional.empty();
+  }
+
+  void setSequence(List<String> name, long value, boolean isCalled) throws SQLException {
+    willChangeSequence();
+    session.upkeep().setSequence(session.searchPath().relation(name), value, isCalled);
+  }
+
+  private void restartSequence(ClassifiedStatement plan) throws SQLException {
+    Optional<Transaction> open = transaction.forStatement();
+    willChangeSequence();
+    if (open.isPresent()) {
+      transaction.noteStatement(plan);
+      try {
+        known.beginChange(open.get());
+      } catch (MeridianException failed) {
+        throw transaction.translated(failed);
+      }
+    }
+    session.upkeep().restart(SequenceRestart.of(plan.sql(), session.searchPath()).orElseThrow(), open.isPresent());
+  }
+
+  private void willChangeSequence() throws SQLException {
+    if (transaction.isOpen() && transaction.isReadOnly()) {
+      throw SqlErrorTranslator.readOnly();
+    }
+    session.refresh();
+  }
+
+  private Privileges privileges() throws SQLException {
+    if (transaction.isOpen()) {
+      throw new SQLException(
+          "privileges cannot be changed within a transaction: COMMIT or ROLLBACK first", "25001");
+    }
+    return new Privileges(session.database(), new SearchPath(session.catalog(), session.searchPath().schemas()));
+  }
+
+  String explained(ClassifiedStatement plan) throws SQLException {
+    String inner = plan.sql().replaceFirst("(?is)^\\s*EXPLAIN\\s+(PLAN\\s+FOR\\s|ANALYZE\\s)?", "");
+    if (plan.sql().toUpperCase(Locale.ROOT).matches("(?s)\\s*EXPLAIN\\s+ANALYZE\\s.*")) {
+      StatementStats cost = dispatcher.cost(); return "%d run(s), %d request(s) for %d keys and ranges, %d attempt(s), shards %s"
+          .formatted(cost.runs(), cost.rounds(), cost.ranges(), cost.attempts(), cost.shards());
+    }
+    if (!dispatcher.reads().isStrict() && !transaction.isOpen()) {
+      return "reads according to SET READS: " + dispatcher.reads().text();
+    }
+    return session.plan(inner).isOneRequest()
+        ? "one strict read, without a commit"
+        : "reads of the nearest replicas, which a commit validates";
+  }
+
+}
