@@ -90,7 +90,7 @@ record ControlStatements(SqlSession session, UserTransaction transaction, Catalo
   }
 
   private void restartSequence(ClassifiedStatement plan) throws SQLException {
-    Optional<Transaction> open = transaction.forStatement();
+    Optional<Transaction> open = session.locking().restartsAtCommit() ? transaction.forStatement() : Optional.empty();
     willChangeSequence();
     if (open.isPresent()) {
       transaction.noteStatement(plan);
@@ -115,7 +115,7 @@ record ControlStatements(SqlSession session, UserTransaction transaction, Catalo
       throw new SQLException(
           "privileges cannot be changed within a transaction: COMMIT or ROLLBACK first", "25001");
     }
-    return new Privileges(session.database(), new SearchPath(session.catalog(), session.searchPath().schemas()));
+    return new Privileges(session.database(), session.searchPath().in(session.catalog()));
   }
 
   String explained(ClassifiedStatement plan) throws SQLException {

@@ -201,7 +201,9 @@ return planner.plan(sql, parameters);
     engine.setSearchPath(schemas);
   }
 
-  /// Returns the messages about clauses without effect since the last call.
+  public void setLetterCase(SearchPath.LetterCase rule) { engine.setLetterCase(rule); }
+
+/// Returns the messages about clauses without effect since the last call.
   public List<String> takeWarnings() {
     return engine.takeWarnings();
   }

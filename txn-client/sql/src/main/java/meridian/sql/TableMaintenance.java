@@ -45,7 +45,7 @@ public final class TableMaintenance {
         (then, definitions) -> {
           for (List<String> name : tables) {
             String table =
-                new SearchPath(definitions.catalog(), engine.searchPath().schemas()).relation(name);
+                engine.searchPath().in(definitions.catalog()).relation(name);
             var check = new TableCheck(definitions, table, then);
             List<TableCheck.Problem> found = check.problems();
             for (TableCheck.Problem problem : found) {

@@ -1,5 +1,7 @@
 package meridian.gateway.pg;
 
+import meridian.sql.catalog.SearchPath;
+
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -49,7 +51,7 @@ final class PgSession implements AutoCloseable {
 
   // The settings last applied to the SQL engine.
   private String zoneName = "";
-  private String searchPath = "";
+  private String searchPath = ""; private String conventions = "";
   private ZoneId zone = ZoneOffset.UTC;
   private TextStyle style = TextStyle.standard(zone);
   private String reads = Setting.MERIDIAN_READS.initial();
@@ -230,6 +232,12 @@ final class PgSession implements AutoCloseable {
   /// Passes changed settings on to the engine.
   void applySettings() throws SQLException {
     transaction.applyLockSettings();
+if (!conventions.equals(settings.get(Setting.MERIDIAN_CONVENTIONS))) {
+transaction.forbidReplay(); // a replay would resolve names differently
+conventions = settings.get(Setting.MERIDIAN_CONVENTIONS);
+boolean isPostgres = conventions.equals("postgres");
+sql.setLetterCase(isPostgres ? SearchPath.LetterCase.REQUIRED : SearchPath.LetterCase.PREFERRED);
+sql.locking().setRestartsAtCommit(isPostgres); }
     if (!searchPath.equals(settings.get(Setting.SEARCH_PATH))) {
       transaction.forbidReplay(); // a replay would resolve names differently
       searchPath = settings.get(Setting.SEARCH_PATH);

@@ -171,7 +171,7 @@ final class Planner implements AutoCloseable {
     List<String> statements =
         nodes.getFirst().is("truncate")
             ? TruncateOrder.translate(
-                nodes, new SearchPath(sql.catalog(), sql.searchPath().schemas()))
+                nodes, sql.searchPath().in(sql.catalog()))
             : PgDialect.translate(nodes);
 
     String text = String.join("; ", statements);
@@ -222,7 +222,9 @@ final class Planner implements AutoCloseable {
               isDescribable(nodes) ? sql.resultColumns() : Optional.empty(), rows.getMetaData()),
           rows);
     }
-    return Result.of(countsRows ? tag + " " + statement.getLargeUpdateCount() : tag);
+    if (nodes.getFirst().is("alter") && SqlTree.find(nodes, 0, "restart", "with") < nodes.size() && sql.isInTransaction() && !sql.locking().restartsAtCommit()) {
+warnings.accept("the sequence has restarted, and ROLLBACK will not undo that; with meridian.conventions = postgres it would"); }
+return Result.of(countsRows ? tag + " " + statement.getLargeUpdateCount() : tag);
   }
 
   private Result queryCatalog(List<Node> nodes, List<Value> values) throws SQLException {

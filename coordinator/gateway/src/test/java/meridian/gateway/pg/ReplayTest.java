@@ -217,10 +217,10 @@ class ReplayTest {
   }
 
   @Test
-  void aRestartWithinATransactionNeedsNoWarning() throws Exception {
+  void aRestartWithinATransactionWarns() throws Exception {
     String restart = "alter sequence log_id_seq restart with 5";
     assertEquals("C ALTER SEQUENCE, Z I", client.ask(restart));
-    assertEquals("C BEGIN, C ALTER SEQUENCE, Z T", client.ask("begin; " + restart));
+    assertEquals("C BEGIN, N 01000, C ALTER SEQUENCE, Z T", client.ask("begin; " + restart));
   }
 
   @Test

@@ -293,7 +293,7 @@ class SessionCoordinationTest {
   }
 
   @Test
-  void aNameInAnotherCaseDropsOnlyWhatJdbcHasCreated() throws SQLException {
+  void aNameInAnotherCaseMatchesUnlessPostgresWouldSkipTheObject() throws SQLException {
     each(
         first,
         "create schema \"App\"",
@@ -302,8 +302,7 @@ class SessionCoordinationTest {
     for (String sql :
         List.of(
             "drop table if exists post",
-            "truncate post",
-            "truncate t, public.post cascade",
+            "alter table if exists post drop id", "alter table post add if not exists userid int",
             "create table if not exists post(id int)",
             "alter table \"Post\" drop column if exists userid",
             "drop schema if exists app cascade",
@@ -314,10 +313,10 @@ class SessionCoordinationTest {
     each(driver, "create table Orders(Id int, Note text)");
     each(
         first,
-        "truncate Orders, PUBLIC.\"Post\"",
+        "truncate Orders, post", "alter table post drop userid",
         "alter table Orders add n int",
         "alter table Orders drop Note",
-        "drop table Orders, public.\"Post\"",
+        "drop table if exists Orders", "drop table post",
         "drop schema \"App\"",
         "create schema if not exists public");
   }
@@ -338,7 +337,8 @@ class SessionCoordinationTest {
   void aRestartBelongsToItsTransaction() throws SQLException {
     String insert = "insert into undone(n) values (0) returning id";
     String restart = "alter sequence undone_id_seq restart with ";
-    each(first, "create table undone(id serial, n int)", insert, "begin", restart + 1);
+    each(first, "set meridian.conventions = postgres");
+each(first, "create table undone(id serial, n int)", insert, "begin", restart + 1);
     assertEquals("1", rows(first, insert));
     assertEquals("2", rows(second, insert));
     each(first, "rollback");
@@ -364,4 +364,11 @@ class SessionCoordinationTest {
     each(first, "select setval('late', 30)", "select setval('late', 40, false)");
     assertEquals("30 20", rows(first, "select lastval(), currval('early')"));
   }
+
+@Test void postgresConventionsRequireTheExactName() throws SQLException {
+each(first, "create table \"Item\"(id serial)", "create index \"ById\" on \"Item\"(id)", "insert into item values (1)", "set meridian.conventions = postgres");
+for (String sql : List.of("insert into item values (1)", "delete from item", "update item set id = 2", "table item", "truncate item", "alter table item add n int", "drop table item")) { assertEquals("42P01", state(first, sql), sql); }
+each(first, "drop table if exists item", "drop index if exists byid", "drop index \"ById\"");
+assertEquals("1", rows(first, "table \"Item\""));
+each(first, "truncate \"Item\" restart identity", "drop table \"Item\""); }
 }

@@ -204,3 +204,17 @@ select * from kept
 create table tagged(tags text[] check (array_length(tags, 1) between 1 and 2))
 insert into tagged values ('{a,b}'), ('{}'), (null)
 insert into tagged values ('{a,b,c}')
+-- The exact name wins over one in another letter case
+create schema front
+create table front."Note"(id int)
+create table note(id int)
+insert into front."Note" values (1), (2), (3)
+set search_path = front, public
+insert into note values (2), (7)
+update note set id = id + 1
+with note as (select 9 as id) select id from "Note"
+delete from "Note" where exists (select from note where note.id = "Note".id)
+select note.*, "Note".id from "Note", note
+drop table note
+table "Note"
+reset search_path

@@ -155,14 +155,15 @@ final class ExpressionBinder {
   }
 
   private Optional<Field> column(List<String> parts, Scope scope) {
-    Optional<Range> table = inSchema(parts.subList(0, parts.size() - 1), scope);
+    Optional<Range> table = namesake(parts.subList(0, parts.size() - 1), scope);
     return table.isPresent()
         ? Scope.find(table.get().fields(), parts.getLast())
         : scope.column(parts);
   }
 
-  /// Finds the FROM item that `schema.table` denotes. Tables of different schemas may share a name.
-  private Optional<Range> inSchema(List<String> name, Scope scope) {
+  /// Finds the FROM item that `schema.table` denotes. Tables of different schemas may share a name, and so may a gateway's items, apart from letter case.
+private Optional<Range> namesake(List<String> name, Scope scope) {
+if (name.size() == 1 && binder.isGateway()) { return scope.rangeByCase(name.getFirst()); }
     Optional<Environment.Table> table =
         name.size() < 2 ? Optional.empty() : binder.environment.table(name);
     Optional<Range> found =
@@ -186,7 +187,7 @@ final class ExpressionBinder {
     if (star.table().isEmpty()) {
       throw new SqlError("42000", "* is not allowed here");
     }
-    return inSchema(star.table(), scope)
+    return namesake(star.table(), scope)
         .or(() -> scope.range(star.table().getLast()))
         .orElseThrow(() -> Scope.noTable(star.table()).at(star.at()));
   }

@@ -149,7 +149,7 @@ final class FromBinder {
     String name = table.name().getLast();
     return scope
         .query(name)
-        .filter(any -> table.name().size() == 1)
+        .filter(any -> table.name().size() == 1).filter(any -> !binder.isGateway() || scope.hasQueryExactly(name) || !binder.environment.names().hasExactly(table.name()))
         .map(query -> item(table.at(), name, query.apply(source(table)), table.alias(), List.of()))
         .orElseGet(
             () -> {

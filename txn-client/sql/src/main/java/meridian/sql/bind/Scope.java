@@ -88,7 +88,12 @@ final class Scope {
         .or(() -> parent.flatMap(outer -> outer.query(name)));
   }
 
-  Optional<Range> range(String name) {
+  boolean hasQueryExactly(String name) { return queries.keySet().stream().anyMatch(name::equals) || parent.filter(outer -> outer.hasQueryExactly(name)).isPresent(); }
+
+/// Returns the item with exactly this name, if another has it in a different letter case.
+Optional<Range> rangeByCase(String name) { return range(name, other -> !other.name().equals(name)).flatMap(other -> range(name, one -> one.name().equals(name))); }
+
+Optional<Range> range(String name) {
     return range(name, any -> true);
   }
 

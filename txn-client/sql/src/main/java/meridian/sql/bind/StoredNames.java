@@ -15,7 +15,10 @@ public interface StoredNames {
   /// Resolves a table, a view or a sequence. The result names nothing if there is none.
   String relation(List<String> name);
 
-  String index(List<String> name);
+  /// Whether a relation has a name in exactly this letter case.
+boolean hasExactly(List<String> name);
+
+String index(List<String> name);
 
   /// @throws SqlError if the schema does not exist
   String created(List<String> name);

@@ -6,10 +6,22 @@ import java.util.Optional;
 /// Resolves names, given as their dotted parts, to the stored names of a catalog.
 ///
 /// @param schemas the schemas in which to look for an unqualified name; they need not exist
-public record SearchPath(Catalog catalog, List<String> schemas) {
+public record SearchPath(Catalog catalog, List<String> schemas, LetterCase letterCase) {
+/// How the name of a relation matches one that differs only in letter case.
+public enum LetterCase {
+IGNORED,
+/// It matches unless some schema of the path has the exact name.
+PREFERRED,
+REQUIRED }
+
+
   public static final List<String> DEFAULT = List.of(QualifiedName.DEFAULT_SCHEMA);
 
-  public List<String> existing() {
+  public SearchPath(Catalog catalog, List<String> schemas) { this(catalog, schemas, LetterCase.IGNORED); }
+
+public SearchPath in(Catalog other) { return new SearchPath(other, schemas, letterCase); }
+
+public List<String> existing() {
     return schemas.stream().flatMap(name -> catalog.schema(name).stream()).distinct().toList();
   }
 
@@ -17,13 +29,18 @@ public record SearchPath(Catalog catalog, List<String> schemas) {
   /// name that no relation has.
   public String relation(List<String> name) {
     List<String> candidates = candidates(name);
-    return candidates.size() == 1
-        ? candidates.getFirst()
-        : candidates.stream()
-            .filter(catalog::hasRelation)
-            .findFirst()
-            .orElse(candidates.getFirst());
-  }
+    if (letterCase == LetterCase.REQUIRED) { return exact(candidates).orElseGet(() -> unused(candidates.getFirst())); }
+return candidates.size() == 1 ? candidates.getFirst() : exact(candidates).filter(any -> letterCase == LetterCase.PREFERRED)
+.or(() -> candidates.stream().filter(catalog::hasRelation).findFirst()).orElse(candidates.getFirst()); }
+
+/// Whether a relation has a name in exactly this letter case.
+public boolean hasExactly(List<String> name) { return exact(candidates(name)).isPresent(); }
+
+private Optional<String> exact(List<String> candidates) {
+return candidates.stream().filter(name -> catalog.named(name).map(Definition.Named::name).equals(Optional.of(name))
+|| catalog.tableWithIndex(name).flatMap(table -> table.indexNamed(name)).map(IndexDefinition::name).equals(Optional.of(name))).findFirst(); }
+
+private String unused(String stored) { return catalog.hasRelation(stored) || catalog.enumType(stored).isPresent() ? unused(stored + " ") : stored; }
 
   public Optional<Definition.EnumType> enumType(List<String> name) {
     return candidates(name).stream().flatMap(one -> catalog.enumType(one).stream()).findFirst();
@@ -45,11 +62,7 @@ public record SearchPath(Catalog catalog, List<String> schemas) {
   private String candidate(String schema, String name) {
     String stored = new QualifiedName(schema, name).stored();
     // Without a schema a, `a.b` must not find the object "a.b" of the default schema.
-    while (catalog.schema(schema).isEmpty()
-        && (catalog.hasRelation(stored) || catalog.enumType(stored).isPresent())) {
-      stored += " ";
-    }
-    return stored;
+    return catalog.schema(schema).isEmpty() ? unused(stored) : stored;
   }
 
   private List<String> searched(List<String> name) {

@@ -84,7 +84,7 @@ public sealed interface SchemaAction {
   record RenameColumn(String from, String to) implements SchemaAction {}
 
   /// DROP COLUMN.
-  record DropColumn(String name, boolean cascades) implements SchemaAction {}
+  record DropColumn(String name, boolean ifExists, boolean cascades) implements SchemaAction {}
 
   /// The target of a new foreign key.
   record Reference(List<String> parent, List<String> columns) implements SchemaAction {}

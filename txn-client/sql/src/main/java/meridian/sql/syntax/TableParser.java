@@ -138,10 +138,10 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
       return;
     }
     in.take("COLUMN");
-    in.take("IF", "EXISTS");
+    boolean ifExists = in.take("IF", "EXISTS");
     if (in.isName()) {
       String name = out.column();
-      out.act(new SchemaAction.DropColumn(name, in.is("CASCADE")));
+      out.act(new SchemaAction.DropColumn(name, ifExists, in.is("CASCADE")));
       out.omitAny("CASCADE", "RESTRICT");
     }
   }

@@ -50,11 +50,6 @@ public final class TruncateOrder {
       if (!(catalog.named(path.relation(parts)).orElse(null) instanceof TableDefinition table)) {
         throw new SQLException("table \"" + name.text() + "\" does not exist", "42P01");
       }
-      try {
-        TargetCheck.checkName(path.relation(parts), table);
-      } catch (SqlError refused) {
-        throw refused.in(SqlTree.text(nodes));
-      }
       listed.add(table.number());
       order.visit(table);
       end += 2;
