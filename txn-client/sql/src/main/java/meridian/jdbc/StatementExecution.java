@@ -116,20 +116,19 @@ record StatementExecution(
   /// Runs the actions of one statement. If one fails, an open transaction keeps none of them.
   private Result atomically(List<H2Statement> actions, Parameters values) throws SQLException {
     boolean isNested = session.isInTransaction();
-    String savepoint = BEFORE_ACTIONS + UUID.randomUUID(); // an action may have actions of its own
     if (isNested) {
-      session.savepoint(savepoint);
+      session.savepoint(BEFORE_ACTIONS);
     }
     try {
       return all(actions, values, false).getLast();
     } catch (SQLException | RuntimeException failed) {
       if (isNested && session.timeLeft().isPresent()) {
-        session.rollbackTo(savepoint);
+        session.rollbackTo(BEFORE_ACTIONS);
       }
       throw failed;
     } finally {
       if (isNested && session.timeLeft().isPresent()) {
-        session.releaseSavepoint(savepoint);
+        session.releaseSavepoint(BEFORE_ACTIONS);
       }
       for (H2Statement action : actions) {
         action.close();

@@ -1,5 +1,7 @@
 package meridian.sql;
 
+import java.util.ArrayList;
+
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
@@ -71,12 +73,12 @@ final class UserTransaction implements AutoCloseable {
   /// Whether the last commit has failed.
   private boolean lastCommitFailed;
 
-  /// The savepoints by name, oldest first.
-  private final Map<String, Savepoint> savepoints = new LinkedHashMap<>();
+  /// The savepoints, oldest first. Each hides the earlier ones of its name.
+private final List<Savepoint> savepoints = new ArrayList<>();
 
   /// A position in the transaction, and the catalog at that point if the transaction had changed
   /// it.
-  private record Savepoint(
+  private record Savepoint(String name, 
       Transaction.Mark mark,
       Optional<Catalog> catalog,
       Runnable releaseRows,
@@ -329,7 +331,7 @@ Optional<Snapshot> heldSnapshot() {
 
   /// Like [#retrying], but discards the writes, and leaves the open transaction as it is.
   <T> T rehearse(SqlSession.Work<T> statements) throws SQLException {
-    var keptSavepoints = new LinkedHashMap<>(savepoints);
+    var keptSavepoints = List.copyOf(savepoints);
     long keptNanos = openedNanos;
     Instant keptTime = engine.time().start().orElseThrow();
     Transaction kept = leave();
@@ -346,7 +348,7 @@ Optional<Snapshot> heldSnapshot() {
     } finally {
       isRehearsing = false;
       open = Optional.of(kept);
-      savepoints.putAll(keptSavepoints);
+      savepoints.addAll(keptSavepoints);
       openedNanos = keptNanos;
       engine.time().begin(keptTime);
     }
@@ -373,8 +375,7 @@ Optional<Snapshot> heldSnapshot() {
     if (open.isEmpty()) {
       return work.run();
     }
-    List<String> names = List.copyOf(savepoints.keySet());
-    boolean wasAutoCommit = isAutoCommit;
+    List<String> names = savepoints.stream().map(Savepoint::name).toList(); boolean wasAutoCommit = isAutoCommit;
     commit();
     isAutoCommit = true;
     try {
@@ -421,10 +422,7 @@ Optional<Snapshot> heldSnapshot() {
     // A serializable transaction validates even the reads that it has rolled back, so it still
     // needs their locks.
     Runnable releaseRows = isReadCommitted ? RowLocks.savepoint(tx) : () -> {};
-    savepoints.remove(name); // a reused name moves to the end of the order
-    savepoints.put(
-        name,
-        new Savepoint(
+    savepoints.add(new Savepoint(name, 
             mark,
             known.uncommitted(),
             releaseRows,
@@ -434,14 +432,12 @@ Optional<Snapshot> heldSnapshot() {
 
   void rollbackTo(String name) throws SQLException {
     Transaction tx = open.orElseThrow(UserTransaction::noneIsOpen);
-    List<String> later = from(name);
-    Savepoint to = Invariant.present(savepoints.get(name), "there is no savepoint %s", name);
-    tx.undoTo(to.mark());
+    List<Savepoint> later = from(name); Savepoint to = later.getFirst(); tx.undoTo(to.mark());
     to.releaseRows().run();
     to.undoRestarts().run();
     engine.advisoryLocks().keepTransactionHolds(to.advisoryHolds());
     // Later savepoints refer to writes that were just undone.
-    savepoints.keySet().removeAll(later.subList(1, later.size()));
+    later.subList(1, later.size()).clear();
     if (to.catalog().isEmpty()) {
       known.forgetUncommitted();
     } else if (!engine.catalog().equals(to.catalog().get())) {
@@ -454,17 +450,13 @@ Optional<Snapshot> heldSnapshot() {
     if (open.isEmpty()) {
       throw noneIsOpen();
     }
-    savepoints.keySet().removeAll(from(name));
+    from(name).clear();
   }
 
-  /// Returns the names of a savepoint and of all savepoints set after it.
-  private List<String> from(String name) throws SQLException {
-    List<String> names = List.copyOf(savepoints.keySet());
-    int at = names.indexOf(name);
-    if (at < 0) {
-      throw new SQLException("there is no savepoint " + name, "3B001");
-    }
-    return names.subList(at, names.size());
+  /// Returns a view of the newest savepoint of a name, and of all savepoints set after it.
+private List<Savepoint> from(String name) throws SQLException {
+for (int at = savepoints.size() - 1; at >= 0; at--) { if (savepoints.get(at).name().equals(name)) { return savepoints.subList(at, savepoints.size()); } }
+throw new SQLException("there is no savepoint " + name, "3B001");
   }
 
   private static SQLException noneIsOpen() {

@@ -286,8 +286,7 @@ final class TransactionBlock {
     savepoints.clear();
   }
 
-  // Creates a savepoint. In the SQL engine it is named by its depth, because PostgreSQL's savepoint
-  // names need not be unique.
+  
 
   void savepoint(String name) throws SQLException {
     requireExplicit("SAVEPOINT");
@@ -299,7 +298,7 @@ final class TransactionBlock {
           "54000");
     }
     foreignKeys.verify(); // ROLLBACK TO must not bring back unverified rows
-    journaled(() -> sql.savepoint(Integer.toString(depth)));
+    journaled(() -> sql.savepoint(name));
     savepoints.add(
         new Savepoint(
             name, settings.state(), names.mark(), listener.mark(), foreignKeys.disabled()));
@@ -308,14 +307,14 @@ final class TransactionBlock {
   void release(String name) throws SQLException {
     requireExplicit("RELEASE SAVEPOINT");
     int depth = depth(name);
-    journaled(() -> sql.releaseSavepoint(Integer.toString(depth)));
+    journaled(() -> sql.releaseSavepoint(name));
     savepoints.subList(depth, savepoints.size()).clear();
   }
 
   void rollbackTo(String name) throws SQLException {
     requireExplicit("ROLLBACK TO SAVEPOINT");
     int depth = depth(name);
-    journaled(() -> sql.rollbackTo(Integer.toString(depth)));
+    journaled(() -> sql.rollbackTo(name));
     savepoints.subList(depth + 1, savepoints.size()).clear();
     settings.restore(savepoints.getLast().settings());
     listener.rollbackTo(savepoints.getLast().channels());

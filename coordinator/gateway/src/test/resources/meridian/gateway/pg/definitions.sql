@@ -218,3 +218,20 @@ select note.*, "Note".id from "Note", note
 drop table note
 table "Note"
 reset search_path
+-- The types of CREATE TABLE AS
+create table made as select 'ab' as a, 'ab'::varchar(2) as b, extract(year from date '2025-01-01') as y, c from (select 'x' as c) s with no data
+insert into made values ('longer', 'ab', 2025, 'longer'), ('a', 'b', 0.5, 'c')
+insert into made(b) values ('abc')
+insert into made(b) values ('😀😀') -- differs: refused with 0A000
+select a, y / 10 from made
+update made set a = 'z' from generate_series(1, 1) where false returning * -- differs: refused without a primary key
+-- An uncorrelated subquery is evaluated once
+create sequence once
+select (select nextval('once')) as a, (select nextval('once')) as b from made
+update made set y = (select nextval('once')) returning y
+select count(distinct (select random())) as a, count(distinct (select random() + g)) as b from generate_series(1, 5) g
+select count(*) from generate_series(1, 50) g where g = (select h from generate_series(1, 50) h order by random() limit 1)
+create unique index on made(b)
+insert into made(b) values ('ab'), ('b') on conflict (b) do update set y = (select nextval('once')) returning y
+select substring('abcd'::bytea from -1 for 4), substr('abcd'::bytea, 0), substr('abcd'::bytea, 9, 2)
+select row_to_json(r) ->> 'n' from (select 'made'::regclass as n) r

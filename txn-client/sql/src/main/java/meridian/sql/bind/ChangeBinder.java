@@ -170,7 +170,7 @@ final class ChangeBinder {
   }
 
   /// Whether a primary key links each changed row to its row of FROM or USING. Otherwise `RETURNING
-  /// *` has only the target's columns.
+  /// *` has only the target's columns through JDBC, and a gateway refuses it.
   private boolean hasStableKey() {
     boolean changesKey =
         change.action() instanceof Statement.Update update
@@ -191,8 +191,7 @@ final class ChangeBinder {
     Set<Source> sources = rows.sql().sources();
     // Through JDBC, an unqualified name of both sides is the target's.
     boolean isReturned =
-        (hasStableKey()
-                && change.returning().stream()
+        ((hasStableKey() || binder.isGateway()) && change.returning().stream()
                     .anyMatch(
                         item -> item.value() instanceof Expr.Star star && star.table().isEmpty()))
             || Sql.join(

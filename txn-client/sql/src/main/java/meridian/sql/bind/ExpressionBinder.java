@@ -93,7 +93,7 @@ final class ExpressionBinder {
       case Expr.Subscript subscript -> subscript(subscript, scope);
       case Expr.Member member -> member(bind(member.operand(), scope), member.name());
       case Expr.Subquery query ->
-          scope.subqueries.computeIfAbsent(query.text(), any -> subquery(query, scope));
+          Optional.ofNullable(scope.subqueries.get(query.text())).orElseGet(() -> subquery(query, scope));
       case Expr.Call call -> binder.calls.bind(call, scope);
       case Expr.Keyword keyword ->
           new SessionCalls(binder).keyword(keyword.name(), keyword.precision());
@@ -318,6 +318,14 @@ if (name.size() == 1 && binder.isGateway()) { return scope.rangeByCase(name.getF
         binder.queries.typed(
             subquery.query(),
             binder.isIn(Place.STATEMENT) ? scope.repeated() : scope.storedSubquery());
+if (binder.isIn(Place.STATEMENT) && query.sql().has(Sql.Trait.VOLATILE) && query.sql().freeColumns().isEmpty()) {
+// H2 would evaluate it for each row. An operator runs once, and each occurrence needs its own.
+return valueOf(subquery, binder.lowering.derive(query).selectAll()); }
+Typed value = valueOf(subquery, query);
+scope.subqueries.put(subquery.text(), value);
+return value; }
+
+private static Typed valueOf(Expr.Subquery subquery, BoundQuery query) {
     List<Field> fields = query.fields();
     Type type =
         fields.size() == 1

@@ -1,5 +1,7 @@
 package meridian.sql.bind;
 
+import meridian.sql.syntax.Query;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,15 +45,15 @@ final class Scope {
 
   Map<String, Expr.Window> windows = Map.of();
 
-  /// The tables after FOR UPDATE OF; empty if a locking clause applies to all.
-  List<String> locked;
+  /// The locking clause of the query whose FROM clause is being bound.
+Query.Lock lock;
 
   /// Present where set-returning functions are allowed.
   Optional<SetCalls.InSelectList> sets = Optional.empty();
 
   private Scope(Optional<Scope> parent, boolean isReadOnce, boolean mayBeVolatile) {
     this.parent = parent;
-    this.locked = parent.map(outer -> outer.locked).orElse(List.of());
+    this.lock = parent.map(outer -> outer.lock).orElse(Query.Lock.NONE);
     this.isReadOnce = isReadOnce;
     this.mayBeVolatile = mayBeVolatile;
   }
@@ -60,7 +62,10 @@ final class Scope {
     return new Scope(Optional.empty(), true, true);
   }
 
-  boolean isOutermost() {
+  /// Whether FOR UPDATE OF leaves an item out.
+boolean isUnlocked(String alias) { return !lock.tables().isEmpty() && lock.tables().stream().noneMatch(alias::equalsIgnoreCase); }
+
+boolean isOutermost() {
     return parent.isEmpty();
   }
 

@@ -42,16 +42,16 @@ final class SelectBinder {
     if (!select.from().isEmpty()) {
       // Each grouping set reads the input again.
       Scope input = select.groupingSets().size() > 1 ? outer.repeated() : outer.child();
-      input.locked = tail.lock().tables();
+      input.lock = tail.lock();
       FromBinder.Item from = binder.tables.bind(select.from(), input);
-      if (!binder.isGateway() && namesColumn(input.locked, from)) {
+      if (!binder.isGateway() && namesColumn(input.lock.tables(), from)) {
         // In H2, FOR UPDATE OF lists columns, and locks the rows of all tables.
-        input.locked = List.of();
+        input.lock = new Query.Lock(tail.lock().sql(), List.of());
         from = binder.tables.bind(select.from(), input);
       }
       scope.add(from);
       block.read(from.relation());
-      input.locked.stream()
+      input.lock.tables().stream()
           .filter(name -> scope.range(name).isEmpty())
           .findFirst()
           .ifPresent(

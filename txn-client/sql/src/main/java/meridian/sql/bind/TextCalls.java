@@ -140,25 +140,24 @@ final class TextCalls {
     Typed escape = arguments.size() > 2 ? binder.casts.text(last) : Typed.string("\\");
     Sql clause = arguments.size() > 2 ? Sql.of(" ESCAPE #", escape) : Sql.empty();
     // Only H2's operator can use an index. But its `_` matches half of a character beyond U+FFFF,
-    // and it
-    // would evaluate a subquery while it plans.
+    // and it would evaluate a subquery while it plans.
     boolean mayUseIndex =
         text.isColumn()
             && !ignoresCase
             && !pattern.has(Sql.Trait.SUBQUERY)
-            && !pattern.has(Sql.Trait.COLUMN);
+            && !pattern.has(Sql.Trait.VOLATILE) && !pattern.has(Sql.Trait.COLUMN);
     if (binder.isIn(Place.STATEMENT)
-        && (!mayUseIndex || pattern.literal().orElse("").contains("_"))) {
+        && (!mayUseIndex || pattern.literal().map(known -> known.contains("_")).orElse(escape.literal().isPresent()))) {
       Typed match =
           binder.library(ignoresCase ? "ilike" : "like", Type.BOOL, text, pattern, escape);
       return mayUseIndex
               && escape.literal().filter(mark -> !mark.matches("[_%]")).isPresent()
-              && !Literals.endsWithEscape(pattern.literal().orElseThrow(), escape.literal().get())
+              
           ? Typed.of(
               Type.BOOL,
               "(# LIKE ## AND #)",
               text,
-              looser(pattern.literal().orElseThrow(), escape.literal().get()),
+              binder.library("like_prefix", Type.TEXT, pattern, escape),
               clause,
               match)
           : match;
@@ -188,15 +187,4 @@ final class TextCalls {
             Type.BOOL, "(# # ##)", text, ignoresCase ? "ILIKE" : "LIKE", pattern.bare(), clause);
   }
 
-  /// Replaces the first wildcard of a pattern, and all that follows it, by `%`.
-  private static Typed looser(String pattern, String escape) {
-    for (int i = 0;
-        i < pattern.length();
-        i += !escape.isEmpty() && pattern.startsWith(escape, i) ? 2 : 1) {
-      if (pattern.charAt(i) == '_' || pattern.charAt(i) == '%') {
-        return Typed.string(pattern.substring(0, i) + "%");
-      }
-    }
-    return Typed.string(pattern);
-  }
 }

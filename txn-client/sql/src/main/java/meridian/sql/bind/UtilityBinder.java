@@ -242,8 +242,9 @@ final class UtilityBinder {
         .map(
             (i, field) -> {
               Typed value = field.value();
-              Field typed =
-                  !body.isView() && Arithmetic.wasUnlimited(value)
+              Type column = result.get(i);
+boolean hidesFraction = binder.isGateway() && column.kind() == Kind.NUMERIC && column.stored().isInteger();
+Field typed = !body.isView() && (hidesFraction || Arithmetic.wasUnlimited(value))
                       ? field.with(value.cast(Type.NUMERIC))
                       : field;
               return body.hasColumnList() || !field.label().equals(field.name())

@@ -31,7 +31,7 @@ import org.h2.value.Value;
 /// The mark is stored as the column's SQL comment, which dumps keep and earlier drivers accept. The
 /// comment includes the column's type, so it stops counting as a mark if the type changes.
 ///
-/// A computed time or timestamp gets microsecond precision, as in PostgreSQL.
+/// A computed time or timestamp gets microsecond precision, and a computed text any length, as in PostgreSQL.
 final class ComputedColumnScaleGuard {
   private static final Field DATA = H2Internals.field(CreateTable.class, "data");
 
@@ -58,7 +58,7 @@ final class ComputedColumnScaleGuard {
     boolean isUnnamed = columns.isEmpty();
     for (int i = 0; i < isDeclared.size(); i++) {
       Expression value = query.getExpressions().get(i);
-      TypeInfo type = isDeclared.get(i) ? value.getType() : withMicroseconds(value.getType());
+      TypeInfo type = isDeclared.get(i) ? value.getType() : widened(value.getType());
       if (isUnnamed) {
         columns.add(new Column(value.getColumnNameForView(session, i, false), type));
       } else if (i < columns.size() && columns.get(i).getType().getValueType() == Value.UNKNOWN) {
@@ -74,9 +74,9 @@ final class ComputedColumnScaleGuard {
     }
   }
 
-  /// Widens a time or timestamp type to microseconds. H2 gives the sum of a timestamp and an
+  /// Removes the length of a text, and widens a time or timestamp type to microseconds. H2 gives the sum of a timestamp and an
   /// interval the timestamp's scale, which would round the sum.
-  private static TypeInfo withMicroseconds(TypeInfo type) {
+  private static TypeInfo widened(TypeInfo type) { if (type.getValueType() == Value.VARCHAR) { return TypeInfo.TYPE_VARCHAR; }
     return isTime(type) && type.getScale() < MICROSECONDS
         ? TypeInfo.getTypeInfo(type.getValueType(), -1, MICROSECONDS, null)
         : type;
@@ -134,7 +134,7 @@ final class ComputedColumnScaleGuard {
 
   private static boolean isDeclared(Column column) {
     return column.getTable() instanceof QueryExpressionTable source
-        ? (column.getType().getValueType() == Value.NUMERIC || isTime(column.getType()))
+        ? (column.getType().getValueType() == Value.NUMERIC || column.getType().getValueType() == Value.VARCHAR || isTime(column.getType()))
             && source.getQuery() != null
             && isDeclared(source.getQuery(), column.getColumnId())
         : !isMarked(column);

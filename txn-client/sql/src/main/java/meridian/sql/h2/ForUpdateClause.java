@@ -1,5 +1,9 @@
 package meridian.sql.h2;
 
+import org.jline.reader.Candidate;
+
+import java.util.function.BooleanSupplier;
+
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +37,7 @@ final class ForUpdateClause {
   private final Select select;
   private final ForUpdate.Type type;
   private final List<TableFilter> tables = new ArrayList<>();
-  private boolean readsView;
+  private final List<TableFilter> views = new ArrayList<>(); private Optional<ViewRowLocks> viewLocks = Optional.empty();
   private Optional<RowSelection> selection = Optional.empty();
 
   private ForUpdateClause(Select select, Engine engine) {
@@ -51,14 +55,7 @@ final class ForUpdateClause {
   private void install() {
     select.getTopTableFilter().visit(this::addTable);
     select.setForUpdate(null);
-    Expression condition = Objects.requireNonNullElse(select.getCondition(), ValueExpression.TRUE);
-    H2Internals.write(
-        CONDITION,
-        select,
-        new MappedExpression(
-            condition,
-            TypeInfo.TYPE_BOOLEAN,
-            matches -> ValueBoolean.get(matches.isTrue() && admitsRow())));
+    filter(select, this::admitsRow);
     // H2 evaluates the limit at the start of each execution, which has no other hook.
     boolean isLimited =
         select.getFetch() != null
@@ -78,14 +75,19 @@ final class ForUpdateClause {
             }));
   }
 
-  private void addTable(TableFilter table) {
+  /// Applies a further test to the rows that match a query's condition.
+static void filter(Select select, BooleanSupplier admitsRow) {
+Expression condition = Objects.requireNonNullElse(select.getCondition(), ValueExpression.TRUE);
+H2Internals.write(CONDITION, select, new MappedExpression(condition, TypeInfo.TYPE_BOOLEAN, matches -> ValueBoolean.get(matches.isTrue() && admitsRow.getAsBoolean()))); }
+
+private void addTable(TableFilter table) {
     if (table.getTableAlias().endsWith(UNLOCKED)) {
       return;
     }
     if (table.getTable() instanceof KvTable) {
       tables.add(table);
     }
-    readsView |= table.getTable() instanceof QueryExpressionTable;
+    if (table.getTable() instanceof QueryExpressionTable) { views.add(table); }
   }
 
   private long offset() {
@@ -97,9 +99,8 @@ final class ForUpdateClause {
   }
 
   private void begin(long limit) {
-    if (readsView
-        && tables.isEmpty()
-        && (type == ForUpdate.Type.SKIP_LOCKED || type == ForUpdate.Type.NOWAIT)) {
+    boolean readsView = !views.isEmpty(); boolean waits = type != ForUpdate.Type.SKIP_LOCKED && type != ForUpdate.Type.NOWAIT;
+if (readsView && tables.isEmpty() && !waits) {
       throw DbException.fromUser(
           "0A000",
           "SKIP LOCKED and NOWAIT are not supported on a view or subquery: put the clause into the query that reads the table");
@@ -108,7 +109,8 @@ final class ForUpdateClause {
         .rowLocks()
         .ifPresent(
             locks -> {
-              var begun =
+              if (readsView && waits) { viewLocks = viewLocks.or(() -> Optional.of(new ViewRowLocks(engine, views))); viewLocks.orElseThrow().begin(locks, type); }
+var begun =
                   new RowSelection(
                       type,
                       limit,
@@ -124,10 +126,7 @@ final class ForUpdateClause {
   }
 
   @SuppressWarnings("ReferenceEquality") // H2 marks a missing row with one shared object.
-  private boolean admitsRow() {
-    if (selection.isEmpty() || tables.isEmpty()) {
-      return true;
-    }
+  static List<Key> currentKeys(List<TableFilter> tables) {
     List<Key> keys = new ArrayList<>(tables.size());
     for (TableFilter table : tables) {
       RowFormat format = ((KvTable) table.getTable()).format();
@@ -135,10 +134,10 @@ final class ForUpdateClause {
         keys.add(format.key(format.suffix(table.get())));
       }
     }
-    return engine
-        .rowLocks()
-        .orElseThrow()
-        .admits(selection.get(), new RowSelection.Candidate(keys, sortValues()));
+    return keys; }
+
+private boolean admitsRow() { return selection.isEmpty() || tables.isEmpty() || engine.rowLocks().orElseThrow()
+        .admits(selection.get(), new RowSelection.Candidate(currentKeys(tables), sortValues()));
   }
 
   private Value[] sortValues() {

@@ -37,7 +37,21 @@ public final class Literals {
     }
   }
 
-  /// Whether a LIKE pattern ends with an escape character that escapes nothing.
+    /// Replaces the first wildcard of a pattern, and all that follows it, by `%`.
+  public static String likePrefix(String pattern, String escape) {
+if (endsWithEscape(pattern, escape)) { return pattern; // invalid, and must stay so
+}
+    for (int i = 0;
+        i < pattern.length();
+        i += !escape.isEmpty() && pattern.startsWith(escape, i) ? 2 : 1) {
+      if (pattern.charAt(i) == '_' || pattern.charAt(i) == '%') {
+        return pattern.substring(0, i) + "%";
+      }
+    }
+    return pattern;
+  }
+
+/// Whether a LIKE pattern ends with an escape character that escapes nothing.
   public static boolean endsWithEscape(String pattern, String escape) {
     int count = 0;
     while (!escape.isEmpty()
