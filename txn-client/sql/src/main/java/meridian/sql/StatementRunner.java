@@ -221,8 +221,7 @@ final class StatementRunner {
 
   private Catalog changed(ReadTransaction tx) throws SQLException {
     Catalog next = engine.changed();
-    Optional<String> refusal = TableFormats.refusal(engine.catalog(), next);
-    if (refusal.isPresent() && !Catalog.isUpgraded(tx)) {
+    Optional<String> refusal = next.definitions().equals(engine.catalog().definitions()) || Catalog.isUpgraded(tx) ? Optional.empty() : TableFormats.refusal(engine.catalog(), next); if (refusal.isPresent()) {
       throw new SQLException(refusal.get(), "55000");
     }
     return next;

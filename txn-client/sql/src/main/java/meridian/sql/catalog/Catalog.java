@@ -48,9 +48,7 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
 
   /// Returns the table, view or sequence with a name, ignoring case.
   public Optional<Definition.Named> named(String name) {
-    return all(Definition.Named.class).stream()
-        .filter(definition -> definition.name().equalsIgnoreCase(name))
-        .findFirst();
+    for (Definition one : definitions.values()) { if (one instanceof Definition.Named named && named.name().equalsIgnoreCase(name)) { return Optional.of(named); } } return Optional.empty();
   }
 
   /// Returns the definition with a number.
@@ -140,7 +138,10 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
     changed
         .values()
         .removeIf(one -> one instanceof Definition.Named && !(one instanceof Definition.Unknown));
-    named.forEach(definition -> changed.put(definition.number(), definition));
+    for (Definition.Named definition : named) {
+// Keep an unchanged definition's instance, so that later comparisons need not descend into it.
+Definition old = definitions.getOrDefault(definition.number(), definition);
+changed.put(definition.number(), old.equals(definition) ? old : definition); }
     return new Catalog(version, highestNumber, changed);
   }
 
@@ -311,7 +312,7 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
   /// Returns a copy without the given definitions.
   public Catalog without(Collection<Long> numbers) {
     var left = new TreeMap<>(definitions);
-    left.keySet().removeAll(numbers);
+    numbers.forEach(left::remove);
     return new Catalog(version, numberLast, left);
   }
 

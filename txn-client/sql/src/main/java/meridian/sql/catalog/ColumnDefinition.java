@@ -1,5 +1,7 @@
 package meridian.sql.catalog;
 
+import java.util.function.Consumer;
+
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.model.Value;
@@ -36,16 +38,8 @@ public record ColumnDefinition(
         name, place, type, isNullable, other, onUpdate, comment, added, declared);
   }
 
-  Stream<String> expressions() {
-    return Stream.concat(
-        onUpdate.stream(),
-        switch (filling) {
-          case Filling.Default(String expression) -> Stream.of(expression);
-          case Filling.Generated(String expression) -> Stream.of(expression);
-          case Filling.Identity identity -> Stream.empty();
-          case Filling.Nothing nothing -> Stream.empty();
-        });
-  }
+  void forEachExpression(Consumer<String> action) { onUpdate.ifPresent(action);
+switch (filling) { case Filling.Default(String expression) -> action.accept(expression); case Filling.Generated(String expression) -> action.accept(expression); case Filling.Identity identity -> {} case Filling.Nothing nothing -> {} } }
 
   /// The source of a column's value when a statement supplies none.
   public sealed interface Filling {

@@ -82,7 +82,7 @@ public sealed interface Definition {
     }
 
     static boolean isAnyUsedIn(String storedSql) {
-      return CALL.matcher(storedSql).find();
+      return storedSql.contains("MERIDIAN_ENUM") && CALL.matcher(storedSql).find();
     }
 
     /// Whether stored SQL names this type.

@@ -1,5 +1,7 @@
 package meridian.sql.catalog;
 
+import meridian.model.Loops;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -22,31 +24,18 @@ public final class TableFormats {
             .toList();
     var numbers = new TreeSet<Long>();
     tables.stream().filter(TableFormats::needsSecond).forEach(table -> numbers.add(table.number()));
-    for (int known = 0; known < numbers.size(); ) {
-      known = numbers.size();
-      for (TableDefinition table : tables) {
-        if (numbers.contains(table.number())
-            || table.readsTables()
-            || table.parents().stream().anyMatch(numbers::contains)) {
-          numbers.add(table.number());
-          numbers.addAll(table.parents());
-        }
-      }
-    }
-    return numbers;
+    if (numbers.isEmpty()) { return numbers; }
+tables.stream().filter(TableDefinition::readsTables).forEach(table -> numbers.add(table.number()));
+for (int known = 0; known < numbers.size(); ) { known = numbers.size();
+for (TableDefinition table : tables) { for (ConstraintDefinition constraint : table.constraints()) {
+if (constraint instanceof ConstraintDefinition.ForeignKey key && (numbers.contains(table.number()) || numbers.contains(key.parent()))) { numbers.add(table.number()); numbers.add(key.parent()); } } } }
+return numbers;
   }
 
   private static boolean needsSecond(TableDefinition table) {
-    return table.columns().stream()
-            .anyMatch(column -> column.isArray() || column.declared().enumType().isPresent())
-        || table.expressions().anyMatch(Definition.EnumType::isAnyUsedIn)
-        || table.indexes().stream()
-            .anyMatch(
-                index ->
-                    index.computed().isPresent()
-                        || index.places().stream()
-                            .anyMatch(
-                                place -> table.columnAt(place).type().startsWith("DECFLOAT")));
+    for (ColumnDefinition column : table.columns()) {
+if (column.isArray() || column.declared().enumType().isPresent() || (column.type().startsWith("DECFLOAT") && Loops.any(table.indexes(), index -> index.places().contains(column.place())))) { return true; } }
+return Loops.any(table.indexes(), index -> index.computed().isPresent()) || table.expressions().anyMatch(Definition.EnumType::isAnyUsedIn);
   }
 
   /// Returns why a change is refused unless the catalog [is upgraded][Catalog#isUpgraded].

@@ -216,13 +216,9 @@ final class CatalogExtractor {
   /// the table keeps its name.
   private ColumnDeclaration declared(KvTable table, Column column) {
     Optional<TableDefinition> same = before.table(table.layout().number());
-    Optional<ColumnDefinition> old =
-        same.isPresent()
-            ? same.get().columns().stream()
-                .filter(one -> one.place() == table.place(column))
-                .findFirst()
-            : before.table(table.getName()).flatMap(one -> one.columnNamed(column.getName()));
-    return old.map(ColumnDefinition::declared).orElse(ColumnDeclaration.NONE);
+if (same.isEmpty()) { return before.table(table.getName()).flatMap(one -> one.columnNamed(column.getName())).map(ColumnDefinition::declared).orElse(ColumnDeclaration.NONE); }
+for (ColumnDefinition old : same.get().columns()) { if (old.place() == table.place(column)) { return old.declared(); } }
+return ColumnDeclaration.NONE;
   }
 
   static String type(Column column) {

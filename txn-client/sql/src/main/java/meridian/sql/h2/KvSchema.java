@@ -44,7 +44,9 @@ final class KvSchema extends Schema {
   /// The catalog number of each view, keyed by object because a view may be renamed.
   private final Map<TableView, Long> views = new HashMap<>();
 
-  KvSchema(Engine engine, int id, String name, User owner) {
+  private boolean isDiscarded;
+
+KvSchema(Engine engine, int id, String name, User owner) {
     super(engine.database(), id, name, owner, false);
     this.engine = engine;
   }
@@ -75,7 +77,11 @@ final class KvSchema extends Schema {
     return table != null ? table : engine.operators().table(name).orElse(null);
   }
 
-  @Override
+  @Override public void removeChildrenAndResources(SessionLocal session) { isDiscarded = true; super.removeChildrenAndResources(session); }
+
+boolean isDiscarded() { return isDiscarded; }
+
+@Override
   public Table createTable(CreateTableData data) {
     if (data.temporary) {
       throw DbException.getUnsupportedException("temporary tables");
