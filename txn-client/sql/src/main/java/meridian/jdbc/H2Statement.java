@@ -72,7 +72,7 @@ final class H2Statement implements AutoCloseable {
     }
     // Constraints can be added online only to a column that exists.
     return actions.isEmpty() && session.locking().allowsPieces()
-        ? AlterTableSplitter.ofColumnConstraints(sql).stream()
+        ? session.largeChanges().stepsOfNewColumn(sql).stream()
             .map(one -> new H2Statement(session, one, settings))
             .toList()
         : actions;

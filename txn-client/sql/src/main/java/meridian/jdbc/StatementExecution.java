@@ -120,7 +120,8 @@ record StatementExecution(
       session.savepoint(BEFORE_ACTIONS);
     }
     try {
-      return all(actions, values, false).getLast();
+      return all(actions, values, false).getFirst(); // a later one may count rows
+
     } catch (SQLException | RuntimeException failed) {
       if (isNested && session.timeLeft().isPresent()) {
         session.rollbackTo(BEFORE_ACTIONS);

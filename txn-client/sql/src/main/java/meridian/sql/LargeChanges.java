@@ -1,5 +1,11 @@
 package meridian.sql;
 
+import meridian.sql.catalog.TableDefinition;
+
+import meridian.sql.catalog.ColumnDefinition;
+
+import org.h2.value.ValueNull;
+
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +62,15 @@ public final class LargeChanges {
             () -> changesSchema(plan) ? List.of(execution.run()) : inPieces(execution, count));
   }
 
-  /// Whether fewer rows would fit, which does not help a single key or value.
+  /// Splits ADD COLUMN into statements that can each run in pieces. Returns none if there is nothing to split.
+public List<String> stepsOfNewColumn(String sql) throws SQLException {
+return AlterTableSplitter.ofNewColumn(sql, () -> alteredTable(sql).map(table -> table.columns().stream().filter(column -> column.onUpdate().isPresent()).map(ColumnDefinition::name).toList())); }
+
+private Optional<TableDefinition> alteredTable(String sql) throws SQLException {
+transaction.refreshCatalog();
+return engine.plan(sql, number -> ValueNull.INSTANCE).translation().definition().flatMap(bound -> engine.catalog().table(bound.subject())); }
+
+/// Whether fewer rows would fit, which does not help a single key or value.
   private static boolean isTooLarge(SQLException failed) {
     return TOO_LARGE.equals(failed.getSQLState())
         && !(SqlErrorTranslator.store(failed).orElse(null) instanceof PermanentException limit
@@ -79,7 +93,7 @@ public final class LargeChanges {
       throws SQLException {
     boolean helps =
         !settings.allowsPieces()
-            && (isDivisible(plan) || !AlterTableSplitter.ofColumnConstraints(plan.sql()).isEmpty());
+            && (isDivisible(plan) || !stepsOfNewColumn(plan.sql()).isEmpty());
     return helps
         ? new SQLException(
             tooLarge.getMessage()

@@ -1,5 +1,7 @@
 package meridian.sql.h2;
 
+import org.h2.expression.IntervalOperation;
+
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -207,7 +209,7 @@ boolean isDiscarded() { return isDiscarded; }
   private static boolean isStable(Expression value) {
     return value.isConstant()
         || value instanceof CurrentDateTimeValueFunction
-        || ((value instanceof CastSpecification || value instanceof TimeZoneOperation)
+        || ((value instanceof CastSpecification || value instanceof IntervalOperation || value instanceof TimeZoneOperation)
             && PlanTree.operands(value).stream().allMatch(KvSchema::isStable));
   }
 
