@@ -58,6 +58,7 @@ final class Torture {
   private final String id = Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
 
   private final OutcomeCounters statements = new OutcomeCounters();
+  private final SqlTallies tallies = new SqlTallies();
   private final OutcomeCounters viaGateways = new OutcomeCounters();
   private final List<TortureResult.WorkloadResult> features = new ArrayList<>();
 
@@ -192,7 +193,7 @@ final class Torture {
   }
 
   private void startStatements(Random seeds) {
-    var workload = new SqlAutocommitWorkload();
+    var workload = new SqlAutocommitWorkload(tallies);
     for (int i = 0; i < settings.clients(); i++) {
       var random = new Random(seeds.nextLong());
       SqlStore store =
