@@ -61,7 +61,12 @@ class ReplayTest {
   }
 
   @Test
-  void bytesAreNotReadAsTextImplicitly() throws Exception {
+  void aReplayIgnoresDroppedSequences() throws Exception {
+client.ask("create table gone(a serial, b serial)"); client.ask("drop table gone");
+client.ask("begin; " + INCREMENT);
+assertEquals(COMMITTED, commitAfterConflict()); }
+
+@Test void bytesAreNotReadAsTextImplicitly() throws Exception { 
     client.ask("create table files(id int primary key, body bytea)");
     client.ask("insert into files values (1, 'ab')");
     assertEquals("E 0A000, Z I", client.ask("alter table files alter body type text"));
@@ -75,7 +80,7 @@ class ReplayTest {
     client.ask("create table docs(id int primary key, j jsonb); insert into docs values (1, '10')");
     for (String query :
         List.of(
-            "select greatest(j, '9') from docs",
+            "create table short(v varchar(1)); insert into short values (chr(128512))", "select greatest(j, '9') from docs",
             "select mode() within group (order by j) from docs")) {
       assertEquals("E 0A000, Z I", client.ask(query), query);
     }

@@ -223,6 +223,7 @@ create table made as select 'ab' as a, 'ab'::varchar(2) as b, extract(year from 
 insert into made values ('longer', 'ab', 2025, 'longer'), ('a', 'b', 0.5, 'c')
 insert into made(b) values ('abc')
 insert into made(b) values ('😀😀') -- differs: refused with 0A000
+delete from made where a is null -- differs: only PostgreSQL has that row
 select a, y / 10 from made
 update made set a = 'z' from generate_series(1, 1) where false returning * -- differs: refused without a primary key
 -- An uncorrelated subquery is evaluated once

@@ -358,7 +358,7 @@ final class Torture {
   private Findings checkTables() {
     progress.show("checking the tables");
     try (SqlStore last = connectSql(0)) {
-      return SqlTables.checkAndDrop(last);
+      return SqlTables.checkAndDrop(last, tallies);
     } catch (MeridianException unreachable) {
       var findings = new Findings();
       findings.unknown("the tables could not be checked: " + unreachable.getMessage());

@@ -114,7 +114,8 @@ statements.addAll(0, List.of(alter + rest, backfill(table, name, kept.get())));
 
 /// @param kept the columns to assign to themselves, which keeps ON UPDATE from applying
 private static String backfill(List<SyntaxNode> table, SyntaxNode column, List<String> kept) {
-return "UPDATE %1$s SET %2$s = DEFAULT%3$s WHERE %2$s IS NULL".formatted(SyntaxNode.written(table), SyntaxNode.written(List.of(column)), kept.stream().map(name -> ", %1$s = %1$s".formatted(Ddl.quoted(name))).collect(Collectors.joining())); }
+int start = table.size() > 1 && table.getFirst().is("ONLY") ? 1 : 0;
+return "UPDATE %1$s SET %2$s = DEFAULT%3$s WHERE %2$s IS NULL".formatted(SyntaxNode.written(SyntaxNode.from(table, start)), SyntaxNode.written(List.of(column)), kept.stream().map(name -> ", %1$s = %1$s".formatted(Ddl.quoted(name))).collect(Collectors.joining())); }
 
 private static List<List<SyntaxNode>> clauses(List<SyntaxNode> column) {
     var clauses = new ArrayList<List<SyntaxNode>>();

@@ -1,6 +1,5 @@
 package meridian.sql.h2;
 
-import org.jline.reader.Candidate;
 
 import java.util.function.BooleanSupplier;
 

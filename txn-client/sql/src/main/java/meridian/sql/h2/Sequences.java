@@ -278,7 +278,8 @@ public final class Sequences {
     var unused = new ReservedValues(left);
     left.clear();
     left.putAll(next.blocks);
-    Map.copyOf(known).forEach(this::add);
+    // Dropped sequences stay listed until the next reload, and H2 makes them all equal.
+known.entrySet().stream().filter(one -> one.getKey().isValid()).toList().forEach(one -> add(one.getKey(), one.getValue()));
     return unused;
   }
 
