@@ -370,12 +370,14 @@ changed.put(definition.number(), old.equals(definition) ? old : definition); }
       return this;
     }
     Predicate<Long> hasChanged = number -> !table(number).equals(before.table(number));
-    List<TableDefinition> kept =
+    // A parent gets a new stamp whenever one child changes, which cannot affect the others.
+Predicate<Long> isRedefined = hasChanged.and(number -> !table(number).map(one -> one.stamped(0)).equals(before.table(number).map(one -> one.stamped(0))));
+List<TableDefinition> kept =
         tables.stream()
             .filter(
                 table ->
                     hasChanged.test(table.number())
-                        || table.parents().stream().anyMatch(hasChanged))
+                        || table.parents().stream().anyMatch(isRedefined))
             .toList();
     var part = new ArrayList<Definition.Named>(all(Definition.Sequence.class));
     kept.forEach(
