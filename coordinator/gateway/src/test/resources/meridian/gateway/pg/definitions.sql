@@ -236,3 +236,15 @@ create unique index on made(b)
 insert into made(b) values ('ab'), ('b') on conflict (b) do update set y = (select nextval('once')) returning y
 select substring('abcd'::bytea from -1 for 4), substr('abcd'::bytea, 0), substr('abcd'::bytea, 9, 2)
 select row_to_json(r) ->> 'n' from (select 'made'::regclass as n) r
+-- Conversions that would lose their value
+create table narrow(i int, r real)
+insert into narrow(i) values ('NaN'::float8)
+insert into narrow(r) values (1e-60)
+select 'NaN'::float8::int
+select 1e-60::real
+select 1e60::float8::real
+select 2.5::float8::int, 0.0::real, 0.15::real, 'NaN'::float8::real::text
+select ('12:00:01.5+0' || g)::time from generate_series(1, 2) g
+select distinct x from (values (interval '2 mon 1 day'), ('1 mon 1 day'), ('31 days')) v(x) order by 1 limit 2
+select to_char(date '2020-01-02', 'DL') -- differs: refused with 0A000
+select to_char(timestamp '2020-01-02', 'DDSS"X"')

@@ -1,5 +1,7 @@
 package meridian.sql.h2;
 
+import meridian.sql.h2.function.FloatConversions;
+
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -38,9 +40,10 @@ final class PostgresImplicitConversions {
           value instanceof ValueVarchar
               ? ValueVarchar.get(TIME_WITH_OFFSET.matcher(value.getString()).replaceFirst("$1"))
               : value;
-      case Value.SMALLINT, Value.INTEGER, Value.BIGINT ->
+      case Value.REAL -> DataType.isNumericType(value.getValueType()) ? FloatConversions.toReal(value) : value;
+case Value.SMALLINT, Value.INTEGER, Value.BIGINT ->
           value instanceof ValueDouble || value instanceof ValueReal
-              ? ValueDouble.get(Math.rint(value.getDouble()))
+              ? ValueDouble.get(FloatConversions.toWhole(value))
               : value;
       default -> value;
     };
