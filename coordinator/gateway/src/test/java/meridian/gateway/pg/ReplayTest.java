@@ -77,10 +77,11 @@ assertEquals(COMMITTED, commitAfterConflict()); }
 
   @Test
   void whatTheEngineWouldMisreadIsRefused() throws Exception {
-    client.ask("create table docs(id int primary key, j jsonb); insert into docs values (1, '10')");
+    client.ask("create table short(v varchar(1))");
+client.ask("create table docs(id int primary key, j jsonb); insert into docs values (1, '10')");
     for (String query :
         List.of(
-            "create table short(v varchar(1)); insert into short values (chr(128512))", "select greatest(j, '9') from docs",
+            "insert into short values (chr(128512))", "select greatest(j, '9') from docs",
             "select mode() within group (order by j) from docs")) {
       assertEquals("E 0A000, Z I", client.ask(query), query);
     }
