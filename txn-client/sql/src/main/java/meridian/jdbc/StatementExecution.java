@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import meridian.jdbc.H2Statement.Expected;
 import meridian.jdbc.H2Statement.Outcome;
 import meridian.jdbc.H2Statement.Request;

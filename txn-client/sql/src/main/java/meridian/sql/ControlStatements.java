@@ -1,60 +1,37 @@
 package meridian.sql;
 
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.function.Consumer;
-import java.util.function.IntFunction;
-import meridian.client.Database;
 import meridian.client.MeridianException;
-import meridian.client.ReadOptions;
-import meridian.client.Snapshot;
 import meridian.client.Transaction;
-import meridian.model.Isolation;
-import meridian.model.Limits;
-import meridian.model.Value;
-import meridian.sql.bind.SessionFacts;
-import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.Definition;
-import meridian.sql.catalog.SearchPath;
-import meridian.sql.catalog.SqlKeyLayout;
-import meridian.sql.coordination.AdvisoryLocks;
-import meridian.sql.coordination.SharedSequences;
 import meridian.sql.dialect.Grant;
 import meridian.sql.dialect.SequenceRestart;
 import meridian.sql.dialect.StatementTokenReader;
 import meridian.sql.h2.ClassifiedStatement;
-import meridian.sql.h2.ClassifiedStatement.Kind;
-import meridian.sql.h2.EffectFunctions;
-import meridian.sql.h2.Engine;
-import meridian.sql.h2.LastSequenceValues;
-import meridian.sql.h2.LockPolicy;
 import meridian.sql.h2.StatementStats;
-import meridian.sql.stats.Statistics;
-import meridian.sql.syntax.Profile;
-import meridian.sql.types.Type;
-import org.h2.util.TimeZoneProvider;
-import org.h2.value.ValueNull;
 
 /// Executes the statements that H2 does not handle, such as COMMIT or GRANT.
-record ControlStatements(SqlSession session, UserTransaction transaction, CatalogCache known, StatementDispatcher dispatcher) {
+record ControlStatements(
+    SqlSession session,
+    UserTransaction transaction,
+    CatalogCache known,
+    StatementDispatcher dispatcher) {
   Optional<String> run(ClassifiedStatement plan) throws SQLException {
-    
+
     switch (plan.kind()) {
       case CHECK_TABLE -> {
         return Optional.of(session.upkeep().check(StatementTokenReader.tablesToCheck(plan.sql())));
       }
       case ANALYZE -> {
         session.refresh();
-        session.upkeep().analyze(
-            StatementTokenReader.tablesToAnalyze(plan.sql()).stream()
-                .map(session.searchPath()::relation)
-                .toList());
+        session
+            .upkeep()
+            .analyze(
+                StatementTokenReader.tablesToAnalyze(plan.sql()).stream()
+                    .map(session.searchPath()::relation)
+                    .toList());
       }
 
       case UPGRADE_CATALOG -> session.upkeep().upgradeCatalog(transaction.isOpen());
@@ -90,7 +67,8 @@ record ControlStatements(SqlSession session, UserTransaction transaction, Catalo
   }
 
   private void restartSequence(ClassifiedStatement plan) throws SQLException {
-    Optional<Transaction> open = session.locking().restartsAtCommit() ? transaction.forStatement() : Optional.empty();
+    Optional<Transaction> open =
+        session.locking().restartsAtCommit() ? transaction.forStatement() : Optional.empty();
     willChangeSequence();
     if (open.isPresent()) {
       transaction.noteStatement(plan);
@@ -100,7 +78,10 @@ record ControlStatements(SqlSession session, UserTransaction transaction, Catalo
         throw transaction.translated(failed);
       }
     }
-    session.upkeep().restart(SequenceRestart.of(plan.sql(), session.searchPath()).orElseThrow(), open.isPresent());
+    session
+        .upkeep()
+        .restart(
+            SequenceRestart.of(plan.sql(), session.searchPath()).orElseThrow(), open.isPresent());
   }
 
   private void willChangeSequence() throws SQLException {
@@ -121,7 +102,8 @@ record ControlStatements(SqlSession session, UserTransaction transaction, Catalo
   String explained(ClassifiedStatement plan) throws SQLException {
     String inner = plan.sql().replaceFirst("(?is)^\\s*EXPLAIN\\s+(PLAN\\s+FOR\\s|ANALYZE\\s)?", "");
     if (plan.sql().toUpperCase(Locale.ROOT).matches("(?s)\\s*EXPLAIN\\s+ANALYZE\\s.*")) {
-      StatementStats cost = dispatcher.cost(); return "%d run(s), %d request(s) for %d keys and ranges, %d attempt(s), shards %s"
+      StatementStats cost = dispatcher.cost();
+      return "%d run(s), %d request(s) for %d keys and ranges, %d attempt(s), shards %s"
           .formatted(cost.runs(), cost.rounds(), cost.ranges(), cost.attempts(), cost.shards());
     }
     if (!dispatcher.reads().isStrict() && !transaction.isOpen()) {
@@ -131,5 +113,4 @@ record ControlStatements(SqlSession session, UserTransaction transaction, Catalo
         ? "one strict read, without a commit"
         : "reads of the nearest replicas, which a commit validates";
   }
-
 }

@@ -31,7 +31,10 @@ final class GrantTransfers {
   /// Records the tables to which one statement has given a new number or a new sequence.
   static void record(Transaction tx, Catalog before, Catalog after) {
     for (TableDefinition old : before.all(TableDefinition.class)) {
-      long from = old.number(); if (old.equals(after.definitions().get(from))) { continue; }
+      long from = old.number();
+      if (old.equals(after.definitions().get(from))) {
+        continue;
+      }
       long to =
           after.table(from).isPresent()
               ? from

@@ -1,11 +1,5 @@
 package meridian.sql;
 
-import meridian.sql.catalog.TableDefinition;
-
-import meridian.sql.catalog.ColumnDefinition;
-
-import org.h2.value.ValueNull;
-
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,12 +8,15 @@ import java.util.function.ToLongFunction;
 import meridian.client.PermanentException;
 import meridian.client.StatementScope;
 import meridian.client.Transaction;
+import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.AlterTableSplitter;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.DdlBatching;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.TablePieces;
+import org.h2.value.ValueNull;
 
 /// Implements `meridian.large_changes = pieces`. A change that proves large commits the open
 /// transaction, runs in transactions of its own, and begins a new one.
@@ -62,15 +59,31 @@ public final class LargeChanges {
             () -> changesSchema(plan) ? List.of(execution.run()) : inPieces(execution, count));
   }
 
-  /// Splits ADD COLUMN into statements that can each run in pieces. Returns none if there is nothing to split.
-public List<String> stepsOfNewColumn(String sql) throws SQLException {
-return AlterTableSplitter.ofNewColumn(sql, () -> alteredTable(sql).map(table -> table.columns().stream().filter(column -> column.onUpdate().isPresent()).map(ColumnDefinition::name).toList())); }
+  /// Splits ADD COLUMN into statements that can each run in pieces. Returns none if there is
+  /// nothing to split.
+  public List<String> stepsOfNewColumn(String sql) throws SQLException {
+    return AlterTableSplitter.ofNewColumn(
+        sql,
+        () ->
+            alteredTable(sql)
+                .map(
+                    table ->
+                        table.columns().stream()
+                            .filter(column -> column.onUpdate().isPresent())
+                            .map(ColumnDefinition::name)
+                            .toList()));
+  }
 
-private Optional<TableDefinition> alteredTable(String sql) throws SQLException {
-transaction.refreshCatalog();
-return engine.plan(sql, number -> ValueNull.INSTANCE).translation().definition().flatMap(bound -> engine.catalog().table(bound.subject())); }
+  private Optional<TableDefinition> alteredTable(String sql) throws SQLException {
+    transaction.refreshCatalog();
+    return engine
+        .plan(sql, number -> ValueNull.INSTANCE)
+        .translation()
+        .definition()
+        .flatMap(bound -> engine.catalog().table(bound.subject()));
+  }
 
-/// Whether fewer rows would fit, which does not help a single key or value.
+  /// Whether fewer rows would fit, which does not help a single key or value.
   private static boolean isTooLarge(SQLException failed) {
     return TOO_LARGE.equals(failed.getSQLState())
         && !(SqlErrorTranslator.store(failed).orElse(null) instanceof PermanentException limit
@@ -92,8 +105,7 @@ return engine.plan(sql, number -> ValueNull.INSTANCE).translation().definition()
   private SQLException withRemedy(ClassifiedStatement plan, SQLException tooLarge)
       throws SQLException {
     boolean helps =
-        !settings.allowsPieces()
-            && (isDivisible(plan) || !stepsOfNewColumn(plan.sql()).isEmpty());
+        !settings.allowsPieces() && (isDivisible(plan) || !stepsOfNewColumn(plan.sql()).isEmpty());
     return helps
         ? new SQLException(
             tooLarge.getMessage()

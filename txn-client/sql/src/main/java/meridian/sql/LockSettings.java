@@ -21,7 +21,8 @@ public final class LockSettings {
 
   private boolean allowsReadCommitted;
   private boolean wantsStrongerLevel;
-  private boolean allowsPieces; private boolean restartsAtCommit;
+  private boolean allowsPieces;
+  private boolean restartsAtCommit;
   private Duration timeout = Duration.ZERO;
 
   /// Sets `meridian.read_committed`. Without it, READ COMMITTED transactions are serializable.
@@ -43,12 +44,17 @@ public final class LockSettings {
     return allowsPieces;
   }
 
-  /// Sets whether a sequence's RESTART WITH belongs to the open transaction. By default it takes effect at once.
-public void setRestartsAtCommit(boolean on) { restartsAtCommit = on; }
+  /// Sets whether a sequence's RESTART WITH belongs to the open transaction. By default it takes
+  /// effect at once.
+  public void setRestartsAtCommit(boolean on) {
+    restartsAtCommit = on;
+  }
 
-public boolean restartsAtCommit() { return restartsAtCommit; }
+  public boolean restartsAtCommit() {
+    return restartsAtCommit;
+  }
 
-/// Sets `lock_timeout`; zero for none.
+  /// Sets `lock_timeout`; zero for none.
   public void setTimeout(Duration limit) {
     timeout = limit;
   }

@@ -4,7 +4,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -14,26 +13,16 @@ import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.ReadOptions;
 import meridian.client.Snapshot;
-import meridian.client.Transaction;
 import meridian.model.Isolation;
-import meridian.model.Limits;
-import meridian.model.Value;
 import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SearchPath;
-import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.coordination.AdvisoryLocks;
 import meridian.sql.coordination.SharedSequences;
-import meridian.sql.dialect.Grant;
-import meridian.sql.dialect.SequenceRestart;
-import meridian.sql.dialect.StatementTokenReader;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.ClassifiedStatement.Kind;
-import meridian.sql.h2.EffectFunctions;
 import meridian.sql.h2.Engine;
-import meridian.sql.h2.LastSequenceValues;
-import meridian.sql.h2.LockPolicy;
 import meridian.sql.h2.StatementStats;
 import meridian.sql.stats.Statistics;
 import meridian.sql.syntax.Profile;
@@ -54,7 +43,8 @@ public final class SqlSession implements AutoCloseable {
   private final CatalogCache known;
   private final StatementPlanner planner;
   private final UserTransaction transaction;
-  private final StatementDispatcher dispatcher; private final ControlStatements controls;
+  private final StatementDispatcher dispatcher;
+  private final ControlStatements controls;
   private final StreamingQuery openQuery;
   private final TableMaintenance upkeep;
   private final LockSettings locking = new LockSettings();
@@ -85,7 +75,9 @@ public final class SqlSession implements AutoCloseable {
     engine.setAdvisoryLocks(new AdvisoryLocks(kv));
     this.known = new CatalogCache(kv, engine);
     this.transaction = new UserTransaction(kv, engine, known, locking);
-    this.planner = new StatementPlanner(engine, transaction, locking); this.dispatcher = new StatementDispatcher(kv, engine, known, transaction, locking); this.controls = new ControlStatements(this, transaction, known, dispatcher);
+    this.planner = new StatementPlanner(engine, transaction, locking);
+    this.dispatcher = new StatementDispatcher(kv, engine, known, transaction, locking);
+    this.controls = new ControlStatements(this, transaction, known, dispatcher);
     this.openQuery = new StreamingQuery(kv, engine, known);
     this.upkeep = new TableMaintenance(kv, engine);
     try {
@@ -139,7 +131,7 @@ public final class SqlSession implements AutoCloseable {
 
   /// Passes the session's cached catalog to a listener, immediately and after each statement.
   public void reportCatalogTo(Consumer<Catalog> listener) {
-dispatcher.reportCatalogTo(listener);
+    dispatcher.reportCatalogTo(listener);
   }
 
   /// The definitions that the last statement has used, without a request to the store.
@@ -151,7 +143,7 @@ dispatcher.reportCatalogTo(listener);
   ///
   /// @return whether the catalog may have changed
   public boolean refresh() throws SQLException {
-return transaction.refreshCatalog();
+    return transaction.refreshCatalog();
   }
 
   /// If the open transaction is READ ONLY and has a snapshot, lets its later queries stream from
@@ -187,10 +179,8 @@ return transaction.refreshCatalog();
   /// as `round(?)`.
   public ClassifiedStatement plan(String sql, IntFunction<org.h2.value.Value> parameters)
       throws SQLException {
-return planner.plan(sql, parameters);
+    return planner.plan(sql, parameters);
   }
-
-
 
   /// Resolves names in the [#knownCatalog].
   public SearchPath searchPath() {
@@ -201,9 +191,11 @@ return planner.plan(sql, parameters);
     engine.setSearchPath(schemas);
   }
 
-  public void setLetterCase(SearchPath.LetterCase rule) { engine.setLetterCase(rule); }
+  public void setLetterCase(SearchPath.LetterCase rule) {
+    engine.setLetterCase(rule);
+  }
 
-/// Returns the messages about clauses without effect since the last call.
+  /// Returns the messages about clauses without effect since the last call.
   public List<String> takeWarnings() {
     return engine.takeWarnings();
   }
@@ -235,9 +227,8 @@ return planner.plan(sql, parameters);
   /// Sets the timeout of [#execute] for statements that have none. The session does not stop H2
   /// when this timeout expires; the caller must cancel the statement.
   public void setDefaultTimeout(Duration timeout) {
-dispatcher.setDefaultTimeout(timeout);
+    dispatcher.setDefaultTimeout(timeout);
   }
-
 
   /// Invalidates cached plans, so that statements evaluate their constant expressions again.
   public void invalidatePlans() {
@@ -313,14 +304,9 @@ dispatcher.setDefaultTimeout(timeout);
   /// Runs a statement with a timeout that may be longer than the connection's.
   public <T> T execute(ClassifiedStatement plan, Duration timeout, Work<T> work)
       throws SQLException {
-openQuery.displace(); return dispatcher.execute(plan, timeout, work);
+    openQuery.displace();
+    return dispatcher.execute(plan, timeout, work);
   }
-
-
-
-
-
-
 
   /// Translates an error thrown by an H2 result set, unwrapping the store error that caused it, if
   /// any.
@@ -329,8 +315,6 @@ openQuery.displace(); return dispatcher.execute(plan, timeout, work);
         .map(known::translated)
         .orElseGet(() -> SqlErrorTranslator.explained(error));
   }
-
-
 
   /// Returns whether a statement can be streamed from a snapshot, without a size limit. Only
   /// queries outside a transaction can, and those after [#holdSnapshot].
@@ -357,28 +341,26 @@ openQuery.displace(); return dispatcher.execute(plan, timeout, work);
   ///
   /// @return an H2 query that yields the statement's result rows, if it has any
   public Optional<String> control(ClassifiedStatement plan) throws SQLException {
-dispatcher.resetCost(); return controls.run(plan);
+    dispatcher.resetCost();
+    return controls.run(plan);
   }
 
   /// PostgreSQL's `setval`.
   ///
   /// @param isCalled whether the sequence continues after the value, rather than with it
   public void setSequence(List<String> name, long value, boolean isCalled) throws SQLException {
-controls.setSequence(name, value, isCalled);
+    controls.setSequence(name, value, isCalled);
   }
-
-
-
 
   /// Returns the execution statistics of the last statement.
   public StatementStats cost() {
-return dispatcher.cost();
+    return dispatcher.cost();
   }
 
   /// Returns the line that EXPLAIN adds to H2's plan: how the statement reads the store or, with
   /// ANALYZE, the requests that it made.
   public String explained(ClassifiedStatement plan) throws SQLException {
-return controls.explained(plan);
+    return controls.explained(plan);
   }
 
   // --- explicit transactions ---
@@ -475,11 +457,11 @@ return controls.explained(plan);
     engine.setBulkLoad(on);
   }
 
+  public ToolNotes notes() {
+    return new ToolNotes(kv, transaction, known);
+  }
 
-
-  public ToolNotes notes() { return new ToolNotes(kv, transaction, known); }
-
-/// Whether the store answers, and the session can still use it.
+  /// Whether the store answers, and the session can still use it.
   public boolean isReachable(Duration within) {
     try {
       return !advisoryLocks().isLost()

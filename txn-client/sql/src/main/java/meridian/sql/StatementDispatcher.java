@@ -1,33 +1,16 @@
 package meridian.sql;
 
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import meridian.client.Database;
 import meridian.client.MeridianException;
-import meridian.client.ReadOptions;
-import meridian.client.Snapshot;
 import meridian.client.Transaction;
-import meridian.model.Isolation;
 import meridian.model.Limits;
-import meridian.model.Value;
-import meridian.sql.bind.SessionFacts;
+import meridian.sql.SqlSession.Work;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.Definition;
-import meridian.sql.catalog.SearchPath;
-import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.coordination.AdvisoryLocks;
-import meridian.sql.coordination.SharedSequences;
-import meridian.sql.dialect.Grant;
-import meridian.sql.dialect.SequenceRestart;
-import meridian.sql.dialect.StatementTokenReader;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.ClassifiedStatement.Kind;
 import meridian.sql.h2.EffectFunctions;
@@ -35,25 +18,44 @@ import meridian.sql.h2.Engine;
 import meridian.sql.h2.LastSequenceValues;
 import meridian.sql.h2.LockPolicy;
 import meridian.sql.h2.StatementStats;
-import meridian.sql.stats.Statistics;
-import meridian.sql.syntax.Profile;
-import meridian.sql.types.Type;
-import org.h2.util.TimeZoneProvider;
-import org.h2.value.ValueNull;
-import meridian.sql.SqlSession.Work;
 
-/// Runs a statement in the user's open transaction or in one of its own, and repeats it after a wait for an advisory lock.
+/// Runs a statement in the user's open transaction or in one of its own, and repeats it after a
+/// wait for an advisory lock.
 final class StatementDispatcher {
-private final Database kv; private final Engine engine; private final CatalogCache known; private final UserTransaction transaction; private final LockSettings locking; private final StatementRunner runner; private final AutocommitExecutor single;
-private StatementStats cost = new StatementStats(); private Duration defaultTimeout = Duration.ZERO; private Consumer<Catalog> catalogListener = any -> {};
+  private final Database kv;
+  private final Engine engine;
+  private final CatalogCache known;
+  private final UserTransaction transaction;
+  private final LockSettings locking;
+  private final StatementRunner runner;
+  private final AutocommitExecutor single;
+  private StatementStats cost = new StatementStats();
+  private Duration defaultTimeout = Duration.ZERO;
+  private Consumer<Catalog> catalogListener = any -> {};
 
-StatementDispatcher(Database kv, Engine engine, CatalogCache known, UserTransaction transaction, LockSettings locking) {
-this.kv = kv; this.engine = engine; this.known = known; this.transaction = transaction; this.locking = locking;
-this.runner = new StatementRunner(kv, engine, known); this.single = new AutocommitExecutor(kv, engine, known, runner, locking); }
+  StatementDispatcher(
+      Database kv,
+      Engine engine,
+      CatalogCache known,
+      UserTransaction transaction,
+      LockSettings locking) {
+    this.kv = kv;
+    this.engine = engine;
+    this.known = known;
+    this.transaction = transaction;
+    this.locking = locking;
+    this.runner = new StatementRunner(kv, engine, known);
+    this.single = new AutocommitExecutor(kv, engine, known, runner, locking);
+  }
 
-ReadsSetting reads() { return single.reads(); }
+  ReadsSetting reads() {
+    return single.reads();
+  }
 
-void setReads(ReadsSetting reads) { single.setReads(reads); transaction.setRequiresSnapshot(reads.requiresSnapshot()); }
+  void setReads(ReadsSetting reads) {
+    single.setReads(reads);
+    transaction.setRequiresSnapshot(reads.requiresSnapshot());
+  }
 
   void setDefaultTimeout(Duration timeout) {
     defaultTimeout = timeout;
@@ -68,9 +70,8 @@ void setReads(ReadsSetting reads) { single.setReads(reads); transaction.setRequi
         : Duration.ofMillis(Math.min(timeout.toMillis(), Limits.TXN_MILLIS_MAX));
   }
 
-  <T> T execute(ClassifiedStatement plan, Duration timeout, Work<T> work)
-      throws SQLException {
-    
+  <T> T execute(ClassifiedStatement plan, Duration timeout, Work<T> work) throws SQLException {
+
     resetCost();
     if (plan.kind() == Kind.SETTING) {
       return work.run();
@@ -215,5 +216,7 @@ void setReads(ReadsSetting reads) { single.setReads(reads); transaction.setRequi
     return cost;
   }
 
-void resetCost() { cost = new StatementStats(); }
+  void resetCost() {
+    cost = new StatementStats();
+  }
 }

@@ -1,45 +1,10 @@
 package meridian.sql;
 
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import meridian.client.Database;
-import meridian.client.MeridianException;
-import meridian.client.ReadOptions;
-import meridian.client.Snapshot;
-import meridian.client.Transaction;
-import meridian.model.Isolation;
-import meridian.model.Limits;
-import meridian.model.Value;
-import meridian.sql.bind.SessionFacts;
-import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.Definition;
-import meridian.sql.catalog.SearchPath;
-import meridian.sql.catalog.SqlKeyLayout;
-import meridian.sql.coordination.AdvisoryLocks;
-import meridian.sql.coordination.SharedSequences;
-import meridian.sql.dialect.Grant;
-import meridian.sql.dialect.SequenceRestart;
-import meridian.sql.dialect.StatementTokenReader;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.ClassifiedStatement.Kind;
-import meridian.sql.h2.EffectFunctions;
 import meridian.sql.h2.Engine;
-import meridian.sql.h2.LastSequenceValues;
-import meridian.sql.h2.LockPolicy;
-import meridian.sql.h2.StatementStats;
-import meridian.sql.stats.Statistics;
-import meridian.sql.syntax.Profile;
-import meridian.sql.types.Type;
-import org.h2.util.TimeZoneProvider;
-import org.h2.value.ValueNull;
 
 /// Plans a session's statements, with a newer catalog if the cached one does not suffice.
 record StatementPlanner(Engine engine, UserTransaction transaction, LockSettings locking) {
@@ -84,5 +49,4 @@ record StatementPlanner(Engine engine, UserTransaction transaction, LockSettings
   private static boolean isAboutSyntax(SQLException error) {
     return error.getSQLState() != null && error.getSQLState().startsWith("4260");
   }
-
 }

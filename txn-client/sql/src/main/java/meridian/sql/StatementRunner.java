@@ -221,7 +221,11 @@ final class StatementRunner {
 
   private Catalog changed(ReadTransaction tx) throws SQLException {
     Catalog next = engine.changed();
-    Optional<String> refusal = next.definitions().equals(engine.catalog().definitions()) || Catalog.isUpgraded(tx) ? Optional.empty() : TableFormats.refusal(engine.catalog(), next); if (refusal.isPresent()) {
+    Optional<String> refusal =
+        next.definitions().equals(engine.catalog().definitions()) || Catalog.isUpgraded(tx)
+            ? Optional.empty()
+            : TableFormats.refusal(engine.catalog(), next);
+    if (refusal.isPresent()) {
       throw new SQLException(refusal.get(), "55000");
     }
     return next;

@@ -16,7 +16,6 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.Definition;
-import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.SequenceRestart;
@@ -44,8 +43,7 @@ public final class TableMaintenance {
     withSnapshot(
         (then, definitions) -> {
           for (List<String> name : tables) {
-            String table =
-                engine.searchPath().in(definitions.catalog()).relation(name);
+            String table = engine.searchPath().in(definitions.catalog()).relation(name);
             var check = new TableCheck(definitions, table, then);
             List<TableCheck.Problem> found = check.problems();
             for (TableCheck.Problem problem : found) {

@@ -1,14 +1,11 @@
 package meridian.sql;
 
-import java.util.ArrayList;
-
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.MeridianException;
@@ -74,11 +71,12 @@ final class UserTransaction implements AutoCloseable {
   private boolean lastCommitFailed;
 
   /// The savepoints, oldest first. Each hides the earlier ones of its name.
-private final List<Savepoint> savepoints = new ArrayList<>();
+  private final List<Savepoint> savepoints = new ArrayList<>();
 
   /// A position in the transaction, and the catalog at that point if the transaction had changed
   /// it.
-  private record Savepoint(String name, 
+  private record Savepoint(
+      String name,
       Transaction.Mark mark,
       Optional<Catalog> catalog,
       Runnable releaseRows,
@@ -209,9 +207,11 @@ private final List<Savepoint> savepoints = new ArrayList<>();
   }
 
   /// Loads the schema changes of other sessions, and returns whether there may have been any.
-boolean refreshCatalog() throws SQLException { return held.isEmpty() && known.refresh(open); }
+  boolean refreshCatalog() throws SQLException {
+    return held.isEmpty() && known.refresh(open);
+  }
 
-Optional<Snapshot> heldSnapshot() {
+  Optional<Snapshot> heldSnapshot() {
     return held;
   }
 
@@ -375,7 +375,8 @@ Optional<Snapshot> heldSnapshot() {
     if (open.isEmpty()) {
       return work.run();
     }
-    List<String> names = savepoints.stream().map(Savepoint::name).toList(); boolean wasAutoCommit = isAutoCommit;
+    List<String> names = savepoints.stream().map(Savepoint::name).toList();
+    boolean wasAutoCommit = isAutoCommit;
     commit();
     isAutoCommit = true;
     try {
@@ -422,7 +423,9 @@ Optional<Snapshot> heldSnapshot() {
     // A serializable transaction validates even the reads that it has rolled back, so it still
     // needs their locks.
     Runnable releaseRows = isReadCommitted ? RowLocks.savepoint(tx) : () -> {};
-    savepoints.add(new Savepoint(name, 
+    savepoints.add(
+        new Savepoint(
+            name,
             mark,
             known.uncommitted(),
             releaseRows,
@@ -432,7 +435,9 @@ Optional<Snapshot> heldSnapshot() {
 
   void rollbackTo(String name) throws SQLException {
     Transaction tx = open.orElseThrow(UserTransaction::noneIsOpen);
-    List<Savepoint> later = from(name); Savepoint to = later.getFirst(); tx.undoTo(to.mark());
+    List<Savepoint> later = from(name);
+    Savepoint to = later.getFirst();
+    tx.undoTo(to.mark());
     to.releaseRows().run();
     to.undoRestarts().run();
     engine.advisoryLocks().keepTransactionHolds(to.advisoryHolds());
@@ -454,9 +459,13 @@ Optional<Snapshot> heldSnapshot() {
   }
 
   /// Returns a view of the newest savepoint of a name, and of all savepoints set after it.
-private List<Savepoint> from(String name) throws SQLException {
-for (int at = savepoints.size() - 1; at >= 0; at--) { if (savepoints.get(at).name().equals(name)) { return savepoints.subList(at, savepoints.size()); } }
-throw new SQLException("there is no savepoint " + name, "3B001");
+  private List<Savepoint> from(String name) throws SQLException {
+    for (int at = savepoints.size() - 1; at >= 0; at--) {
+      if (savepoints.get(at).name().equals(name)) {
+        return savepoints.subList(at, savepoints.size());
+      }
+    }
+    throw new SQLException("there is no savepoint " + name, "3B001");
   }
 
   private static SQLException noneIsOpen() {

@@ -246,15 +246,26 @@ class BinderTest extends Cases {
     }
   }
 
-@Test void aLikeParameterMatchesWholeCharactersThroughAnIndex() throws SQLException {
-try (var store = new Local(1_000); Connection session = store.connect()) {
-Local.each(session, "create table words(w text primary key)", "insert into words values ('a😀'), ('abc'), ('b_')");
-String query = "select w from words where w like ?";
-try (var like = session.prepareStatement(query); var plan = session.prepareStatement("explain " + query)) {
-for (var expected : Map.of("a_", "a😀", "a__", "abc", "b\\_", "b_", "%c", "abc").entrySet()) {
-like.setString(1, expected.getKey());
-assertEquals(List.of(expected.getValue()), Local.rows(like.executeQuery())); }
-plan.setString(1, "a_");
-String text = Local.rows(plan.executeQuery()).toString();
-assertTrue(text.contains(">= 'a'"), text); } } }
+  @Test
+  void aLikeParameterMatchesWholeCharactersThroughAnIndex() throws SQLException {
+    try (var store = new Local(1_000);
+        Connection session = store.connect()) {
+      Local.each(
+          session,
+          "create table words(w text primary key)",
+          "insert into words values ('a😀'), ('abc'), ('b_')");
+      String query = "select w from words where w like ?";
+      try (var like = session.prepareStatement(query);
+          var plan = session.prepareStatement("explain " + query)) {
+        for (var expected :
+            Map.of("a_", "a😀", "a__", "abc", "b\\_", "b_", "%c", "abc").entrySet()) {
+          like.setString(1, expected.getKey());
+          assertEquals(List.of(expected.getValue()), Local.rows(like.executeQuery()));
+        }
+        plan.setString(1, "a_");
+        String text = Local.rows(plan.executeQuery()).toString();
+        assertTrue(text.contains(">= 'a'"), text);
+      }
+    }
+  }
 }

@@ -136,15 +136,27 @@ class LargeChangesTest {
     assertEquals("55000", state(c, "create unique index on t(n)"));
   }
 
-@Test void aNewColumnGetsItsOwnDefaultInEachRow() throws SQLException {
-String add = "alter table t add u text not null default gen_random_uuid() || repeat('x', 120000)";
-each(c, "alter table t add touched int on update 1", "set meridian.large_changes = atomic");
-String error = assertThrows(SQLException.class, () -> each(c, add)).toString();
-assertTrue(error.contains("SET meridian.large_changes = pieces"), error);
-each(c, "set meridian.large_changes = pieces", add, "alter table if exists missing add r float default random()");
-assertEquals("100 0", rows(c, "select count(distinct left(u, 36)), count(touched) from t"));
-assertEquals("23502", state(c, "update t set u = null where id = 1"));
-each(c, "begin", "create sequence s", "alter table only keyless add column id int primary key default nextval('s')", "commit");
-assertEquals("100", rows(c, "select count(distinct id) from keyless"));
-assertEquals("", Local.problems(c, "keyless")); }
+  @Test
+  void aNewColumnGetsItsOwnDefaultInEachRow() throws SQLException {
+    String add =
+        "alter table t add u text not null default gen_random_uuid() || repeat('x', 120000)";
+    each(c, "alter table t add touched int on update 1", "set meridian.large_changes = atomic");
+    String error = assertThrows(SQLException.class, () -> each(c, add)).toString();
+    assertTrue(error.contains("SET meridian.large_changes = pieces"), error);
+    each(
+        c,
+        "set meridian.large_changes = pieces",
+        add,
+        "alter table if exists missing add r float default random()");
+    assertEquals("100 0", rows(c, "select count(distinct left(u, 36)), count(touched) from t"));
+    assertEquals("23502", state(c, "update t set u = null where id = 1"));
+    each(
+        c,
+        "begin",
+        "create sequence s",
+        "alter table only keyless add column id int primary key default nextval('s')",
+        "commit");
+    assertEquals("100", rows(c, "select count(distinct id) from keyless"));
+    assertEquals("", Local.problems(c, "keyless"));
+  }
 }

@@ -117,10 +117,13 @@ class SequenceTest {
 
   @Test
   void aRestartTakesEffectAtOnce() throws SQLException {
-each(c, "create sequence s", "begin", "alter sequence s restart with 50", "rollback");
-assertEquals("50", rows(c, "select nextval('s')")); }
+    each(c, "create sequence s", "begin", "alter sequence s restart with 50", "rollback");
+    assertEquals("50", rows(c, "select nextval('s')"));
+  }
 
-@Test void aRolledBackRestartRepeatsNoValue() throws SQLException { c.unwrap(SqlSession.class).locking().setRestartsAtCommit(true);
+  @Test
+  void aRolledBackRestartRepeatsNoValue() throws SQLException {
+    c.unwrap(SqlSession.class).locking().setRestartsAtCommit(true);
     String insert = "insert into t(n) values (0)";
     String restart = "alter table t alter id restart with 1";
     each(c, "create table t(id serial, n int)", insert, insert, insert);

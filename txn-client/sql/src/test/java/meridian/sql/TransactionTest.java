@@ -144,10 +144,22 @@ class TransactionTest {
     assertThrows(SQLException.class, () -> a.rollback(set));
   }
 
-@Test void aSavepointHidesAnEarlierOneOfItsName() throws SQLException {
-try (var store = new Local(1_000); Connection session = store.connect()) {
-Local.each(session, "create table n(v int)", "begin", "savepoint s", "insert into n values (1)", "savepoint s", "insert into n values (2)", "rollback to s");
-assertEquals("1", Local.rows(session, "select v from n"));
-Local.each(session, "release savepoint s", "rollback to s", "commit");
-assertEquals("", Local.rows(session, "select v from n")); } }
+  @Test
+  void aSavepointHidesAnEarlierOneOfItsName() throws SQLException {
+    try (var store = new Local(1_000);
+        Connection session = store.connect()) {
+      Local.each(
+          session,
+          "create table n(v int)",
+          "begin",
+          "savepoint s",
+          "insert into n values (1)",
+          "savepoint s",
+          "insert into n values (2)",
+          "rollback to s");
+      assertEquals("1", Local.rows(session, "select v from n"));
+      Local.each(session, "release savepoint s", "rollback to s", "commit");
+      assertEquals("", Local.rows(session, "select v from n"));
+    }
+  }
 }

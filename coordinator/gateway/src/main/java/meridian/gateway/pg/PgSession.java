@@ -1,7 +1,5 @@
 package meridian.gateway.pg;
 
-import meridian.sql.catalog.SearchPath;
-
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -27,6 +25,7 @@ import meridian.gateway.pg.wire.BackendMessage;
 import meridian.gateway.pg.wire.Format;
 import meridian.gateway.pg.wire.TextStyle;
 import meridian.sql.SqlSession;
+import meridian.sql.catalog.SearchPath;
 import meridian.sql.h2.QueryCaches;
 import org.h2.util.TimeZoneProvider;
 import org.h2.value.Value;
@@ -51,7 +50,8 @@ final class PgSession implements AutoCloseable {
 
   // The settings last applied to the SQL engine.
   private String zoneName = "";
-  private String searchPath = ""; private String conventions = "";
+  private String searchPath = "";
+  private String conventions = "";
   private ZoneId zone = ZoneOffset.UTC;
   private TextStyle style = TextStyle.standard(zone);
   private String reads = Setting.MERIDIAN_READS.initial();
@@ -232,12 +232,14 @@ final class PgSession implements AutoCloseable {
   /// Passes changed settings on to the engine.
   void applySettings() throws SQLException {
     transaction.applyLockSettings();
-if (!conventions.equals(settings.get(Setting.MERIDIAN_CONVENTIONS))) {
-transaction.forbidReplay(); // a replay would resolve names differently
-conventions = settings.get(Setting.MERIDIAN_CONVENTIONS);
-boolean isPostgres = conventions.equals("postgres");
-sql.setLetterCase(isPostgres ? SearchPath.LetterCase.REQUIRED : SearchPath.LetterCase.PREFERRED);
-sql.locking().setRestartsAtCommit(isPostgres); }
+    if (!conventions.equals(settings.get(Setting.MERIDIAN_CONVENTIONS))) {
+      transaction.forbidReplay(); // a replay would resolve names differently
+      conventions = settings.get(Setting.MERIDIAN_CONVENTIONS);
+      boolean isPostgres = conventions.equals("postgres");
+      sql.setLetterCase(
+          isPostgres ? SearchPath.LetterCase.REQUIRED : SearchPath.LetterCase.PREFERRED);
+      sql.locking().setRestartsAtCommit(isPostgres);
+    }
     if (!searchPath.equals(settings.get(Setting.SEARCH_PATH))) {
       transaction.forbidReplay(); // a replay would resolve names differently
       searchPath = settings.get(Setting.SEARCH_PATH);

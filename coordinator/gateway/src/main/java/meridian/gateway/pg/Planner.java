@@ -25,7 +25,6 @@ import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.gateway.pg.wire.Column;
 import meridian.sql.SqlSession;
 import meridian.sql.bind.SessionFacts;
-import meridian.sql.catalog.SearchPath;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.syntax.SqlError;
 import org.h2.value.Value;
@@ -170,8 +169,7 @@ final class Planner implements AutoCloseable {
             : Optional.empty();
     List<String> statements =
         nodes.getFirst().is("truncate")
-            ? TruncateOrder.translate(
-                nodes, sql.searchPath().in(sql.catalog()))
+            ? TruncateOrder.translate(nodes, sql.searchPath().in(sql.catalog()))
             : PgDialect.translate(nodes);
 
     String text = String.join("; ", statements);
@@ -222,9 +220,14 @@ final class Planner implements AutoCloseable {
               isDescribable(nodes) ? sql.resultColumns() : Optional.empty(), rows.getMetaData()),
           rows);
     }
-    if (nodes.getFirst().is("alter") && SqlTree.find(nodes, 0, "restart", "with") < nodes.size() && sql.isInTransaction() && !sql.locking().restartsAtCommit()) {
-warnings.accept("the sequence has restarted, and ROLLBACK will not undo that; with meridian.conventions = postgres it would"); }
-return Result.of(countsRows ? tag + " " + statement.getLargeUpdateCount() : tag);
+    if (nodes.getFirst().is("alter")
+        && SqlTree.find(nodes, 0, "restart", "with") < nodes.size()
+        && sql.isInTransaction()
+        && !sql.locking().restartsAtCommit()) {
+      warnings.accept(
+          "the sequence has restarted, and ROLLBACK will not undo that; with meridian.conventions = postgres it would");
+    }
+    return Result.of(countsRows ? tag + " " + statement.getLargeUpdateCount() : tag);
   }
 
   private Result queryCatalog(List<Node> nodes, List<Value> values) throws SQLException {

@@ -22,7 +22,7 @@ enum Setting {
   INTERVALSTYLE("postgres", oneOf("postgres", "iso_8601")),
   LOCK_TIMEOUT("0", Durations::canonical),
   MERIDIAN_CONVENTIONS("meridian", oneOf("meridian", "postgres")),
-MERIDIAN_COPY("atomic", oneOf("atomic", "pieces")),
+  MERIDIAN_COPY("atomic", oneOf("atomic", "pieces")),
   MERIDIAN_LARGE_CHANGES("atomic", oneOf("atomic", "pieces")),
   MERIDIAN_READ_COMMITTED("off", Setting::bool),
   MERIDIAN_READS("strict", Setting::reads),

@@ -286,8 +286,6 @@ final class TransactionBlock {
     savepoints.clear();
   }
 
-  
-
   void savepoint(String name) throws SQLException {
     requireExplicit("SAVEPOINT");
     int depth = savepoints.size();

@@ -62,11 +62,14 @@ class ReplayTest {
 
   @Test
   void aReplayIgnoresDroppedSequences() throws Exception {
-client.ask("create table gone(a serial, b serial)"); client.ask("drop table gone");
-client.ask("begin; " + INCREMENT);
-assertEquals(COMMITTED, commitAfterConflict()); }
+    client.ask("create table gone(a serial, b serial)");
+    client.ask("drop table gone");
+    client.ask("begin; " + INCREMENT);
+    assertEquals(COMMITTED, commitAfterConflict());
+  }
 
-@Test void bytesAreNotReadAsTextImplicitly() throws Exception { 
+  @Test
+  void bytesAreNotReadAsTextImplicitly() throws Exception {
     client.ask("create table files(id int primary key, body bytea)");
     client.ask("insert into files values (1, 'ab')");
     assertEquals("E 0A000, Z I", client.ask("alter table files alter body type text"));
@@ -78,10 +81,11 @@ assertEquals(COMMITTED, commitAfterConflict()); }
   @Test
   void whatTheEngineWouldMisreadIsRefused() throws Exception {
     client.ask("create table short(v varchar(1))");
-client.ask("create table docs(id int primary key, j jsonb); insert into docs values (1, '10')");
+    client.ask("create table docs(id int primary key, j jsonb); insert into docs values (1, '10')");
     for (String query :
         List.of(
-            "insert into short values (chr(128512))", "select greatest(j, '9') from docs",
+            "insert into short values (chr(128512))",
+            "select greatest(j, '9') from docs",
             "select mode() within group (order by j) from docs")) {
       assertEquals("E 0A000, Z I", client.ask(query), query);
     }

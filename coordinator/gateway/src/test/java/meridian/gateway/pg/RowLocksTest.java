@@ -514,20 +514,33 @@ class RowLocksTest {
     assertEquals("55P03", state(second, "select v from t where k = 0 for update nowait"));
   }
 
-@Test void forUpdateLocksTheRowsBehindAViewOrSubquery() throws Exception {
-each(first, "create view low as select k, v from t where k < 5", "create view lower as select * from low where k < 4");
-String free = "select k from t where k < 3 order by k for update skip locked";
-for (String source : List.of("low", "lower", "(select * from t) s")) {
-String query = "select v from " + source + " where k = 1";
-each(first, "begin", query + " for update");
-assertEquals("0;2", rows(second, free), source);
-each(first, "commit", "begin", query);
-assertEquals("0;1;2", rows(second, free), source);
-each(first, "commit"); }
-each(first, "begin", "select 1 from t, (select * from t) s where t.k = 0 for update of t");
-assertEquals("1;2", rows(second, free));
-each(first, "commit");
-concurrently(2, (session, client, round) -> each(session, "update t set v = 1 + " + rows(session, "select v from low where k = 0 for update") + " where k = 0"));
-assertEquals("16", rows(first, "select v from t where k = 0"));
-each(first, "drop view lower, low"); }
+  @Test
+  void forUpdateLocksTheRowsBehindAViewOrSubquery() throws Exception {
+    each(
+        first,
+        "create view low as select k, v from t where k < 5",
+        "create view lower as select * from low where k < 4");
+    String free = "select k from t where k < 3 order by k for update skip locked";
+    for (String source : List.of("low", "lower", "(select * from t) s")) {
+      String query = "select v from " + source + " where k = 1";
+      each(first, "begin", query + " for update");
+      assertEquals("0;2", rows(second, free), source);
+      each(first, "commit", "begin", query);
+      assertEquals("0;1;2", rows(second, free), source);
+      each(first, "commit");
+    }
+    each(first, "begin", "select 1 from t, (select * from t) s where t.k = 0 for update of t");
+    assertEquals("1;2", rows(second, free));
+    each(first, "commit");
+    concurrently(
+        2,
+        (session, client, round) ->
+            each(
+                session,
+                "update t set v = 1 + "
+                    + rows(session, "select v from low where k = 0 for update")
+                    + " where k = 0"));
+    assertEquals("16", rows(first, "select v from t where k = 0"));
+    each(first, "drop view lower, low");
+  }
 }

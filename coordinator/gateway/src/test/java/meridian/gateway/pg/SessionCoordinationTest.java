@@ -302,7 +302,8 @@ class SessionCoordinationTest {
     for (String sql :
         List.of(
             "drop table if exists post",
-            "alter table if exists post drop id", "alter table post add if not exists userid int",
+            "alter table if exists post drop id",
+            "alter table post add if not exists userid int",
             "create table if not exists post(id int)",
             "alter table \"Post\" drop column if exists userid",
             "drop schema if exists app cascade",
@@ -313,10 +314,12 @@ class SessionCoordinationTest {
     each(driver, "create table Orders(Id int, Note text)");
     each(
         first,
-        "truncate Orders, post", "alter table post drop userid",
+        "truncate Orders, post",
+        "alter table post drop userid",
         "alter table Orders add n int",
         "alter table Orders drop Note",
-        "drop table if exists Orders", "drop table post",
+        "drop table if exists Orders",
+        "drop table post",
         "drop schema \"App\"",
         "create schema if not exists public");
   }
@@ -338,7 +341,7 @@ class SessionCoordinationTest {
     String insert = "insert into undone(n) values (0) returning id";
     String restart = "alter sequence undone_id_seq restart with ";
     each(first, "set meridian.conventions = postgres");
-each(first, "create table undone(id serial, n int)", insert, "begin", restart + 1);
+    each(first, "create table undone(id serial, n int)", insert, "begin", restart + 1);
     assertEquals("1", rows(first, insert));
     assertEquals("2", rows(second, insert));
     each(first, "rollback");
@@ -365,10 +368,27 @@ each(first, "create table undone(id serial, n int)", insert, "begin", restart + 
     assertEquals("30 20", rows(first, "select lastval(), currval('early')"));
   }
 
-@Test void postgresConventionsRequireTheExactName() throws SQLException {
-each(first, "create table \"Item\"(id serial)", "create index \"ById\" on \"Item\"(id)", "insert into item values (1)", "set meridian.conventions = postgres");
-for (String sql : List.of("insert into item values (1)", "delete from item", "update item set id = 2", "table item", "truncate item", "alter table item add n int", "drop table item")) { assertEquals("42P01", state(first, sql), sql); }
-each(first, "drop table if exists item", "drop index if exists byid", "drop index \"ById\"");
-assertEquals("1", rows(first, "table \"Item\""));
-each(first, "truncate \"Item\" restart identity", "drop table \"Item\""); }
+  @Test
+  void postgresConventionsRequireTheExactName() throws SQLException {
+    each(
+        first,
+        "create table \"Item\"(id serial)",
+        "create index \"ById\" on \"Item\"(id)",
+        "insert into item values (1)",
+        "set meridian.conventions = postgres");
+    for (String sql :
+        List.of(
+            "insert into item values (1)",
+            "delete from item",
+            "update item set id = 2",
+            "table item",
+            "truncate item",
+            "alter table item add n int",
+            "drop table item")) {
+      assertEquals("42P01", state(first, sql), sql);
+    }
+    each(first, "drop table if exists item", "drop index if exists byid", "drop index \"ById\"");
+    assertEquals("1", rows(first, "table \"Item\""));
+    each(first, "truncate \"Item\" restart identity", "drop table \"Item\"");
+  }
 }

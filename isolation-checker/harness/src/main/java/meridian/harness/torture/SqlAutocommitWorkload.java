@@ -48,9 +48,12 @@ final class SqlAutocommitWorkload {
           "alter table even_$ add column if not exists extra int default 7 not null",
           "alter table even_$ drop column if exists extra");
 
-  private final AtomicLong values = new AtomicLong(); private final SqlTallies tallies;
+  private final AtomicLong values = new AtomicLong();
+  private final SqlTallies tallies;
 
-SqlAutocommitWorkload(SqlTallies tallies) { this.tallies = tallies; }
+  SqlAutocommitWorkload(SqlTallies tallies) {
+    this.tallies = tallies;
+  }
 
   /// Runs one statement.
   ClientOutcome<?> step(SqlStore store, Random random) {
@@ -63,8 +66,13 @@ SqlAutocommitWorkload(SqlTallies tallies) { this.tallies = tallies; }
       case 1 -> read(store, List.of(key));
       case 2 -> read(store, REGISTERS);
       case 3 -> store.unrecorded(() -> tallies.incrementUnderLock(store));
-case 4 -> store.unrecorded(() -> store.usesGateway() ? insertChildFirst(store, random) : tallies.incrementInPieces(store));
-default -> store.unrecorded(() -> change(store, random));
+      case 4 ->
+          store.unrecorded(
+              () ->
+                  store.usesGateway()
+                      ? insertChildFirst(store, random)
+                      : tallies.incrementInPieces(store));
+      default -> store.unrecorded(() -> change(store, random));
     };
   }
 
@@ -106,17 +114,28 @@ default -> store.unrecorded(() -> change(store, random));
   }
 
   /// Defers the foreign key, and inserts a child before a parent that may not be its own.
-private static boolean insertChildFirst(SqlStore store, Random random) throws SQLException {
-try { store.execute("begin");
-store.execute("alter table child_$ disable trigger all");
-store.execute("insert into child_$(parent) values (%d)".formatted(1 + random.nextInt(PARENTS)));
-store.execute("insert into parent_$ values (%1$d, -%1$d) on conflict do nothing".formatted(1 + random.nextInt(PARENTS)));
-store.execute("alter table child_$ enable trigger all");
-store.execute("commit"); return true;
-} catch (SQLException error) { store.disconnect(); // ends the transaction
-if (REFUSALS.contains(error.getSQLState())) { return false; } throw error; } }
+  private static boolean insertChildFirst(SqlStore store, Random random) throws SQLException {
+    try {
+      store.execute("begin");
+      store.execute("alter table child_$ disable trigger all");
+      store.execute(
+          "insert into child_$(parent) values (%d)".formatted(1 + random.nextInt(PARENTS)));
+      store.execute(
+          "insert into parent_$ values (%1$d, -%1$d) on conflict do nothing"
+              .formatted(1 + random.nextInt(PARENTS)));
+      store.execute("alter table child_$ enable trigger all");
+      store.execute("commit");
+      return true;
+    } catch (SQLException error) {
+      store.disconnect(); // ends the transaction
+      if (REFUSALS.contains(error.getSQLState())) {
+        return false;
+      }
+      throw error;
+    }
+  }
 
-private static String any(List<String> some, Random random) {
+  private static String any(List<String> some, Random random) {
     return some.get(random.nextInt(some.size()));
   }
 }

@@ -27,7 +27,8 @@ import meridian.sql.SqlSession;
 /// The history records JDBC results rather than the underlying keys, so the checker finds bugs in
 /// the SQL layer as well as in the store.
 final class SqlStore implements Store {
-  private static final int ATTEMPTS_MAX = 4; private static final int PIECE_ROWS = 3;
+  private static final int ATTEMPTS_MAX = 4;
+  private static final int PIECE_ROWS = 3;
 
   private final SqlSession.Work<Connection> connector;
   private final Optional<Database> database;
@@ -134,19 +135,30 @@ final class SqlStore implements Store {
     }
   }
 
-  boolean usesGateway() { return database.isEmpty(); }
+  boolean usesGateway() {
+    return database.isEmpty();
+  }
 
-/// Runs a change in very small pieces, which only Meridian's own driver offers.
-void executeInPieces(String sql) throws SQLException {
-SqlSession own = connection.orElseThrow().unwrap(SqlSession.class);
-int usual = own.upkeep().steps().rows();
-own.upkeep().steps().setRows(PIECE_ROWS); own.locking().allowPieces(true);
-try { execute(sql); } finally { own.locking().allowPieces(false); own.upkeep().steps().setRows(usual); } }
+  /// Runs a change in very small pieces, which only Meridian's own driver offers.
+  void executeInPieces(String sql) throws SQLException {
+    SqlSession own = connection.orElseThrow().unwrap(SqlSession.class);
+    int usual = own.upkeep().steps().rows();
+    own.upkeep().steps().setRows(PIECE_ROWS);
+    own.locking().allowPieces(true);
+    try {
+      execute(sql);
+    } finally {
+      own.locking().allowPieces(false);
+      own.upkeep().steps().setRows(usual);
+    }
+  }
 
-/// Makes the next transaction use a new connection.
-void disconnect() throws SQLException { connection.orElseThrow().close(); }
+  /// Makes the next transaction use a new connection.
+  void disconnect() throws SQLException {
+    connection.orElseThrow().close();
+  }
 
-private static List<List<String>> rows(Statement statement) throws SQLException {
+  private static List<List<String>> rows(Statement statement) throws SQLException {
     var rows = new ArrayList<List<String>>();
     try (ResultSet result = statement.getResultSet()) {
       while (result.next()) {

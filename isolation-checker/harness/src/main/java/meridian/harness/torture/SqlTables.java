@@ -40,8 +40,9 @@ record SqlTables(String run) {
           "create unique index if not exists one_open_$ on job_$(lower(name)) where state = 'new'",
           "create index if not exists by_alias_even_$ on even_$((alias || '!')) where v is not null",
           "create index if not exists by_alias_odd_$ on odd_$((alias || '!')) where v is not null",
-          "create table if not exists tally_$(id int primary key, n int default 0)", "insert into tally_$(id) select generate_series(0, 14) on conflict do nothing",
-"insert into parent_$ values (0, 0) on conflict do nothing");
+          "create table if not exists tally_$(id int primary key, n int default 0)",
+          "insert into tally_$(id) select generate_series(0, 14) on conflict do nothing",
+          "insert into parent_$ values (0, 0) on conflict do nothing");
 
   /// Returns the shard boundaries for a new cluster, whose tables are numbered from 1. They lie
   /// inside the catalog, among the rows of tables 2 and 4, and between the rows and indexes of
@@ -88,7 +89,9 @@ record SqlTables(String run) {
   }
 
   /// Runs CHECK TABLE on each table. Drops the tables only if all pass.
-  static Findings checkAndDrop(SqlStore store, SqlTallies tallies) { var findings = new Findings(); tallies.check(store, findings);
+  static Findings checkAndDrop(SqlStore store, SqlTallies tallies) {
+    var findings = new Findings();
+    tallies.check(store, findings);
     NAMES.forEach(name -> check(store, name, findings));
     if (findings.count() == 0 && findings.unknowns().isEmpty()) {
       NAMES.reversed().forEach(name -> withRetries(store, "drop table if exists " + name + "_$"));

@@ -142,8 +142,11 @@ final class Calls {
           "log",
           "log10" ->
           binder.arithmetic.call(name, arguments);
-      case "substr" -> first.kind() == Kind.BYTEA && binder.isIn(Place.STATEMENT) ? listed("bytea_substr", arguments) : Optional.empty();
-default ->
+      case "substr" ->
+          first.kind() == Kind.BYTEA && binder.isIn(Place.STATEMENT)
+              ? listed("bytea_substr", arguments)
+              : Optional.empty();
+      default ->
           new DateCalls(binder, name, arguments)
               .bind()
               .or(() -> new TextCalls(binder, name, arguments).bind());

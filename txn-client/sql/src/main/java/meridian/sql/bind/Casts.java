@@ -156,8 +156,18 @@ final class Casts {
           .cast(type, from == Kind.FLOAT4 ? "DECFLOAT(6)" : "DECFLOAT(15)")
           .cast(type, name);
     }
-    if (to == Kind.FLOAT4 && (from == Kind.FLOAT8 || from == Kind.NUMERIC) && binder.isGateway() && binder.isIn(Place.STATEMENT)) { return binder.library("float_to_real", type, value); }
-return (to.isInteger() ? roundedToEven(value).map(any -> binder.library("float_to_whole", Type.FLOAT8, value)).orElse(value) : value).cast(type, name);
+    if (to == Kind.FLOAT4
+        && (from == Kind.FLOAT8 || from == Kind.NUMERIC)
+        && binder.isGateway()
+        && binder.isIn(Place.STATEMENT)) {
+      return binder.library("float_to_real", type, value);
+    }
+    return (to.isInteger()
+            ? roundedToEven(value)
+                .map(any -> binder.library("float_to_whole", Type.FLOAT8, value))
+                .orElse(value)
+            : value)
+        .cast(type, name);
   }
 
   /// Rounds a float as PostgreSQL does, where that convention applies.
@@ -183,8 +193,11 @@ return (to.isInteger() ? roundedToEven(value).map(any -> binder.library("float_t
               "CAST(# AS VARBINARY)"; // H2 parses bytes, but turns a text into a JSON string
           case TIMESTAMP -> binder.isIn(Place.TABLE) ? "#" : "MERIDIAN_WITHOUT_OFFSET(#)";
           case TIMESTAMPTZ -> binder.isIn(Place.TABLE) ? "#" : "MERIDIAN_WITH_OFFSET(#)";
-          case TIME -> binder.isIn(Place.STATEMENT) ? "REGEXP_REPLACE(#, '(:[0-9.]+) *(Z|UTC|[+-][0-9:]+) *$', '\\1')" : "#";
-case DATE ->
+          case TIME ->
+              binder.isIn(Place.STATEMENT)
+                  ? "REGEXP_REPLACE(#, '(:[0-9.]+) *(Z|UTC|[+-][0-9:]+) *$', '\\1')"
+                  : "#";
+          case DATE ->
               binder.isIn(Place.STATEMENT)
                   ? "CAST(MERIDIAN_WITHOUT_OFFSET(#) AS TIMESTAMP(9))"
                   : "#";

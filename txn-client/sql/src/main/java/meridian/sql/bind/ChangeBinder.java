@@ -191,7 +191,8 @@ final class ChangeBinder {
     Set<Source> sources = rows.sql().sources();
     // Through JDBC, an unqualified name of both sides is the target's.
     boolean isReturned =
-        ((hasStableKey() || binder.isGateway()) && change.returning().stream()
+        ((hasStableKey() || binder.isGateway())
+                && change.returning().stream()
                     .anyMatch(
                         item -> item.value() instanceof Expr.Star star && star.table().isEmpty()))
             || Sql.join(

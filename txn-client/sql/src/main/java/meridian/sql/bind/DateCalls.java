@@ -35,9 +35,10 @@ final class DateCalls {
   private static final Pattern ORACLE_NUMBER = Pattern.compile("(?i)[BCX]|[.D][09]*+[,G]");
 
   /// The fields of a date's format that only Oracle has, or text that must be skipped.
-private static final Pattern ORACLE_DATE = Pattern.compile("(?i)\"[^\"]*\"|FX|DDD?|ID|(DL|[DT]S(?!S)|RR|X)");
+  private static final Pattern ORACLE_DATE =
+      Pattern.compile("(?i)\"[^\"]*\"|FX|DDD?|ID|(DL|[DT]S(?!S)|RR|X)");
 
-private final Binder binder;
+  private final Binder binder;
   private final String name;
   private final List<Typed> arguments;
 
@@ -222,9 +223,17 @@ private final Binder binder;
         }
         given.set(1, Typed.string(format.get().replaceFirst("(?<=[09])\\.$", "")));
       }
-      if (value.kind().hasDate() && binder.isGateway() && binder.isIn(Place.STATEMENT) && ORACLE_DATE.matcher(format.orElse("")).results().anyMatch(found -> found.group(1) != null)) {
-throw SqlError.unsupported("DL, DS, TS, RR or X in a date's format", "put text in double quotes"); }
-Locale locale = Locale.getDefault(Locale.Category.FORMAT);
+      if (value.kind().hasDate()
+          && binder.isGateway()
+          && binder.isIn(Place.STATEMENT)
+          && ORACLE_DATE
+              .matcher(format.orElse(""))
+              .results()
+              .anyMatch(found -> found.group(1) != null)) {
+        throw SqlError.unsupported(
+            "DL, DS, TS, RR or X in a date's format", "put text in double quotes");
+      }
+      Locale locale = Locale.getDefault(Locale.Category.FORMAT);
       if (!Set.of(Locale.ROOT, Locale.ENGLISH, Locale.US).contains(locale)
           && format.filter(NEUTRAL_FORMAT.asMatchPredicate()).isEmpty()) {
         throw SqlError.unsupported(

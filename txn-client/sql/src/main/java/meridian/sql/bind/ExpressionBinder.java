@@ -93,7 +93,8 @@ final class ExpressionBinder {
       case Expr.Subscript subscript -> subscript(subscript, scope);
       case Expr.Member member -> member(bind(member.operand(), scope), member.name());
       case Expr.Subquery query ->
-          Optional.ofNullable(scope.subqueries.get(query.text())).orElseGet(() -> subquery(query, scope));
+          Optional.ofNullable(scope.subqueries.get(query.text()))
+              .orElseGet(() -> subquery(query, scope));
       case Expr.Call call -> binder.calls.bind(call, scope);
       case Expr.Keyword keyword ->
           new SessionCalls(binder).keyword(keyword.name(), keyword.precision());
@@ -161,9 +162,12 @@ final class ExpressionBinder {
         : scope.column(parts);
   }
 
-  /// Finds the FROM item that `schema.table` denotes. Tables of different schemas may share a name, and so may a gateway's items, apart from letter case.
-private Optional<Range> namesake(List<String> name, Scope scope) {
-if (name.size() == 1 && binder.isGateway()) { return scope.rangeByCase(name.getFirst()); }
+  /// Finds the FROM item that `schema.table` denotes. Tables of different schemas may share a name,
+  /// and so may a gateway's items, apart from letter case.
+  private Optional<Range> namesake(List<String> name, Scope scope) {
+    if (name.size() == 1 && binder.isGateway()) {
+      return scope.rangeByCase(name.getFirst());
+    }
     Optional<Environment.Table> table =
         name.size() < 2 ? Optional.empty() : binder.environment.table(name);
     Optional<Range> found =
@@ -318,14 +322,19 @@ if (name.size() == 1 && binder.isGateway()) { return scope.rangeByCase(name.getF
         binder.queries.typed(
             subquery.query(),
             binder.isIn(Place.STATEMENT) ? scope.repeated() : scope.storedSubquery());
-if (binder.isIn(Place.STATEMENT) && query.sql().has(Sql.Trait.VOLATILE) && query.sql().freeColumns().isEmpty()) {
-// H2 would evaluate it for each row. An operator runs once, and each occurrence needs its own.
-return valueOf(subquery, binder.lowering.derive(query).selectAll()); }
-Typed value = valueOf(subquery, query);
-scope.subqueries.put(subquery.text(), value);
-return value; }
+    if (binder.isIn(Place.STATEMENT)
+        && query.sql().has(Sql.Trait.VOLATILE)
+        && query.sql().freeColumns().isEmpty()) {
+      // H2 would evaluate it for each row. An operator runs once, and each occurrence needs its
+      // own.
+      return valueOf(subquery, binder.lowering.derive(query).selectAll());
+    }
+    Typed value = valueOf(subquery, query);
+    scope.subqueries.put(subquery.text(), value);
+    return value;
+  }
 
-private static Typed valueOf(Expr.Subquery subquery, BoundQuery query) {
+  private static Typed valueOf(Expr.Subquery subquery, BoundQuery query) {
     List<Field> fields = query.fields();
     Type type =
         fields.size() == 1

@@ -149,14 +149,28 @@ final class FromBinder {
     String name = table.name().getLast();
     return scope
         .query(name)
-        .filter(any -> table.name().size() == 1).filter(any -> !binder.isGateway() || scope.hasQueryExactly(name) || !binder.environment.names().hasExactly(table.name()))
-        .map(query -> item(table.at(), name, query.apply(scope.isUnlocked(table.alias().name().orElse(name)) ? source(table).unlocked() : source(table)), table.alias(), List.of()))
+        .filter(any -> table.name().size() == 1)
+        .filter(
+            any ->
+                !binder.isGateway()
+                    || scope.hasQueryExactly(name)
+                    || !binder.environment.names().hasExactly(table.name()))
+        .map(
+            query ->
+                item(
+                    table.at(),
+                    name,
+                    query.apply(
+                        scope.isUnlocked(table.alias().name().orElse(name))
+                            ? source(table).unlocked()
+                            : source(table)),
+                    table.alias(),
+                    List.of()))
         .orElseGet(
             () -> {
               String alias = table.alias().name().orElse(name);
               if (scope.isUnlocked(alias)) {
-                return stored(
-                    table, lookUp(table), source(table).unlocked());
+                return stored(table, lookUp(table), source(table).unlocked());
               }
               // With an alias, a table's stored expression survives the renaming of a table that it
               // reads.
@@ -218,7 +232,9 @@ final class FromBinder {
   }
 
   private Item derived(From.Derived derived, Scope scope) {
-    String alias = derived.alias().name().orElse("$query"); Source named = binder.lowering.source(alias); Source source = scope.isUnlocked(alias) ? named.unlocked() : named;
+    String alias = derived.alias().name().orElse("$query");
+    Source named = binder.lowering.source(alias);
+    Source source = scope.isUnlocked(alias) ? named.unlocked() : named;
     List<String> names = derived.alias().columns();
     if (derived.query() instanceof Query.Values values) {
       Relation rows = binder.queries.values(values, scope, source, names);

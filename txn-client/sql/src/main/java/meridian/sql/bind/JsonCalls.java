@@ -85,19 +85,18 @@ final class JsonCalls {
     addFieldNames(value.type(), names);
     return value.kind() == Kind.JSON
         ? value
-        : binder.library(
-            "to_json",
-            Type.JSON,
-            shown(value),
-            Sql.of("ROW(#)", names));
+        : binder.library("to_json", Type.JSON, shown(value), Sql.of("ROW(#)", names));
   }
 
   /// Gives OIDs their names and a CHAR(n) its blanks, also within a row constructor.
-private Typed shown(Typed value) {
-if (value.kind() == Kind.ROW && !value.members().isEmpty()) { return Typed.row(List.of(), value.members().stream().map(this::shown).toList()); }
-return value.kind().isOid() ? binder.casts.text(value) : binder.casts.padded(value); }
+  private Typed shown(Typed value) {
+    if (value.kind() == Kind.ROW && !value.members().isEmpty()) {
+      return Typed.row(List.of(), value.members().stream().map(this::shown).toList());
+    }
+    return value.kind().isOid() ? binder.casts.text(value) : binder.casts.padded(value);
+  }
 
-/// Lists the name of each field of a row, followed by a row with the same list for that field.
+  /// Lists the name of each field of a row, followed by a row with the same list for that field.
   private static void addFieldNames(Type type, List<Typed> names) {
     if (type.isArray()) {
       addFieldNames(type.element(), names);

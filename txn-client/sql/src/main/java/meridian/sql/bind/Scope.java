@@ -1,7 +1,5 @@
 package meridian.sql.bind;
 
-import meridian.sql.syntax.Query;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +14,7 @@ import meridian.sql.lower.Source;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
 import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
 
 /// The names that an expression can see. Names match in any letter case.
@@ -46,7 +45,7 @@ final class Scope {
   Map<String, Expr.Window> windows = Map.of();
 
   /// The locking clause of the query whose FROM clause is being bound.
-Query.Lock lock;
+  Query.Lock lock;
 
   /// Present where set-returning functions are allowed.
   Optional<SetCalls.InSelectList> sets = Optional.empty();
@@ -63,9 +62,11 @@ Query.Lock lock;
   }
 
   /// Whether FOR UPDATE OF leaves an item out.
-boolean isUnlocked(String alias) { return !lock.tables().isEmpty() && lock.tables().stream().noneMatch(alias::equalsIgnoreCase); }
+  boolean isUnlocked(String alias) {
+    return !lock.tables().isEmpty() && lock.tables().stream().noneMatch(alias::equalsIgnoreCase);
+  }
 
-boolean isOutermost() {
+  boolean isOutermost() {
     return parent.isEmpty();
   }
 
@@ -93,12 +94,18 @@ boolean isOutermost() {
         .or(() -> parent.flatMap(outer -> outer.query(name)));
   }
 
-  boolean hasQueryExactly(String name) { return queries.keySet().stream().anyMatch(name::equals) || parent.filter(outer -> outer.hasQueryExactly(name)).isPresent(); }
+  boolean hasQueryExactly(String name) {
+    return queries.keySet().stream().anyMatch(name::equals)
+        || parent.filter(outer -> outer.hasQueryExactly(name)).isPresent();
+  }
 
-/// Returns the item with exactly this name, if another has it in a different letter case.
-Optional<Range> rangeByCase(String name) { return range(name, other -> !other.name().equals(name)).flatMap(other -> range(name, one -> one.name().equals(name))); }
+  /// Returns the item with exactly this name, if another has it in a different letter case.
+  Optional<Range> rangeByCase(String name) {
+    return range(name, other -> !other.name().equals(name))
+        .flatMap(other -> range(name, one -> one.name().equals(name)));
+  }
 
-Optional<Range> range(String name) {
+  Optional<Range> range(String name) {
     return range(name, any -> true);
   }
 

@@ -16,9 +16,9 @@ public interface StoredNames {
   String relation(List<String> name);
 
   /// Whether a relation has a name in exactly this letter case.
-boolean hasExactly(List<String> name);
+  boolean hasExactly(List<String> name);
 
-String index(List<String> name);
+  String index(List<String> name);
 
   /// @throws SqlError if the schema does not exist
   String created(List<String> name);

@@ -6,7 +6,6 @@ import meridian.sql.lower.H2Text;
 import meridian.sql.lower.Place;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
-import meridian.sql.syntax.Literals;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.types.Kind;
 import meridian.sql.types.Type;
@@ -145,14 +144,17 @@ final class TextCalls {
         text.isColumn()
             && !ignoresCase
             && !pattern.has(Sql.Trait.SUBQUERY)
-            && !pattern.has(Sql.Trait.VOLATILE) && !pattern.has(Sql.Trait.COLUMN);
+            && !pattern.has(Sql.Trait.VOLATILE)
+            && !pattern.has(Sql.Trait.COLUMN);
     if (binder.isIn(Place.STATEMENT)
-        && (!mayUseIndex || pattern.literal().map(known -> known.contains("_")).orElse(escape.literal().isPresent()))) {
+        && (!mayUseIndex
+            || pattern
+                .literal()
+                .map(known -> known.contains("_"))
+                .orElse(escape.literal().isPresent()))) {
       Typed match =
           binder.library(ignoresCase ? "ilike" : "like", Type.BOOL, text, pattern, escape);
-      return mayUseIndex
-              && escape.literal().filter(mark -> !mark.matches("[_%]")).isPresent()
-              
+      return mayUseIndex && escape.literal().filter(mark -> !mark.matches("[_%]")).isPresent()
           ? Typed.of(
               Type.BOOL,
               "(# LIKE ## AND #)",
@@ -186,5 +188,4 @@ final class TextCalls {
         : Typed.of(
             Type.BOOL, "(# # ##)", text, ignoresCase ? "ILIKE" : "LIKE", pattern.bare(), clause);
   }
-
 }

@@ -243,8 +243,12 @@ final class UtilityBinder {
             (i, field) -> {
               Typed value = field.value();
               Type column = result.get(i);
-boolean hidesFraction = binder.isGateway() && column.kind() == Kind.NUMERIC && column.stored().isInteger();
-Field typed = !body.isView() && (hidesFraction || Arithmetic.wasUnlimited(value))
+              boolean hidesFraction =
+                  binder.isGateway()
+                      && column.kind() == Kind.NUMERIC
+                      && column.stored().isInteger();
+              Field typed =
+                  !body.isView() && (hidesFraction || Arithmetic.wasUnlimited(value))
                       ? field.with(value.cast(Type.NUMERIC))
                       : field;
               return body.hasColumnList() || !field.label().equals(field.name())

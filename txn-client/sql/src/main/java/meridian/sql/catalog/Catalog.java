@@ -48,7 +48,12 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
 
   /// Returns the table, view or sequence with a name, ignoring case.
   public Optional<Definition.Named> named(String name) {
-    for (Definition one : definitions.values()) { if (one instanceof Definition.Named named && named.name().equalsIgnoreCase(name)) { return Optional.of(named); } } return Optional.empty();
+    for (Definition one : definitions.values()) {
+      if (one instanceof Definition.Named named && named.name().equalsIgnoreCase(name)) {
+        return Optional.of(named);
+      }
+    }
+    return Optional.empty();
   }
 
   /// Returns the definition with a number.
@@ -139,9 +144,11 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
         .values()
         .removeIf(one -> one instanceof Definition.Named && !(one instanceof Definition.Unknown));
     for (Definition.Named definition : named) {
-// Keep an unchanged definition's instance, so that later comparisons need not descend into it.
-Definition old = definitions.getOrDefault(definition.number(), definition);
-changed.put(definition.number(), old.equals(definition) ? old : definition); }
+      // Keep an unchanged definition's instance, so that later comparisons need not descend into
+      // it.
+      Definition old = definitions.getOrDefault(definition.number(), definition);
+      changed.put(definition.number(), old.equals(definition) ? old : definition);
+    }
     return new Catalog(version, highestNumber, changed);
   }
 
@@ -371,8 +378,13 @@ changed.put(definition.number(), old.equals(definition) ? old : definition); }
     }
     Predicate<Long> hasChanged = number -> !table(number).equals(before.table(number));
     // A parent gets a new stamp whenever one child changes, which cannot affect the others.
-Predicate<Long> isRedefined = hasChanged.and(number -> !table(number).map(one -> one.stamped(0)).equals(before.table(number).map(one -> one.stamped(0))));
-List<TableDefinition> kept =
+    Predicate<Long> isRedefined =
+        hasChanged.and(
+            number ->
+                !table(number)
+                    .map(one -> one.stamped(0))
+                    .equals(before.table(number).map(one -> one.stamped(0))));
+    List<TableDefinition> kept =
         tables.stream()
             .filter(
                 table ->

@@ -1,9 +1,7 @@
 package meridian.sql.catalog;
 
-import java.util.function.Consumer;
-
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import meridian.model.Value;
 
 /// The definition of a column.
@@ -38,8 +36,15 @@ public record ColumnDefinition(
         name, place, type, isNullable, other, onUpdate, comment, added, declared);
   }
 
-  void forEachExpression(Consumer<String> action) { onUpdate.ifPresent(action);
-switch (filling) { case Filling.Default(String expression) -> action.accept(expression); case Filling.Generated(String expression) -> action.accept(expression); case Filling.Identity identity -> {} case Filling.Nothing nothing -> {} } }
+  void forEachExpression(Consumer<String> action) {
+    onUpdate.ifPresent(action);
+    switch (filling) {
+      case Filling.Default(String expression) -> action.accept(expression);
+      case Filling.Generated(String expression) -> action.accept(expression);
+      case Filling.Identity identity -> {}
+      case Filling.Nothing nothing -> {}
+    }
+  }
 
   /// The source of a column's value when a statement supplies none.
   public sealed interface Filling {

@@ -7,21 +7,25 @@ import java.util.Optional;
 ///
 /// @param schemas the schemas in which to look for an unqualified name; they need not exist
 public record SearchPath(Catalog catalog, List<String> schemas, LetterCase letterCase) {
-/// How the name of a relation matches one that differs only in letter case.
-public enum LetterCase {
-IGNORED,
-/// It matches unless some schema of the path has the exact name.
-PREFERRED,
-REQUIRED }
-
+  /// How the name of a relation matches one that differs only in letter case.
+  public enum LetterCase {
+    IGNORED,
+    /// It matches unless some schema of the path has the exact name.
+    PREFERRED,
+    REQUIRED
+  }
 
   public static final List<String> DEFAULT = List.of(QualifiedName.DEFAULT_SCHEMA);
 
-  public SearchPath(Catalog catalog, List<String> schemas) { this(catalog, schemas, LetterCase.IGNORED); }
+  public SearchPath(Catalog catalog, List<String> schemas) {
+    this(catalog, schemas, LetterCase.IGNORED);
+  }
 
-public SearchPath in(Catalog other) { return new SearchPath(other, schemas, letterCase); }
+  public SearchPath in(Catalog other) {
+    return new SearchPath(other, schemas, letterCase);
+  }
 
-public List<String> existing() {
+  public List<String> existing() {
     return schemas.stream().flatMap(name -> catalog.schema(name).stream()).distinct().toList();
   }
 
@@ -29,18 +33,40 @@ public List<String> existing() {
   /// name that no relation has.
   public String relation(List<String> name) {
     List<String> candidates = candidates(name);
-    if (letterCase == LetterCase.REQUIRED) { return exact(candidates).orElseGet(() -> unused(candidates.getFirst())); }
-return candidates.size() == 1 ? candidates.getFirst() : exact(candidates).filter(any -> letterCase == LetterCase.PREFERRED)
-.or(() -> candidates.stream().filter(catalog::hasRelation).findFirst()).orElse(candidates.getFirst()); }
+    if (letterCase == LetterCase.REQUIRED) {
+      return exact(candidates).orElseGet(() -> unused(candidates.getFirst()));
+    }
+    return candidates.size() == 1
+        ? candidates.getFirst()
+        : exact(candidates)
+            .filter(any -> letterCase == LetterCase.PREFERRED)
+            .or(() -> candidates.stream().filter(catalog::hasRelation).findFirst())
+            .orElse(candidates.getFirst());
+  }
 
-/// Whether a relation has a name in exactly this letter case.
-public boolean hasExactly(List<String> name) { return exact(candidates(name)).isPresent(); }
+  /// Whether a relation has a name in exactly this letter case.
+  public boolean hasExactly(List<String> name) {
+    return exact(candidates(name)).isPresent();
+  }
 
-private Optional<String> exact(List<String> candidates) {
-return candidates.stream().filter(name -> catalog.named(name).map(Definition.Named::name).equals(Optional.of(name))
-|| catalog.tableWithIndex(name).flatMap(table -> table.indexNamed(name)).map(IndexDefinition::name).equals(Optional.of(name))).findFirst(); }
+  private Optional<String> exact(List<String> candidates) {
+    return candidates.stream()
+        .filter(
+            name ->
+                catalog.named(name).map(Definition.Named::name).equals(Optional.of(name))
+                    || catalog
+                        .tableWithIndex(name)
+                        .flatMap(table -> table.indexNamed(name))
+                        .map(IndexDefinition::name)
+                        .equals(Optional.of(name)))
+        .findFirst();
+  }
 
-private String unused(String stored) { return catalog.hasRelation(stored) || catalog.enumType(stored).isPresent() ? unused(stored + " ") : stored; }
+  private String unused(String stored) {
+    return catalog.hasRelation(stored) || catalog.enumType(stored).isPresent()
+        ? unused(stored + " ")
+        : stored;
+  }
 
   public Optional<Definition.EnumType> enumType(List<String> name) {
     return candidates(name).stream().flatMap(one -> catalog.enumType(one).stream()).findFirst();

@@ -88,13 +88,19 @@ public record TableDefinition(
                 });
   }
 
-  TableDefinition withColumns(List<ColumnDefinition> others) { if (others.equals(columns)) { return this; }
+  TableDefinition withColumns(List<ColumnDefinition> others) {
+    if (others.equals(columns)) {
+      return this;
+    }
     int used = others.stream().mapToInt(column -> column.place() + 1).reduce(placesUsed, Math::max);
     return new TableDefinition(
         number, name, stamp, others, used, indexes, indexesUsed, constraints, comment);
   }
 
-  public TableDefinition constrained(List<ConstraintDefinition> others) { if (others.equals(constraints)) { return this; }
+  public TableDefinition constrained(List<ConstraintDefinition> others) {
+    if (others.equals(constraints)) {
+      return this;
+    }
     return new TableDefinition(
         number, name, stamp, columns, placesUsed, indexes, indexesUsed, others, comment);
   }
@@ -170,11 +176,21 @@ public record TableDefinition(
   /// All its stored SQL.
   public Stream<String> expressions() {
     // Avoids nested streams: each schema change calls this for all tables.
-Stream.Builder<String> texts = Stream.builder();
-for (ColumnDefinition column : columns) { column.forEachExpression(texts); }
-for (ConstraintDefinition constraint : constraints) { if (constraint instanceof ConstraintDefinition.Check check) { texts.add(check.expression()); } }
-for (IndexDefinition index : indexes) { index.computed().ifPresent(computed -> computed.terms().forEach(term -> texts.add(term.sql()))); }
-return texts.build();
+    Stream.Builder<String> texts = Stream.builder();
+    for (ColumnDefinition column : columns) {
+      column.forEachExpression(texts);
+    }
+    for (ConstraintDefinition constraint : constraints) {
+      if (constraint instanceof ConstraintDefinition.Check check) {
+        texts.add(check.expression());
+      }
+    }
+    for (IndexDefinition index : indexes) {
+      index
+          .computed()
+          .ifPresent(computed -> computed.terms().forEach(term -> texts.add(term.sql())));
+    }
+    return texts.build();
   }
 
   /// Whether one of its expressions may read a table or a view.

@@ -1,12 +1,11 @@
 package meridian.sql.catalog;
 
-import meridian.model.Loops;
-
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import meridian.model.Loops;
 
 /// Decides which tables are stored in format 2, which the drivers of release 0.3.0 refuse by name.
 /// All others stay in format 1.
@@ -24,18 +23,38 @@ public final class TableFormats {
             .toList();
     var numbers = new TreeSet<Long>();
     tables.stream().filter(TableFormats::needsSecond).forEach(table -> numbers.add(table.number()));
-    if (numbers.isEmpty()) { return numbers; }
-tables.stream().filter(TableDefinition::readsTables).forEach(table -> numbers.add(table.number()));
-for (int known = 0; known < numbers.size(); ) { known = numbers.size();
-for (TableDefinition table : tables) { for (ConstraintDefinition constraint : table.constraints()) {
-if (constraint instanceof ConstraintDefinition.ForeignKey key && (numbers.contains(table.number()) || numbers.contains(key.parent()))) { numbers.add(table.number()); numbers.add(key.parent()); } } } }
-return numbers;
+    if (numbers.isEmpty()) {
+      return numbers;
+    }
+    tables.stream()
+        .filter(TableDefinition::readsTables)
+        .forEach(table -> numbers.add(table.number()));
+    for (int known = 0; known < numbers.size(); ) {
+      known = numbers.size();
+      for (TableDefinition table : tables) {
+        for (ConstraintDefinition constraint : table.constraints()) {
+          if (constraint instanceof ConstraintDefinition.ForeignKey key
+              && (numbers.contains(table.number()) || numbers.contains(key.parent()))) {
+            numbers.add(table.number());
+            numbers.add(key.parent());
+          }
+        }
+      }
+    }
+    return numbers;
   }
 
   private static boolean needsSecond(TableDefinition table) {
     for (ColumnDefinition column : table.columns()) {
-if (column.isArray() || column.declared().enumType().isPresent() || (column.type().startsWith("DECFLOAT") && Loops.any(table.indexes(), index -> index.places().contains(column.place())))) { return true; } }
-return Loops.any(table.indexes(), index -> index.computed().isPresent()) || table.expressions().anyMatch(Definition.EnumType::isAnyUsedIn);
+      if (column.isArray()
+          || column.declared().enumType().isPresent()
+          || (column.type().startsWith("DECFLOAT")
+              && Loops.any(table.indexes(), index -> index.places().contains(column.place())))) {
+        return true;
+      }
+    }
+    return Loops.any(table.indexes(), index -> index.computed().isPresent())
+        || table.expressions().anyMatch(Definition.EnumType::isAnyUsedIn);
   }
 
   /// Returns why a change is refused unless the catalog [is upgraded][Catalog#isUpgraded].

@@ -24,9 +24,12 @@ public record CatalogNames(SearchPath path) implements StoredNames {
     return path.relation(name);
   }
 
-  @Override public boolean hasExactly(List<String> name) { return path.hasExactly(name); }
+  @Override
+  public boolean hasExactly(List<String> name) {
+    return path.hasExactly(name);
+  }
 
-@Override
+  @Override
   public String index(List<String> name) {
     String stored = path.relation(name);
     return SqlError.unchecked(

@@ -239,7 +239,10 @@ record SequenceEdits(DefinitionChange change) {
             table ->
                 table.mapColumns(
                     column ->
-                        column.declared().ownedSequences().isEmpty() ? column : owning(column, owned(column).filter(catalog.definitions()::containsKey))));
+                        column.declared().ownedSequences().isEmpty()
+                            ? column
+                            : owning(
+                                column, owned(column).filter(catalog.definitions()::containsKey))));
   }
 
   private static Set<Long> allOwned(Catalog catalog) {

@@ -1,17 +1,14 @@
 package meridian.sql.dialect;
 
-import java.util.Optional;
-
-import java.util.stream.Collectors;
-
-import meridian.sql.catalog.Ddl;
-
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import meridian.sql.catalog.Ddl;
 
 /// Splits an ALTER TABLE with several actions, because H2 takes one at a time.
 public final class AlterTableSplitter {
@@ -21,8 +18,18 @@ public final class AlterTableSplitter {
   private static final Set<String> CLAUSES =
       Set.of(
           "CONSTRAINT", "REFERENCES", "UNIQUE", "CHECK", "PRIMARY", "DEFAULT", "NULL", "GENERATED");
-  private static final Set<String> VOLATILE = Set.of("RANDOM", "RAND", "RANDOM_UUID", "GEN_RANDOM_UUID", "UUID_GENERATE_V4", "UUIDV4", "UUIDV7", "NEXTVAL", "NEXT");
-private static final Set<String> VERBS = Set.of("ADD", "DROP", "ALTER");
+  private static final Set<String> VOLATILE =
+      Set.of(
+          "RANDOM",
+          "RAND",
+          "RANDOM_UUID",
+          "GEN_RANDOM_UUID",
+          "UUID_GENERATE_V4",
+          "UUIDV4",
+          "UUIDV7",
+          "NEXTVAL",
+          "NEXT");
+  private static final Set<String> VERBS = Set.of("ADD", "DROP", "ALTER");
 
   /// The kinds of actions, in the order in which PostgreSQL runs them regardless of their written
   /// order.
@@ -66,12 +73,17 @@ private static final Set<String> VERBS = Set.of("ADD", "DROP", "ALTER");
     return actions.stream().map(action -> head + " " + SyntaxNode.written(action)).toList();
   }
 
-  /// Supplies the columns with ON UPDATE of the table that a statement alters, unless it is missing.
-public interface SelfUpdatingColumns { Optional<List<String>> get() throws SQLException; }
+  /// Supplies the columns with ON UPDATE of the table that a statement alters, unless it is
+  /// missing.
+  public interface SelfUpdatingColumns {
+    Optional<List<String>> get() throws SQLException;
+  }
 
-/// Splits ADD COLUMN into the plain column and one statement for each of its checks, unique keys
-  /// and foreign keys. A default that differs by row becomes an UPDATE. Returns an empty list if there is nothing to split.
-  public static List<String> ofNewColumn(String sql, SelfUpdatingColumns selfUpdating) throws SQLException {
+  /// Splits ADD COLUMN into the plain column and one statement for each of its checks, unique keys
+  /// and foreign keys. A default that differs by row becomes an UPDATE. Returns an empty list if
+  /// there is nothing to split.
+  public static List<String> ofNewColumn(String sql, SelfUpdatingColumns selfUpdating)
+      throws SQLException {
     List<SyntaxNode> nodes =
         CANDIDATE.matcher(sql).lookingAt()
             ? SyntaxNode.parse(sql).stream().filter(node -> !node.is(";")).toList()
@@ -85,9 +97,12 @@ public interface SelfUpdatingColumns { Optional<List<String>> get() throws SQLEx
     String columnList = "(" + SyntaxNode.written(List.of(name)) + ")";
     var column = new ArrayList<SyntaxNode>();
     var statements = new ArrayList<String>();
-    Optional<List<String>> kept = clauses(action).stream().anyMatch(AlterTableSplitter::isVolatileDefault) ? selfUpdating.get() : Optional.empty();
-String alter = head + "ALTER COLUMN " + SyntaxNode.written(List.of(name)) + " SET ";
-for (List<SyntaxNode> clause : clauses(action)) {
+    Optional<List<String>> kept =
+        clauses(action).stream().anyMatch(AlterTableSplitter::isVolatileDefault)
+            ? selfUpdating.get()
+            : Optional.empty();
+    String alter = head + "ALTER COLUMN " + SyntaxNode.written(List.of(name)) + " SET ";
+    for (List<SyntaxNode> clause : clauses(action)) {
       int kind = clause.getFirst().is("CONSTRAINT") && clause.size() > 2 ? 2 : 0;
       String start = head + "ADD " + SyntaxNode.written(clause.subList(0, kind)) + " ";
       String rest = SyntaxNode.written(SyntaxNode.from(clause, kind));
@@ -96,11 +111,16 @@ for (List<SyntaxNode> clause : clauses(action)) {
       } else if (clause.get(kind).isAny(Set.of("UNIQUE", "CHECK"))) {
         statements.add(start + rest + (clause.get(kind).is("UNIQUE") ? columnList : ""));
       } else if (kept.isPresent() && isVolatileDefault(clause)) {
-List<SyntaxNode> table = nodes.subList(SyntaxNode.startsWith(nodes, 2, "IF", "EXISTS") ? 4 : 2, nodes.size() - action.size());
-statements.addAll(0, List.of(alter + rest, backfill(table, name, kept.get())));
-} else if (kept.isPresent() && SyntaxNode.startsWith(clause, kind, "NOT", "NULL")) { statements.add(alter + rest);
-} else if (kept.isPresent() && clause.get(kind).is("PRIMARY")) { statements.add(start + rest + columnList);
-} else {
+        List<SyntaxNode> table =
+            nodes.subList(
+                SyntaxNode.startsWith(nodes, 2, "IF", "EXISTS") ? 4 : 2,
+                nodes.size() - action.size());
+        statements.addAll(0, List.of(alter + rest, backfill(table, name, kept.get())));
+      } else if (kept.isPresent() && SyntaxNode.startsWith(clause, kind, "NOT", "NULL")) {
+        statements.add(alter + rest);
+      } else if (kept.isPresent() && clause.get(kind).is("PRIMARY")) {
+        statements.add(start + rest + columnList);
+      } else {
         column.addAll(clause);
       }
     }
@@ -110,14 +130,23 @@ statements.addAll(0, List.of(alter + rest, backfill(table, name, kept.get())));
     return statements;
   }
 
-  private static boolean isVolatileDefault(List<SyntaxNode> clause) { return clause.getFirst().is("DEFAULT") && SyntaxNode.any(clause, node -> node.isAny(VOLATILE)); }
+  private static boolean isVolatileDefault(List<SyntaxNode> clause) {
+    return clause.getFirst().is("DEFAULT") && SyntaxNode.any(clause, node -> node.isAny(VOLATILE));
+  }
 
-/// @param kept the columns to assign to themselves, which keeps ON UPDATE from applying
-private static String backfill(List<SyntaxNode> table, SyntaxNode column, List<String> kept) {
-int start = table.size() > 1 && table.getFirst().is("ONLY") ? 1 : 0;
-return "UPDATE %1$s SET %2$s = DEFAULT%3$s WHERE %2$s IS NULL".formatted(SyntaxNode.written(SyntaxNode.from(table, start)), SyntaxNode.written(List.of(column)), kept.stream().map(name -> ", %1$s = %1$s".formatted(Ddl.quoted(name))).collect(Collectors.joining())); }
+  /// @param kept the columns to assign to themselves, which keeps ON UPDATE from applying
+  private static String backfill(List<SyntaxNode> table, SyntaxNode column, List<String> kept) {
+    int start = table.size() > 1 && table.getFirst().is("ONLY") ? 1 : 0;
+    return "UPDATE %1$s SET %2$s = DEFAULT%3$s WHERE %2$s IS NULL"
+        .formatted(
+            SyntaxNode.written(SyntaxNode.from(table, start)),
+            SyntaxNode.written(List.of(column)),
+            kept.stream()
+                .map(name -> ", %1$s = %1$s".formatted(Ddl.quoted(name)))
+                .collect(Collectors.joining()));
+  }
 
-private static List<List<SyntaxNode>> clauses(List<SyntaxNode> column) {
+  private static List<List<SyntaxNode>> clauses(List<SyntaxNode> column) {
     var clauses = new ArrayList<List<SyntaxNode>>();
     for (int i = 0; i < column.size(); i++) {
       boolean isKeyword =

@@ -216,9 +216,19 @@ final class CatalogExtractor {
   /// the table keeps its name.
   private ColumnDeclaration declared(KvTable table, Column column) {
     Optional<TableDefinition> same = before.table(table.layout().number());
-if (same.isEmpty()) { return before.table(table.getName()).flatMap(one -> one.columnNamed(column.getName())).map(ColumnDefinition::declared).orElse(ColumnDeclaration.NONE); }
-for (ColumnDefinition old : same.get().columns()) { if (old.place() == table.place(column)) { return old.declared(); } }
-return ColumnDeclaration.NONE;
+    if (same.isEmpty()) {
+      return before
+          .table(table.getName())
+          .flatMap(one -> one.columnNamed(column.getName()))
+          .map(ColumnDefinition::declared)
+          .orElse(ColumnDeclaration.NONE);
+    }
+    for (ColumnDefinition old : same.get().columns()) {
+      if (old.place() == table.place(column)) {
+        return old.declared();
+      }
+    }
+    return ColumnDeclaration.NONE;
   }
 
   static String type(Column column) {

@@ -31,7 +31,8 @@ import org.h2.value.Value;
 /// The mark is stored as the column's SQL comment, which dumps keep and earlier drivers accept. The
 /// comment includes the column's type, so it stops counting as a mark if the type changes.
 ///
-/// A computed time or timestamp gets microsecond precision, and a computed text any length, as in PostgreSQL.
+/// A computed time or timestamp gets microsecond precision, and a computed text any length, as in
+/// PostgreSQL.
 final class ComputedColumnScaleGuard {
   private static final Field DATA = H2Internals.field(CreateTable.class, "data");
 
@@ -74,9 +75,12 @@ final class ComputedColumnScaleGuard {
     }
   }
 
-  /// Removes the length of a text, and widens a time or timestamp type to microseconds. H2 gives the sum of a timestamp and an
-  /// interval the timestamp's scale, which would round the sum.
-  private static TypeInfo widened(TypeInfo type) { if (type.getValueType() == Value.VARCHAR) { return TypeInfo.TYPE_VARCHAR; }
+  /// Removes the length of a text, and widens a time or timestamp type to microseconds. H2 gives
+  /// the sum of a timestamp and an interval the timestamp's scale, which would round the sum.
+  private static TypeInfo widened(TypeInfo type) {
+    if (type.getValueType() == Value.VARCHAR) {
+      return TypeInfo.TYPE_VARCHAR;
+    }
     return isTime(type) && type.getScale() < MICROSECONDS
         ? TypeInfo.getTypeInfo(type.getValueType(), -1, MICROSECONDS, null)
         : type;
@@ -134,7 +138,9 @@ final class ComputedColumnScaleGuard {
 
   private static boolean isDeclared(Column column) {
     return column.getTable() instanceof QueryExpressionTable source
-        ? (column.getType().getValueType() == Value.NUMERIC || column.getType().getValueType() == Value.VARCHAR || isTime(column.getType()))
+        ? (column.getType().getValueType() == Value.NUMERIC
+                || column.getType().getValueType() == Value.VARCHAR
+                || isTime(column.getType()))
             && source.getQuery() != null
             && isDeclared(source.getQuery(), column.getColumnId())
         : !isMarked(column);

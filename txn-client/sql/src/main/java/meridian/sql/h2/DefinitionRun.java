@@ -126,8 +126,11 @@ final class DefinitionRun {
   /// Whether two catalogs are the same to H2, which knows neither declarations nor auxiliary
   /// objects.
   static boolean areSameToH2(Catalog one, Catalog other) {
-    List<Long> same = one.definitions().keySet().stream().filter(number -> one.get(number).equals(other.definitions().get(number))).toList();
-return knownToH2(one.without(same)).equals(knownToH2(other.without(same)));
+    List<Long> same =
+        one.definitions().keySet().stream()
+            .filter(number -> one.get(number).equals(other.definitions().get(number)))
+            .toList();
+    return knownToH2(one.without(same)).equals(knownToH2(other.without(same)));
   }
 
   private static List<Definition.Named> knownToH2(Catalog catalog) {

@@ -84,7 +84,8 @@ public final class Engine implements AutoCloseable {
   /// The catalog that is being installed, whose views may already need its enums.
   private Optional<Catalog> installing = Optional.empty();
 
-  private List<String> searchedSchemas = SearchPath.DEFAULT; private SearchPath.LetterCase letterCase = SearchPath.LetterCase.IGNORED;
+  private List<String> searchedSchemas = SearchPath.DEFAULT;
+  private SearchPath.LetterCase letterCase = SearchPath.LetterCase.IGNORED;
 
   /// The error messages of stored expressions that cannot be compiled, by expression text.
   private SortedMap<String, String> invalid = new TreeMap<>();
@@ -208,9 +209,15 @@ public final class Engine implements AutoCloseable {
   }
 
   public SearchPath searchPath() {
-    return new SearchPath(catalog, searchedSchemas, letterCase); }
+    return new SearchPath(catalog, searchedSchemas, letterCase);
+  }
 
-public void setLetterCase(SearchPath.LetterCase next) { if (next != letterCase) { letterCase = next; invalidatePlans(); } }
+  public void setLetterCase(SearchPath.LetterCase next) {
+    if (next != letterCase) {
+      letterCase = next;
+      invalidatePlans();
+    }
+  }
 
   /// Sets the schemas for unqualified names. Without any, the default schema applies.
   public void setSearchPath(List<String> schemas) {

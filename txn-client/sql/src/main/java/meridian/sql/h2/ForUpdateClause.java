@@ -1,13 +1,11 @@
 package meridian.sql.h2;
 
-
-import java.util.function.BooleanSupplier;
-
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import meridian.model.Key;
 import meridian.model.Loops;
 import meridian.sql.lower.Source;
@@ -36,7 +34,8 @@ final class ForUpdateClause {
   private final Select select;
   private final ForUpdate.Type type;
   private final List<TableFilter> tables = new ArrayList<>();
-  private final List<TableFilter> views = new ArrayList<>(); private Optional<ViewRowLocks> viewLocks = Optional.empty();
+  private final List<TableFilter> views = new ArrayList<>();
+  private Optional<ViewRowLocks> viewLocks = Optional.empty();
   private Optional<RowSelection> selection = Optional.empty();
 
   private ForUpdateClause(Select select, Engine engine) {
@@ -75,18 +74,27 @@ final class ForUpdateClause {
   }
 
   /// Applies a further test to the rows that match a query's condition.
-static void filter(Select select, BooleanSupplier admitsRow) {
-Expression condition = Objects.requireNonNullElse(select.getCondition(), ValueExpression.TRUE);
-H2Internals.write(CONDITION, select, new MappedExpression(condition, TypeInfo.TYPE_BOOLEAN, matches -> ValueBoolean.get(matches.isTrue() && admitsRow.getAsBoolean()))); }
+  static void filter(Select select, BooleanSupplier admitsRow) {
+    Expression condition = Objects.requireNonNullElse(select.getCondition(), ValueExpression.TRUE);
+    H2Internals.write(
+        CONDITION,
+        select,
+        new MappedExpression(
+            condition,
+            TypeInfo.TYPE_BOOLEAN,
+            matches -> ValueBoolean.get(matches.isTrue() && admitsRow.getAsBoolean())));
+  }
 
-private void addTable(TableFilter table) {
+  private void addTable(TableFilter table) {
     if (table.getTableAlias().endsWith(UNLOCKED)) {
       return;
     }
     if (table.getTable() instanceof KvTable) {
       tables.add(table);
     }
-    if (table.getTable() instanceof QueryExpressionTable) { views.add(table); }
+    if (table.getTable() instanceof QueryExpressionTable) {
+      views.add(table);
+    }
   }
 
   private long offset() {
@@ -98,8 +106,9 @@ private void addTable(TableFilter table) {
   }
 
   private void begin(long limit) {
-    boolean readsView = !views.isEmpty(); boolean waits = type != ForUpdate.Type.SKIP_LOCKED && type != ForUpdate.Type.NOWAIT;
-if (readsView && tables.isEmpty() && !waits) {
+    boolean readsView = !views.isEmpty();
+    boolean waits = type != ForUpdate.Type.SKIP_LOCKED && type != ForUpdate.Type.NOWAIT;
+    if (readsView && tables.isEmpty() && !waits) {
       throw DbException.fromUser(
           "0A000",
           "SKIP LOCKED and NOWAIT are not supported on a view or subquery: put the clause into the query that reads the table");
@@ -108,8 +117,11 @@ if (readsView && tables.isEmpty() && !waits) {
         .rowLocks()
         .ifPresent(
             locks -> {
-              if (readsView && waits) { viewLocks = viewLocks.or(() -> Optional.of(new ViewRowLocks(engine, views))); viewLocks.orElseThrow().begin(locks, type); }
-var begun =
+              if (readsView && waits) {
+                viewLocks = viewLocks.or(() -> Optional.of(new ViewRowLocks(engine, views)));
+                viewLocks.orElseThrow().begin(locks, type);
+              }
+              var begun =
                   new RowSelection(
                       type,
                       limit,
@@ -133,10 +145,16 @@ var begun =
         keys.add(format.key(format.suffix(table.get())));
       }
     }
-    return keys; }
+    return keys;
+  }
 
-private boolean admitsRow() { return selection.isEmpty() || tables.isEmpty() || engine.rowLocks().orElseThrow()
-        .admits(selection.get(), new RowSelection.Candidate(currentKeys(tables), sortValues()));
+  private boolean admitsRow() {
+    return selection.isEmpty()
+        || tables.isEmpty()
+        || engine
+            .rowLocks()
+            .orElseThrow()
+            .admits(selection.get(), new RowSelection.Candidate(currentKeys(tables), sortValues()));
   }
 
   private Value[] sortValues() {

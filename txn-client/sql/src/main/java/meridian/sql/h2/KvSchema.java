@@ -1,7 +1,5 @@
 package meridian.sql.h2;
 
-import org.h2.expression.IntervalOperation;
-
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +18,7 @@ import org.h2.command.ddl.CreateTableData;
 import org.h2.engine.SessionLocal;
 import org.h2.engine.User;
 import org.h2.expression.Expression;
+import org.h2.expression.IntervalOperation;
 import org.h2.expression.TimeZoneOperation;
 import org.h2.expression.function.CastSpecification;
 import org.h2.expression.function.CurrentDateTimeValueFunction;
@@ -48,7 +47,7 @@ final class KvSchema extends Schema {
 
   private boolean isDiscarded;
 
-KvSchema(Engine engine, int id, String name, User owner) {
+  KvSchema(Engine engine, int id, String name, User owner) {
     super(engine.database(), id, name, owner, false);
     this.engine = engine;
   }
@@ -79,11 +78,17 @@ KvSchema(Engine engine, int id, String name, User owner) {
     return table != null ? table : engine.operators().table(name).orElse(null);
   }
 
-  @Override public void removeChildrenAndResources(SessionLocal session) { isDiscarded = true; super.removeChildrenAndResources(session); }
+  @Override
+  public void removeChildrenAndResources(SessionLocal session) {
+    isDiscarded = true;
+    super.removeChildrenAndResources(session);
+  }
 
-boolean isDiscarded() { return isDiscarded; }
+  boolean isDiscarded() {
+    return isDiscarded;
+  }
 
-@Override
+  @Override
   public Table createTable(CreateTableData data) {
     if (data.temporary) {
       throw DbException.getUnsupportedException("temporary tables");
@@ -209,7 +214,9 @@ boolean isDiscarded() { return isDiscarded; }
   private static boolean isStable(Expression value) {
     return value.isConstant()
         || value instanceof CurrentDateTimeValueFunction
-        || ((value instanceof CastSpecification || value instanceof IntervalOperation || value instanceof TimeZoneOperation)
+        || ((value instanceof CastSpecification
+                || value instanceof IntervalOperation
+                || value instanceof TimeZoneOperation)
             && PlanTree.operands(value).stream().allMatch(KvSchema::isStable));
   }
 

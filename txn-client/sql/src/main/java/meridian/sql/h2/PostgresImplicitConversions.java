@@ -1,10 +1,9 @@
 package meridian.sql.h2;
 
-import meridian.sql.h2.function.FloatConversions;
-
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import meridian.sql.h2.function.FloatConversions;
 import org.h2.command.query.Query;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.Expression;
@@ -40,8 +39,9 @@ final class PostgresImplicitConversions {
           value instanceof ValueVarchar
               ? ValueVarchar.get(TIME_WITH_OFFSET.matcher(value.getString()).replaceFirst("$1"))
               : value;
-      case Value.REAL -> DataType.isNumericType(value.getValueType()) ? FloatConversions.toReal(value) : value;
-case Value.SMALLINT, Value.INTEGER, Value.BIGINT ->
+      case Value.REAL ->
+          DataType.isNumericType(value.getValueType()) ? FloatConversions.toReal(value) : value;
+      case Value.SMALLINT, Value.INTEGER, Value.BIGINT ->
           value instanceof ValueDouble || value instanceof ValueReal
               ? ValueDouble.get(FloatConversions.toWhole(value))
               : value;

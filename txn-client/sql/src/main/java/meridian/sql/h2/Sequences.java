@@ -279,7 +279,10 @@ public final class Sequences {
     left.clear();
     left.putAll(next.blocks);
     // Dropped sequences stay listed until the next reload, and H2 makes them all equal.
-known.entrySet().stream().filter(one -> one.getKey().isValid()).toList().forEach(one -> add(one.getKey(), one.getValue()));
+    known.entrySet().stream()
+        .filter(one -> one.getKey().isValid())
+        .toList()
+        .forEach(one -> add(one.getKey(), one.getValue()));
     return unused;
   }
 

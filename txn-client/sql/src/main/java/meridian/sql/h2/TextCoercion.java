@@ -71,7 +71,9 @@ final class TextCoercion {
       case Value.JSON -> JsonFunctions.ofText(value);
       case Value.TIMESTAMP -> localTime(value.getString(), column, session);
       case Value.DATE, Value.TIMESTAMP_TZ -> date(value.getString());
-      case Value.VARCHAR -> checkedLength(withoutExcessBlanks(value, type.getPrecision()), type, column); case Value.CHAR -> checkedLength(value, type, column);
+      case Value.VARCHAR ->
+          checkedLength(withoutExcessBlanks(value, type.getPrecision()), type, column);
+      case Value.CHAR -> checkedLength(value, type, column);
       default -> value;
     };
   }
@@ -177,14 +179,21 @@ final class TextCoercion {
         : value;
   }
 
-  /// Refuses a text that fits its column only in characters. It cannot be stored, because H2 cuts a column's values to its length in UTF-16 code units when it collects them in an array.
-private static Value checkedLength(Value value, TypeInfo type, String column) {
-String text = value.getString();
-if (text.stripTrailing().length() > type.getPrecision() && text.codePointCount(0, text.length()) <= type.getPrecision()) {
-throw DbException.fromUser("0A000", "a value exceeds the length %d of column %s, in which a character beyond U+FFFF counts twice: make the column longer, or use TEXT".formatted(type.getPrecision(), column)); }
-return value; }
+  /// Refuses a text that fits its column only in characters. It cannot be stored, because H2 cuts a
+  /// column's values to its length in UTF-16 code units when it collects them in an array.
+  private static Value checkedLength(Value value, TypeInfo type, String column) {
+    String text = value.getString();
+    if (text.stripTrailing().length() > type.getPrecision()
+        && text.codePointCount(0, text.length()) <= type.getPrecision()) {
+      throw DbException.fromUser(
+          "0A000",
+          "a value exceeds the length %d of column %s, in which a character beyond U+FFFF counts twice: make the column longer, or use TEXT"
+              .formatted(type.getPrecision(), column));
+    }
+    return value;
+  }
 
-private static Value date(String text) {
+  private static Value date(String text) {
     try {
       Literals.checkYear(text);
       return ValueVarchar.get(

@@ -49,10 +49,12 @@ public final class Ordering {
   public BoundQuery finish(UnaryOperator<Typed> equalityKey, UnaryOperator<Typed> sortKey) {
     // H2 would read an integer constant as a position.
     block.order.removeIf(key -> key.value().sql().isConstant() && !isSelected(key.value()));
-    if (block.isDistinct && block.fields.stream().anyMatch(field -> field.type().isMixedInterval())) {
-block.isDistinct = false; // H2 would compare their texts
-block.distinctOn.addAll(Field.values(block.fields)); }
-block.distinctOn.replaceAll(equalityKey);
+    if (block.isDistinct
+        && block.fields.stream().anyMatch(field -> field.type().isMixedInterval())) {
+      block.isDistinct = false; // H2 would compare their texts
+      block.distinctOn.addAll(Field.values(block.fields));
+    }
+    block.distinctOn.replaceAll(equalityKey);
     if (block.isDistinct
         && block.order.stream()
             .anyMatch(

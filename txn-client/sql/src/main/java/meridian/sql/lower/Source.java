@@ -11,9 +11,11 @@ public record Source(String alias) {
   /// The end of the alias of a table that FOR UPDATE OF does not name.
   public static final String UNLOCKED = "$unlocked";
 
-  public Source unlocked() { return new Source(alias + UNLOCKED); }
+  public Source unlocked() {
+    return new Source(alias + UNLOCKED);
+  }
 
-public Typed column(String name, Type type) {
+  public Typed column(String name, Type type) {
     return new Typed(type, new Sql.Column(this, name, type));
   }
 

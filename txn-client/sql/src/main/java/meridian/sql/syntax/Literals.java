@@ -37,10 +37,11 @@ public final class Literals {
     }
   }
 
-    /// Replaces the first wildcard of a pattern, and all that follows it, by `%`.
+  /// Replaces the first wildcard of a pattern, and all that follows it, by `%`.
   public static String likePrefix(String pattern, String escape) {
-if (endsWithEscape(pattern, escape)) { return pattern; // invalid, and must stay so
-}
+    if (endsWithEscape(pattern, escape)) {
+      return pattern; // invalid, and must stay so
+    }
     for (int i = 0;
         i < pattern.length();
         i += !escape.isEmpty() && pattern.startsWith(escape, i) ? 2 : 1) {
@@ -51,7 +52,7 @@ if (endsWithEscape(pattern, escape)) { return pattern; // invalid, and must stay
     return pattern;
   }
 
-/// Whether a LIKE pattern ends with an escape character that escapes nothing.
+  /// Whether a LIKE pattern ends with an escape character that escapes nothing.
   public static boolean endsWithEscape(String pattern, String escape) {
     int count = 0;
     while (!escape.isEmpty()

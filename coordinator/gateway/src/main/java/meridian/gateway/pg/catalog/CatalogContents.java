@@ -23,10 +23,17 @@ final class CatalogContents {
   /// All that the rows depend on. The schema version alone would be ambiguous: two open
   /// transactions can assign the same version to different definitions.
   private record Key(VisibleNames names, String database) {
-/// Avoids hashing all definitions for each query.
-@Override public int hashCode() { return Long.hashCode(names.catalog().version()); }
+    /// Avoids hashing all definitions for each query.
+    @Override
+    public int hashCode() {
+      return Long.hashCode(names.catalog().version());
+    }
 
-@Override public boolean equals(Object other) { return other instanceof Key key && names.equals(key.names) && database.equals(key.database); } }
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Key key && names.equals(key.names) && database.equals(key.database);
+    }
+  }
 
   static CatalogContents of(SqlSession session, SessionValues values) throws SQLException {
     var key = new Key(VisibleNames.of(session, values), values.database());

@@ -15,7 +15,6 @@ import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
-import meridian.sql.syntax.SqlError;
 
 /// Orders the tables of a TRUNCATE so that referencing tables come first. The SQL engine truncates
 /// one table at a time, and refuses a table that rows still reference.

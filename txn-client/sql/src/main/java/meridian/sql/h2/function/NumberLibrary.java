@@ -22,8 +22,9 @@ final class NumberLibrary {
     strict("float-", in -> finite(in, in.get(0).getDouble() - in.get(1).getDouble()));
     strict("float*", in -> finite(in, in.get(0).getDouble() * in.get(1).getDouble()));
     strict("float/", in -> finite(in, in.get(0).getDouble() / divisor(in.get(1)).getDouble()));
-    strict("float_to_whole", in -> FloatConversions.toWhole(in.get(0))); strict("float_to_real", in -> FloatConversions.toReal(in.get(0)));
-strict("cbrt", in -> Math.cbrt(in.get(0).getDouble()));
+    strict("float_to_whole", in -> FloatConversions.toWhole(in.get(0)));
+    strict("float_to_real", in -> FloatConversions.toReal(in.get(0)));
+    strict("cbrt", in -> Math.cbrt(in.get(0).getDouble()));
     strict(
         "div", in -> in.number(0).divide(divisor(in.get(1)).getBigDecimal(), 0, RoundingMode.DOWN));
     strict("float_exp", in -> finite(in, Math.exp(in.get(0).getDouble())));

@@ -44,14 +44,14 @@ final class TextLibrary {
         "ilike",
         in -> like(in, in.text(0).toLowerCase(Locale.ROOT), in.text(1).toLowerCase(Locale.ROOT)));
     strict("like_prefix", in -> Literals.likePrefix(in.text(0), in.text(1)));
-strict("similar_to_escape", in -> similar(in.text(0), in.has(1) ? escape(in.text(1)) : '\\'));
+    strict("similar_to_escape", in -> similar(in.text(0), in.has(1) ? escape(in.text(1)) : '\\'));
     strict("btrim", in -> trim(in, true, true));
     strict("ltrim", in -> trim(in, true, false));
     strict("rtrim", in -> trim(in, false, true));
     strict("hashtext", in -> (int) TextHash.of(in.text(0), 0));
     strict("hashtextextended", in -> TextHash.of(in.text(0), in.get(1).getLong()));
     strict("bytea_substr", TextLibrary::byteRange);
-strict("overlay", TextLibrary::overlay);
+    strict("overlay", TextLibrary::overlay);
     strict("quote_ident", in -> Identifiers.quotedIfNeeded(in.text(0)));
     strict("quote_literal", in -> literal(in.get(0)));
     acceptingNull("quote_nullable", in -> literal(in.get(0)));
@@ -329,10 +329,16 @@ strict("overlay", TextLibrary::overlay);
     }
   }
 
-/// Positions before the first byte count towards the length. H2 would count them from the end.
-private static byte[] byteRange(Arguments in) {
-if (in.has(2) && in.integer(2) < 0) { throw DbException.fromUser("22011", "the length of a substring must not be negative"); }
-byte[] bytes = in.get(0).getBytesNoCopy();
-long from = in.integer(1) - 1L;
-return Arrays.copyOfRange(bytes, Math.clamp(from, 0, bytes.length), in.has(2) ? Math.clamp(from + in.integer(2), 0, bytes.length) : bytes.length); }
+  /// Positions before the first byte count towards the length. H2 would count them from the end.
+  private static byte[] byteRange(Arguments in) {
+    if (in.has(2) && in.integer(2) < 0) {
+      throw DbException.fromUser("22011", "the length of a substring must not be negative");
+    }
+    byte[] bytes = in.get(0).getBytesNoCopy();
+    long from = in.integer(1) - 1L;
+    return Arrays.copyOfRange(
+        bytes,
+        Math.clamp(from, 0, bytes.length),
+        in.has(2) ? Math.clamp(from + in.integer(2), 0, bytes.length) : bytes.length);
+  }
 }
