@@ -45,8 +45,6 @@ final class KvSchema extends Schema {
   /// The catalog number of each view, keyed by object because a view may be renamed.
   private final Map<TableView, Long> views = new HashMap<>();
 
-  private boolean isDiscarded;
-
   KvSchema(Engine engine, int id, String name, User owner) {
     super(engine.database(), id, name, owner, false);
     this.engine = engine;
@@ -76,16 +74,6 @@ final class KvSchema extends Schema {
       SessionLocal session, String name, boolean resolvesMaterialized) {
     Table table = super.resolveTableOrView(session, name, resolvesMaterialized);
     return table != null ? table : engine.operators().table(name).orElse(null);
-  }
-
-  @Override
-  public void removeChildrenAndResources(SessionLocal session) {
-    isDiscarded = true;
-    super.removeChildrenAndResources(session);
-  }
-
-  boolean isDiscarded() {
-    return isDiscarded;
   }
 
   @Override

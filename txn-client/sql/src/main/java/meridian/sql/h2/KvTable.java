@@ -412,9 +412,6 @@ final class KvTable extends TableBase {
   @Override
   @SuppressWarnings("NonApiType") // H2's signature requires a HashSet.
   public void addDependencies(HashSet<DbObject> dependencies) {
-    if (((KvSchema) getSchema()).isDiscarded()) {
-      return; // H2 asks all tables before it drops each one, and the order no longer matters
-    }
     if (isListingDependencies) {
       return; // an expression of this table references the table itself
     }
