@@ -3,6 +3,8 @@ package meridian.codec;
 import meridian.paxos.ServerMessage;
 import meridian.paxos.ServerMessage.Heartbeat;
 import meridian.paxos.ServerMessage.ServerLoad;
+import meridian.paxos.ServerMessage.Settled;
+import meridian.paxos.ServerMessage.Wake;
 import meridian.wire.BadMessage;
 import meridian.wire.ModelCodec;
 import meridian.wire.WireReader;
@@ -16,21 +18,38 @@ final class ServerCodec {
     switch (message) {
       case Heartbeat heartbeat -> out.message(86, heartbeat, ServerCodec::heartbeat);
       case ServerLoad load -> out.message(85, load, ServerCodec::load);
+      case Wake wake -> out.message(87, wake.shard(), (body, id) -> ModelCodec.shard(body, 1, id));
+      case Settled settled ->
+          out.message(88, settled.shards(), (body, all) -> body.list(1, all, ServerCodec::settled));
     }
   }
 
   static ServerMessage read(WireReader in) throws BadMessage {
-    return in.field() == 85
-        ? in.message(85, ServerCodec::load)
-        : in.message(86, ServerCodec::heartbeat);
+    return switch (in.field()) {
+      case 85 -> in.message(85, ServerCodec::load);
+      case 87 -> in.message(87, body -> new Wake(ModelCodec.shard(body, 1)));
+      case 88 -> in.message(88, body -> new Settled(body.list(1, ServerCodec::settled)));
+      default -> in.message(86, ServerCodec::heartbeat);
+    };
+  }
+
+  private static void settled(WireWriter out, Settled.Shard shard) {
+    ModelCodec.shard(out, 1, shard.id());
+    ModelCodec.ts(out, 2, shard.resolved());
+    ModelCodec.ts(out, 3, shard.closed());
+  }
+
+  private static Settled.Shard settled(WireReader in) throws BadMessage {
+    return new Settled.Shard(ModelCodec.shard(in, 1), ModelCodec.ts(in, 2), ModelCodec.ts(in, 3));
   }
 
   private static void heartbeat(WireWriter out, Heartbeat heartbeat) {
     out.list(1, heartbeat.shards(), ServerCodec::led);
+    out.list(2, heartbeat.unused(), ServerCodec::led);
   }
 
   private static Heartbeat heartbeat(WireReader in) throws BadMessage {
-    return new Heartbeat(in.list(1, ServerCodec::led));
+    return new Heartbeat(in.list(1, ServerCodec::led), in.list(2, ServerCodec::led));
   }
 
   private static void led(WireWriter out, Heartbeat.Led led) {

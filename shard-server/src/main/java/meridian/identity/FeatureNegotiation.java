@@ -23,7 +23,7 @@ final class FeatureNegotiation {
   /// The features that standalone coordinators must support too. Without them, a coordinator would
   /// admit every client, miss migrated keys, or acknowledge commits too soon.
   private static final List<Feature> NEEDED_BY_COORDINATORS =
-      List.of(Feature.USERS, Feature.MIGRATIONS, Feature.CLOCK_RULES);
+      List.of(Feature.USERS, Feature.MIGRATIONS, Feature.MAP_PAGES, Feature.CLOCK_RULES);
 
   private final boolean isNew;
   private final Consumer<Feature> note;

@@ -37,6 +37,7 @@ public record Greeting(
           Feature.COPY_WINDOWS,
           Feature.COMPLETE_SWEEPS,
           Feature.TURNS,
+          Feature.LARGE_CLUSTERS,
           Feature.FEEDS,
           Feature.LEADERLESS,
           Feature.LEADER_GATHERING,

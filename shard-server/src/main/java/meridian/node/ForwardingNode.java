@@ -21,4 +21,9 @@ public interface ForwardingNode extends Node {
   default void clockBounded(Timestamp bound) {
     node().clockBounded(bound);
   }
+
+  @Override
+  default long tickIntervalMicrosMax(Now now) {
+    return node().tickIntervalMicrosMax(now);
+  }
 }

@@ -26,4 +26,10 @@ public interface Node {
   /// Called when an upper bound that the node wrote for its clock is durable, before any output
   /// that waited for that write is released.
   default void clockBounded(Timestamp bound) {}
+
+  /// Returns how rarely the node may be ticked until its next input, or zero if it needs every
+  /// tick.
+  default long tickIntervalMicrosMax(Now now) {
+    return 0;
+  }
 }

@@ -115,7 +115,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
     this.horizon = new HorizonTracker(settings, shardState);
     this.collector = new GarbageCollector(shard, settings, group, shardState, horizon);
     this.outcomePruner = new OutcomePruner(shardState, other -> group.map().isDissolved(other));
-    this.inputPruner = new ProgramInputPruner(shard, shardState);
+    this.inputPruner = new ProgramInputPruner(shard, shardState, group.settledShards());
     this.outcomeCleanup = new OutcomeCleanup(group, outcomePruner, inputPruner);
     this.watchCloser = new WatchTimestampCloser(shardState);
     this.closer = new TimestampCloser(group, shardState, leadership, reads, collector, watchCloser);
@@ -235,10 +235,8 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
                   shard, m.id(), group.promised(), group.reportedMemberCount(group.promised())));
         }
       }
-      case ParticipantMessage.Resolved m -> {
-        collector.on(m);
-        inputPruner.closed(m.from(), m.closed());
-      }
+      case ParticipantMessage.Resolved m ->
+          group.settledShards().record(m.from(), m.through(), m.closed());
       case ParticipantMessage.MapRequest m ->
           confirmedMap()
               .ifPresent(
@@ -451,8 +449,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
   /// only if the directory's map lists it as a replica of some keys. A new server may host a
   /// split's target, or follow and lead a shard, long before it is listed (rule G5).
   private boolean receivesSnapshotClaims() {
-    return group.recordedMap().shards().stream()
-        .anyMatch(other -> other.replicas().contains(group.self()));
+    return group.isRecordedWithKeys();
   }
 
   private void runHousekeeping(Voter leading, Timestamp clock, Now now, Effects out) {

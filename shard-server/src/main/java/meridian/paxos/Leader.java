@@ -63,6 +63,9 @@ public final class Leader {
     /// answers (rule P10).
     long excusedMicros = Long.MIN_VALUE;
 
+    /// When the follower last reported that nobody uses its replica (rule B14).
+    long unusedMicros = Long.MIN_VALUE;
+
     final FollowerLag lag = new FollowerLag();
     final CatchUpFlowControl pacing = new CatchUpFlowControl();
     final EntryLossDetector receipt = new EntryLossDetector();
@@ -589,6 +592,21 @@ public final class Leader {
         recipients.accept(entry.getKey());
       }
     }
+  }
+
+  /// Records that a follower hears this leader, and that nobody uses its replica. This is neither a
+  /// vote nor a confirmation for strict reads (rule B14).
+  public void heardUnused(NodeId node, Now now) {
+    Progress follower = followers.get(node);
+    if (follower != null && follower.isMember) {
+      follower.heardMicros = now.monotonicMicros();
+      follower.unusedMicros = now.monotonicMicros();
+    }
+  }
+
+  public boolean areFollowersUnused(Now now) {
+    long since = now.monotonicMicros() - timing.suspectMicros();
+    return !Loops.anyValue(followers, follower -> follower.unusedMicros < since);
   }
 
   /// Schedules the retransmission of overdue entries, ends a handover that has timed out, and

@@ -4,6 +4,7 @@ import java.util.List;
 import meridian.entry.Ballot;
 import meridian.model.Message;
 import meridian.model.ShardId;
+import meridian.model.Timestamp;
 
 /// Messages between servers that concern all their groups.
 public sealed interface ServerMessage extends Message {
@@ -36,10 +37,26 @@ public sealed interface ServerMessage extends Message {
   }
 
   /// The sender still leads these idle shards. It is not answered (rule B10).
-  record Heartbeat(List<Led> shards) implements ServerMessage {
+  ///
+  /// @param unused the receiver's shards that the sender follows, and that nobody has used there
+  ///   for long (rule B14)
+  record Heartbeat(List<Led> shards, List<Led> unused) implements ServerMessage {
     public record Led(ShardId shard, Ballot ballot) {}
 
     public Heartbeat {
+      shards = List.copyOf(shards);
+      unused = List.copyOf(unused);
+    }
+  }
+
+  /// A follower of a dormant shard has a reader, which needs recent closed timestamps (rule B14).
+  record Wake(ShardId shard) implements ServerMessage {}
+
+  /// The `Resolved` messages of several shards, for all replicas of the receiver.
+  record Settled(List<Shard> shards) implements ServerMessage {
+    public record Shard(ShardId id, Timestamp resolved, Timestamp closed) {}
+
+    public Settled {
       shards = List.copyOf(shards);
     }
   }

@@ -40,7 +40,7 @@ public final class NodeDriver {
 
   /// The driver's intervals and limits.
   ///
-  /// @param tickMillis the interval between ticks
+  /// @param tickMillis the interval between ticks, unless the node allows a longer one
   /// @param inboxMax with more queued inputs, reading from clients pauses and messages from nodes
   ///   are dropped
   /// @param inboxBytesMax the corresponding limit on their encoded size
@@ -110,6 +110,10 @@ public final class NodeDriver {
   private final DurabilityGate gate = new DurabilityGate();
   private MessageObserver probe = MessageObserver.NONE;
   private long tickTimer;
+
+  /// The period of `tickTimer`; zero before the start.
+  private long tickMillis;
+
   private long diskTimer;
 
   /// Creates a driver, which [#start] then starts.
@@ -147,7 +151,7 @@ public final class NodeDriver {
     loop.runOnContext(
         go -> {
           Vertx vertx = loop.owner();
-          tickTimer = vertx.setPeriodic(settings.tickMillis, id -> tick());
+          tickEvery(settings.tickMillis);
           diskWatch.ifPresent(
               watch -> diskTimer = vertx.setPeriodic(1, DISK_POLL_MILLIS, id -> watch.poll()));
         });
@@ -276,6 +280,23 @@ public final class NodeDriver {
     loop.runOnContext(go -> tick());
   }
 
+  private void tickEvery(long millis) {
+    tickMillis = millis;
+    tickTimer = loop.owner().setPeriodic(millis, id -> tick());
+  }
+
+  /// Follows the node's need for ticks. Ticks slow down only right after one, since restarting the
+  /// timer at every change could postpone them forever.
+  private void adjustTicks(boolean hasTicked, Now now) {
+    if (hasTicked ? tickMillis > 0 : tickMillis > settings.tickMillis) {
+      long wanted = Math.max(settings.tickMillis, node.tickIntervalMicrosMax(now) / 1_000);
+      if (wanted < tickMillis || (hasTicked && wanted > tickMillis)) {
+        loop.owner().cancelTimer(tickTimer);
+        tickEvery(wanted);
+      }
+    }
+  }
+
   private void tick() {
     tickDue = true;
     scheduleTurn();
@@ -332,6 +353,7 @@ public final class NodeDriver {
         probe.stepped(input, out.sendsAhead(), first);
       }
       inboxBytes = 0;
+      boolean hasTicked = tickDue;
       if (tickDue) {
         tickDue = false;
         node.step(new Input.Tick(), now, out);
@@ -339,6 +361,7 @@ public final class NodeDriver {
       node.finish(now, out);
       probe.turnEnded(inputs, now, out);
       carryOut(out, now);
+      adjustTicks(hasTicked, now);
       reportBackpressure();
     } catch (Throwable broken) {
       fail(broken);

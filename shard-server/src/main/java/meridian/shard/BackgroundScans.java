@@ -26,6 +26,10 @@ final class BackgroundScans {
     }
   }
 
+  boolean isEmpty() {
+    return forChanges.isEmpty() && forDeadlines.isEmpty();
+  }
+
   void closed(ShardReplica replica) {
     forChanges.remove(replica);
     forDeadlines.remove(replica);

@@ -3,6 +3,7 @@ package meridian.shard;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -28,9 +29,15 @@ final class ClusterLayoutView {
   private final IdleShards idleShards;
   private ShardLayout present;
   private ShardMap recorded;
+  private final SettlementExchange settlements = new SettlementExchange(this);
+
+  // Caches, which would otherwise cost each replica a pass over the map. Empty after a change.
+  private SortedMap<NodeId, Integer> replicaCounts = new TreeMap<>();
+  private final Set<NodeId> recordedWithKeys = new TreeSet<>();
+
   private Map<ShardId, Integer> configurations = new TreeMap<>();
   private Settings closing;
-  private Optional<List<ShardId>> leaderless = Optional.empty();
+  private Optional<Set<ShardId>> leaderless = Optional.empty();
 
   /// The version of the clock rule that `closing` follows.
   private long ruleVersion;
@@ -92,9 +99,12 @@ final class ClusterLayoutView {
   void learn(Input.Mapped mapped) {
     present = present.mergedWith(mapped.map(), mapped.directory());
     recorded = recorded.and(mapped.map());
+    replicaCounts.clear();
+    recordedWithKeys.clear();
+    settlements.heard().forgetDissolved(present.map());
     configurations = mapped.configurations();
     leading = mapped.leading();
-    leaderless = Optional.of(mapped.leaderless());
+    leaderless = Optional.of(new TreeSet<>(mapped.leaderless()));
     mapped.clocks().ifPresent(now -> close(now.rule(), now.closedLagMillis(), now.closeMicros()));
   }
 
@@ -130,6 +140,7 @@ final class ClusterLayoutView {
   /// Merges the migrations that a shard's log records into this view.
   void learn(ShardMap map) {
     present = present.mergedWith(map, present.directory());
+    replicaCounts.clear();
   }
 
   /// Sends the map to a coordinator, if it has migrations.
@@ -157,11 +168,35 @@ final class ClusterLayoutView {
   SortedSet<NodeId> servers() {
     SortedSet<NodeId> servers = new TreeSet<>(roundTrips.keySet());
     servers.removeIf(node -> !node.isServer());
-    present.shards().forEach(shard -> servers.addAll(shard.replicas()));
+    servers.addAll(holders());
     return servers;
   }
 
   long replicasOn(NodeId node) {
-    return present.shards().stream().filter(shard -> shard.replicas().contains(node)).count();
+    return replicaCounts().getOrDefault(node, 0);
+  }
+
+  /// The nodes that hold a replica.
+  Set<NodeId> holders() {
+    return replicaCounts().keySet();
+  }
+
+  private SortedMap<NodeId, Integer> replicaCounts() {
+    if (replicaCounts.isEmpty()) {
+      replicaCounts = present.replicaCounts();
+    }
+    return replicaCounts;
+  }
+
+  /// Whether the directory's map lists a node as a replica of some keys.
+  boolean isRecordedWithKeys(NodeId node) {
+    if (recordedWithKeys.isEmpty()) {
+      recorded.shards().forEach(shard -> recordedWithKeys.addAll(shard.replicas()));
+    }
+    return recordedWithKeys.contains(node);
+  }
+
+  SettlementExchange settlements() {
+    return settlements;
   }
 }

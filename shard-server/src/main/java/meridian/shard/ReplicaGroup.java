@@ -15,6 +15,7 @@ import meridian.participant.group.ProtectedTimestamps;
 import meridian.participant.group.Settings;
 import meridian.paxos.Leader;
 import meridian.paxos.Log;
+import meridian.state.SettledShards;
 import meridian.storage.Feature;
 
 /// Gives a participant access to its shard's Paxos group, through the local replica.
@@ -137,10 +138,8 @@ final class ReplicaGroup implements Group {
   }
 
   @Override
-  public List<ShardMap.Shard> otherShards() {
-    return layout.present().shards().stream()
-        .filter(other -> !other.id().equals(here.shard().id()))
-        .toList();
+  public boolean isRecordedWithKeys() {
+    return layout.isRecordedWithKeys(self());
   }
 
   @Override
@@ -184,7 +183,17 @@ final class ReplicaGroup implements Group {
   }
 
   @Override
-  public boolean sharesMessages() {
-    return layout.idleShards().isEnabled();
+  public boolean isDormant() {
+    return here.isDormant();
+  }
+
+  @Override
+  public SettledShards settledShards() {
+    return layout.settlements().heard();
+  }
+
+  @Override
+  public void reportSettled(Effects out) {
+    layout.settlements().report(here.shardState(), out);
   }
 }

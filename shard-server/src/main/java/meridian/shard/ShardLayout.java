@@ -1,6 +1,8 @@
 package meridian.shard;
 
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import meridian.commit.Participants;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -87,9 +89,12 @@ public record ShardLayout(ShardMap map, List<NodeId> directory) {
         : map.find(shard).map(ShardMap.Shard::replicas).orElse(List.of());
   }
 
-  /// Returns the number of nodes that hold at least one replica.
-  int servers() {
-    return (int) shards().stream().flatMap(s -> s.replicas().stream()).distinct().count();
+  /// Returns the number of replicas on each node that has any.
+  public SortedMap<NodeId, Integer> replicaCounts() {
+    SortedMap<NodeId, Integer> counts = new TreeMap<>();
+    shards()
+        .forEach(shard -> shard.replicas().forEach(node -> counts.merge(node, 1, Integer::sum)));
+    return counts;
   }
 
   /// The directory and every shard of the map.

@@ -55,6 +55,9 @@ public final class ShardNode implements Node {
   /// The memory limit of all watch indexes on one node, as a multiple of the flush size (rule W11).
   private static final long CHANGE_INDEX_FLUSHES = 8;
 
+  private static final long IDLE_TICKS_PER_HEARTBEAT = 4;
+  private static final long IDLE_TICKS_PER_CLOSE = 12;
+
   private final NodeId self;
   private final ShardHost host;
   private final Hlc hlc;
@@ -128,7 +131,7 @@ public final class ShardNode implements Node {
     this.hlc = hlc;
     this.clockBound = stores.clockBound();
     this.clockBoundDurable = clockBound;
-    this.clusterClock = new ClusterClock(layout.servers(), true, clockBound);
+    this.clusterClock = new ClusterClock(layout.replicaCounts().size(), true, clockBound);
     clusterClock.groupBy(host.serverOf(self), host::serverOf);
     this.gathering = new LeaderGathering(self, host.gathering(), tuning.placement().distances());
     SortedMap<ShardId, ShardMap.Shard> shards = new TreeMap<>();
@@ -439,6 +442,7 @@ public final class ShardNode implements Node {
       scans.offer(replica, now);
     }
     scans.tick(now, out);
+    layout.settlements().tick(now, out);
     if (layout.isInUse(Feature.LEADER_GATHERING)) {
       gathering.tick(replicas.values(), now, out);
     }
@@ -453,12 +457,25 @@ public final class ShardNode implements Node {
     }
   }
 
+  /// An idle node needs ticks only for heartbeats and closed timestamps, and delays them by a small
+  /// part of their intervals.
+  @Override
+  public long tickIntervalMicrosMax(Now now) {
+    return layout.idleShards().areAllIdle(now) && scans.isEmpty() && ledger.isEmpty()
+        ? Math.min(
+            tuning.timing().heartbeatMicros() / IDLE_TICKS_PER_HEARTBEAT,
+            layout.closing().closeMicros() / IDLE_TICKS_PER_CLOSE)
+        : 0;
+  }
+
   private void deliver(Input.Deliver deliver, Now now, Effects out) {
     if (deliver.message() instanceof PaxosMessage.TransferLeader) {
       gathering.pause();
     }
     switch (deliver.message()) {
-      case ServerMessage.Heartbeat m -> on(m, deliver.from(), now);
+      case ServerMessage.Heartbeat m -> layout.idleShards().on(m, deliver.from(), replicas, now);
+      case ServerMessage.Wake m -> addressed(m.shard()).ifPresent(ShardReplica::wake);
+      case ServerMessage.Settled m -> layout.settlements().on(m);
       case ServerMessage.ServerLoad m -> gathering.onLoadReport(deliver.from(), m);
       case PaxosMessage.Members m -> on(m, deliver.from(), now, out);
       case PaxosMessage.AskStanding m when m.isCensus() ->
@@ -493,12 +510,7 @@ public final class ShardNode implements Node {
       case ParticipantMessage.KeepPast m ->
           replicas.values().forEach(replica -> replica.on(m, deliver, now, out));
       case ParticipantMessage.Resolved m when m.shard().equals(ParticipantMessage.Resolved.EVERY) ->
-          replicas.forEach(
-              (shard, replica) -> {
-                if (!shard.equals(m.from())) {
-                  replica.on(m, deliver, now, out);
-                }
-              });
+          layout.settlements().heard().record(m.from(), m.through(), m.closed());
       case ParticipantMessage m -> {
         Optional<ShardReplica> replica = addressed(m.shard());
         if (replica.isPresent()) {
@@ -508,15 +520,6 @@ public final class ShardNode implements Node {
         }
       }
       default -> {}
-    }
-  }
-
-  private void on(ServerMessage.Heartbeat m, NodeId from, Now now) {
-    for (ServerMessage.Heartbeat.Led led : m.shards()) {
-      ShardReplica replica = replicas.get(led.shard());
-      if (replica != null && replica.canFollow() && led.ballot().leader().equals(from)) {
-        replica.replica().heartbeat(led.ballot(), now);
-      }
     }
   }
 

@@ -31,6 +31,7 @@ import meridian.paxos.Acceptor;
 import meridian.paxos.Membership;
 import meridian.paxos.PaxosMessage;
 import meridian.paxos.Replica;
+import meridian.paxos.ServerMessage;
 import meridian.paxos.StateMachine;
 import meridian.shard.StateFlusher.FlushKind;
 import meridian.shard.transfer.LogReconciler;
@@ -72,7 +73,7 @@ public final class ShardReplica implements StateMachine {
   private final TentativeVotes tentatives;
 
   private final LeaderMover mover;
-  private final IdleTracker idleTracker = new IdleTracker();
+  private final IdleTracker idleTracker;
   private final StateFlusher flusher;
   private final StateSynchronizer synchronizer;
   private Participant participant;
@@ -100,6 +101,7 @@ public final class ShardReplica implements StateMachine {
       Effects out) {
     this.owned = owned;
     this.layout = layout;
+    this.idleTracker = new IdleTracker(layout.idleShards());
     this.tuning = tuning;
     this.buffer = buffer;
     this.indexMemory = indexMemory;
@@ -196,6 +198,20 @@ public final class ShardReplica implements StateMachine {
     return idleMicros() > 0;
   }
 
+  /// Whether nobody has used this replica for so long that it needs no recent closed timestamps.
+  boolean isUnused() {
+    return idleTracker.isUnused();
+  }
+
+  /// Whether this replica leads, and all replicas are unused (rule B14).
+  public boolean isDormant() {
+    return idleTracker.isDormant();
+  }
+
+  void wake() {
+    idleTracker.wake();
+  }
+
   long idleMicros() {
     return idleTracker.idleMicros();
   }
@@ -277,7 +293,12 @@ public final class ShardReplica implements StateMachine {
   }
 
   void on(ParticipantMessage message, Input.Deliver deliver, Now now, Effects out) {
+    boolean wasUnused = isUnused();
     idleTracker.received(message);
+    NodeId leader = replica.ballot().leader();
+    if (wasUnused && !isUnused() && leader.isServer() && !leader.equals(group.self())) {
+      out.send(leader, new ServerMessage.Wake(id()));
+    }
     NodeId from = deliver.from();
     switch (message) {
       case ParticipantMessage.LoadReport m -> mover.reported(from, m, now);

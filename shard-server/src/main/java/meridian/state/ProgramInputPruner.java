@@ -4,8 +4,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import meridian.entry.Decision;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -27,13 +25,13 @@ public final class ProgramInputPruner {
   /// Batches with inputs, in the order in which they were applied.
   private final List<Batch> batches = new ArrayList<>();
 
-  /// For each other shard, the timestamp up to which it has settled all commits.
-  private final SortedMap<ShardId, Timestamp> closedElsewhere = new TreeMap<>();
+  private final SettledShards elsewhere;
 
-  /// Whether `closedElsewhere` may have advanced since the batches were last checked.
-  private boolean risen;
+  /// The version of `elsewhere` against which the batches were last checked.
+  private long checkedVersion;
 
-  public ProgramInputPruner(ShardId shard, ShardState shardState) {
+  public ProgramInputPruner(ShardId shard, ShardState shardState, SettledShards elsewhere) {
+    this.elsewhere = elsewhere;
     this.shard = shard;
     this.shardState = shardState;
   }
@@ -50,25 +48,18 @@ public final class ProgramInputPruner {
     }
   }
 
-  /// Records that another shard has settled all its commits up to a timestamp, and will commit
-  /// nothing below it.
-  public void closed(ShardId other, Timestamp through) {
-    closedElsewhere.merge(other, through, Timestamp::max);
-    risen = true;
-  }
-
   /// Drops the inputs that no other participant can need any more.
   ///
   /// @throws meridian.storage.CorruptRecord if an outcome is damaged; its inputs are then kept
   public void tick() {
-    if (!risen) {
+    if (checkedVersion == elsewhere.closedVersion()) {
       return;
     }
     for (Iterator<Batch> each = batches.iterator(); each.hasNext(); ) {
       Batch batch = each.next();
       boolean isClosed =
           batch.others().stream()
-              .map(other -> closedElsewhere.getOrDefault(other, Timestamp.ZERO))
+              .map(elsewhere::closed)
               .noneMatch(through -> through.isBefore(batch.ts()));
       if (isClosed) {
         Optional<TxnRecord> known = shardState.versions().outcome(batch.txn());
@@ -82,6 +73,6 @@ public final class ProgramInputPruner {
         each.remove();
       }
     }
-    risen = false;
+    checkedVersion = elsewhere.closedVersion();
   }
 }

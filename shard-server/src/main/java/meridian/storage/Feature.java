@@ -96,6 +96,13 @@ public enum Feature {
   /// Queues on contended keys. They store nothing, but an earlier release rejects their messages.
   TURNS("turns", true),
 
+  /// Dormant shards, and one report of settled transactions for all shards of a node. An earlier
+  /// release rejects their messages.
+  LARGE_CLUSTERS("large-clusters", true),
+
+  /// The shard map in many rows of the directory. An earlier release cannot read it.
+  MAP_PAGES("map-pages", false),
+
   /// The ledger. An earlier release cannot read its log entries and messages.
   LEDGER("ledger", false),
 

@@ -14,6 +14,7 @@ import static meridian.runtime.ScriptedNode.message;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -388,5 +389,18 @@ class NodeDriverTest {
     } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
       throw new AssertionError(e);
     }
+  }
+
+  @Test
+  void anIdleNodeGetsFrequentTicksAgainAfterAnInput() throws InterruptedException {
+    node.tickIntervalMicrosMax = TimeUnit.HOURS.toMicros(1);
+    driver.start();
+    assertNotNull(node.ticked.poll(10, TimeUnit.SECONDS));
+    letTheLoopRun();
+    node.ticked.clear();
+    assertNull(node.ticked.poll(50, TimeUnit.MILLISECONDS));
+    node.tickIntervalMicrosMax = 0;
+    deliver(SEND);
+    assertNotNull(node.ticked.poll(10, TimeUnit.SECONDS));
   }
 }

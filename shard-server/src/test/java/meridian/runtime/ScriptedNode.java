@@ -44,6 +44,7 @@ final class ScriptedNode implements Node {
   final BlockingQueue<Input> ticked = new LinkedBlockingQueue<>(2);
   volatile int writesEach = 1;
   volatile boolean broken;
+  volatile long tickIntervalMicrosMax;
   volatile int stepsAtTick;
   private volatile int steps;
 
@@ -127,5 +128,10 @@ final class ScriptedNode implements Node {
   @Override
   public Timestamp clock(Now now) {
     return Timestamp.ofMicros(now.wallMicros());
+  }
+
+  @Override
+  public long tickIntervalMicrosMax(Now now) {
+    return tickIntervalMicrosMax;
   }
 }

@@ -42,7 +42,7 @@ class IdleShardsTest {
   @Test
   void failoverTakesNoLongerDespiteHeartbeatsOfAnotherBallot() {
     TransferFixture fixture = start(Tuning.DEFAULT, EAGER);
-    var stale = new Heartbeat(List.of(new Heartbeat.Led(SHARD, new Ballot(0, A))));
+    var stale = new Heartbeat(List.of(new Heartbeat.Led(SHARD, new Ballot(0, A))), List.of());
     for (long micros = 0; micros < Timing.WIDE_AREA.suspectMicros() * 3 / 2; micros += 50_000) {
       fixture.step(B, new Input.Deliver(A, Timestamp.ZERO, stale));
       fixture.run(50_000, B, C);

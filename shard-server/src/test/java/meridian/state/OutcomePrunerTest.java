@@ -11,6 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.ParticipantMessage.QueryOrFence;
@@ -24,6 +26,7 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.participant.LeaderFixture;
 import meridian.participant.group.Settings;
+import meridian.paxos.ServerMessage;
 import meridian.storage.Feature;
 import org.junit.jupiter.api.Test;
 
@@ -276,5 +279,23 @@ class OutcomePrunerTest {
     assertTrue(fixture.shardState().horizonSlot() >= overwritten, "the horizon did not move");
     assertFalse(fixture.shardState().horizon().isBefore(second));
     assertTrue(fixture.shardState().horizon().isBefore(fixture.clock().minusMillis(85_000)));
+  }
+
+  @Test
+  void aCollectNamesOnlyTheParticipantsOfOldOutcomes() {
+    TxnId[] txn = new TxnId[1];
+    LeaderFixture fixture = forgetful(ABORT, txn);
+    fixture.from(
+        PEER,
+        new ServerMessage.Settled(
+            IntStream.range(0, 1_000)
+                .mapToObj(
+                    i ->
+                        new ServerMessage.Settled.Shard(
+                            new ShardId(i), txn[0].begin(), Timestamp.ZERO))
+                .toList()));
+    settle(fixture, 400_000_000);
+    assertEquals(Set.of(ELSEWHERE), fixture.shardState().tables().resolved().keySet());
+    assertFalse(fixture.shardState().versions().outcome(txn[0]).isPresent());
   }
 }

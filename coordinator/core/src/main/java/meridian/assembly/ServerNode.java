@@ -108,4 +108,11 @@ public final class ServerNode implements Node {
   public void clockBounded(Timestamp bound) {
     shards.clockBounded(bound);
   }
+
+  @Override
+  public long tickIntervalMicrosMax(Now now) {
+    return coordinator.isIdle() && coordinator.watchCount() == 0
+        ? shards.tickIntervalMicrosMax(now)
+        : 0;
+  }
 }

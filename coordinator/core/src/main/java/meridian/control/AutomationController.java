@@ -32,6 +32,14 @@ public final class AutomationController {
   private static final Duration REPORT_EVERY = Duration.ofSeconds(1);
   private static final Duration PLAN_EVERY = Duration.ofMillis(500);
 
+  /// Reports are written and read at most once in this time per shard of the cluster. Their load on
+  /// the directory therefore stops growing at 2,000 shards.
+  private static final long REPORT_NANOS_PER_SHARD = 500_000;
+
+  /// A map with more shards is stored in pages. A smaller one stays readable for earlier
+  /// coordinators, and fits into one row even with the longest split keys.
+  private static final int UNPAGED_SHARDS_MAX = 400;
+
   /// The value of `reported` while this server does not know which of its reports the directory
   /// holds. It equals no real report, since a real one always has an entry for the server's
   /// round-trip times.
@@ -48,9 +56,12 @@ public final class AutomationController {
   private final ShardStatsCollector survey;
   private final Duration retention;
   private final ClockBoundPlanner clockBoundPlanner = new ClockBoundPlanner();
-  private ReplicaMover mover = new ReplicaMover();
+  private ReplicaMover mover = new ReplicaMover(ReplicaMover.Limits.DEFAULT);
   private AutoSplitter autoSplitter = new AutoSplitter();
   private Written<ClusterMeasurements> reported = UNKNOWN;
+  private long nextWriteNanos;
+  private long nextReadNanos;
+  private ClusterMeasurements allReports = ClusterMeasurements.NONE;
   private Written<ClockRule> confirmed = new Written<>(ClockRule.UNCHANGED, 0);
 
   /// @param retention how long shards keep overwritten versions
@@ -64,6 +75,8 @@ public final class AutomationController {
     this.host = host;
     this.self = host.self().orElseThrow();
     this.local = local;
+    this.nextWriteNanos = host.monotonicNanos();
+    this.nextReadNanos = nextWriteNanos;
     this.survey = new ShardStatsCollector(host, local, stored, traffic);
   }
 
@@ -84,14 +97,29 @@ public final class AutomationController {
       local.use(Feature.MIGRATIONS);
     }
     Written<ClusterMeasurements> next = new Written<>(own, MapRecovery.generation(local.map()));
-    if (local.sharesReports() && !next.equals(reported)) {
+    if (local.sharesReports()
+        && !next.equals(reported)
+        && host.monotonicNanos() - nextWriteNanos >= 0) {
       // Forget the last written report, so that a failed write is always followed by another. A
       // write that times out may still take effect, and a stale report could block a server's
       // retirement (rule N10).
       reported = UNKNOWN;
       ReportRows.write(host.directory(), self, own);
       reported = next;
+      nextWriteNanos = afterReportInterval();
     }
+  }
+
+  private long afterReportInterval() {
+    return host.monotonicNanos() + REPORT_NANOS_PER_SHARD * local.map().shards().size();
+  }
+
+  private ClusterMeasurements recentReports() {
+    if (host.monotonicNanos() - nextReadNanos >= 0) {
+      allReports = local.reports();
+      nextReadNanos = afterReportInterval();
+    }
+    return allReports;
   }
 
   private void plan() throws ChangeRefusedException {
@@ -100,7 +128,7 @@ public final class AutomationController {
         .noneMatch(replica -> replica.shard().equals(ShardId.DIRECTORY) && replica.isSettled())) {
       // Discard past observations: servers may recover and loads change while another node leads
       // the directory.
-      mover = new ReplicaMover();
+      mover = new ReplicaMover(ReplicaMover.Limits.DEFAULT);
       autoSplitter = new AutoSplitter();
       return;
     }
@@ -111,13 +139,14 @@ public final class AutomationController {
     if (!RecoveryState.pruned(map, host.epoch()).equals(map)) {
       local.change(before -> RecoveryState.pruned(before, host.epoch()));
     }
-    ClusterMeasurements reports = local.reports();
+    ClusterMeasurements reports = recentReports();
     long nowMillis = Duration.ofNanos(host.monotonicNanos()).toMillis();
     changeClocks(map, nowMillis);
-    Optional<ReplicaMover.Action> move = mover.next(map, host::isUp, reports, nowMillis);
-    if (move.isPresent()) {
-      new ClusterAdmin(host, local).order(move.get().order(), false);
-      move.get().news().ifPresent(local::recordEvent);
+    List<ReplicaMover.Action> moves = mover.next(map, host::isUp, reports, nowMillis);
+    if (!moves.isEmpty()) {
+      new ClusterAdmin(host, local)
+          .orderAll(moves.stream().map(ReplicaMover.Action::order).toList());
+      local.recordEvents(moves.stream().flatMap(move -> move.news().stream()).toList());
     }
     retireReplaced(map, reports);
     autoSplitter.setFeeds(local.feeds().current());
@@ -127,6 +156,11 @@ public final class AutomationController {
       local.use(Feature.MIGRATIONS);
       local.planMigration(
           cut.get().why(), before -> before.changes() == map.changes() ? cut.get().map() : before);
+    }
+    if (map.shards().size() > UNPAGED_SHARDS_MAX
+        && host.isInUse(Feature.MIGRATIONS)
+        && host.isInUse(Feature.LARGE_CLUSTERS)) {
+      local.use(Feature.MAP_PAGES);
     }
   }
 

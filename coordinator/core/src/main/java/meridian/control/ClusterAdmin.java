@@ -31,6 +31,7 @@ import meridian.model.AbortReason;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.paxos.PaxosMessage;
 import meridian.state.StateMessage.Holding;
 import meridian.storage.Feature;
 
@@ -154,6 +155,35 @@ public final class ClusterAdmin {
     local.order(order);
     if (isFirst) {
       local.recordEvent("an operator asked to place " + order.shard() + " on " + order.members());
+    }
+  }
+
+  /// Sends the rebalancer's requests, each only to its shard's members.
+  void orderAll(List<ReplicaPlanner.MembershipOrder> orders) throws ChangeRefusedException {
+    local.use(Feature.CONFIGURATIONS);
+    if (orders.size() > 1) {
+      recordTogether(orders);
+    }
+    for (ReplicaPlanner.MembershipOrder order : orders) {
+      record(order);
+      var request = new PaxosMessage.ChangeMembers(order.shard(), order.present(), order.members());
+      local
+          .map()
+          .shard(order.shard())
+          .ifPresent(shard -> shard.members().forEach(member -> host.send(member, request)));
+    }
+  }
+
+  /// Tries to save [#record] a change of the map for each request.
+  private void recordTogether(List<ReplicaPlanner.MembershipOrder> orders) {
+    try {
+      ClusterMap known = local.map();
+      if (!PendingMemberChanges.withAll(known, orders).equals(known)) {
+        local.change(map -> PendingMemberChanges.withAll(map, orders));
+      }
+    } catch (ChangeRefusedException | MeridianException failure) {
+      host.log(
+          System.Logger.Level.DEBUG, "recording the moves one by one: " + failure.getMessage());
     }
   }
 

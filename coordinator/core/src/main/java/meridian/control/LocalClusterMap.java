@@ -59,7 +59,8 @@ public final class LocalClusterMap {
     this.directory =
         new CachedDirectoryValue<>(
             MapRows.CHANGES,
-            MapRecovery.raisingCounters(new MapRows(this::first)),
+            MapRecovery.raisingCounters(
+                new MapRows(this::first, () -> host.isInUse(Feature.MAP_PAGES))),
             host::directory,
             host::monotonicNanos);
     this.events = new ClusterEventLog(host.self().orElse(NodeId.NONE), host::directory);
@@ -349,9 +350,16 @@ public final class LocalClusterMap {
 
   /// Writes a line to the log and, if the directory answers, to the cluster's events.
   public void recordEvent(String what) {
-    host.log(Level.INFO, MapText.readable(what));
+    recordEvents(List.of(what));
+  }
+
+  void recordEvents(List<String> lines) {
+    if (lines.isEmpty()) {
+      return;
+    }
+    lines.forEach(line -> host.log(Level.INFO, MapText.readable(line)));
     try {
-      events.append(host.wallTime(), what);
+      events.append(host.wallTime(), lines);
     } catch (MeridianException unreachable) {
       host.log(Level.DEBUG, "the directory does not answer: " + unreachable.getMessage());
     }

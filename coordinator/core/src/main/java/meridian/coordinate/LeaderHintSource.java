@@ -38,6 +38,9 @@ public record LeaderHintSource(
         ranges.add(new LeaderHints.Range(shard.range().start(), target));
         bytes += RANGE_OVERHEAD_BYTES + shard.range().start().size();
       }
+      if (bytes > BYTES_MAX) {
+        break;
+      }
     }
     boolean isShown = ranges.size() == 1 || (mayReadAll && bytes <= BYTES_MAX);
     return new LeaderHints(serverOf.apply(self), isShown ? ranges : List.of());

@@ -19,8 +19,7 @@ import meridian.participant.group.ProtectedTimestamps;
 /// Chooses the next automatic split or merge. Like [Rebalancer], it keeps only timers as state, so
 /// any node can take over.
 public final class AutoSplitter {
-  /// The replica count per node at which automatic splits stop, since each replica costs
-  /// heartbeats.
+  /// The replica count per node at which splits by load stop, since each replica costs heartbeats.
   private static final int REPLICAS_PER_NODE_MAX = 200;
 
   /// How long a shard must stay busy before it is split, so that short bursts are ignored.
@@ -71,8 +70,10 @@ public final class AutoSplitter {
       ClusterMeasurements reports,
       MigrationThrottle pace,
       long nowMillis) {
-    List<ShardMap.Shard> shards = map.shardMap().shards();
-    observe(map, shards, reports, nowMillis);
+    SplitPlanner splitPlanner = new SplitPlanner(map, new ReplicaPlanner(map, isUp, reports));
+    List<ShardMap.Shard> shards = splitPlanner.shards().shards();
+    var sizes = new SplitSizes(map, reports);
+    observe(map, shards, reports, sizes, nowMillis);
     Migrations migrations = map.cuts().migrations();
     if (migrations.last().filter(Migrations.Made::isWithdrawal).isPresent()
         && withdrawn != migrations.count()) {
@@ -82,7 +83,7 @@ public final class AutoSplitter {
     if (migrations.plan().isPresent()) {
       return Optional.empty();
     }
-    SplitPlanner splitPlanner = new SplitPlanner(map, new ReplicaPlanner(map, isUp, reports));
+
     if (map.cuts().merging().isPresent()) {
       return tried(() -> splitPlanner.mergeAt(map.cuts().merging().get()), "resuming a merge");
     }
@@ -90,12 +91,16 @@ public final class AutoSplitter {
       return Optional.empty();
     }
     return forPolicies(map, splitPlanner)
-        .or(() -> split(map, shards, splitPlanner, reports, pace, nowMillis))
+        .or(() -> split(map, shards, splitPlanner, reports, sizes, pace, nowMillis))
         .or(() -> merged(map, shards, splitPlanner, pace, nowMillis));
   }
 
   private void observe(
-      ClusterMap map, List<ShardMap.Shard> shards, ClusterMeasurements reports, long nowMillis) {
+      ClusterMap map,
+      List<ShardMap.Shard> shards,
+      ClusterMeasurements reports,
+      SplitSizes sizes,
+      long nowMillis) {
     Automation limits = map.automation();
     SortedSet<Key> busy = new TreeSet<>();
     SortedSet<Key> idle = new TreeSet<>();
@@ -109,7 +114,7 @@ public final class AutoSplitter {
       if (left.isPresent()
           && report.isPresent()
           && map.cuts().automatic().contains(cut)
-          && areIdle(List.of(left.get(), report.get()), limits)) {
+          && areIdle(List.of(left.get(), report.get()), limits, sizes.limitBytes(shard))) {
         idle.add(cut);
       }
       left = report;
@@ -123,17 +128,17 @@ public final class AutoSplitter {
     now.forEach(cut -> since.putIfAbsent(cut, nowMillis));
   }
 
-  private static boolean areIdle(List<ClusterMeasurements.Shard> both, Automation limits) {
+  private static boolean areIdle(
+      List<ClusterMeasurements.Shard> both, Automation limits, long limitBytes) {
     long bytes = both.stream().mapToLong(one -> one.bytes().total() + one.uncountedBytes()).sum();
     long load = both.stream().mapToLong(one -> one.load().total()).sum();
-    Automation ofSize = limits.splitBytes() > 0 ? limits : Automation.DEFAULT;
-    return !ofSize.isTooLarge(MERGE_MARGIN * bytes) && !limits.isTooBusy(MERGE_MARGIN * load);
+    return MERGE_MARGIN * bytes <= limitBytes && !limits.isTooBusy(MERGE_MARGIN * load);
   }
 
   /// Plans a split at a policy boundary. Proceeds from the last boundary to the first, so that each
   /// key is copied once, directly to its policy's servers.
   private static Optional<Step> forPolicies(ClusterMap map, SplitPlanner splitPlanner) {
-    ShardMap shards = map.shardMap();
+    ShardMap shards = splitPlanner.shards();
     return map.wishes().policies().values().stream()
         .flatMap(Policy::boundaries)
         .sorted(Comparator.reverseOrder())
@@ -155,24 +160,34 @@ public final class AutoSplitter {
       List<ShardMap.Shard> shards,
       SplitPlanner splitPlanner,
       ClusterMeasurements reports,
+      SplitSizes sizes,
       MigrationThrottle pace,
       long nowMillis) {
     List<ShardMap.Shard> reported =
         shards.stream()
-            .filter(shard -> reports.of(shard).isPresent())
+            .filter(
+                shard ->
+                    reports
+                        .of(shard)
+                        .filter(
+                            one ->
+                                one.bytes().total() > sizes.limitBytes(shard)
+                                    || busySince.containsKey(shard.range().start()))
+                        .isPresent())
             .sorted(
                 Comparator.comparingLong(shard -> -reports.of(shard).orElseThrow().bytes().total()))
             .toList();
     for (ShardMap.Shard shard : reported) {
       ClusterMeasurements.Shard report = reports.of(shard).orElseThrow();
-      boolean isLarge = map.automation().isTooLarge(report.bytes().total());
+      long limitBytes =
+          map.automation().splitBytes() > 0 ? sizes.limitBytes(shard) : Long.MAX_VALUE;
+      boolean isLarge = report.bytes().total() > limitBytes;
       boolean isBusy =
-          nowMillis - busySince.getOrDefault(shard.range().start(), nowMillis) >= BUSY_MILLIS;
-      boolean isUrgent = map.automation().isTooLarge(report.bytes().total() / URGENT_FACTOR);
+          nowMillis - busySince.getOrDefault(shard.range().start(), nowMillis) >= BUSY_MILLIS
+              && sizes.mostReplicas(shard) < REPLICAS_PER_NODE_MAX;
+      boolean isUrgent = report.bytes().total() / URGENT_FACTOR > limitBytes;
       if ((isLarge || isBusy)
-          && (isUrgent || pace.allowsSplit(map.cuts().migrations(), shard.range()))
-          && shard.replicas().stream()
-              .allMatch(node -> map.replicasOf(node) < REPLICAS_PER_NODE_MAX)) {
+          && (isUrgent || pace.allowsSplit(map.cuts().migrations(), shard.range()))) {
         ClusterMeasurements.Amount amount = isLarge ? report.bytes() : report.load();
         String why =
             "%s has %d %s"
@@ -213,7 +228,11 @@ public final class AutoSplitter {
                 afterMillis > 0
                     && nowMillis - idleSince.getOrDefault(shards.get(i).range().start(), nowMillis)
                         >= afterMillis)
-        .filter(i -> feeds.againstMergeAt(shards.get(i).range().start(), map.shardMap()).isEmpty())
+        .filter(
+            i ->
+                feeds
+                    .againstMergeAt(shards.get(i).range().start(), splitPlanner.shards())
+                    .isEmpty())
         .filter(i -> pace.allowsMerge(map.cuts().migrations(), shards.get(i - 1).range()))
         .boxed()
         .flatMap(

@@ -3,6 +3,8 @@ package meridian.directory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.model.Key;
@@ -34,10 +36,12 @@ public final class ClusterEventLog {
   }
 
   /// @throws meridian.client.MeridianException if the directory cannot be reached
-  public void append(Instant at, String what) {
+  public void append(Instant at, List<String> lines) {
     // Make the times strictly increasing, since two events in one millisecond would have the same
     // key.
-    long millis = uniqueMillis(at);
+    SortedMap<Key, Value> rows = new TreeMap<>();
+    lines.forEach(
+        line -> rows.put(Key.tuple(EVENT, uniqueMillis(at), self.number()), Value.utf8(line)));
     Key end = Key.tuple(EVENT, at.minus(RETENTION).toEpochMilli());
     directory
         .get()
@@ -45,10 +49,10 @@ public final class ClusterEventLog {
             tx -> {
               Key first = Key.tuple(EVENT);
               tx.scan(KeyRange.of(first, end)).stream()
-                  .limit(DROPPED_MAX)
+                  .limit((long) DROPPED_MAX * lines.size())
                   .toList()
                   .forEach(old -> tx.delete(old.key()));
-              tx.put(Key.tuple(EVENT, millis, self.number()), Value.utf8(what));
+              rows.forEach(tx::put);
               return true;
             });
   }

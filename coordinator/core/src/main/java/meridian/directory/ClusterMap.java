@@ -1,7 +1,10 @@
 package meridian.directory;
 
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -161,6 +164,17 @@ public record ClusterMap(
     return shards.values().stream().filter(shard -> shard.members().contains(node)).count();
   }
 
+  /// The shards of each node that has any, in the order of their ids.
+  public Map<NodeId, List<Shard>> shardsByNode() {
+    Map<NodeId, List<Shard>> byNode = new LinkedHashMap<>();
+    for (Shard shard : shards.values()) {
+      shard
+          .members()
+          .forEach(node -> byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(shard));
+    }
+    return byNode;
+  }
+
   /// Returns a copy with a node added or replaced.
   public ClusterMap with(Node node) {
     SortedMap<NodeId, Node> more = new TreeMap<>(nodes);
@@ -168,14 +182,14 @@ public record ClusterMap(
     return new ClusterMap(changes, more, shards, wishes, cuts);
   }
 
-  /// Returns a copy with a node loaded from storage. Initial nodes keep their addresses from the
+  /// Returns a copy with nodes loaded from storage. Initial nodes keep their addresses from the
   /// cluster file.
-  public ClusterMap withStored(Node node) {
-    HostPort address =
-        node.disk() == 0
-            ? node(node.id()).map(Node::address).orElse(node.address())
-            : node.address();
-    return with(node.at(address));
+  public ClusterMap withStored(List<Node> stored) {
+    SortedMap<NodeId, Node> all = new TreeMap<>(nodes);
+    for (Node node : stored) {
+      all.merge(node.id(), node, (first, _) -> node.disk() == 0 ? node.at(first.address()) : node);
+    }
+    return new ClusterMap(changes, all, shards, wishes, cuts);
   }
 
   /// Returns a copy with other automation settings.
@@ -305,8 +319,20 @@ public record ClusterMap(
       return this;
     }
 
+    return withConfigurations(Map.of(id, settled));
+  }
+
+  /// Returns a copy with those of the configurations that are later than this map's.
+  public ClusterMap withConfigurations(Map<ShardId, Configuration> settled) {
     SortedMap<ShardId, Shard> changed = new TreeMap<>(shards);
-    changed.put(id, new Shard(before.shard().with(settled.members()), settled.number()));
+    settled.forEach(
+        (id, next) ->
+            changed.computeIfPresent(
+                id,
+                (_, before) ->
+                    before.configuration() >= next.number()
+                        ? before
+                        : new Shard(before.shard().with(next.members()), next.number())));
     return new ClusterMap(changes, nodes, changed, wishes, cuts);
   }
 }

@@ -1,5 +1,6 @@
 package meridian.directory;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -70,14 +71,21 @@ public record ClusterMeasurements(
 
   /// Merges two sets of reports. For each shard, the report with the higher ballot wins.
   public ClusterMeasurements and(ClusterMeasurements other) {
-    SortedMap<ShardId, Shard> all = new TreeMap<>(shards);
-    other.shards.forEach(
-        (id, report) ->
-            all.merge(id, report, (one, next) -> one.ballot().isAbove(next.ballot()) ? one : next));
-    SortedMap<NodeId, SortedMap<NodeId, Long>> micros = new TreeMap<>(distances.roundTripMicros());
-    micros.putAll(other.distances.roundTripMicros());
-    SortedMap<NodeId, Long> spare = new TreeMap<>(spareBytes);
-    spare.putAll(other.spareBytes);
+    return merged(List.of(this, other));
+  }
+
+  static ClusterMeasurements merged(List<ClusterMeasurements> reports) {
+    SortedMap<ShardId, Shard> all = new TreeMap<>();
+    SortedMap<NodeId, SortedMap<NodeId, Long>> micros = new TreeMap<>();
+    SortedMap<NodeId, Long> spare = new TreeMap<>();
+    for (ClusterMeasurements each : reports) {
+      each.shards.forEach(
+          (id, report) ->
+              all.merge(
+                  id, report, (one, next) -> one.ballot().isAbove(next.ballot()) ? one : next));
+      micros.putAll(each.distances.roundTripMicros());
+      spare.putAll(each.spareBytes);
+    }
     return new ClusterMeasurements(all, new RoundTripMatrix(micros), spare);
   }
 }

@@ -191,6 +191,9 @@ public final class MapRecovery {
   /// Returns the map after a server has reported a shard for which it has a replica or an undecided
   /// transaction. An unknown shard is recorded as the target of a lost migration.
   public static ClusterMap withReplicaOf(ClusterMap map, ShardId shard) {
+    if (map.shard(shard).isPresent() && !isAnyAwaited(map)) {
+      return map;
+    }
     return awaiting(map, unusedIds(map).takeWhile(id -> id.compareTo(shard) <= 0));
   }
 
@@ -227,7 +230,15 @@ public final class MapRecovery {
     return new TreeSet<>(List.of(map.wishes().settings().getOrDefault(AWAITED, "").split(" ", -1)));
   }
 
+  /// A quick test for the usual case, since servers repeat their reports for every replica.
+  private static boolean isAnyAwaited(ClusterMap map) {
+    return map.wishes().settings().containsKey(AWAITED);
+  }
+
   private static ClusterMap without(ClusterMap map, String name) {
+    if (!isAnyAwaited(map)) {
+      return map;
+    }
     List<String> awaited = new ArrayList<>(awaited(map));
     return awaited.remove(name) ? withNames(map, awaited.stream()) : map;
   }

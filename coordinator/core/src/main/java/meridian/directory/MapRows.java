@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -21,10 +24,14 @@ import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.Value;
 import meridian.net.HostPort;
+import meridian.txn.Entry;
 
 /// Stores the cluster map in the directory: a JSON row for each node and shard that differs from
 /// the cluster file, one row for the shard boundaries, and one for each policy and setting. Later
 /// releases may add fields, but existing ones keep their meaning.
+///
+/// A large map has its shards and boundaries in [MapPages] instead. The first change after that
+/// feature is enabled converts the rows, permanently.
 public final class MapRows implements PolledDirectoryValue.Rows<ClusterMap> {
   /// The key of the map's change counter.
   public static final Key CHANGES = Key.tuple("map");
@@ -33,13 +40,17 @@ public final class MapRows implements PolledDirectoryValue.Rows<ClusterMap> {
   private static final String SHARD = "shard";
   private static final String POLICY = "policy";
   private static final String SETTING = "setting";
-  private static final Key CUTS = Key.tuple("cuts");
+  private static final Key CUTS = MapPages.HEAD;
   private static final Key AUTOMATION = Key.tuple("automation");
 
   private final Supplier<ClusterMap> first;
+  private final BooleanSupplier usesPages;
+  private final MapPages pages = new MapPages();
 
   /// @param first the initial map, from the cluster file
-  public MapRows(Supplier<ClusterMap> first) {
+  /// @param usesPages whether the cluster has enabled pages
+  public MapRows(Supplier<ClusterMap> first, BooleanSupplier usesPages) {
+    this.usesPages = usesPages;
     this.first = first;
   }
 
@@ -53,30 +64,45 @@ public final class MapRows implements PolledDirectoryValue.Rows<ClusterMap> {
             .map(prefix -> new Wanted(KeyRange.prefix(prefix), 0, false))
             .toList());
     ClusterMap begun = first.get();
-    ClusterMap bare =
-        new ClusterMap(changes, begun.nodes(), begun.shards()).with(begun.automation());
     ClusterMap map =
-        tx.get(CUTS).map(row -> MapJson.withCuts(bare, new JsonObject(row.toUtf8()))).orElse(bare);
-    for (var row : tx.scan(KeyRange.prefix(Key.tuple(POLICY))).stream().toList()) {
-      Policy policy = MapJson.policy(new JsonObject(row.value().toUtf8()));
-      map = map.with(map.wishes().with(policy.prefix(), Optional.of(policy)));
+        new ClusterMap(
+                changes,
+                begun.nodes(),
+                begun.shards(),
+                settings(tx, begun.automation()),
+                ShardBoundaries.FIRST)
+            .withStored(rows(tx, NODE).stream().map(row -> node(row.value())).toList());
+    Optional<Value> cuts = tx.get(CUTS);
+    if (cuts.filter(MapPages::isPaged).isPresent()) {
+      return pages.read(map, cuts.get(), tx::getAll);
     }
-    for (var row : tx.scan(KeyRange.prefix(Key.tuple(SETTING))).stream().toList()) {
-      map =
-          map.with(
-              map.wishes().with(Map.of((String) row.key().toTuple().get(1), row.value().toUtf8())));
-    }
-    for (var row : tx.scan(KeyRange.prefix(Key.tuple(NODE))).stream().toList()) {
-      map = map.withStored(node(row.value()));
-    }
-    for (var row : tx.scan(KeyRange.prefix(Key.tuple(SHARD))).stream().toList()) {
+    Map<ShardId, Configuration> configurations = new TreeMap<>();
+    for (Entry row : rows(tx, SHARD)) {
       JsonObject json = new JsonObject(row.value().toUtf8());
-      map = map.with(new ShardId(json.getInteger("id")), configuration(json));
+      configurations.put(new ShardId(json.getInteger("id")), configuration(json));
     }
-    return tx.get(AUTOMATION)
-        .map(row -> automation(new JsonObject(row.toUtf8())))
-        .map(map::with)
-        .orElse(map);
+    return cuts.map(row -> MapJson.withCuts(map, new JsonObject(row.toUtf8())))
+        .orElse(map)
+        .withConfigurations(configurations);
+  }
+
+  private static OperatorSettings settings(ReadTransaction tx, Automation initial) {
+    SortedMap<Key, Policy> policies = new TreeMap<>();
+    for (Entry row : rows(tx, POLICY)) {
+      Policy policy = MapJson.policy(new JsonObject(row.value().toUtf8()));
+      policies.put(policy.prefix(), policy);
+    }
+    SortedMap<String, String> settings = new TreeMap<>();
+    for (Entry row : rows(tx, SETTING)) {
+      settings.put((String) row.key().toTuple().get(1), row.value().toUtf8());
+    }
+    Automation automation =
+        tx.get(AUTOMATION).map(row -> automation(new JsonObject(row.toUtf8()))).orElse(initial);
+    return new OperatorSettings(automation, policies, settings);
+  }
+
+  private static List<Entry> rows(ReadTransaction tx, String family) {
+    return tx.scan(KeyRange.prefix(Key.tuple(family))).stream().toList();
   }
 
   @Override
@@ -84,16 +110,9 @@ public final class MapRows implements PolledDirectoryValue.Rows<ClusterMap> {
     if (!after.automation().equals(before.automation())) {
       tx.put(AUTOMATION, Value.utf8(encode(after.automation()).encode()));
     }
-    if (!after.cuts().equals(before.cuts()) || after.shards().size() != before.shards().size()) {
-      tx.put(CUTS, Value.utf8(MapJson.cuts(after).encode()));
-    }
+    writeShards(tx, before, after);
     write(tx, before.nodes(), after.nodes(), id -> Key.tuple(NODE, id.number()), MapRows::encode);
-    write(
-        tx,
-        before.shards(),
-        after.shards(),
-        id -> Key.tuple(SHARD, (long) id.number()),
-        MapRows::encode);
+
     write(
         tx,
         before.wishes().policies(),
@@ -106,6 +125,25 @@ public final class MapRows implements PolledDirectoryValue.Rows<ClusterMap> {
         after.wishes().settings(),
         name -> Key.tuple(SETTING, name),
         Value::utf8);
+  }
+
+  private void writeShards(Transaction tx, ClusterMap before, ClusterMap after) {
+    // The rows may have pages before this node has heard of the feature.
+    Optional<Value> head = tx.get(CUTS).filter(MapPages::isPaged);
+    if (head.isPresent() || usesPages.getAsBoolean()) {
+      rows(tx, SHARD).forEach(row -> tx.delete(row.key()));
+      pages.changedRows(head, after).forEach(tx::put);
+      return;
+    }
+    if (!after.cuts().equals(before.cuts()) || after.shards().size() != before.shards().size()) {
+      tx.put(CUTS, Value.utf8(MapJson.cuts(after).encode()));
+    }
+    write(
+        tx,
+        before.shards(),
+        after.shards(),
+        id -> Key.tuple(SHARD, (long) id.number()),
+        MapRows::encode);
   }
 
   private static <K, V> void write(

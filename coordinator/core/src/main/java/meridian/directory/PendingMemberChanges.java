@@ -3,10 +3,12 @@ package meridian.directory;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import meridian.directory.ClusterMap.Shard;
 import meridian.directory.ReplicaPlanner.MembershipOrder;
 import meridian.model.NodeId;
@@ -42,12 +44,22 @@ public final class PendingMemberChanges {
               .formatted(order.shard(), shard.configuration(), order.present()));
     }
     SortedSet<String> servers = servers(map, shard);
+    int recorded = servers.size();
     order.members().stream()
         .filter(server -> !shard.members().contains(server))
         .forEach(server -> servers.add(server.toString()));
-    return servers.isEmpty()
+    return servers.size() == recorded
         ? map
         : map.with(map.wishes().with(Map.of(name(shard), String.join(" ", servers))));
+  }
+
+  public static ClusterMap withAll(ClusterMap map, List<MembershipOrder> orders)
+      throws ChangeRefusedException {
+    ClusterMap all = map;
+    for (MembershipOrder order : orders) {
+      all = with(all, order);
+    }
+    return all;
   }
 
   /// For each shard that may still add `server`, returns a request that advances its configuration
@@ -61,7 +73,8 @@ public final class PendingMemberChanges {
 
   /// Returns the map without expired requests.
   public static ClusterMap pruned(ClusterMap map) {
-    List<String> open = map.shards().values().stream().map(PendingMemberChanges::name).toList();
+    Set<String> open =
+        map.shards().values().stream().map(PendingMemberChanges::name).collect(Collectors.toSet());
     SortedMap<String, String> settings = new TreeMap<>(map.wishes().settings());
     settings.keySet().removeIf(name -> name.startsWith(PREFIX) && !open.contains(name));
     return map.with(new OperatorSettings(map.automation(), map.wishes().policies(), settings));

@@ -1,27 +1,40 @@
 package meridian.directory;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import meridian.directory.ClusterMap.Shard;
 import meridian.directory.ClusterMap.State;
 import meridian.directory.Rebalancer.Cause;
 import meridian.directory.Rebalancer.Step;
 import meridian.directory.ReplicaPlanner.MembershipOrder;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 
-/// Executes the steps of a [Rebalancer], one at a time. It continues a step while that makes
-/// progress: loads change constantly, and a copy that restarts at each change never ends. It
-/// withdraws a step that stalls or delays the replacement of a dead server, so that one step cannot
-/// block all others (rule N10).
+/// Executes the steps of a [Rebalancer], concurrently for different shards, and within a limit for
+/// each server (rule N31). It continues a step while that makes progress: loads change constantly,
+/// and a copy that restarts at each change never ends. It withdraws a step that stalls or delays
+/// the replacement of a dead server, so that one step cannot block all others (rule N10).
 public final class ReplicaMover {
   /// A membership request to send now.
   ///
   /// @param news a line for the event log, unless the request is a repetition
   public record Action(MembershipOrder order, Optional<String> news) {}
+
+  /// The most concurrent moves to one server, and of the shards that one server holds.
+  public record Limits(int incoming, int outgoing) {
+    public static final Limits DEFAULT = new Limits(2, 4);
+  }
 
   /// How long a move may go without log progress, in addition to the time needed to copy the
   /// shard's state. The total doubles with each failure.
@@ -29,6 +42,9 @@ public final class ReplicaMover {
 
   private static final long COPIED_BYTES_PER_MILLI = 1_000;
   private static final int DOUBLINGS_MAX = 6;
+
+  /// A round ends once this many moves have to wait. After the loss of a region, thousands do.
+  private static final int BLOCKED_STEPS_MAX = 50;
 
   /// The number of stalls after which a shard yields to others. A single stall may be the target's
   /// fault.
@@ -45,98 +61,205 @@ public final class ReplicaMover {
 
   private record Failure(Cause cause, MembershipOrder order, List<NodeId> targets, long atMillis) {}
 
-  private final Rebalancer rebalancer = new Rebalancer();
-  private final List<Failure> failures = new ArrayList<>();
-  private Optional<Attempt> attempt = Optional.empty();
+  /// What the choice of new moves depends on, apart from failures.
+  private record Inputs(
+      ClusterMap map,
+      ClusterMeasurements reports,
+      List<NodeId> up,
+      List<NodeId> lost,
+      Set<ShardId> moving) {}
 
-  /// @param nowMillis a monotonic clock reading
-  public Optional<Action> next(
-      ClusterMap map, Predicate<NodeId> isUp, ClusterMeasurements reports, long nowMillis) {
-    failures.removeIf(failure -> !isOpen(failure.order(), map));
-    Optional<Step> planned =
-        plan(allowingBalance(map, isUp, reports), isUp, reports, nowMillis)
-            .map(step -> withUntriedTarget(step, map, isUp, reports, nowMillis));
-    Optional<Attempt> open = attempt.filter(last -> isOpen(last.step().order(), map));
-    if (open.isEmpty()) {
-      attempt = planned.map(step -> new Attempt(step, Long.MAX_VALUE, nowMillis));
-      return planned.map(ReplicaMover::begin);
-    }
-    Step step = open.get().step();
-    Shard shard = map.shard(step.order().shard()).orElseThrow();
-    Attempt present = progressed(open.get(), reports.of(shard.shard()), nowMillis);
-    Optional<String> obstacle = obstacle(step, map, isUp, planned);
-    if (obstacle.isEmpty()
-        && nowMillis - present.progressMillis() > stallTimeoutMillis(shard, reports)) {
-      failures.add(
-          new Failure(step.cause(), step.order(), stalled(step, shard, reports), nowMillis));
-      obstacle = Optional.of("the copy makes no progress");
-    }
-    attempt = obstacle.isEmpty() ? Optional.of(present) : Optional.empty();
-    return Optional.of(
-        obstacle
-            .map(why -> withdraw(shard, why))
-            .orElse(new Action(step.order(), Optional.empty())));
+  private final Limits limits;
+  private final Rebalancer rebalancer = new Rebalancer();
+  private final Map<ShardId, List<Failure>> failures = new TreeMap<>();
+  private final Map<ShardId, Attempt> attempts = new TreeMap<>();
+  private Optional<Inputs> lastPlanned = Optional.empty();
+
+  public ReplicaMover(Limits limits) {
+    this.limits = limits;
   }
 
-  /// Chooses the next move. A shard whose moves keep stalling yields to equally urgent shards with
-  /// fewer stalls; with several possible targets it would otherwise always come first.
-  private Optional<Step> plan(
+  /// Returns the requests to send now: withdrawals first, then the others in the order of their
+  /// shards.
+  ///
+  /// @param nowMillis a monotonic clock reading
+  public List<Action> next(
       ClusterMap map, Predicate<NodeId> isUp, ClusterMeasurements reports, long nowMillis) {
-    Rebalancer.Avoided resting =
-        (cause, shard, target) -> isCoolingDown(cause, shard, target, nowMillis);
-    Optional<Step> first = rebalancer.next(map, isUp, reports, nowMillis, resting);
-    long failed = first.map(step -> failuresOf(step.order().shard())).orElse(0L);
-    if (failed < FAILURES_TO_YIELD) {
-      return first;
+    failures.values().removeIf(ofShard -> !isOpen(ofShard.getFirst().order(), map));
+    attempts.values().removeIf(attempt -> !isOpen(attempt.step().order(), map));
+    List<NodeId> lost = rebalancer.lost(map, isUp, nowMillis);
+    List<Action> actions =
+        withdrawIf(
+            map,
+            attempt ->
+                obstacle(attempt.step(), map, isUp)
+                    .or(() -> checkProgress(attempt, map, reports, nowMillis)));
+    Set<ShardId> moving = Set.copyOf(attempts.keySet());
+    var inputs =
+        Optional.of(
+            new Inputs(
+                map, reports, map.nodes().keySet().stream().filter(isUp).toList(), lost, moving));
+    if (actions.isEmpty() && !(failures.isEmpty() && inputs.equals(lastPlanned))) {
+      lastPlanned = inputs;
+      var round = new PlanningRound(allowingBalance(map, isUp, reports), isUp, reports, lost);
+      actions.addAll(plan(round, map, isUp, nowMillis));
     }
-    Rebalancer.Avoided yielding =
-        (cause, shard, target) ->
-            failuresOf(shard) >= failed || resting.contains(cause, shard, target);
-    return rebalancer
-        .next(map, isUp, reports, nowMillis, yielding)
-        .filter(other -> other.cause() == first.orElseThrow().cause())
-        .or(() -> first);
+    if (!actions.isEmpty()) {
+      lastPlanned = Optional.empty();
+    }
+    attempts.forEach(
+        (id, attempt) ->
+            actions.add(
+                moving.contains(id)
+                    ? new Action(attempt.step().order(), Optional.empty())
+                    : begin(attempt.step())));
+    return actions;
+  }
+
+  private List<Action> withdrawIf(ClusterMap map, Function<Attempt, Optional<String>> reason) {
+    List<Action> withdrawals = new ArrayList<>();
+    for (Attempt attempt : List.copyOf(attempts.values())) {
+      reason
+          .apply(attempt)
+          .ifPresent(
+              why -> {
+                attempts.remove(attempt.step().order().shard());
+                withdrawals.add(withdraw(shardOf(attempt.step(), map), why));
+              });
+    }
+    return withdrawals;
+  }
+
+  /// Records a move's progress or its stall, and returns the reason to withdraw a stalled one.
+  private Optional<String> checkProgress(
+      Attempt last, ClusterMap map, ClusterMeasurements reports, long nowMillis) {
+    Step step = last.step();
+    Shard shard = shardOf(step, map);
+    Attempt present = progressed(last, reports.of(shard.shard()), nowMillis);
+    attempts.put(step.order().shard(), present);
+    if (nowMillis - present.progressMillis() > stallTimeoutMillis(shard, reports)) {
+      failures
+          .computeIfAbsent(step.order().shard(), _ -> new ArrayList<>())
+          .add(new Failure(step.cause(), step.order(), stalled(step, shard, reports), nowMillis));
+      return Optional.of("the copy makes no progress");
+    }
+    return Optional.empty();
+  }
+
+  /// Starts moves of the most urgent cause that has any, or returns the withdrawals that must come
+  /// first.
+  private List<Action> plan(
+      PlanningRound round, ClusterMap map, Predicate<NodeId> isUp, long nowMillis) {
+    var slots = new CopySlots(map, isUp, limits);
+    attempts.values().forEach(attempt -> count(attempt.step(), round, slots, map));
+    for (Cause cause : Cause.values()) {
+      Optional<Step> first =
+          round.steps(cause, _ -> true, resting(cause, nowMillis), _ -> false).findFirst();
+      if (first.isPresent()) {
+        List<Action> withdrawals =
+            withdrawIf(
+                map,
+                attempt -> first.filter(next -> displaces(next, attempt.step())).map(Step::why));
+        if (withdrawals.isEmpty()) {
+          start(cause, round, slots, map, nowMillis);
+        }
+        return withdrawals;
+      }
+    }
+    return List.of();
+  }
+
+  private static boolean displaces(Step next, Step step) {
+    return next.cause() == Cause.REPLACEMENT && step.cause() != Cause.REPLACEMENT;
+  }
+
+  private void start(
+      Cause cause, PlanningRound round, CopySlots slots, ClusterMap map, long nowMillis) {
+    SortedSet<Integer> ranks = new TreeSet<>(Set.of(0));
+    failures.keySet().forEach(shard -> ranks.add(rank(shard)));
+    for (int rank : ranks) {
+      Predicate<Shard> mayMove =
+          shard ->
+              slots.maySend(shard)
+                  && !attempts.containsKey(shard.shard().id())
+                  && rank(shard.shard().id()) == rank;
+      Iterator<Step> steps =
+          round.steps(cause, mayMove, resting(cause, nowMillis), slots::isBusy).iterator();
+      int blocked = 0;
+      while (blocked < BLOCKED_STEPS_MAX && steps.hasNext()) {
+        Step step = withUntriedTarget(steps.next(), round, slots);
+        Shard shard = shardOf(step, map);
+        if (mayMove.test(shard) && targets(step, shard).stream().noneMatch(slots::isBusy)) {
+          attempts.put(step.order().shard(), new Attempt(step, Long.MAX_VALUE, nowMillis));
+          count(step, round, slots, map);
+        } else {
+          blocked++;
+        }
+      }
+    }
+  }
+
+  private static void count(Step step, PlanningRound round, CopySlots slots, ClusterMap map) {
+    Shard shard = shardOf(step, map);
+    round.assume(step.order());
+    slots.take(shard, targets(step, shard));
+  }
+
+  /// Lower ranks move first. A shard whose moves keep stalling yields to equally urgent shards with
+  /// fewer stalls; with several possible targets it would otherwise always come first.
+  private int rank(ShardId shard) {
+    int failed = failuresOf(shard).size();
+    return failed < FAILURES_TO_YIELD ? 0 : failed;
   }
 
   /// Prefers a target that has not stalled on this shard. Otherwise two stalling targets would
   /// alternate forever.
-  private Step withUntriedTarget(
-      Step step,
-      ClusterMap map,
-      Predicate<NodeId> isUp,
-      ClusterMeasurements reports,
-      long nowMillis) {
+  private Step withUntriedTarget(Step step, PlanningRound round, CopySlots slots) {
     ShardId id = step.order().shard();
-    if (failuresOf(id) == 0) {
-      return step;
-    }
-    Rebalancer.Avoided tried =
-        (cause, shard, target) ->
-            cause != step.cause() || !shard.equals(id) || hasStalled(shard, target);
-    return rebalancer.next(map, isUp, reports, nowMillis, tried).orElse(step);
+    return failuresOf(id).isEmpty()
+        ? step
+        : round
+            .steps(
+                step.cause(),
+                shard -> shard.shard().id().equals(id),
+                this::hasStalled,
+                slots::isBusy)
+            .findFirst()
+            .orElse(step);
+  }
+
+  private static Shard shardOf(Step step, ClusterMap map) {
+    return map.shard(step.order().shard()).orElseThrow();
   }
 
   private boolean hasStalled(ShardId shard, NodeId target) {
-    return failures.stream()
-        .anyMatch(any -> any.order().shard().equals(shard) && any.targets().contains(target));
+    return failuresOf(shard).stream().anyMatch(any -> any.targets().contains(target));
   }
 
-  private long failuresOf(ShardId shard) {
-    return failures.stream().filter(any -> any.order().shard().equals(shard)).count();
+  private List<Failure> failuresOf(ShardId shard) {
+    return failures.getOrDefault(shard, List.of());
   }
 
-  /// Returns the map with balancing disabled while replicas are being copied, or while the cluster
+  /// Returns the map with balancing disabled while others are moving replicas, or while the cluster
   /// still has its initial layout. A copy to a server that is down does not count: if the request
   /// to cancel it were lost, it would block balancing forever.
-  private static ClusterMap allowingBalance(
+  private ClusterMap allowingBalance(
       ClusterMap map, Predicate<NodeId> isUp, ClusterMeasurements reports) {
     boolean isCopying =
-        reports.shards().values().stream()
-            .flatMap(shard -> shard.copies().keySet().stream())
+        reports.shards().entrySet().stream()
+            .filter(report -> !attempts.containsKey(report.getKey()))
+            .flatMap(
+                report ->
+                    report.getValue().copies().keySet().stream()
+                        .filter(node -> !isMember(node, report.getKey(), map)))
             .anyMatch(isUp);
     return map.changes() > 0 && !isCopying
         ? map
         : map.with(new Automation(map.automation().replaceAfter(), false));
+  }
+
+  private static boolean isMember(NodeId node, ShardId id, ClusterMap map) {
+    return map.shard(id).filter(shard -> shard.members().contains(node)).isPresent();
   }
 
   private static boolean isOpen(MembershipOrder order, ClusterMap map) {
@@ -145,12 +268,14 @@ public final class ReplicaMover {
         .isPresent();
   }
 
-  private boolean isCoolingDown(Cause cause, ShardId shard, NodeId target, long nowMillis) {
-    return failures.stream()
-        .filter(failure -> failure.cause() == cause && failure.order().shard().equals(shard))
-        .anyMatch(
+  /// Tests whether a copy of a shard to a node has stalled recently.
+  private BiPredicate<ShardId, NodeId> resting(Cause cause, long nowMillis) {
+    return (shard, target) ->
+        Loops.any(
+            failuresOf(shard),
             failure ->
-                failure.targets().contains(target)
+                failure.cause() == cause
+                    && failure.targets().contains(target)
                     && nowMillis - failure.atMillis() < COOLDOWN_MILLIS);
   }
 
@@ -167,15 +292,14 @@ public final class ReplicaMover {
   private long stallTimeoutMillis(Shard shard, ClusterMeasurements reports) {
     long bytes =
         reports.of(shard.shard()).map(one -> one.bytes().total() + one.uncountedBytes()).orElse(0L);
-    long failed = failuresOf(shard.shard().id());
+    long failed = failuresOf(shard.shard().id()).size();
     return (STALL_TIMEOUT_MILLIS + bytes / COPIED_BYTES_PER_MILLI)
         << Math.min(failed, DOUBLINGS_MAX);
   }
 
   /// Returns a reason to withdraw a step, other than a stall.
-  private static Optional<String> obstacle(
-      Step step, ClusterMap map, Predicate<NodeId> isUp, Optional<Step> planned) {
-    Shard shard = map.shard(step.order().shard()).orElseThrow();
+  private static Optional<String> obstacle(Step step, ClusterMap map, Predicate<NodeId> isUp) {
+    Shard shard = shardOf(step, map);
     for (NodeId target : targets(step, shard)) {
       if (!isUp.test(target) || !isIn(target, map)) {
         return Optional.of(target + " cannot take a replica now");
@@ -186,9 +310,7 @@ public final class ReplicaMover {
             .allMatch(member -> step.order().members().contains(member) || isIn(member, map))) {
       return Optional.of("the drain was undone");
     }
-    return planned
-        .filter(next -> next.cause() == Cause.REPLACEMENT && step.cause() != Cause.REPLACEMENT)
-        .map(Step::why);
+    return Optional.empty();
   }
 
   private static boolean isIn(NodeId id, ClusterMap map) {

@@ -1,7 +1,6 @@
 package meridian.directory;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -37,13 +36,14 @@ public final class ReplicaPlanner {
   private static final int REPLICAS_MAX = 9;
   private static final long MEBIBYTE = 1 << 20;
 
-  /// The granularity at which round-trip times are compared.
-  private static final long NEAR_MICROS = 20_000;
-
   private final ClusterMap map;
   private final Predicate<NodeId> isUp;
   private final ClusterMeasurements reports;
   private final BiPredicate<ShardId, NodeId> isAvoided;
+  private final Predicate<NodeId> isBusy;
+
+  /// Created on first use, since that takes a pass over all shards.
+  private Optional<TargetSelector> selector = Optional.empty();
 
   /// @param isUp whether a node is reachable from this one
   public ReplicaPlanner(ClusterMap map, Predicate<NodeId> isUp) {
@@ -52,19 +52,37 @@ public final class ReplicaPlanner {
 
   /// Creates a planner that considers reported sizes, loads and distances.
   public ReplicaPlanner(ClusterMap map, Predicate<NodeId> isUp, ClusterMeasurements reports) {
-    this(map, isUp, reports, (shard, node) -> false);
+    this(map, isUp, reports, (shard, node) -> false, node -> false);
   }
 
-  /// @param isAvoided whether a node must not get a new replica of a shard
-  ReplicaPlanner(
+  private ReplicaPlanner(
       ClusterMap map,
       Predicate<NodeId> isUp,
       ClusterMeasurements reports,
-      BiPredicate<ShardId, NodeId> isAvoided) {
+      BiPredicate<ShardId, NodeId> isAvoided,
+      Predicate<NodeId> isBusy) {
     this.reports = reports;
     this.map = map;
     this.isUp = isUp;
     this.isAvoided = isAvoided;
+    this.isBusy = isBusy;
+  }
+
+  /// Returns a planner with other restrictions, which shares this one's [TargetSelector].
+  ///
+  /// @param avoided whether a node must not get a new replica of a shard
+  /// @param busy whether to prefer other nodes that are placed equally well
+  ReplicaPlanner avoiding(BiPredicate<ShardId, NodeId> avoided, Predicate<NodeId> busy) {
+    var restricted = new ReplicaPlanner(map, isUp, reports, avoided, busy);
+    restricted.selector = Optional.of(selector());
+    return restricted;
+  }
+
+  TargetSelector selector() {
+    if (selector.isEmpty()) {
+      selector = Optional.of(new TargetSelector(map, isUp, reports));
+    }
+    return selector.get();
   }
 
   /// Plans the move of one replica to another node.
@@ -105,7 +123,7 @@ public final class ReplicaPlanner {
       checkExists(node);
     }
     List<MembershipOrder> orders = new ArrayList<>();
-    ClusterMap planned = map;
+    var planned = new TargetSelector(map, isUp, reports);
     for (Shard shard : map.shards().values()) {
       List<NodeId> next = shard.members();
       for (NodeId gone : nodes) {
@@ -115,9 +133,7 @@ public final class ReplicaPlanner {
       }
       if (!next.equals(shard.members())) {
         MembershipOrder order = checked(shard, next);
-        planned =
-            planned.with(
-                order.shard(), new Configuration(order.present() + 1, order.members(), List.of()));
+        planned.assume(order);
         orders.add(order);
       }
     }
@@ -125,13 +141,14 @@ public final class ReplicaPlanner {
   }
 
   private NodeId successor(
-      ClusterMap planned, Shard shard, List<NodeId> members, List<NodeId> leaving)
+      TargetSelector planned, Shard shard, List<NodeId> members, List<NodeId> leaving)
       throws ChangeRefusedException {
     List<NodeId> staying = members.stream().filter(any -> !leaving.contains(any)).toList();
-    return best(
-            planned,
+    return planned
+        .best(
             staying,
-            allowed(shard).and(any -> !leaving.contains(any) && !members.contains(any)))
+            allowed(shard).and(any -> !leaving.contains(any) && !members.contains(any)),
+            isBusy)
         .orElseThrow(
             () ->
                 ChangeRefusedException.temporary(
@@ -144,8 +161,9 @@ public final class ReplicaPlanner {
   Optional<MembershipOrder> moveOff(Shard shard, NodeId node) {
     Predicate<NodeId> other = allowed(shard).and(any -> !any.equals(node));
     NodeId holder = ServerReplacement.latestReplacement(map, map.serverOf(node));
-    return Stream.of(other.and(any -> map.serverOf(any).equals(holder)), other)
-        .flatMap(may -> best(map, others(shard, node), may).stream())
+    Predicate<NodeId> isOnHolder = any -> map.serverOf(any).equals(holder);
+    return (isUp.test(holder) ? Stream.of(isOnHolder.and(other), other) : Stream.of(other))
+        .flatMap(may -> best(others(shard, node), may).stream())
         .flatMap(next -> possible(shard, replaced(shard.members(), node, next)).stream())
         .findFirst();
   }
@@ -163,7 +181,7 @@ public final class ReplicaPlanner {
                   .toList());
       List<NodeId> staying = before.stream().filter(any -> !any.equals(crowded)).toList();
       next =
-          best(map, staying, allowed(shard).and(any -> !shard.members().contains(any)))
+          best(staying, allowed(shard).and(any -> !shard.members().contains(any)))
               .map(target -> replaced(before, crowded, target))
               .orElse(before);
     }
@@ -175,15 +193,14 @@ public final class ReplicaPlanner {
   /// Plans the move of a replica to a node in the same region whose load afterwards does not exceed
   /// the source's.
   Optional<MembershipOrder> moveToLessLoaded(Shard shard, Node node) {
-    if (!shard.members().contains(node.id())) {
+    double less = selector().load(node.id()) - 2 * reports.weight(shard.shard());
+    if (selector().lowestLoad(node.region()) > less) {
       return Optional.empty();
     }
-    double less = weight(map, node.id()) - 2 * reports.weight(shard.shard());
     return best(
-            map,
             others(shard, node.id()),
             allowed(shard)
-                .and(any -> region(any).equals(node.region()) && weight(map, any) <= less))
+                .and(any -> region(any).equals(node.region()) && selector().load(any) <= less))
         .flatMap(next -> possible(shard, replaced(shard.members(), node.id(), next)));
   }
 
@@ -217,7 +234,7 @@ public final class ReplicaPlanner {
     List<NodeId> members = new ArrayList<>(shard.members());
     while (members.size() < count) {
       members.add(
-          best(map, members, any -> mayHold(shard, any))
+          best(members, any -> mayHold(shard, any))
               .orElseThrow(
                   () ->
                       ChangeRefusedException.temporary(
@@ -234,7 +251,7 @@ public final class ReplicaPlanner {
   Optional<MembershipOrder> grow(Shard shard, int count) {
     List<NodeId> next = new ArrayList<>(shard.members());
     for (int lacking = count - next.size(); lacking > 0; lacking--) {
-      best(map, next, allowed(shard)).ifPresent(next::add);
+      best(next, allowed(shard)).ifPresent(next::add);
     }
     int size = next.size() % 2 == 0 ? next.size() - 1 : next.size();
     return size > shard.members().size()
@@ -302,10 +319,6 @@ public final class ReplicaPlanner {
     return policy(shard)
         .filter(policy -> complaint(policy, shard.members()).isPresent())
         .flatMap(policy -> meeting(policy, mayStay, allowed(shard)))
-        // Require `allowed` of the members that stay too, not only of new ones. A change that only
-        // removes replicas has no new members, so after a stall it would otherwise be chosen again
-        // every time, and block other shards.
-        .filter(next -> next.stream().allMatch(allowed(shard)))
         .flatMap(next -> possible(shard, next));
   }
 
@@ -403,7 +416,9 @@ public final class ReplicaPlanner {
   }
 
   private long firstOf(NodeId node) {
-    return map.shardMap().shards().stream()
+    return map.shards().tailMap(new ShardId(1)).values().stream()
+        .map(Shard::shard)
+        .filter(shard -> !shard.range().isEmpty())
         .filter(shard -> shard.replicas().getFirst().equals(node))
         .count();
   }
@@ -429,7 +444,7 @@ public final class ReplicaPlanner {
       members.remove(memberToRemove(members));
     }
     for (int lacking = policy.replicas() - members.size(); lacking > 0; lacking--) {
-      best(map, members, mayAdd.and(node -> policy.allows(region(node)))).ifPresent(members::add);
+      best(members, mayAdd.and(node -> policy.allows(region(node)))).ifPresent(members::add);
     }
     return members;
   }
@@ -439,10 +454,11 @@ public final class ReplicaPlanner {
   }
 
   private Predicate<NodeId> allowed(Shard shard) {
+    Optional<Policy> placement = policy(shard);
     return node ->
         !isAvoided.test(shard.shard().id(), node)
             && mayHold(shard, node)
-            && policy(shard).map(policy -> policy.allows(region(node))).orElse(true);
+            && placement.map(policy -> policy.allows(region(node))).orElse(true);
   }
 
   /// Keeps the directory off sibling nodes: nodes learn of siblings from the directory, so it must
@@ -513,49 +529,8 @@ public final class ReplicaPlanner {
 
   // ---- node selection
 
-  /// The server for a new replica. It prefers a region that has none, then free space, then a short
-  /// distance to the other members, then a low load.
-  private Optional<NodeId> best(ClusterMap planned, List<NodeId> others, Predicate<NodeId> may) {
-    SiblingBalancer siblings = new SiblingBalancer(map, this, reports);
-    return map.nodes().values().stream()
-        .filter(node -> node.state() == State.IN && isUp.test(node.id()) && may.test(node.id()))
-        .filter(node -> !others.contains(node.id()))
-        .filter(node -> SiblingMapOperations.colocated(map, others, node.id()).isEmpty())
-        .min(
-            Comparator.<Node>comparingLong(node -> inRegion(others, node.region()))
-                .thenComparing(node -> spareBytes(node.id()) <= 0)
-                .thenComparingLong(node -> distance(node.region(), others))
-                .thenComparingDouble(node -> weight(planned, node.id()))
-                .thenComparing(node -> !siblings.isAligned(node.id(), others)))
-        .map(Node::id);
-  }
-
-  /// Returns the measured distance from a region to the nearest of `members`, which determines vote
-  /// latency.
-  private long distance(RegionId region, List<NodeId> members) {
-    return members.stream()
-        .flatMap(member -> reports.distances().from(member).entrySet().stream())
-        .filter(
-            to -> map.node(to.getKey()).filter(node -> node.region().equals(region)).isPresent())
-        .mapToLong(to -> to.getValue() / NEAR_MICROS)
-        .min()
-        .orElse(Long.MAX_VALUE);
-  }
-
-  /// The load of a node's whole server.
-  double weight(ClusterMap planned, NodeId node) {
-    return weight(planned, SiblingMapOperations.namedBy(map, map.serverOf(node)));
-  }
-
-  private double weight(ClusterMap planned, List<NodeId> nodes) {
-    return planned.shards().values().stream()
-        .filter(shard -> !Collections.disjoint(shard.members(), nodes))
-        .mapToDouble(shard -> reports.weight(shard.shard()))
-        .sum();
-  }
-
-  double nodeWeight(NodeId node) {
-    return weight(map, List.of(node));
+  private Optional<NodeId> best(List<NodeId> others, Predicate<NodeId> may) {
+    return selector().best(others, may, isBusy);
   }
 
   /// Chooses the member to remove. Prefers a dead one, then one in the region with the most

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -53,15 +55,17 @@ public final class ReportRows {
   ///
   /// @throws meridian.client.MeridianException if the directory cannot be reached
   public static ClusterMeasurements read(Database directory, Predicate<NodeId> isUp) {
-    ClusterMeasurements all = ClusterMeasurements.NONE;
+    List<ClusterMeasurements> all = new ArrayList<>();
     for (var row :
         directory.read(
             ReadOptions.NEAREST,
             tx -> tx.scan(KeyRange.prefix(Key.tuple(REPORT))).stream().toList())) {
       NodeId by = new NodeId((Long) row.key().toTuple().get(1));
-      all = isUp.test(by) ? all.and(decode(by, parse(row.value()))) : all;
+      if (isUp.test(by)) {
+        all.add(decode(by, parse(row.value())));
+      }
     }
-    return all;
+    return ClusterMeasurements.merged(all);
   }
 
   private static JsonObject parse(Value row) {

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.directory.ClusterMap.Shard;
 import meridian.directory.ReplicaPlanner.MembershipOrder;
@@ -22,15 +22,15 @@ import meridian.model.ShardId;
 
 final class SiblingBalancer {
   private final ClusterMap map;
-  private final ReplicaPlanner planner;
+  private final NodeLoads loads;
   private final ClusterMeasurements reports;
 
   /// Each server's nodes that are in service, the first node first.
   private final Map<NodeId, List<NodeId>> byServer = new HashMap<>();
 
-  SiblingBalancer(ClusterMap map, ReplicaPlanner planner, ClusterMeasurements reports) {
+  SiblingBalancer(ClusterMap map, NodeLoads loads, ClusterMeasurements reports) {
     this.map = map;
-    this.planner = planner;
+    this.loads = loads;
     this.reports = reports;
     for (ClusterMap.Node node : map.nodes().values()) {
       if (node.state() == ClusterMap.State.IN) {
@@ -39,17 +39,19 @@ final class SiblingBalancer {
     }
   }
 
-  /// The next move within a server, if one is needed.
-  Optional<MembershipOrder> next() {
+  /// Plans moves within servers, the most useful first.
+  Stream<MembershipOrder> moves(ReplicaPlanner planner, Predicate<Shard> mayMove) {
+    if (byServer.values().stream().allMatch(nodes -> nodes.size() == 1)) {
+      return Stream.empty();
+    }
     List<Shard> shards =
         map.shards().values().stream()
             .filter(shard -> !shard.shard().id().equals(ShardId.DIRECTORY))
             .filter(shard -> nodesOnSameServer(anchor(shard.members())).size() > 1)
             .toList();
-    return shards.stream()
-        .flatMap(this::alignments)
-        .findFirst()
-        .or(() -> shards.stream().flatMap(this::loadMoves).findFirst());
+    return Stream.concat(
+        shards.stream().filter(mayMove).flatMap(shard -> alignments(shard, planner)),
+        shards.stream().filter(mayMove).flatMap(shard -> loadMoves(shard, planner)));
   }
 
   /// Whether `node` has the same index on its server as the anchor of `others`, the member on the
@@ -58,7 +60,7 @@ final class SiblingBalancer {
     return others.isEmpty() || counterpart(anchor(others), node).equals(node);
   }
 
-  private Stream<MembershipOrder> alignments(Shard shard) {
+  private Stream<MembershipOrder> alignments(Shard shard, ReplicaPlanner planner) {
     NodeId anchor = anchor(shard.members());
     return shard.members().stream()
         .flatMap(
@@ -66,12 +68,12 @@ final class SiblingBalancer {
                 planner.moveWithinServer(shard, member, counterpart(anchor, member)).stream());
   }
 
-  private Stream<MembershipOrder> loadMoves(Shard shard) {
+  private Stream<MembershipOrder> loadMoves(Shard shard, ReplicaPlanner planner) {
     NodeId anchor = anchor(shard.members());
-    double less = planner.nodeWeight(anchor) - 2 * reports.weight(shard.shard());
+    double less = loads.ofNode(anchor) - 2 * reports.weight(shard.shard());
     return nodesOnSameServer(anchor).stream()
-        .filter(node -> planner.nodeWeight(node) <= less)
-        .sorted(Comparator.comparingDouble(planner::nodeWeight))
+        .filter(node -> loads.ofNode(node) <= less)
+        .sorted(Comparator.comparingDouble(loads::ofNode))
         .flatMap(node -> planner.moveWithinServer(shard, anchor, node).stream());
   }
 

@@ -27,6 +27,10 @@ public final class SplitPlanner {
     this.planner = planner;
   }
 
+  ShardMap shards() {
+    return shards;
+  }
+
   /// Plans the migration of a shard's keys from `at` onward to a new shard. Plans nothing if that
   /// split is already planned or done.
   public ClusterMap split(ShardId id, Key at) throws ChangeRefusedException {

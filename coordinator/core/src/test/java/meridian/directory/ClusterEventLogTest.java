@@ -16,8 +16,8 @@ class ClusterEventLogTest {
     try (var directory = Meridian.connect(InMemoryTransport.ofTwoRegions(), Options.defaults())) {
       var log = new ClusterEventLog(new NodeId(1), () -> directory);
       Instant at = Instant.parse("2026-01-01T00:00:00Z");
-      log.append(at, "first");
-      log.append(at, "second");
+      log.append(at, List.of("first"));
+      log.append(at, List.of("second"));
       assertEquals(
           List.of("second", "first"),
           log.last(5).stream().map(ClusterEventLog.Event::what).toList());

@@ -89,18 +89,18 @@ class ConvergenceTest {
     /// Runs the rebalancer until it is idle. Time skips ahead while it has no work or waits for a
     /// stalled copy.
     void run() {
-      ReplicaMover mover = new ReplicaMover();
+      ReplicaMover mover =
+          new ReplicaMover(
+              seed % 2 == 0 ? ReplicaMover.Limits.DEFAULT : new ReplicaMover.Limits(1, 1));
       ClusterMeasurements reports = ClusterMeasurements.NONE;
       long nowMillis = 0;
       for (int step = 0, idle = 0; step < 300 && idle < 4; step++) {
-        Optional<ReplicaMover.Action> action = mover.next(map, this::isUp, reports, nowMillis);
+        List<ReplicaMover.Action> actions = mover.next(map, this::isUp, reports, nowMillis);
         reports =
-            action
-                .map(ReplicaMover.Action::order)
-                .map(this::apply)
-                .orElse(ClusterMeasurements.NONE);
-        idle = action.isEmpty() ? idle + 1 : 0;
-        nowMillis += action.isEmpty() || !reports.shards().isEmpty() ? 2_000_000 : 500;
+            ClusterMeasurements.merged(
+                actions.stream().map(action -> apply(action.order())).toList());
+        idle = actions.isEmpty() ? idle + 1 : 0;
+        nowMillis += actions.isEmpty() || !reports.shards().isEmpty() ? 2_000_000 : 500;
       }
     }
 

@@ -2,14 +2,17 @@ package meridian.directory;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import meridian.directory.ClusterMap.Node;
 import meridian.directory.ClusterMap.Shard;
 import meridian.directory.ClusterMap.State;
 import meridian.entry.Configuration;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
@@ -56,5 +59,23 @@ final class Maps {
 
   static ClusterMap in(State state, int node, ClusterMap map) {
     return map.with(map.node(n(node)).orElseThrow().in(state));
+  }
+
+  /// Returns a map whose shards are all on n1, n2 and n3, with split keys of the given length.
+  static ClusterMap ofShards(int servers, int count, int keyBytes) {
+    ClusterMap small = ofServers(servers);
+    SortedMap<ShardId, Shard> shards = new TreeMap<>(small.shards().headMap(S1));
+    var boundaries = new TreeSet<Key>();
+    Key start = Key.EMPTY;
+    for (int i = 1; i <= count; i++) {
+      Key end = Key.utf8("k".repeat(keyBytes - 6) + (100_000 + i));
+      shards.put(
+          new ShardId(i),
+          shard(new ShardId(i), i == count ? KeyRange.from(start) : KeyRange.of(start, end)));
+      boundaries.add(start);
+      start = end;
+    }
+    return new ClusterMap(1, small.nodes(), shards)
+        .with(new ShardBoundaries(Migrations.NONE, boundaries, Optional.empty()));
   }
 }

@@ -34,7 +34,7 @@ class ReplicaMoverTest {
   private static final MembershipOrder DRAIN = new MembershipOrder(S0, 0, nodes(1, 4, 3));
   private static final MembershipOrder WITHDRAWAL = new MembershipOrder(S0, 0, nodes(1, 2, 3));
 
-  private final ReplicaMover mover = new ReplicaMover();
+  private final ReplicaMover mover = new ReplicaMover(new ReplicaMover.Limits(1, 1));
   private final TreeSet<NodeId> down = new TreeSet<>();
   private ClusterMeasurements reports = ClusterMeasurements.NONE;
   private ClusterMap map =
@@ -42,7 +42,9 @@ class ReplicaMoverTest {
           .with(new Automation(Duration.ofMillis(REPLACE_AFTER_MILLIS), false));
 
   private Optional<ReplicaMover.Action> action(long millis) {
-    return mover.next(map, node -> !down.contains(node), reports, millis);
+    var actions = mover.next(map, node -> !down.contains(node), reports, millis);
+    assertTrue(actions.size() <= 1, actions::toString);
+    return actions.stream().findFirst();
   }
 
   private MembershipOrder next(long millis) {

@@ -2,6 +2,7 @@ package meridian.config;
 
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,6 +25,7 @@ public final class MapFile {
 
   public static JsonObject write(ClusterMap map) {
     JsonArray nodes = new JsonArray();
+    var shardsByNode = map.shardsByNode();
     for (ClusterMap.Node node : map.nodes().values()) {
       nodes.add(
           MapJson.putRelations(new JsonObject(), node)
@@ -33,7 +35,7 @@ public final class MapFile {
               .put("port", node.address().port())
               .put("disk", node.disk())
               .put("state", node.state().name().toLowerCase(Locale.ROOT))
-              .put("replicas", map.replicasOf(node.id())));
+              .put("replicas", shardsByNode.getOrDefault(node.id(), List.of()).size()));
     }
     JsonArray shards = new JsonArray();
     for (ClusterMap.Shard shard : map.shards().values()) {
@@ -72,32 +74,34 @@ public final class MapFile {
       Policy policy = MapJson.policy((JsonObject) each);
       map = map.with(map.wishes().with(policy.prefix(), Optional.of(policy)));
     }
-    for (var setting : json.getJsonObject("settings", new JsonObject())) {
-      map = map.with(map.wishes().with(Map.of(setting.getKey(), (String) setting.getValue())));
-    }
+    Map<String, String> settings = new TreeMap<>();
+    json.getJsonObject("settings", new JsonObject())
+        .forEach(setting -> settings.put(setting.getKey(), (String) setting.getValue()));
+    List<ClusterMap.Node> nodes = new ArrayList<>();
     for (Object each : json.getJsonArray("nodes")) {
       JsonObject node = (JsonObject) each;
       NodeId id = node(node.getString("node"));
-      map =
-          map.withStored(
-              new ClusterMap.Node(
-                  id,
-                  new RegionId(node.getString("region")),
-                  new HostPort(node.getString("host"), node.getInteger("port")),
-                  node.getLong("disk"),
-                  ClusterMap.State.valueOf(node.getString("state").toUpperCase(Locale.ROOT)),
-                  MapJson.replaces(node),
-                  MapJson.server(node, id)));
+      nodes.add(
+          new ClusterMap.Node(
+              id,
+              new RegionId(node.getString("region")),
+              new HostPort(node.getString("host"), node.getInteger("port")),
+              node.getLong("disk"),
+              ClusterMap.State.valueOf(node.getString("state").toUpperCase(Locale.ROOT)),
+              MapJson.replaces(node),
+              MapJson.server(node, id)));
     }
+    Map<ShardId, Configuration> configurations = new TreeMap<>();
     for (Object each : json.getJsonArray("shards")) {
       JsonObject shard = (JsonObject) each;
       List<NodeId> members =
           shard.getJsonArray("members").stream().map(name -> node((String) name)).toList();
-      map =
-          map.with(
-              shard(shard.getString("shard")),
-              new Configuration(shard.getInteger("configuration"), members, List.of()));
+      configurations.put(
+          shard(shard.getString("shard")),
+          new Configuration(shard.getInteger("configuration"), members, List.of()));
     }
+    map =
+        map.with(map.wishes().with(settings)).withStored(nodes).withConfigurations(configurations);
     return json.containsKey("automation")
         ? map.with(MapRows.automation(json.getJsonObject("automation")))
         : map;

@@ -17,6 +17,7 @@ import meridian.simulate.control.ControlSimulation;
 import meridian.simulate.federation.FederatedLatency;
 import meridian.simulate.federation.FederatedSimulation;
 import meridian.simulate.fixed.Simulation;
+import meridian.simulate.large.LargeSimulation;
 import meridian.simulate.latency.HeatMap;
 import meridian.simulate.latency.LatencySimulation;
 import meridian.simulate.ledger.LedgerChecks;
@@ -99,6 +100,14 @@ public final class SimulateCommand implements Callable<Integer> {
   private boolean isControl;
 
   @Option(
+      names = "--large",
+      description = {
+        "Run the planners of 100 servers and 10,000 shards through the loss of a server and a region.",
+        "Replica copies are modelled. Example: meridian simulate --large --seed 2"
+      })
+  private boolean isLarge;
+
+  @Option(
       names = "--federation",
       paramLabel = "N",
       description = {
@@ -174,6 +183,9 @@ public final class SimulateCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     check();
+    if (isLarge) {
+      return runLarge(spec.commandLine().getOut());
+    }
     if (latency) {
       return measure(spec.commandLine().getOut());
     }
@@ -215,6 +227,33 @@ public final class SimulateCommand implements Callable<Integer> {
     return options.equals(Simulation.Options.swarm(number, Simulation.Options.ALL, leaderless))
         ? Swarm.run(number, leaderless, printer)
         : Simulation.run(options, printer);
+  }
+
+  private int runLarge(PrintWriter out) {
+    for (var option : spec.commandLine().getParseResult().matchedOptions()) {
+      if (!List.of("--large", "--seed", "--json", "--format").contains(option.longestName())) {
+        throw wrong("--large runs one seed of its own cluster: omit " + option.longestName());
+      }
+    }
+    if (format == Format.SVG) {
+      throw wrong("--large has no heat map: use --format table or json");
+    }
+    try {
+      LargeSimulation.run(
+          seed.orElse(1L),
+          LargeSimulation.SERVERS,
+          LargeSimulation.SHARDS,
+          System::nanoTime,
+          phase -> {
+            out.println(json || format == Format.JSON ? phase.json() : phase.line());
+            out.flush();
+          });
+      return ExitCode.OK;
+    } catch (SimulationFailed failed) {
+      printFailure(failed, out);
+      out.flush();
+      return ExitCode.FAILED;
+    }
   }
 
   private int measure(PrintWriter out) {

@@ -7,6 +7,7 @@ import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.node.Effects;
+import meridian.state.SettledShards;
 import meridian.storage.Feature;
 
 /// What a replica's node knows of the cluster: maps, enabled features, settings and policies.
@@ -24,14 +25,16 @@ public interface ClusterView {
   /// The history that change feeds need, as far as this node knows.
   ProtectedTimestamps protectedTimestamps();
 
-  /// Whether this node addresses routine messages to servers instead of shards.
-  boolean sharesMessages();
+  SettledShards settledShards();
+
+  /// Tells the other shards how far this one has settled its transactions.
+  void reportSettled(Effects out);
 
   /// The replicas of any shard.
   List<NodeId> replicas(ShardId shard);
 
-  /// All shards but this one.
-  List<ShardMap.Shard> otherShards();
+  /// Whether [#recordedMap] lists this node as a replica of some keys.
+  boolean isRecordedWithKeys();
 
   /// The newest map that this node has heard of.
   ShardMap map();

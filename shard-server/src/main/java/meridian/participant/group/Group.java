@@ -10,6 +10,9 @@ public interface Group extends ReplicatedLog, ClusterView, ResourcePressure {
   /// For how long this replica has been idle, or zero (rule B10).
   long idleMicros();
 
+  /// Whether this replica leads a shard that nobody has used for long, at any replica (rule B14).
+  boolean isDormant();
+
   /// Returns the shard with the keys that it owns according to its applied log.
   ShardMap.Shard shard();
 

@@ -3,7 +3,7 @@ package meridian.participant.maintenance;
 import java.util.Optional;
 import meridian.model.Timestamp;
 import meridian.node.Now;
-import meridian.participant.group.ClusterView;
+import meridian.participant.group.Group;
 import meridian.participant.group.Settings;
 
 /// Decides when a leader logs a `ClosedTimestamp` (rule K2):
@@ -17,13 +17,16 @@ import meridian.participant.group.Settings;
 /// A closed timestamp trails the clock, so that writes in flight need not be pushed above it.
 /// Timestamps are closed only through the log, since the next leader would not know of any others.
 final class ClosedTimestampScheduler {
-  private final ClusterView cluster;
+  /// How far the closed timestamp of a dormant shard may fall behind (rule B14).
+  private static final long DORMANT_MICROS = 3_000_000;
+
+  private final Group group;
 
   /// The number of the time interval in which a timestamp was last closed.
   private long closedIn;
 
-  ClosedTimestampScheduler(ClusterView cluster) {
-    this.cluster = cluster;
+  ClosedTimestampScheduler(Group group) {
+    this.group = group;
   }
 
   /// Returns the timestamp to close now, if any.
@@ -34,12 +37,13 @@ final class ClosedTimestampScheduler {
   /// @param wanted a timestamp to close as soon as it trails the clock by the configured lag
   Optional<Timestamp> due(
       Timestamp clock, Timestamp logged, Timestamp awaited, Timestamp wanted, Now now) {
-    Settings settings = cluster.currentSettings();
+    Settings settings = group.currentSettings();
     Timestamp trailing = clock.minusMillis(settings.closedLagMillis());
     long interval = now.monotonicMicros() / settings.closeMicros();
     boolean urgent = awaited.isAfter(logged) && !awaited.isAfter(clock);
     boolean enough = wanted.isAfter(logged) && !trailing.isBefore(wanted);
-    if (interval == closedIn && !urgent && !enough) {
+    long stride = group.isDormant() ? Math.max(1, DORMANT_MICROS / settings.closeMicros()) : 1;
+    if (interval / stride == closedIn / stride && !urgent && !enough) {
       return Optional.empty();
     }
     closedIn = interval;

@@ -1,15 +1,9 @@
 package meridian.participant.maintenance;
 
-import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import meridian.commit.ParticipantMessage;
 import meridian.entry.Command;
 import meridian.model.KeyRange;
-import meridian.model.NodeId;
 import meridian.model.ShardId;
-import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.node.Effects;
 import meridian.node.Now;
@@ -22,18 +16,16 @@ import meridian.state.ShardState;
 /// reports to the other shards which transactions are settled here.
 public final class GarbageCollector {
   /// The maximum number of collection intervals between an idle shard's rounds. Idle shards back
-  /// off because each round causes work at every other shard.
+  /// off because each round causes work at every other server.
   private static final long IDLE_PERIODS_MAX = 6;
 
   private final ShardId shard;
   private final Settings settings;
   private final Group group;
-  private final ShardState shardState;
+
   private final HorizonTracker horizon;
 
-  /// For each other shard, the begin time up to which it has settled all transactions. Later
-  /// outcomes must be kept for it (rule G3).
-  private final SortedMap<ShardId, Timestamp> resolvedElsewhere = new TreeMap<>();
+  private final AwaitedParticipants awaited;
 
   private long collectedMicros;
 
@@ -50,12 +42,9 @@ public final class GarbageCollector {
     this.shard = shard;
     this.settings = settings;
     this.group = group;
-    this.shardState = shardState;
-    this.horizon = horizon;
-  }
 
-  public void on(ParticipantMessage.Resolved m) {
-    resolvedElsewhere.merge(m.from(), m.through(), Timestamp::max);
+    this.horizon = horizon;
+    this.awaited = new AwaitedParticipants(shardState, settings.outcomeMillis());
   }
 
   public void tick(Voter leading, Timestamp clock, Now now, Effects out) {
@@ -92,23 +81,6 @@ public final class GarbageCollector {
     return group.recordedConfiguration() == group.configuration().number();
   }
 
-  /// Sends `Resolved` to the other shards, once per server where possible. One message per pair of
-  /// shards would dominate the work of a large idle cluster.
-  private void sendResolved(Effects out) {
-    Timestamp resolved = shardState.resolvedThrough();
-    Timestamp settled = shardState.closedThrough();
-    boolean isOneEnough = group.map().migrations().count() > 0 || group.sharesMessages();
-    SortedSet<NodeId> told = new TreeSet<>();
-    for (ShardMap.Shard other : group.otherShards()) {
-      ShardId to = isOneEnough ? ParticipantMessage.Resolved.EVERY : other.id();
-      for (NodeId replica : other.replicas()) {
-        if (!isOneEnough || told.add(replica)) {
-          out.send(replica, new ParticipantMessage.Resolved(to, shard, resolved, settled));
-        }
-      }
-    }
-  }
-
   /// Returns the oldest timestamp that change feeds need. A shard that is short of disk space
   /// ignores its feeds, so that writes can resume (rule W13).
   private Timestamp neededByFeeds(Voter leading, Timestamp clock) {
@@ -120,13 +92,11 @@ public final class GarbageCollector {
   }
 
   private void collect(Voter leading, Timestamp clock, Now now, Effects out) {
-    sendResolved(out);
-    if (resolvedElsewhere.size() > group.otherShards().size()) {
-      resolvedElsewhere.keySet().removeIf(group.map()::isDissolved);
-    }
+    group.reportSettled(out);
     Timestamp watermark = clock.minusMillis(settings.outcomeMillis());
     if (watermark.isAfter(leading.tail().watermark())) {
       horizon.protect(neededByFeeds(leading, clock));
+      var resolvedElsewhere = awaited.select(group.settledShards().resolved(), watermark);
       // Do not advance the horizon during a migration: neither source nor target may collect
       // versions that are being copied (rule H3).
       boolean isCopying = leading.tail().ownership().migrations().plan().isPresent();

@@ -319,4 +319,8 @@ public final class ChangeRequestHandler {
     out.send(
         coordinator, new CoordinatorMessage.ChangesRefused(state.shard(), request.id(), horizon));
   }
+
+  public boolean hasSubscriptions() {
+    return !subscriptions.isEmpty();
+  }
 }

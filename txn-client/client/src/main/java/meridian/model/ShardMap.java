@@ -50,8 +50,8 @@ public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Migr
   }
 
   public ShardMap {
-    shards = List.copyOf(shards);
-    keyless = List.copyOf(keyless);
+    shards = indexed(shards);
+    keyless = indexed(keyless);
     Optional<Key> expected = Optional.of(Key.EMPTY);
     for (Shard shard : shards) {
       if (expected.isEmpty()
@@ -94,6 +94,10 @@ public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Migr
 
   /// The shard that owns a key.
   public Shard owner(Key key) {
+    return shards.get(positionOf(key));
+  }
+
+  private int positionOf(Key key) {
     int low = 0;
     int high = shards.size() - 1;
     while (low < high) {
@@ -104,17 +108,17 @@ public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Migr
         high = middle - 1;
       }
     }
-    return shards.get(low);
+    return low;
   }
 
   /// The shard with this number, if the map has it.
   public Optional<Shard> find(ShardId id) {
-    for (Shard shard : shards) {
-      if (shard.id().equals(id)) {
-        return Optional.of(shard);
-      }
-    }
-    return keyless.stream().filter(shard -> shard.id().equals(id)).findFirst();
+    Optional<Shard> withKeys = indexed(shards).find(id);
+    return withKeys.isPresent() ? withKeys : indexed(keyless).find(id);
+  }
+
+  private static IndexedShards indexed(List<Shard> list) {
+    return list instanceof IndexedShards indexed ? indexed : new IndexedShards(list);
   }
 
   /// The shards that share a key with a range, in key order.
@@ -122,7 +126,11 @@ public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Migr
     if (range.isPoint()) {
       return List.of(owner(range.start()));
     }
-    return shards.stream().filter(shard -> shard.range().overlaps(range)).toList();
+    int first = positionOf(range.start());
+    int last = Math.max(first, range.end().map(this::positionOf).orElse(shards.size() - 1));
+    return shards.subList(first, last + 1).stream()
+        .filter(shard -> shard.range().overlaps(range))
+        .toList();
   }
 
   /// Returns the shard that owned a key at `begin`, or empty if the retained migrations do not
@@ -150,7 +158,7 @@ public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Migr
   /// higher-numbered shards, so a merge never removes the highest-numbered shard from the map. A
   /// number retired by a withdrawn migration is not in the map, and is checked separately.
   public ShardId nextId() {
-    int highest = all().stream().mapToInt(shard -> shard.id().number()).max().orElse(0);
+    int highest = Math.max(indexed(shards).highestNumber(), indexed(keyless).highestNumber());
     return new ShardId(Math.max(highest, migrations.withdrawnTarget()) + 1);
   }
 

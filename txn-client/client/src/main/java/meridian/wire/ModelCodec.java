@@ -327,7 +327,7 @@ public final class ModelCodec {
     return new Migrations.Made(shard(in, 1), in.message(2, ModelCodec::range), ts(in, 3));
   }
 
-  private static void plan(WireWriter out, Migrations.Plan plan) {
+  public static void plan(WireWriter out, Migrations.Plan plan) {
     shard(out, 1, plan.from());
     shard(out, 2, plan.target());
     out.message(3, plan.keys(), ModelCodec::range);
@@ -337,7 +337,7 @@ public final class ModelCodec {
     out.number(7, plan.fence());
   }
 
-  private static Migrations.Plan plan(WireReader in) throws BadMessage {
+  public static Migrations.Plan plan(WireReader in) throws BadMessage {
     return new Migrations.Plan(
         shard(in, 1),
         shard(in, 2),
@@ -354,14 +354,14 @@ public final class ModelCodec {
     return in.flag(6) ? Migrations.Withdrawal.REQUESTED : Migrations.Withdrawal.IF_STALLED;
   }
 
-  private static void mapShard(WireWriter out, ShardMap.Shard shard) {
+  public static void mapShard(WireWriter out, ShardMap.Shard shard) {
     shard(out, 1, shard.id());
     out.message(2, shard.range(), ModelCodec::range);
     out.number(3, shard.generation());
     nodes(out, 4, shard.replicas());
   }
 
-  private static ShardMap.Shard mapShard(WireReader in) throws BadMessage {
+  public static ShardMap.Shard mapShard(WireReader in) throws BadMessage {
     return new ShardMap.Shard(
         shard(in, 1), in.message(2, ModelCodec::range), in.smallNatural(3), nodes(in, 4));
   }

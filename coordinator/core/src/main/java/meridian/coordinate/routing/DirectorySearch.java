@@ -2,6 +2,7 @@ package meridian.coordinate.routing;
 
 import java.util.OptionalLong;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.model.NodeId;
@@ -47,7 +48,7 @@ public final class DirectorySearch {
   /// Asks all known servers, including this one, for the directory's leader. Only directory members
   /// reply.
   public void askAll(Effects out) {
-    SortedSet<NodeId> all = router.servers();
+    SortedSet<NodeId> all = new TreeSet<>(router.servers());
     all.addAll(router.reached());
     all.add(self);
     all.stream()

@@ -1,6 +1,7 @@
 package meridian.coordinate.routing;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,9 @@ public final class Router {
 
   private ShardLayout present;
   private int directoryGeneration;
+
+  /// A cache of [#servers()]; empty after the layout has changed.
+  private SortedSet<NodeId> servers = Collections.emptySortedSet();
 
   /// The key space of the directory.
   private final ShardMap directory;
@@ -101,6 +105,7 @@ public final class Router {
   /// Merges a newer map into the current one.
   public void learn(ShardMap newer, List<NodeId> directoryMembers) {
     present = present.mergedWith(newer, directoryMembers);
+    servers = Collections.emptySortedSet();
     byDistance.clear();
   }
 
@@ -113,6 +118,7 @@ public final class Router {
     if (generation > directoryGeneration) {
       directoryGeneration = generation;
       present = first;
+      servers = Collections.emptySortedSet();
     }
   }
 
@@ -179,8 +185,9 @@ public final class Router {
 
   /// Returns all servers that hold a replica.
   public SortedSet<NodeId> servers() {
-    SortedSet<NodeId> servers = new TreeSet<>();
-    present.shards().forEach(shard -> servers.addAll(shard.replicas()));
+    if (servers.isEmpty()) {
+      servers = Collections.unmodifiableSortedSet(new TreeSet<>(present.replicaCounts().keySet()));
+    }
     return servers;
   }
 

@@ -25,6 +25,10 @@ import meridian.node.Now;
 final class MonitoredNode implements ForwardingNode {
   private static final long SNAPSHOT_INTERVAL_MICROS = 50_000;
 
+  /// A scan by another thread reads once per tick, so ticks stay frequent for this long after a
+  /// read.
+  private static final long INSPECTION_GAP_MICROS = 200_000;
+
   private final Node node;
   private final Supplier<NodeView> look;
   private final Queue<Effects.Send> pendingSends = new ConcurrentLinkedQueue<>();
@@ -33,6 +37,7 @@ final class MonitoredNode implements ForwardingNode {
   private final ReplicaCensus census = new ReplicaCensus();
   private final ReplicaInspector inspections;
   private volatile NodeView view;
+  private long inspectedUntilMicros;
 
   /// When the view was taken, by the monotonic clock of the node's driver.
   private volatile long viewTakenMicros;
@@ -97,7 +102,9 @@ final class MonitoredNode implements ForwardingNode {
       traffic.count(deliver.message());
       census.observe(deliver.from(), deliver.message());
     } else if (input instanceof Input.Tick) {
-      inspections.tick();
+      if (inspections.tick()) {
+        inspectedUntilMicros = now.monotonicMicros() + INSPECTION_GAP_MICROS;
+      }
       for (Effects.Send wish = pendingSends.poll(); wish != null; wish = pendingSends.poll()) {
         out.send(wish.to(), wish.message());
       }
@@ -117,5 +124,10 @@ final class MonitoredNode implements ForwardingNode {
   @Override
   public Node node() {
     return node;
+  }
+
+  @Override
+  public long tickIntervalMicrosMax(Now now) {
+    return now.monotonicMicros() < inspectedUntilMicros ? 0 : node.tickIntervalMicrosMax(now);
   }
 }

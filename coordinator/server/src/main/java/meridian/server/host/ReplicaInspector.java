@@ -56,7 +56,10 @@ public final class ReplicaInspector {
     }
   }
 
-  void tick() {
-    Optional.ofNullable(waiting.poll()).ifPresent(Runnable::run);
+  /// @return whether a read was waiting
+  boolean tick() {
+    Optional<Runnable> read = Optional.ofNullable(waiting.poll());
+    read.ifPresent(Runnable::run);
+    return read.isPresent();
   }
 }

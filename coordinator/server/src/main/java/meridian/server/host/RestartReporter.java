@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.MeridianException;
@@ -30,7 +31,9 @@ final class RestartReporter implements AutoCloseable {
     this.reporter =
         Thread.ofVirtual()
             .unstarted(
-                () -> repeatUntilDone(() -> new ClusterEventLog(self, directory).append(at, what)));
+                () ->
+                    repeatUntilDone(
+                        () -> new ClusterEventLog(self, directory).append(at, List.of(what))));
     try {
       Files.write(marker, new byte[0]);
     } catch (IOException fullDisk) {

@@ -31,6 +31,9 @@ public final class Releases {
       case HANDING_ON -> "coordinators forward programs to each other";
       case LEADER_GATHERING -> "leaders gather on one of several nearby servers";
       case IDLE_SHARDS -> "idle shards share their heartbeats";
+      case LARGE_CLUSTERS ->
+          "unused shards become dormant, and a large shard map is stored in pages";
+      case MAP_PAGES -> "the directory stores the shard map in pages";
       case WITHDRAWALS -> "splits can be cancelled";
       case MERGE_WITHDRAWALS -> "merges can be cancelled";
       case PROCEDURES -> "the directory stores procedures";

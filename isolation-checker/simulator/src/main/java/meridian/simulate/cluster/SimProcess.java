@@ -501,17 +501,17 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
     if (message instanceof PaxosMessage.Members rebuilt) {
       cluster.oracles().rebuilt(rebuilt.shard(), rebuilt.configuration());
     }
-    if (message instanceof PaxosMessage.ChangeMembers order) {
-      cluster.maps().ordered(order);
-    }
-    local.servers().stream()
-        .filter(cluster::exists)
-        .forEach(server -> outbox.add(new Effects.Send(server, message)));
+    local.servers().forEach(server -> send(server, message));
   }
 
   @Override
   public void send(NodeId server, Message message) {
-    outbox.add(new Effects.Send(server, message));
+    if (message instanceof PaxosMessage.ChangeMembers order) {
+      cluster.maps().ordered(order);
+    }
+    if (cluster.exists(server)) {
+      outbox.add(new Effects.Send(server, message));
+    }
   }
 
   @Override

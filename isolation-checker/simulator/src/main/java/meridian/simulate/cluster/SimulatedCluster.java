@@ -21,6 +21,7 @@ import meridian.simulate.fault.MessageFaults;
 import meridian.simulate.kernel.CrashNotifier;
 import meridian.simulate.kernel.Machine;
 import meridian.simulate.kernel.Observer;
+import meridian.simulate.kernel.SeededRandom;
 import meridian.simulate.kernel.Trace;
 import meridian.simulate.kernel.World;
 import meridian.simulate.oracle.Oracles;
@@ -127,6 +128,15 @@ public abstract class SimulatedCluster implements Observer, FaultTargets {
         .findFirst()
         .ifPresent(
             process -> process.spawn(() -> process.peer().tell(gate -> gate.request(feature))));
+  }
+
+  /// In half of the runs of a current cluster, converts the shard map to pages within a time, as if
+  /// it had grown large.
+  public void mayConvertMapWithin(long micros) {
+    SeededRandom chance = world.chance("map pages");
+    if (profile == ClusterProfile.CURRENT && chance.flip()) {
+      world.after(chance.skewed(micros), () -> request(Feature.MAP_PAGES));
+    }
   }
 
   public World world() {

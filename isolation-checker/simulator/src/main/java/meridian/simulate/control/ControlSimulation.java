@@ -129,6 +129,7 @@ public final class ControlSimulation {
     } else if (chance.percent(35)) {
       episodes.play(chance.pick(List.of(Kind.EMPTY_DISK, Kind.EMPTY_DISK, Kind.UNMOUNT)));
     }
+    cluster.mayConvertMapWithin(20 * SECONDS);
     Optional<CommitPolicyEpisode> policies =
         storesPolicies ? Optional.of(new CommitPolicyEpisode(cluster, operator)) : Optional.empty();
     policies.ifPresent(CommitPolicyEpisode::begin);

@@ -84,7 +84,7 @@ public final class SimOperator {
     awaitResolved(complaintUnless(isDone, what));
   }
 
-  /// Waits for a condition that requires moving a server's replicas. They move one at a time, and
+  /// Waits for a condition that requires moving a server's replicas. Only a few move at a time, and
   /// splits can create dozens, so the deadline restarts whenever their count reaches a new minimum.
   public void awaitMovesFrom(NodeId server, String what, BooleanSupplier isDone) {
     // Ignore outdated maps: while servers are down, the newest available map may predate this

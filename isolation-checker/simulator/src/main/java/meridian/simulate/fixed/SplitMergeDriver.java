@@ -41,6 +41,7 @@ final class SplitMergeDriver {
 
   void begin() {
     isPlanning = true;
+    cluster.mayConvertMapWithin(10 * POLL_MICROS);
     poll();
   }
 

@@ -1,0 +1,41 @@
+package meridian.directory;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import meridian.model.Loops;
+import meridian.model.NodeId;
+
+/// Counts the replica copies in which each server takes part, so that concurrent moves do not
+/// saturate its disk or link (rule N31).
+final class CopySlots {
+  private final ClusterMap map;
+  private final Predicate<NodeId> isUp;
+  private final ReplicaMover.Limits limits;
+  private final Map<NodeId, Integer> incoming = new HashMap<>();
+  private final Map<NodeId, Integer> outgoing = new HashMap<>();
+
+  CopySlots(ClusterMap map, Predicate<NodeId> isUp, ReplicaMover.Limits limits) {
+    this.map = map;
+    this.isUp = isUp;
+    this.limits = limits;
+  }
+
+  /// Counts a move. Every running member counts as a sender, since the target chooses among them.
+  void take(ClusterMap.Shard shard, List<NodeId> targets) {
+    shard.members().stream()
+        .filter(isUp)
+        .forEach(node -> outgoing.merge(map.serverOf(node), 1, Integer::sum));
+    targets.forEach(node -> incoming.merge(map.serverOf(node), 1, Integer::sum));
+  }
+
+  boolean maySend(ClusterMap.Shard shard) {
+    return !Loops.any(
+        shard.members(), node -> outgoing.getOrDefault(map.serverOf(node), 0) >= limits.outgoing());
+  }
+
+  boolean isBusy(NodeId target) {
+    return incoming.getOrDefault(map.serverOf(target), 0) >= limits.incoming();
+  }
+}
