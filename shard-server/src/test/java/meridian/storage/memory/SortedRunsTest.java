@@ -3,6 +3,7 @@ package meridian.storage.memory;
 import static meridian.storage.memory.BlockSamples.SHARD;
 import static meridian.storage.memory.BlockSamples.row;
 import static meridian.storage.memory.BlockSamples.version;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -34,8 +35,6 @@ import meridian.storage.cells.RunPolicy;
 import meridian.storage.lmdb.WireRecordFormat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// Compares a store that has sorted runs with a map of all versions (rules M21, M22).
 class SortedRunsTest {
@@ -49,14 +48,15 @@ class SortedRunsTest {
   private long slot = 1;
   private long horizon;
 
-  static LongStream seeds() {
-    return LongStream.rangeClosed(1, Integer.getInteger("runs.seeds", 4));
+  @Test
+  void readsAgreeWithTheModel() {
+    for (long seed : LongStream.rangeClosed(1, Integer.getInteger("runs.seeds", 4)).toArray()) {
+      assertDoesNotThrow(() -> new SortedRunsTest().run(seed), "seed " + seed);
+    }
   }
 
   /// The feature is enabled after a few flushes, as in an upgrade.
-  @ParameterizedTest
-  @MethodSource("seeds")
-  void readsAgreeWithTheModel(long seed) {
+  private void run(long seed) {
     random.setSeed(seed);
     // With slow merging, runs pile up and absorb each other.
     RunPolicy policy = seed % 2 == 0 ? RunPolicy.TINY : new RunPolicy(1, 0, 600, 1, 150, 1, 64);
