@@ -137,6 +137,8 @@ final class MigrationTargetClient {
             && !answered.rows().isEmpty()
             && cluster.isInUse(Feature.COPY_WINDOWS);
     window = grows ? Math.min(window + 1, WINDOW_MAX) : 1;
+    // Overdue chunks went to a former leader, so their silence says nothing about this one.
+    pending.forEach(one -> one.isUnanswered &= now.monotonicMicros() < one.dueMicros);
     return pending.remove(answered);
   }
 

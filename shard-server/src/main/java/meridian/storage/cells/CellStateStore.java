@@ -10,6 +10,7 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.storage.CorruptRecord;
+import meridian.storage.LogStore;
 import meridian.storage.ShardMetadata;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateChunk;
@@ -186,13 +187,25 @@ public final class CellStateStore implements StateStore {
 
   @Override
   public void flush(StateFlush flush) {
+    try {
+      flush(flush, true);
+    } catch (LogStore.NoSpace full) {
+      if (cells.read(reader -> SortedRuns.read(reader, flush.shard()).runs().isEmpty())) {
+        throw full;
+      }
+      // Merging runs copies many pages, and must not block the deletions that would free space.
+      flush(flush, false);
+    }
+  }
+
+  private void flush(StateFlush flush, boolean mayMerge) {
     cells.update(
         writer -> {
           flush.chain().ifPresent(chain -> ChainCells.write(flush.shard(), chain, writer));
           if (flush.erases()) {
             erase(flush.shard(), writer);
           } else {
-            write(flush, writer);
+            write(flush, writer, mayMerge);
           }
         });
   }
@@ -238,7 +251,7 @@ public final class CellStateStore implements StateStore {
     cells.close();
   }
 
-  private void write(StateFlush flush, Cells.Writer writer) {
+  private void write(StateFlush flush, Cells.Writer writer, boolean mayMerge) {
     ShardId shard = flush.shard();
     var outcomes = new OutcomeCells(shard, format);
     outcomes.write(writer, flush.outcomes(), flush.options().usesBlocks());
@@ -251,7 +264,7 @@ public final class CellStateStore implements StateStore {
     var versions = VersionWriter.of(writer, shard, flush.tables());
     List<SnapshotRow> rows = new ArrayList<>(flush.rows());
     rows.sort(Comparator.comparing(SnapshotRow::key)); // Adjacent keys share pages.
-    int changed = writeRows(flush, rows, versions);
+    int changed = writeRows(flush, rows, versions, mayMerge);
     put(writer, StateCellNames.tables(shard), format.encode(flush.tables()));
     for (Key key : flush.repaired()) {
       versions.dropDamaged(key, flush.tables().horizon());
@@ -271,10 +284,14 @@ public final class CellStateStore implements StateStore {
 
   /// Writes sorted rows to the base or to a new run. Returns the number of keys that this has
   /// changed, including those that were merged from runs.
-  private int writeRows(StateFlush flush, List<SnapshotRow> rows, VersionWriter versions) {
+  private int writeRows(
+      StateFlush flush, List<SnapshotRow> rows, VersionWriter versions, boolean mayMerge) {
     var runs = new RunWriter(versions, policy, filters);
     boolean isRegular =
-        !versions.isPieced() && flush.repaired().isEmpty() && flush.substitutes().isEmpty();
+        mayMerge
+            && !versions.isPieced()
+            && flush.repaired().isEmpty()
+            && flush.substitutes().isEmpty();
     ScatteredRows divided =
         isRegular && flush.options().usesRuns() && !runs.isFull() && rows.size() >= policy.rowsMin()
             ? ScatteredRows.of(

@@ -21,7 +21,7 @@ public record RunPolicy(
     int cachedSegments) {
   /// The production settings. The cache takes about 20 MB when it is full.
   public static final RunPolicy DEFAULT =
-      new RunPolicy(64, 6, CellChecksums.PAGE_BODY_BYTES, 4, 16_384, 100_000, 65_536);
+      new RunPolicy(64, 6, CellChecksums.PAGE_BODY_BYTES, 4, 16_384, 25_000, 65_536);
 
   /// Settings with which a few dozen keys produce several runs of several blocks, for simulations.
   public static final RunPolicy TINY = new RunPolicy(1, 0, 256, 2, 12, 2, 2);

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +17,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -23,6 +26,7 @@ import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.storage.CorruptRecord;
+import meridian.storage.LogStore;
 import meridian.storage.ShardMetadata;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateFlush;
@@ -31,6 +35,7 @@ import meridian.storage.StateStore;
 import meridian.storage.Version;
 import meridian.storage.cells.CellNames;
 import meridian.storage.cells.CellStateStore;
+import meridian.storage.cells.Cells;
 import meridian.storage.cells.RunPolicy;
 import meridian.storage.lmdb.WireRecordFormat;
 import org.junit.jupiter.api.Tag;
@@ -151,6 +156,29 @@ class SortedRunsTest {
         assertEquals(0, readAndRepair(damaged.openState(), newest, bit % 2));
       }
     }
+  }
+
+  @Test
+  void aDeletionSucceedsWithoutSpaceForAMerge() {
+    Key key = writeRun().getFirst().key();
+    Cells cells = disk.state().new Handle(true);
+    var updates = new AtomicInteger();
+    InvocationHandler fullOnce =
+        (_, method, arguments) -> {
+          if (method.getName().equals("update") && updates.getAndIncrement() == 0) {
+            throw new LogStore.NoSpace("full");
+          }
+          return method.invoke(cells, arguments);
+        };
+    Class<?>[] types = {Cells.class};
+    store =
+        new CellStateStore(
+            (Cells) Proxy.newProxyInstance(Cells.class.getClassLoader(), types, fullOnce),
+            new WireRecordFormat());
+    var deletion = new Version(version(++slot).ts(), slot, Optional.empty());
+    flush(List.of(new SnapshotRow(key, List.of(deletion))), true);
+    assertEquals(Optional.of(deletion), store.version(SHARD, key, Timestamp.MAX));
+    assertTrue(disk.hasRuns());
   }
 
   @Test
