@@ -40,6 +40,7 @@ public final class IdleShards {
   private boolean hasWorked = true;
   private long workedMicros;
   private boolean isEnabled;
+  private boolean allowsDormancy;
   private long heartbeatInterval;
 
   IdleShards(ShardHost host) {
@@ -57,7 +58,7 @@ public final class IdleShards {
 
   /// Whether a replica that has been idle for this long counts as unused.
   boolean isUnusedAfter(long idleMicros) {
-    return idleMicros > (UNUSED_FACTOR - 1) * afterMicros() && host.isInUse(Feature.LARGE_CLUSTERS);
+    return allowsDormancy && idleMicros > (UNUSED_FACTOR - 1) * afterMicros();
   }
 
   /// Notes that some replica has work.
@@ -100,6 +101,7 @@ public final class IdleShards {
       heartbeatInterval = interval;
       isEnabled =
           replicas.size() >= host.idlePolicy().replicasMin() && host.isInUse(Feature.IDLE_SHARDS);
+      allowsDormancy = isEnabled && host.isInUse(Feature.LARGE_CLUSTERS) && host.allowsDormancy();
       if (isEnabled) {
         sendHeartbeats(replicas, now, out);
       }

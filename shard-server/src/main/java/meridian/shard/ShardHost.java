@@ -39,6 +39,10 @@ public interface ShardHost {
   /// Returns the policy for when replicas become idle and share heartbeats (rule B10).
   IdleShards.Policy idlePolicy();
 
+  /// Whether an operator lets unused shards become dormant. Their stale and session reads may then
+  /// need the leader (rule B14).
+  boolean allowsDormancy();
+
   /// Returns the settings and measurements for leader gathering (rule B9). Called once, at startup.
   GatheringHost gathering();
 }

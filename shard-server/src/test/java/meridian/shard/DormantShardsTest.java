@@ -36,6 +36,7 @@ class DormantShardsTest {
 
   @BeforeEach
   void becomeDormant() {
+    fixture.machines.values().forEach(machine -> machine.host.allowsDormancy = true);
     fixture
         .machines
         .values()
@@ -52,6 +53,17 @@ class DormantShardsTest {
     assertEquals(slot + 1, fixture.slot(C));
     assertEquals(4, count(PaxosMessage.Accept.class));
     assertEquals(0, count(PaxosMessage.PreVote.class));
+  }
+
+  @Test
+  void withoutTheSettingAnUnusedFollowerServesReadsWithoutItsLeader() {
+    fixture.machines.values().forEach(machine -> machine.host.allowsDormancy = false);
+    fixture.run(4_000_000, A, B, C);
+    assertFalse(leader().isDormant());
+    fixture.lost = letter -> letter.from().equals(A);
+    readAtFollower(900);
+    fixture.run(100_000, A, B, C);
+    assertEquals(1, count(CoordinatorMessage.ReadReply.class));
   }
 
   @Test
@@ -134,7 +146,11 @@ class DormantShardsTest {
   }
 
   private void readAtFollower() {
-    Timestamp at = Timestamp.ofMicros(fixture.now().wallMicros()).minusMillis(600);
+    readAtFollower(600);
+  }
+
+  private void readAtFollower(long ageMillis) {
+    Timestamp at = Timestamp.ofMicros(fixture.now().wallMicros()).minusMillis(ageMillis);
     var read =
         new ParticipantMessage.ReadRequest(
             SHARD,

@@ -11,6 +11,7 @@ public final class TestHost extends StaticShardHost {
   public Predicate<Feature> features = super::isInUse;
   Predicate<NodeId> replacedDisks = _ -> false;
   boolean hasLostStores;
+  boolean allowsDormancy;
   public IdleShards.Policy idlePolicy = super.idlePolicy();
   GatheringHost gathering = super.gathering();
 
@@ -37,5 +38,10 @@ public final class TestHost extends StaticShardHost {
   @Override
   public GatheringHost gathering() {
     return gathering;
+  }
+
+  @Override
+  public boolean allowsDormancy() {
+    return allowsDormancy;
   }
 }

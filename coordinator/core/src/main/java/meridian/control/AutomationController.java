@@ -10,6 +10,7 @@ import meridian.directory.ClockBoundPlanner;
 import meridian.directory.ClockRows;
 import meridian.directory.ClusterMap;
 import meridian.directory.ClusterMeasurements;
+import meridian.directory.MapPages;
 import meridian.directory.MapRecovery;
 import meridian.directory.MigrationThrottle;
 import meridian.directory.RecoveryState;
@@ -36,10 +37,6 @@ public final class AutomationController {
   /// the directory therefore stops growing at 2,000 shards.
   private static final long REPORT_NANOS_PER_SHARD = 500_000;
 
-  /// A map with more shards is stored in pages. A smaller one stays readable for earlier
-  /// coordinators, and fits into one row even with the longest split keys.
-  private static final int UNPAGED_SHARDS_MAX = 400;
-
   /// The value of `reported` while this server does not know which of its reports the directory
   /// holds. It equals no real report, since a real one always has an entry for the server's
   /// round-trip times.
@@ -61,6 +58,10 @@ public final class AutomationController {
   private Written<ClusterMeasurements> reported = UNKNOWN;
   private long nextWriteNanos;
   private long nextReadNanos;
+
+  /// The change counter of the last map that was found to need no pages.
+  private long unpagedChanges = -1;
+
   private ClusterMeasurements allReports = ClusterMeasurements.NONE;
   private Written<ClockRule> confirmed = new Written<>(ClockRule.UNCHANGED, 0);
 
@@ -149,18 +150,36 @@ public final class AutomationController {
       local.recordEvents(moves.stream().flatMap(move -> move.news().stream()).toList());
     }
     retireReplaced(map, reports);
+    enablePagesIfDue(map);
     autoSplitter.setFeeds(local.feeds().current());
     var pace = new MigrationThrottle(retention, Timestamp.ofMillis(host.wallTime().toEpochMilli()));
     Optional<AutoSplitter.Step> cut = autoSplitter.next(map, host::isUp, reports, pace, nowMillis);
     if (cut.isPresent()) {
       local.use(Feature.MIGRATIONS);
+      String why = cut.get().why();
+      // Plan again on the stored map: during a repair, moves change it in every round.
       local.planMigration(
-          cut.get().why(), before -> before.changes() == map.changes() ? cut.get().map() : before);
+          why,
+          before ->
+              autoSplitter
+                  .next(before, host::isUp, reports, pace, nowMillis)
+                  .filter(step -> step.why().equals(why))
+                  .map(AutoSplitter.Step::map)
+                  .orElse(before));
     }
-    if (map.shards().size() > UNPAGED_SHARDS_MAX
-        && host.isInUse(Feature.MIGRATIONS)
-        && host.isInUse(Feature.LARGE_CLUSTERS)) {
+  }
+
+  private void enablePagesIfDue(ClusterMap map) throws ChangeRefusedException {
+    if (map.changes() == unpagedChanges
+        || host.isInUse(Feature.MAP_PAGES)
+        || !host.isInUse(Feature.MIGRATIONS)
+        || !host.isInUse(Feature.LARGE_CLUSTERS)) {
+      return;
+    }
+    if (MapPages.areDue(map)) {
       local.use(Feature.MAP_PAGES);
+    } else {
+      unpagedChanges = map.changes();
     }
   }
 
@@ -205,8 +224,17 @@ public final class AutomationController {
             .or(() -> clockBoundPlanner.next(rule, wanted, isKnownToAll, nowMillis));
     if (next.isPresent()) {
       local.change(
-          before ->
-              before.changes() == map.changes() ? ClockRows.with(before, next.get()) : before);
+          before -> haveSameClockInputs(before, map) ? ClockRows.with(before, next.get()) : before);
     }
+  }
+
+  /// Whether a clock step that was planned on one map is valid on another. Replica moves do not
+  /// matter, but a server that has joined meanwhile has not confirmed the rule (rule K8).
+  private boolean haveSameClockInputs(ClusterMap one, ClusterMap other) {
+    return rule(one).equals(rule(other))
+        && host.wantedClocks(one).equals(host.wantedClocks(other))
+        && one.nodes().equals(other.nodes())
+        && MapRecovery.generation(one) == MapRecovery.generation(other)
+        && MapRecovery.awaitedServers(one).equals(MapRecovery.awaitedServers(other));
   }
 }

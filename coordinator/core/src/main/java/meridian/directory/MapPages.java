@@ -16,6 +16,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import meridian.base.Sha256;
 import meridian.model.Key;
+import meridian.model.Limits;
 import meridian.model.Migrations;
 import meridian.model.ShardId;
 import meridian.model.Value;
@@ -32,6 +33,15 @@ public final class MapPages {
   /// The key of the head. A map without pages has all its shards in this row.
   public static final Key HEAD = Key.tuple("cuts");
 
+  /// The setting by which an operator accepts that pages exclude coordinators of 0.3.0.
+  public static final String ALLOWED = "shards.allow-map-pages";
+
+  /// Pages do not pay off for this many shards.
+  private static final int UNPAGED_SHARDS_MAX = 400;
+
+  /// Leaves room for a few splits with the longest keys.
+  private static final int UNPAGED_BYTES_MAX = Limits.VALUE_BYTES_MAX - 16 * 1024;
+
   private static final String HASHES = "pages";
 
   private record Hashed(long hash, MapPage page) {}
@@ -40,6 +50,13 @@ public final class MapPages {
 
   /// The last content seen of each page, which need not belong to one map.
   private volatile List<Hashed> cache = Collections.nCopies(MapPage.COUNT, EMPTY);
+
+  /// Whether to convert a map to pages. Without an operator's consent, that happens only when its
+  /// single row is full, where earlier releases could split no further.
+  public static boolean areDue(ClusterMap map) {
+    return (map.wishes().isEnabled(ALLOWED) && map.shards().size() > UNPAGED_SHARDS_MAX)
+        || MapJson.cuts(map).encode().length() > UNPAGED_BYTES_MAX;
+  }
 
   static boolean isPaged(Value head) {
     return new JsonObject(head.toUtf8()).containsKey(HASHES);

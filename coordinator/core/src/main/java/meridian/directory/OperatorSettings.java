@@ -43,4 +43,9 @@ public record OperatorSettings(
     all.putAll(more);
     return new OperatorSettings(automation, policies, all);
   }
+
+  /// Whether a setting that is off by default has been set to `true`.
+  public boolean isEnabled(String name) {
+    return Boolean.parseBoolean(settings.get(name));
+  }
 }

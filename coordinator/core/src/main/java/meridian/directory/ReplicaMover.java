@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import meridian.directory.ClusterMap.Shard;
 import meridian.directory.ClusterMap.State;
 import meridian.directory.Rebalancer.Cause;
@@ -42,6 +43,7 @@ public final class ReplicaMover {
 
   private static final long COPIED_BYTES_PER_MILLI = 1_000;
   private static final int DOUBLINGS_MAX = 6;
+  private static final String STALLED = "the copy makes no progress";
 
   /// A round ends once this many moves have to wait. After the loss of a region, thousands do.
   private static final int BLOCKED_STEPS_MAX = 50;
@@ -67,10 +69,12 @@ public final class ReplicaMover {
       ClusterMeasurements reports,
       List<NodeId> up,
       List<NodeId> lost,
-      Set<ShardId> moving) {}
+      Set<ShardId> moving,
+      Map<ShardId, ForeignCopies.Copy> foreign) {}
 
   private final Limits limits;
   private final Rebalancer rebalancer = new Rebalancer();
+  private final ForeignCopies foreignCopies = new ForeignCopies();
   private final Map<ShardId, List<Failure>> failures = new TreeMap<>();
   private final Map<ShardId, Attempt> attempts = new TreeMap<>();
   private Optional<Inputs> lastPlanned = Optional.empty();
@@ -88,21 +92,35 @@ public final class ReplicaMover {
     failures.values().removeIf(ofShard -> !isOpen(ofShard.getFirst().order(), map));
     attempts.values().removeIf(attempt -> !isOpen(attempt.step().order(), map));
     List<NodeId> lost = rebalancer.lost(map, isUp, nowMillis);
+    ForeignCopies.Survey foreign =
+        foreignCopies.survey(
+            map,
+            isUp,
+            reports,
+            attempts.keySet(),
+            shard -> stallTimeoutMillis(shard, reports),
+            nowMillis);
     List<Action> actions =
         withdrawIf(
             map,
             attempt ->
                 obstacle(attempt.step(), map, isUp)
                     .or(() -> checkProgress(attempt, map, reports, nowMillis)));
+    foreign.toWithdraw().forEach(shard -> actions.add(withdraw(shard, STALLED)));
     Set<ShardId> moving = Set.copyOf(attempts.keySet());
     var inputs =
         Optional.of(
             new Inputs(
-                map, reports, map.nodes().keySet().stream().filter(isUp).toList(), lost, moving));
+                map,
+                reports,
+                map.nodes().keySet().stream().filter(isUp).toList(),
+                lost,
+                moving,
+                foreign.running()));
     if (actions.isEmpty() && !(failures.isEmpty() && inputs.equals(lastPlanned))) {
       lastPlanned = inputs;
       var round = new PlanningRound(allowingBalance(map, isUp, reports), isUp, reports, lost);
-      actions.addAll(plan(round, map, isUp, nowMillis));
+      actions.addAll(plan(round, foreign, map, isUp, nowMillis));
     }
     if (!actions.isEmpty()) {
       lastPlanned = Optional.empty();
@@ -141,7 +159,7 @@ public final class ReplicaMover {
       failures
           .computeIfAbsent(step.order().shard(), _ -> new ArrayList<>())
           .add(new Failure(step.cause(), step.order(), stalled(step, shard, reports), nowMillis));
-      return Optional.of("the copy makes no progress");
+      return Optional.of(STALLED);
     }
     return Optional.empty();
   }
@@ -149,7 +167,11 @@ public final class ReplicaMover {
   /// Starts moves of the most urgent cause that has any, or returns the withdrawals that must come
   /// first.
   private List<Action> plan(
-      PlanningRound round, ClusterMap map, Predicate<NodeId> isUp, long nowMillis) {
+      PlanningRound round,
+      ForeignCopies.Survey foreign,
+      ClusterMap map,
+      Predicate<NodeId> isUp,
+      long nowMillis) {
     var slots = new CopySlots(map, isUp, limits);
     attempts.values().forEach(attempt -> count(attempt.step(), round, slots, map));
     for (Cause cause : Cause.values()) {
@@ -161,6 +183,12 @@ public final class ReplicaMover {
                 map,
                 attempt -> first.filter(next -> displaces(next, attempt.step())).map(Step::why));
         if (withdrawals.isEmpty()) {
+          // The replacement of a dead server waits only for other repairs (rule N10).
+          foreign.running().values().stream()
+              .filter(
+                  copy ->
+                      cause != Cause.REPLACEMENT || !copy.shard().members().stream().allMatch(isUp))
+              .forEach(copy -> count(copy, round, slots));
           start(cause, round, slots, map, nowMillis);
         }
         return withdrawals;
@@ -178,11 +206,8 @@ public final class ReplicaMover {
     SortedSet<Integer> ranks = new TreeSet<>(Set.of(0));
     failures.keySet().forEach(shard -> ranks.add(rank(shard)));
     for (int rank : ranks) {
-      Predicate<Shard> mayMove =
-          shard ->
-              slots.maySend(shard)
-                  && !attempts.containsKey(shard.shard().id())
-                  && rank(shard.shard().id()) == rank;
+      Predicate<Shard> mayMove = shard -> slots.maySend(shard) && rank(shard.shard().id()) == rank;
+
       Iterator<Step> steps =
           round.steps(cause, mayMove, resting(cause, nowMillis), slots::isBusy).iterator();
       int blocked = 0;
@@ -203,6 +228,15 @@ public final class ReplicaMover {
     Shard shard = shardOf(step, map);
     round.assume(step.order());
     slots.take(shard, targets(step, shard));
+  }
+
+  /// A report does not say which member leaves, so all are assumed to stay.
+  private static void count(ForeignCopies.Copy copy, PlanningRound round, CopySlots slots) {
+    Shard shard = copy.shard();
+    List<NodeId> holders =
+        Stream.concat(shard.members().stream(), copy.targets().stream()).toList();
+    round.assume(new MembershipOrder(shard.shard().id(), shard.configuration(), holders));
+    slots.take(shard, copy.targets());
   }
 
   /// Lower ranks move first. A shard whose moves keep stalling yields to equally urgent shards with

@@ -211,7 +211,7 @@ public final class ReplicaPlanner {
         !shard.members().contains(to)
             && isUp.test(to)
             && allowed(shard).test(to)
-            && spareBytes(to) > bytesFrom(shard.shard(), shard.shard().range().start());
+            && selector().spareBytes(to) > bytesFrom(shard.shard(), shard.shard().range().start());
     return isPossible ? possible(shard, replaced(shard.members(), from, to)) : Optional.empty();
   }
 

@@ -2,6 +2,7 @@ package meridian.directory;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import meridian.model.NodeId;
 import meridian.model.ShardMap;
 
@@ -19,13 +20,21 @@ final class SplitSizes {
     Automation automation = map.automation();
     this.configuredBytes =
         (automation.splitBytes() > 0 ? automation : Automation.DEFAULT).splitBytes();
+    Map<NodeId, Integer> reported = new HashMap<>();
     for (ClusterMap.Shard shard : map.shards().values()) {
-      long size = reports.of(shard.shard()).map(report -> report.bytes().total()).orElse(0L);
+      Optional<ClusterMeasurements.Shard> report = reports.of(shard.shard());
       for (NodeId node : shard.members()) {
-        bytes.merge(node, size, Long::sum);
         replicas.merge(node, 1, Integer::sum);
+        if (report.isPresent()) {
+          bytes.merge(node, report.get().bytes().total(), Long::sum);
+          reported.merge(node, 1, Integer::sum);
+        }
       }
     }
+    // A shard without a report counts as an average one. Otherwise each restart of a leader would
+    // lower the limit, and split other shards.
+    bytes.replaceAll(
+        (node, sum) -> sum / reported.getOrDefault(node, 1) * replicas.getOrDefault(node, 1));
   }
 
   long limitBytes(ShardMap.Shard shard) {

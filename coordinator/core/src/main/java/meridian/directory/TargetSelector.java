@@ -44,6 +44,9 @@ final class TargetSelector {
   private final Map<NodeId, Map<RegionId, Long>> distances = new HashMap<>();
   private final Map<RegionId, Double> lowestLoads = new HashMap<>();
 
+  /// The size of the assumed copies to each server, whose nodes share a disk.
+  private final Map<NodeId, Long> incomingBytes = new HashMap<>();
+
   TargetSelector(ClusterMap map, Predicate<NodeId> isUp, ClusterMeasurements reports) {
     this.map = map;
     this.reports = reports;
@@ -64,6 +67,19 @@ final class TargetSelector {
   void assume(ReplicaPlanner.MembershipOrder order) {
     loads.assume(order);
     lowestLoads.clear();
+    ClusterMap.Shard shard = map.shard(order.shard()).orElseThrow();
+    long bytes =
+        reports.of(shard.shard()).map(one -> one.bytes().total() + one.uncountedBytes()).orElse(0L);
+    order.members().stream()
+        .filter(node -> !shard.members().contains(node))
+        .forEach(node -> incomingBytes.merge(map.serverOf(node), bytes, Long::sum));
+  }
+
+  /// The space that is left once the assumed copies have arrived, and before their sources are
+  /// erased.
+  long spareBytes(NodeId node) {
+    return reports.spareBytes().getOrDefault(node, Long.MAX_VALUE)
+        - incomingBytes.getOrDefault(map.serverOf(node), 0L);
   }
 
   /// The load of a node's whole server.
@@ -96,7 +112,7 @@ final class TargetSelector {
       long distance = distance(region.getKey(), others);
       for (ClusterMap.Node node : region.getValue()) {
         NodeId id = node.id();
-        boolean isFull = reports.spareBytes().getOrDefault(id, Long.MAX_VALUE) <= 0;
+        boolean isFull = spareBytes(id) <= 0;
         var next =
             new Candidate(id, members, isFull, distance, isBusy.test(id), loads.ofServer(node));
         int order = best.isEmpty() ? -1 : BEST_FIRST.compare(next, best.getFirst());

@@ -107,4 +107,12 @@ class MapPagesTest {
       assertEquals(merge.apply(planned).cuts(), aware.refresh().cuts());
     }
   }
+
+  @Test
+  void pagesNeedConsentOrAFullRow() {
+    ClusterMap map = Maps.ofShards(3, 1_000, 24);
+    assertFalse(MapPages.areDue(map));
+    assertTrue(MapPages.areDue(map.with(map.wishes().with(Map.of(MapPages.ALLOWED, "true")))));
+    assertTrue(MapPages.areDue(Maps.ofShards(3, 1_500, SplitPlanner.SPLIT_KEY_BYTES_MAX)));
+  }
 }

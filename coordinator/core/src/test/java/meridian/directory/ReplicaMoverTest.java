@@ -219,6 +219,8 @@ class ReplicaMoverTest {
 
   @Test
   void anOrderIsKeptWhileItsCopyGainsOrALargeStateIsUnderWay() {
+    assertEquals(DRAIN, next(0)); // A copy that is reported before the order counts as foreign.
+
     for (long round = 0; round < 10; round++) {
       reportCopy(0, 1_000 - round);
       assertEquals(DRAIN, next(round * STALL_TIMEOUT_MILLIS));

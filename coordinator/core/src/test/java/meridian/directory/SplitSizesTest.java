@@ -24,11 +24,21 @@ class SplitSizesTest {
     assertTrue(splitsFirstShard(300, 4 * GIB));
   }
 
-  /// All other shards have one GiB.
+  @Test
+  void missingReportsDoNotLowerTheSplitSize() {
+    assertFalse(splitsFirstShard(300, 150, 3 * GIB));
+    assertTrue(splitsFirstShard(300, 150, 4 * GIB));
+  }
+
   private static boolean splitsFirstShard(int count, long firstBytes) {
+    return splitsFirstShard(count, count, firstBytes);
+  }
+
+  /// All other shards have one GiB.
+  private static boolean splitsFirstShard(int count, int reported, long firstBytes) {
     ClusterMap map = Maps.ofShards(3, count, 8).with(Automation.DEFAULT);
     var shards = new TreeMap<ShardId, ClusterMeasurements.Shard>();
-    for (ShardMap.Shard shard : map.shardMap().shards()) {
+    for (ShardMap.Shard shard : map.shardMap().shards().subList(0, reported)) {
       var bytes =
           new ClusterMeasurements.Amount(
               shard.id().equals(Maps.S1) ? firstBytes : GIB, Optional.of(Key.utf8("a")));

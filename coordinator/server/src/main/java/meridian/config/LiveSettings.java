@@ -8,13 +8,19 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap;
+import meridian.directory.MapPages;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.shard.ShardLayout;
 import meridian.storage.Feature;
 
-/// The cluster file settings that an operator can change while the cluster runs.
+/// The settings that an operator can change while the cluster runs.
 public final class LiveSettings {
+  public static final String ALLOW_DORMANCY = "shards.allow-dormancy";
+
+  /// These are off by default, and have no key in the cluster file.
+  private static final List<String> OPT_INS = List.of(ALLOW_DORMANCY, MapPages.ALLOWED);
+
   private static final String FOLLOW_LOAD = "leaders.follow-load";
   private static final String GATHER = "leaders.gather";
   private static final String PIN = "leaders.pin.";
@@ -34,14 +40,15 @@ public final class LiveSettings {
       }
     } else if (name.startsWith(LiveClockSettings.PREFIX)) {
       LiveClockSettings.check(name, value);
-    } else if (!name.equals(FOLLOW_LOAD) && !name.equals(GATHER)) {
+    } else if (!name.equals(FOLLOW_LOAD) && !name.equals(GATHER) && !OPT_INS.contains(name)) {
       throw new ChangeRefusedException(
-          "unknown setting '%s': expected %s, %s, %sSHARD, %s or %s"
+          "unknown setting '%s': expected %s, %s, %sSHARD, %s, %s or %s"
               .formatted(
                   name,
                   FOLLOW_LOAD,
                   GATHER,
                   PIN,
+                  String.join(", ", OPT_INS),
                   LiveClockSettings.BOUND,
                   LiveClockSettings.PREFER));
     } else if (!List.of("true", "false").contains(value)) {
@@ -99,6 +106,7 @@ public final class LiveSettings {
     all.put(GATHER, String.valueOf(leaders.gather()));
     leaders.pins().forEach((shard, node) -> all.put(PIN + shard, node.toString()));
     all.putAll(new LiveClockSettings(file, map).shown());
+    OPT_INS.forEach(name -> all.put(name, String.valueOf(map.wishes().isEnabled(name))));
     return all;
   }
 

@@ -74,4 +74,9 @@ public class StaticShardHost implements ShardHost {
   public GatheringHost gathering() {
     return NO_GATHERING;
   }
+
+  @Override
+  public boolean allowsDormancy() {
+    return false;
+  }
 }

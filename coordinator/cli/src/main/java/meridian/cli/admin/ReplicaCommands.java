@@ -52,6 +52,17 @@ final class ReplicaCommands {
     /// @throws AdminException if another command has undone the change
     void checkStillWanted() throws AdminException, InterruptedException {}
 
+    /// Returns the request to continue with after another operation has changed a shard's members;
+    /// empty if nothing is left to do.
+    ///
+    /// @throws AdminException if that operation supersedes this command
+    Optional<MemberOrder> replan(MapView.Shard shard) throws AdminException, InterruptedException {
+      throw new AdminException(
+          ErrorReason.CONFLICT,
+          "another operation has moved %s: its replicas are on %s now"
+              .formatted(shard.shard(), String.join(" ", shard.members())));
+    }
+
     @Override
     void run() throws AdminException, InterruptedException {
       PrintWriter out = spec.commandLine().getOut();
@@ -84,8 +95,10 @@ final class ReplicaCommands {
       }
     }
 
-    private void change(MemberOrder order) throws AdminException, InterruptedException {
-      for (int poll = 0; skipsWait ? poll == 0 : !isDone(order); poll++) {
+    private void change(MemberOrder planned) throws AdminException, InterruptedException {
+      Optional<MemberOrder> open = skipsWait ? Optional.of(planned) : remaining(planned);
+      for (int poll = 0; open.isPresent(); poll++) {
+        MemberOrder order = open.get();
         if (poll % POLLS_PER_ORDER == 0) {
           checkStillWanted();
           send(Routes.MEMBERS, order.request(poll == 0));
@@ -97,26 +110,23 @@ final class ReplicaCommands {
               .println("%s: copying for %d s".formatted(order.shard(), poll * POLL_MILLIS / 1_000));
         }
         Thread.sleep(skipsWait ? 0 : POLL_MILLIS);
+        open = skipsWait ? Optional.empty() : remaining(order);
       }
     }
 
-    /// Whether the shard has completed the membership change, or no longer exists.
-    ///
-    /// @throws AdminException if another operation has changed the shard's members meanwhile
-    private boolean isDone(MemberOrder order) throws AdminException, InterruptedException {
+    /// Returns the request that is still open; empty if the shard has completed the change, or no
+    /// longer exists.
+    private Optional<MemberOrder> remaining(MemberOrder order)
+        throws AdminException, InterruptedException {
       Optional<MapView.Shard> found = map().shard(order.shard());
       if (found.isEmpty()) {
-        return true; // The shard has been merged away.
+        return Optional.empty(); // The shard has been merged away.
       }
       MapView.Shard shard = found.get();
-      boolean isChanged = shard.configuration() > order.present();
-      if (isChanged && !shard.members().equals(order.members())) {
-        throw new AdminException(
-            ErrorReason.CONFLICT,
-            "another operation has moved %s: its replicas are on %s now"
-                .formatted(order.shard(), String.join(" ", shard.members())));
+      if (shard.configuration() <= order.present()) {
+        return Optional.of(order);
       }
-      return isChanged;
+      return shard.members().equals(order.members()) ? Optional.empty() : replan(shard);
     }
   }
 
@@ -241,6 +251,26 @@ final class ReplicaCommands {
               "the drain of %s was undone: a move that has begun may still finish".formatted(name));
         }
       }
+    }
+
+    /// The rebalancer drains the same servers, and may choose other targets.
+    @Override
+    Optional<MemberOrder> replan(MapView.Shard shard) throws AdminException, InterruptedException {
+      List<String> drained = servers().stream().map(MapView.Node::node).toList();
+      boolean hasLeft =
+          map().nodes().stream()
+                  .filter(any -> shard.members().contains(any.node()))
+                  .filter(
+                      member ->
+                          !drained.contains(member.node())
+                              && member.server().filter(drained::contains).isEmpty())
+                  .count()
+              == shard.members().size();
+      return hasLeft
+          ? Optional.empty()
+          : send(Routes.PLAN, plan()).stream()
+              .filter(order -> order.shard().equals(shard.shard()))
+              .findFirst();
     }
 
     private List<MapView.Node> servers() throws AdminException, InterruptedException {

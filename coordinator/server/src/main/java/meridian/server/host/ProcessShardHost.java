@@ -67,4 +67,9 @@ record ProcessShardHost(
     return new ProcessLeaderGatheringHost(
         config.node().orElseThrow(), config.cluster().leaders(), map::map);
   }
+
+  @Override
+  public boolean allowsDormancy() {
+    return map.map().wishes().isEnabled(LiveSettings.ALLOW_DORMANCY);
+  }
 }

@@ -92,4 +92,9 @@ final class SimShardHost implements ShardHost {
   public GatheringHost gathering() {
     return gathering;
   }
+
+  @Override
+  public boolean allowsDormancy() {
+    return cluster.has(DisruptionKind.EAGER_PLACEMENT);
+  }
 }

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import meridian.directory.MapPages;
 import meridian.directory.ReplicaPlanner;
 import meridian.directory.SplitPlanner;
 import meridian.model.Key;
@@ -28,7 +30,7 @@ class PagedMapTest {
   private static final NodeId N1 = new NodeId(1);
 
   @Test
-  void aMapOfManyShardsIsConvertedOnlyAfterTheUpgrade() {
+  void aMapOfManyShardsIsConvertedOnlyWithConsent() {
     var cluster = new ControlCluster(1, planOfPreviousRelease(), Trace.silent());
     try {
       var operator = new SimOperator(cluster, 60 * SimOperator.SECONDS);
@@ -37,6 +39,10 @@ class PagedMapTest {
       operator.pause(SimOperator.SECONDS);
       assertFalse(isPaged(operator));
       operator.finishUpgrade();
+      operator.pause(2 * SimOperator.SECONDS);
+      assertFalse(cluster.process(N1).orElseThrow().isInUse(Feature.MAP_PAGES));
+      operator.change(
+          "consent", map -> map.with(map.wishes().with(Map.of(MapPages.ALLOWED, "true"))));
       operator.await(
           "the feature",
           () ->

@@ -34,13 +34,19 @@ import meridian.storage.LogWrite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Counts what the real replicas of a cluster without clients send and log (rules B14, G6).
+/// Counts what the real replicas of a cluster without clients send and log once an operator has
+/// allowed dormancy (rules B14, G6).
 class IdleCostTest {
   private static final long SECONDS = 1_000_000;
   private static final long MEASURED_SECONDS = 9;
 
   /// Lets shards become dormant after 1.5 seconds.
   private static final class EagerHost extends StaticShardHost {
+    @Override
+    public boolean allowsDormancy() {
+      return true;
+    }
+
     @Override
     public IdleShards.Policy idlePolicy() {
       return new IdleShards.Policy(1, 100_000);
