@@ -1,5 +1,6 @@
 package meridian.client;
 
+import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
@@ -18,6 +19,22 @@ final class ClientLoop {
 
   private Optional<Vertx> running = Optional.empty();
   private int users;
+
+  /// The context of a loop that its owner starts and stops.
+  private Optional<Context> borrowed = Optional.empty();
+
+  static ClientLoop borrowing(Context context) {
+    var loop = new ClientLoop();
+    loop.borrowed = Optional.of(context);
+    loop.running = Optional.of(context.owner());
+    loop.users = 1; // the owner, which never releases it
+    return loop;
+  }
+
+  /// Returns the context for the streams of a connection that has acquired this loop.
+  synchronized Context context() {
+    return borrowed.orElseGet(running.orElseThrow()::getOrCreateContext);
+  }
 
   /// Returns the shared loop, or a dedicated one if the connection has a history recorder. A
   /// recorder is application code that may block, and can be called on the loop.

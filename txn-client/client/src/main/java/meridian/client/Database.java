@@ -180,12 +180,22 @@ public final class Database implements AutoCloseable {
   /// Equivalent to [#read], but also returns execution statistics.
   public <T extends @org.jspecify.annotations.Nullable Object, X extends Exception>
       Result<T> execute(ReadOptions how, ReadWork<T, X> work) throws X {
+    return reader(readingOptions(how)).<T, X>run(work::run);
+  }
+
+  TxnOptions readingOptions(ReadOptions how) {
     TxnOptions plain = within(how.timeout().orElse(options.timeout()));
-    TxnOptions reading =
-        how.reads() == Reads.SNAPSHOT
-            ? plain.readingAsOf(how.moment())
-            : plain.reading(how.reads());
-    return reader(reading).<T, X>run(work::run);
+    return how.reads() == Reads.SNAPSHOT
+        ? plain.readingAsOf(how.moment())
+        : plain.reading(how.reads());
+  }
+
+  /// Internal: returns this session's operations for a caller on an event loop. Empty if the
+  /// connection has a recorder or listeners, which may block.
+  public Optional<NonBlockingSession> nonBlocking() {
+    return recording.isEmpty() && driver.listeners().isEmpty()
+        ? Optional.of(new NonBlockingSession(this, driver, memory))
+        : Optional.empty();
   }
 
   /// Runs a program, which is a transaction that is sent in full and executed on the servers.
@@ -727,7 +737,7 @@ public final class Database implements AutoCloseable {
     return new Runner(driver, memory, how, recording).start();
   }
 
-  private TxnOptions within(Duration timeout) {
+  TxnOptions within(Duration timeout) {
     try {
       return TxnOptions.within(micros(timeout)).atMost(options.attemptsMax());
     } catch (InvalidRequest wrong) {

@@ -96,7 +96,7 @@ final class GrpcTransport implements Transport {
           certificates.ifPresent(Certificates::look);
           return new Dial(vertx, grpc, httpOptions(), certificates.map(Certificates::current));
         };
-    Context loop = vertx.getOrCreateContext();
+    Context loop = clientLoop.context();
     var pin = new OrganizationPin();
     for (int i = 0; i < endpoints.size(); i++) {
       streams.add(

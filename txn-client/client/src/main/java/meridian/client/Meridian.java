@@ -57,6 +57,11 @@ public final class Meridian {
 
   /// Internal: connects on behalf of a gateway's caller. The environment's login is not used.
   public static Database connectFor(ForwardedCaller caller, Address address, Options options) {
+    return connectOn(ClientLoop.forConnection(options.recorder()), caller, address, options);
+  }
+
+  static Database connectOn(
+      ClientLoop loop, ForwardedCaller caller, Address address, Options options) {
     return connect(
         new GrpcTransport(
             address.endpoints(),
@@ -64,7 +69,7 @@ public final class Meridian {
             address.tls(),
             address.login(),
             caller.headers(),
-            ClientLoop.forConnection(options.recorder())),
+            loop),
         options);
   }
 

@@ -184,8 +184,7 @@ final class Runner implements TxnBody {
     switch (result.end()) {
       case TxnEnd.Committed committed -> {}
       case TxnEnd.Aborted(AbortReason reason, ErrorReason errorReason) ->
-          throw BlockingSession.failure(
-              reason, errorReason, attemptsNote(result) + connectionErrorNote(reason));
+          throw aborted(driver, result, reason, errorReason);
       case TxnEnd.Unknown(var token) -> {
         if (hasWritten) {
           throw new UnknownOutcomeException(token);
@@ -202,15 +201,23 @@ final class Runner implements TxnBody {
     if (isAbandoned) {
       return BlockingSession.interrupted();
     }
+    MeridianException late = validationTimeout(driver, result);
+    thrown.ifPresent(late::initCause);
+    return late;
+  }
+
+  static MeridianException validationTimeout(BlockingSession driver, TxnResult result) {
     var reason =
         AbortReason.of(
             AbortReason.Kind.DEADLINE,
             "the reads were not validated in time, and nothing was written");
-    MeridianException late =
-        BlockingSession.failure(
-            reason, ErrorReason.UNAVAILABLE, attemptsNote(result) + connectionErrorNote(reason));
-    thrown.ifPresent(late::initCause);
-    return late;
+    return aborted(driver, result, reason, ErrorReason.UNAVAILABLE);
+  }
+
+  static MeridianException aborted(
+      BlockingSession driver, TxnResult result, AbortReason reason, ErrorReason errorReason) {
+    return BlockingSession.failure(
+        reason, errorReason, attemptsNote(result) + connectionErrorNote(driver, reason));
   }
 
   private <T extends @org.jspecify.annotations.Nullable Object> Result<T> result(
@@ -229,7 +236,7 @@ final class Runner implements TxnBody {
     return result.attempts() > 1 ? " (after " + result.attempts() + " attempts)" : "";
   }
 
-  private String connectionErrorNote(AbortReason reason) {
+  private static String connectionErrorNote(BlockingSession driver, AbortReason reason) {
     return reason.kind() == AbortReason.Kind.DEADLINE && !driver.lastConnectionError().isEmpty()
         ? "; last connection error: " + driver.lastConnectionError()
         : "";
