@@ -20,6 +20,11 @@ public final class GatewayProcess {
   private static final System.Logger LOG = System.getLogger("meridian.gateway");
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
 
+  /// The number of event loops. Half of the cores are left for blocking calls, SQL and a server on
+  /// the same machine.
+  private static final int HTTP_LOOPS =
+      Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8);
+
   private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
   private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
 
@@ -42,7 +47,7 @@ public final class GatewayProcess {
   /// @return the exit code
   public int run(GatewayConfig.Standalone config, PrintWriter out)
       throws IOException, BadConfig, InterruptedException {
-    Vertx vertx = NodeServer.vertx(1);
+    Vertx vertx = NodeServer.vertx(config.ports().http().isPresent() ? HTTP_LOOPS : 1);
     try (var gateway =
         new Gateway(config.ports(), config.cluster(), config.region(), this::restart)) {
       String ports = listen(gateway, vertx, config.ports());

@@ -1,10 +1,12 @@
 package meridian.gateway;
 
+import io.vertx.core.Context;
 import java.util.List;
 import java.util.Optional;
 import meridian.client.Address;
 import meridian.client.Database;
 import meridian.client.Endpoint;
+import meridian.client.EventLoopConnector;
 import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.gateway.access.CallerCredentials;
@@ -22,6 +24,16 @@ record TlsClusterConnector(
   public Database connect(CallerCredentials claim, String address) {
     return Meridian.connectFor(
         claim.forwardedFrom(address), new Address(endpoints, files, claim.login()), options);
+  }
+
+  @Override
+  public Optional<Database> connectOn(Context loop, CallerCredentials claim, String address) {
+    return Optional.of(
+        EventLoopConnector.connect(
+            loop,
+            claim.forwardedFrom(address),
+            new Address(endpoints, files, claim.login()),
+            options));
   }
 
   @Override

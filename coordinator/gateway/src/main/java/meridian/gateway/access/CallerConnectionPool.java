@@ -1,5 +1,6 @@
 package meridian.gateway.access;
 
+import io.vertx.core.Context;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.model.ErrorReason;
@@ -24,6 +26,9 @@ public final class CallerConnectionPool implements AutoCloseable {
   /// The maximum number of cluster connections, each of which has its own threads and buffers.
   static final int CONNECTIONS_MAX = 256;
 
+  /// The maximum number of [LoopConnections], in addition.
+  private static final int LOOP_CONNECTIONS_MAX = 64;
+
   private static final int LOGINS_MAX = 64;
   static final int LOGINS_PER_ADDRESS_MAX = 16;
   private static final int ADDRESSES_MAX = 4_096;
@@ -35,13 +40,15 @@ public final class CallerConnectionPool implements AutoCloseable {
   private static final class Shared {
     final CallerCredentials claim;
     final Database database;
+    final LoopConnections onLoops;
     final Set<String> addresses = new HashSet<>();
     int leases;
     long usedNanos = System.nanoTime();
 
-    Shared(CallerCredentials claim, Database database) {
+    Shared(CallerCredentials claim, Database database, LoopConnections onLoops) {
       this.claim = claim;
       this.database = database;
+      this.onLoops = onLoops;
     }
   }
 
@@ -54,6 +61,7 @@ public final class CallerConnectionPool implements AutoCloseable {
   private final Set<Shared> open = new HashSet<>();
 
   private final Map<Attempt, CompletableFuture<Optional<LoginFailure>>> logins = new HashMap<>();
+  private final Semaphore loopCapacity = new Semaphore(LOOP_CONNECTIONS_MAX);
   private final Ticker sweeper;
   private volatile boolean rejectsAnonymous;
   private boolean isClosed;
@@ -140,6 +148,11 @@ public final class CallerConnectionPool implements AutoCloseable {
     }
   }
 
+  /// Returns the caller's connection, unless that requires a login.
+  public Optional<Lease> leaseIfLoggedIn(CallerCredentials claim, String address) {
+    return existing(new Attempt(claim, address));
+  }
+
   private synchronized Optional<Lease> existing(Attempt attempt) {
     return Optional.ofNullable(current.get(attempt.claim()))
         .filter(shared -> shared.addresses.contains(attempt.address()))
@@ -197,7 +210,10 @@ public final class CallerConnectionPool implements AutoCloseable {
     if (shared != null) {
       verified.close();
     } else if (!isClosed && evictIfFull()) {
-      shared = new Shared(attempt.claim(), verified);
+      var onLoops =
+          new LoopConnections(
+              loopCapacity, loop -> upstream.connectOn(loop, attempt.claim(), attempt.address()));
+      shared = new Shared(attempt.claim(), verified, onLoops);
       current.put(shared.claim, shared);
       open.add(shared);
     } else {
@@ -248,6 +264,7 @@ public final class CallerConnectionPool implements AutoCloseable {
     current.remove(shared.claim, shared);
     if (open.remove(shared)) {
       shared.database.close();
+      shared.onLoops.close();
     }
   }
 
@@ -275,6 +292,12 @@ public final class CallerConnectionPool implements AutoCloseable {
     /// The shared connection. Close the lease, not the database.
     public Database database() {
       return shared.database;
+    }
+
+    /// The best connection for a non-blocking call on an event loop. It may differ from call to
+    /// call.
+    public Database databaseOn(Context loop) {
+      return shared.onLoops.use(loop).orElse(shared.database);
     }
 
     /// Makes the next caller log in again. Call this after an `UNAUTHENTICATED` error.

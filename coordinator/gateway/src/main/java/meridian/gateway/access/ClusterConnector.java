@@ -1,20 +1,23 @@
 package meridian.gateway.access;
 
+import io.vertx.core.Context;
 import java.util.List;
 import java.util.Optional;
-import meridian.client.Address;
 import meridian.client.Database;
 import meridian.client.Endpoint;
-import meridian.client.Meridian;
 import meridian.client.Options;
-import meridian.tls.ForwardedCaller;
-import meridian.tls.TlsFiles;
 
 /// Opens a gateway's connections to its cluster.
 @FunctionalInterface
 public interface ClusterConnector {
   /// Opens a connection with the caller's credentials, and throws as `Meridian.connect` does.
   Database connect(CallerCredentials claim, String address);
+
+  /// Opens a connection whose network I/O runs on an event loop. Empty if this connector cannot
+  /// choose the loop.
+  default Optional<Database> connectOn(Context loop, CallerCredentials claim, String address) {
+    return Optional.empty();
+  }
 
   /// Returns the reason to reject the caller's certificate, or empty if it is currently acceptable.
   default Optional<String> certificateProblem(CallerCredentials claim) {
@@ -28,10 +31,6 @@ public interface ClusterConnector {
 
   /// Returns a connector for a cluster without TLS.
   static ClusterConnector plain(List<Endpoint> endpoints, Options options) {
-    return (claim, address) ->
-        Meridian.connectFor(
-            new ForwardedCaller(address, Optional.empty()),
-            new Address(endpoints, TlsFiles.NONE, claim.login()),
-            options);
+    return new PlainClusterConnector(endpoints, options);
   }
 }

@@ -30,6 +30,14 @@ public final class MessageBudget {
     return new Reservation();
   }
 
+  private synchronized boolean tryCharge(long bytes) {
+    if (usedBytes + bytes > limitBytes) {
+      return false;
+    }
+    usedBytes += bytes;
+    return true;
+  }
+
   /// The memory reserved for one message. A reservation can be reused after it is closed.
   public final class Reservation implements AutoCloseable {
     private long bytes;
@@ -41,16 +49,14 @@ public final class MessageBudget {
     ///
     /// @param more the bytes to add; negative to release bytes
     /// @return false, without any change, if the budget is exhausted
-    public boolean grow(long more) {
-      synchronized (MessageBudget.this) {
-        long charge = charged(bytes + more) - charged(bytes);
-        if (usedBytes + charge > limitBytes) {
-          return false;
-        }
-        usedBytes += charge;
-        bytes += more;
-        return true;
+    public synchronized boolean grow(long more) {
+      long charge = charged(bytes + more) - charged(bytes);
+      // Small messages skip the lock that all threads share.
+      if (charge != 0 && !tryCharge(charge)) {
+        return false;
       }
+      bytes += more;
+      return true;
     }
 
     private static long charged(long bytes) {
@@ -58,11 +64,8 @@ public final class MessageBudget {
     }
 
     @Override
-    public void close() {
-      synchronized (MessageBudget.this) {
-        usedBytes -= charged(bytes);
-        bytes = 0;
-      }
+    public synchronized void close() {
+      grow(-bytes);
     }
   }
 }

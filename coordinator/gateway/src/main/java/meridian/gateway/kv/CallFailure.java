@@ -2,12 +2,14 @@ package meridian.gateway.kv;
 
 import dev.meridian.v1.Failure;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import meridian.client.GaveUpException;
 import meridian.client.MeridianException;
 import meridian.client.UnknownOutcomeException;
 import meridian.gateway.access.LoginFailure;
+import meridian.gateway.access.MessageBudget;
 import meridian.txn.InvalidRequest;
 
 /// A failure as the caller will see it.
@@ -39,6 +41,22 @@ final class CallFailure extends RuntimeException {
 
   static CallFailure invalid(String message) {
     return new CallFailure(FailureReason.INVALID_ARGUMENT, message);
+  }
+
+  static CallFailure shuttingDown() {
+    return new CallFailure(FailureReason.UNAVAILABLE, "the gateway is shutting down: try again");
+  }
+
+  static CallFailure requestTooLarge() {
+    return new CallFailure(
+        FailureReason.LIMIT_EXCEEDED,
+        "the request has more than " + MessageBudget.MESSAGE_BYTES_MAX + " bytes: split it");
+  }
+
+  static CallFailure requestTooSlow(Duration timeout) {
+    return new CallFailure(
+        FailureReason.UNAVAILABLE,
+        "the request did not arrive within " + timeout.toMillis() + " ms: try again");
   }
 
   static CallFailure unknownOutcome(String token) {

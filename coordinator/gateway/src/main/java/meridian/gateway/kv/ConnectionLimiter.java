@@ -3,14 +3,14 @@ package meridian.gateway.kv;
 import io.netty.channel.Channel;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.impl.ConnectionBase;
-import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import meridian.runtime.grpc.FlushBatching;
 
-/// Limits the connections of a port. Confined to the port's event loop.
+/// Limits the connections of a port. Thread-safe.
 final class ConnectionLimiter {
-  private final Set<Channel> open = new HashSet<>();
+  private final Set<Channel> open = ConcurrentHashMap.newKeySet();
   private final int limit;
 
   ConnectionLimiter(int limit) {

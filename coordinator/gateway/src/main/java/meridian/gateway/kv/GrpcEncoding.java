@@ -27,7 +27,7 @@ enum GrpcEncoding implements Encoding {
   static final String STATUS_HEADERS =
       "grpc-status, grpc-message, meridian-reason, meridian-outcome-token";
 
-  private static final int PREFIX_BYTES = 5;
+  static final int PREFIX_BYTES = 5;
   private static final byte MESSAGE = 0;
   private static final byte TRAILERS = (byte) 0x80;
 
@@ -110,7 +110,12 @@ enum GrpcEncoding implements Encoding {
     // Wait for the message's own write too. When a response has trailers, `end` reports success at
     // once, even if flow control is still holding the message back.
     Future<Void> sent = send(response, rest, false);
-    return end(response, Map.of("grpc-status", "0")).compose(_ -> sent);
+    return succeed(response).compose(_ -> sent);
+  }
+
+  /// Ends a call whose messages have all been written.
+  Future<Void> succeed(HttpServerResponse response) {
+    return end(response, Map.of("grpc-status", "0"));
   }
 
   @Override

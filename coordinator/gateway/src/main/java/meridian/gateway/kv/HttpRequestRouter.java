@@ -8,7 +8,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 import java.util.Optional;
 
-/// Routes the requests of the HTTP port. Confined to the port's event loop.
+/// Routes the requests of the HTTP port. Confined to one event loop.
 final class HttpRequestRouter {
   private final Vertx vertx;
   private final BrowserPolicy browsers;

@@ -1,15 +1,24 @@
 package meridian.gateway.kv;
 
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.EventExecutor;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.MessageBudget;
 import meridian.net.HostPort;
@@ -19,7 +28,8 @@ import meridian.server.host.HostedNode;
 import meridian.server.telemetry.Scrape;
 import meridian.tls.Certificates;
 
-/// The HTTP port of a gateway.
+/// The HTTP port of a gateway. Its connections are distributed over all event loops of a Vert.x
+/// instance.
 public final class KeyValueServer implements AutoCloseable {
   /// The idle timeout of a connection. It exceeds both the longest call and the interval between a
   /// watch's progress reports.
@@ -45,17 +55,62 @@ public final class KeyValueServer implements AutoCloseable {
   public record Options(
       HostPort listen, Optional<Certificates> certificates, List<String> origins) {}
 
+  /// Vert.x lets servers share an ephemeral port if they ask for it with the same number.
+  private static final AtomicInteger EPHEMERAL_PORT_IDS = new AtomicInteger();
+
+  /// The part of the port that runs on one event loop.
+  private record Listener(Context loop, CallExecutor calls, HttpServer server) {
+    void listen(SocketAddress address) {
+      var bound = new CompletableFuture<HttpServer>();
+      loop.runOnContext(
+          _ ->
+              PortLoop.catching(() -> server.listen(address))
+                  .onComplete(bound::complete, bound::completeExceptionally));
+      bound.join();
+    }
+
+    Future<Void> drain(Duration timeout) {
+      loop.runOnContext(_ -> calls.stopPipelines());
+      return server.shutdown(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+
   private final Vertx vertx;
-  private final CallExecutor calls;
-  private final HttpServer server;
+  private final CallAdmission admission;
+  private final List<Listener> listeners = new ArrayList<>();
   private final Optional<TlsPort> tls;
 
-  private KeyValueServer(Vertx vertx, Options options, CallExecutor calls, PortLimits limits) {
+  private KeyValueServer(
+      Vertx vertx,
+      Options options,
+      CallerConnectionPool callers,
+      MessageBudget budget,
+      PortLimits limits) {
     this.vertx = vertx;
-    this.calls = calls;
+    this.admission = new CallAdmission(limits.calls());
     this.tls =
         options.certificates.map(
             ours -> new TlsPort(ours, ClientAuth.REQUEST, "the gateway", () -> {}));
+    HttpServerOptions http =
+        tls.map(port -> port.secured(httpOptions())).orElseGet(KeyValueServer::httpOptions);
+    var connections = new ConnectionLimiter(limits.connections());
+    var browsers = new BrowserPolicy(options.listen, options.origins);
+    var internal = (VertxInternal) vertx;
+    for (EventExecutor thread : internal.nettyEventLoopGroup()) {
+      Context loop = internal.contextBuilder().withEventLoop((EventLoop) thread).build();
+      var calls =
+          new CallExecutor(
+              new PortLoop(loop, limits.transfer()), admission, callers, budget, limits);
+      HttpServer server =
+          vertx
+              .createHttpServer(http)
+              .connectionHandler(connections::admit)
+              .requestHandler(new HttpRequestRouter(vertx, browsers, calls)::handle);
+      listeners.add(new Listener(loop, calls, server));
+    }
+  }
+
+  private static HttpServerOptions httpOptions() {
     var http =
         new HttpServerOptions()
             .setIdleTimeout(IDLE_SECONDS)
@@ -67,14 +122,7 @@ public final class KeyValueServer implements AutoCloseable {
     http.getInitialSettings()
         .setInitialWindowSize(WINDOW_BYTES)
         .setMaxConcurrentStreams(STREAMS_MAX);
-    this.server =
-        vertx
-            .createHttpServer(tls.map(port -> port.secured(http)).orElse(http))
-            .connectionHandler(new ConnectionLimiter(limits.connections())::admit)
-            .requestHandler(
-                new HttpRequestRouter(
-                        vertx, new BrowserPolicy(options.listen, options.origins), calls)
-                    ::handle);
+    return http;
   }
 
   /// @throws IOException if the address cannot be bound
@@ -91,36 +139,40 @@ public final class KeyValueServer implements AutoCloseable {
       MessageBudget budget,
       PortLimits limits)
       throws IOException {
-    var started =
-        new KeyValueServer(
-            vertx, options, new CallExecutor(vertx, callers, budget, limits), limits);
+    var started = new KeyValueServer(vertx, options, callers, budget, limits);
+    SocketAddress address =
+        options.listen.port() == 0
+            ? SocketAddress.sharedRandomPort(
+                EPHEMERAL_PORT_IDS.incrementAndGet(), options.listen.host())
+            : SocketAddress.inetSocketAddress(options.listen.port(), options.listen.host());
     try {
-      started
-          .server
-          .listen(options.listen.port(), options.listen.host())
-          .toCompletionStage()
-          .toCompletableFuture()
-          .join();
+      started.listeners.forEach(listener -> listener.listen(address));
     } catch (CompletionException failure) {
       throw HostedNode.cannotListen(options.listen, failure);
     }
     started.tls.ifPresentOrElse(
-        port -> port.follow(vertx, started.server), () -> H2cUpgrades.ignore(started.server));
+        port -> port.follow(vertx, started.socketOwner()),
+        () -> H2cUpgrades.ignore(started.socketOwner()));
     return started;
   }
 
+  /// The server that has bound the socket. The others share its socket and its certificates.
+  private HttpServer socketOwner() {
+    return listeners.getFirst().server;
+  }
+
   public void addTo(Scrape scrape) {
-    calls.addTo(scrape);
+    admission.addTo(scrape);
   }
 
   public int port() {
-    return server.actualPort();
+    return socketOwner().actualPort();
   }
 
   /// Stops listening, and waits for running calls.
   public void drain(Duration timeout) {
-    calls.stopServing();
-    server.shutdown(timeout.toMillis(), TimeUnit.MILLISECONDS).await();
+    admission.stopServing();
+    Future.join(listeners.stream().map(listener -> listener.drain(timeout)).toList()).await();
   }
 
   @Override

@@ -11,32 +11,37 @@ import dev.meridian.v1.ScanRequest;
 import dev.meridian.v1.WatchRequest;
 import java.time.Duration;
 import meridian.client.Database;
+import meridian.gateway.access.CallerCredentials;
 import meridian.model.Limits;
 
 /// Executes a parsed call with its caller's rights, in a separate session. Execution blocks.
-record KeyValueService(Database connection, String user, CallMemoryBudget allowance) {
-  void execute(Rpc rpc, Message request, Responder responder) {
+record KeyValueService(Database connection, CallerCredentials claim, CallMemoryBudget allowance) {
+  /// Executes a call that has one response.
+  Message execute(Message request) {
     Database db = session(request);
     var reads = new ReadCallHandler(db, allowance);
-    var writes = new WriteCallHandler(db, user);
-    switch (rpc) {
-      case GET -> responder.finish(reads.get((GetRequest) request));
-      case SCAN -> responder.finish(reads.scan((ScanRequest) request));
-      case PUT ->
-          responder.finish(writes.commit(request, ConditionalCommit.of(Mutation.put(request))));
-      case DELETE ->
-          responder.finish(writes.commit(request, ConditionalCommit.of(Mutation.delete(request))));
-      case ADD -> responder.finish(writes.add((AddRequest) request));
-      case COMMIT ->
-          responder.finish(writes.commit(request, ConditionalCommit.of((CommitRequest) request)));
-      case RUN -> responder.finish(writes.run((RunRequest) request));
-      case CALL -> responder.finish(writes.call((CallRequest) request));
-      case OUTCOME -> responder.finish(writes.outcome((OutcomeRequest) request));
-      case WATCH -> WatchCallHandler.stream(db, (WatchRequest) request, responder);
-    }
+    var writes = new WriteCallHandler(db, claim.user().orElse(""));
+    return switch (Rpc.of(request)) {
+      case GET -> reads.get((GetRequest) request);
+      case SCAN -> reads.scan((ScanRequest) request);
+      case PUT -> writes.commit(request, ConditionalCommit.of(Mutation.put(request)));
+      case DELETE -> writes.commit(request, ConditionalCommit.of(Mutation.delete(request)));
+      case ADD -> writes.add((AddRequest) request);
+      case COMMIT -> writes.commit(request, ConditionalCommit.of((CommitRequest) request));
+      case RUN -> writes.run((RunRequest) request);
+      case CALL -> writes.call((CallRequest) request);
+      case OUTCOME -> writes.outcome((OutcomeRequest) request);
+      case WATCH, PIPELINE -> throw new IllegalArgumentException("a stream has no single response");
+    };
   }
 
-  private Database session(Message request) {
+  /// Executes a call that streams responses. It ends only by throwing.
+  void stream(Message request, Responder responder) {
+    WatchCallHandler.stream(session(request), (WatchRequest) request, responder);
+  }
+
+  /// Returns a new session with the request's token and timeout. This does not block.
+  Database session(Message request) {
     Database db = connection.newSession(allowance);
     MessageFields.text(request, "session").ifPresent(db::resume);
     return MessageFields.text(request, "timeout")

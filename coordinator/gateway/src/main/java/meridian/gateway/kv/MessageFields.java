@@ -1,6 +1,7 @@
 package meridian.gateway.kv;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
@@ -9,8 +10,11 @@ import dev.meridian.v1.Part;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import meridian.base.Durations;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -22,10 +26,22 @@ final class MessageFields {
   private static final String BINARY = "binary_";
   private static final String TUPLE = "tuple_";
 
+  /// The fields of each message type by name. Protobuf's own lookup builds and hashes a qualified
+  /// name each time.
+  private static final Map<Descriptor, Map<String, FieldDescriptor>> FIELDS =
+      new ConcurrentHashMap<>();
+
   private MessageFields() {}
 
   static FieldDescriptor field(MessageOrBuilder message, String name) {
-    return Objects.requireNonNull(message.getDescriptorForType().findFieldByName(name), name);
+    return Objects.requireNonNull(
+        FIELDS.computeIfAbsent(message.getDescriptorForType(), MessageFields::byName).get(name),
+        name);
+  }
+
+  private static Map<String, FieldDescriptor> byName(Descriptor type) {
+    return type.getFields().stream()
+        .collect(Collectors.toMap(FieldDescriptor::getName, field -> field));
   }
 
   static boolean isAlternativeForm(FieldDescriptor field) {

@@ -20,7 +20,7 @@ final class OpenApi {
   static JsonObject document() {
     var api = new OpenApi();
     var paths = new JsonObject();
-    for (Rpc rpc : Rpc.values()) {
+    for (Rpc rpc : Rpc.withJson()) {
       paths.put(rpc.jsonPath, JsonObject.of("post", api.operation(rpc)));
     }
     JsonObject schemes = JsonObject.of("basic", JsonObject.of("type", "http", "scheme", "basic"));

@@ -41,11 +41,20 @@ record ReadCallHandler(Database db, CallMemoryBudget allowance) {
               }
               return keys.stream().map(tx::getEntry).toList();
             });
-    long bytes =
-        entries.stream()
-            .flatMap(Optional::stream)
-            .mapToLong(entry -> (long) entry.key().size() + entry.value().size())
-            .sum();
+    return response(request, keys, entries);
+  }
+
+  static long bytes(List<Optional<Entry>> entries) {
+    long bytes = 0;
+    for (Optional<Entry> entry : entries) {
+      bytes += entry.isPresent() ? entry.get().key().size() + entry.get().value().size() : 0;
+    }
+    return bytes;
+  }
+
+  /// @param entries what was found for each of the keys
+  GetResponse response(GetRequest request, List<Key> keys, List<Optional<Entry>> entries) {
+    long bytes = bytes(entries);
     if (bytes > MessageBudget.MESSAGE_BYTES_MAX) {
       throw new CallFailure(
           FailureReason.LIMIT_EXCEEDED,
@@ -57,12 +66,13 @@ record ReadCallHandler(Database db, CallMemoryBudget allowance) {
     for (int i = 0; i < keys.size(); i++) {
       entries.get(i).ifPresent(entry -> response.addRows(row(entry, request.getBinary())));
       response.addSeen(
-          ReadToken.of(KeyRange.point(keys.get(i)), entries.get(i).stream().toList()).format());
+          ReadToken.of(KeyRange.point(keys.get(i)), entries.get(i).map(List::of).orElse(List.of()))
+              .format());
     }
     return response.build();
   }
 
-  private static List<Key> keys(GetRequest request) {
+  static List<Key> keys(GetRequest request) {
     List<Key> keys = new ArrayList<>();
     request.getKeysList().forEach(key -> keys.add(Key.utf8(key)));
     request.getBinaryKeysList().forEach(key -> keys.add(Key.wrap(key.toByteArray())));
@@ -143,7 +153,7 @@ record ReadCallHandler(Database db, CallMemoryBudget allowance) {
     return row.build();
   }
 
-  private static ReadOptions options(String text) {
+  static ReadOptions options(String text) {
     String[] words = text.toLowerCase(Locale.ROOT).split(" ", 2);
     return switch (words.length == 1 ? words[0] : words[0] + " _") {
       case "", "strict" -> ReadOptions.STRICT;

@@ -2,24 +2,22 @@ package meridian.gateway.kv;
 
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import meridian.gateway.access.MessageBudget;
 
-/// Collects request bodies within limits on size, number and time. Confined to the port's event
-/// loop.
+/// Collects request bodies within limits on size, number and time. Confined to one event loop.
 final class RequestBodyReader {
-  private final Vertx vertx;
+  private final PortLoop loop;
   private final PortLimits limits;
 
   /// The uploads in progress, oldest first.
   private final SequencedSet<Upload> unfinished = new LinkedHashSet<>();
 
-  RequestBodyReader(Vertx vertx, PortLimits limits) {
-    this.vertx = vertx;
+  RequestBodyReader(PortLoop loop, PortLimits limits) {
+    this.loop = loop;
     this.limits = limits;
   }
 
@@ -37,21 +35,13 @@ final class RequestBodyReader {
     }
     var upload = new Upload(allowance);
     unfinished.add(upload);
-    long timer =
-        vertx.setTimer(
-            limits.transfer().toMillis(),
-            _ ->
-                upload.fail(
-                    new CallFailure(
-                        FailureReason.UNAVAILABLE,
-                        "the request did not arrive within "
-                            + limits.transfer().toMillis()
-                            + " ms: try again")));
+    var deadline =
+        loop.afterTransferTimeout(() -> upload.fail(CallFailure.requestTooSlow(limits.transfer())));
     request
         .handler(upload::append)
         .endHandler(_ -> upload.end())
         .exceptionHandler(_ -> upload.fail(CallFailure.invalid("the request is incomplete")));
-    return upload.result.future().andThen(_ -> vertx.cancelTimer(timer));
+    return upload.result.future().andThen(_ -> deadline.cancel());
   }
 
   private final class Upload {
@@ -68,12 +58,7 @@ final class RequestBodyReader {
         return;
       }
       if (body.length() + chunk.length() > MessageBudget.MESSAGE_BYTES_MAX) {
-        fail(
-            new CallFailure(
-                FailureReason.LIMIT_EXCEEDED,
-                "the request has more than "
-                    + MessageBudget.MESSAGE_BYTES_MAX
-                    + " bytes: split it"));
+        fail(CallFailure.requestTooLarge());
         return;
       }
       try {

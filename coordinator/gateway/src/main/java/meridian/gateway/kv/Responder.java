@@ -1,13 +1,10 @@
 package meridian.gateway.kv;
 
 import com.google.protobuf.Message;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -16,24 +13,22 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Writes the response of a call from the call's own thread. Each method blocks until the bytes
-/// have left, so a slow reader holds only one message.
+/// Writes the response of a call. A large message is written in chunks by a thread that waits for
+/// each to leave, so a slow reader holds only one message.
 final class Responder {
-  private final Context loop;
+  private final PortLoop loop;
   private final HttpServerRequest request;
   private final Encoding encoding;
-  private final Duration timeout;
+
   private final BooleanSupplier isServing;
   private volatile boolean isClosed;
 
   /// Creates a responder. Must be called on the request's event loop.
-  ///
-  /// @param timeout how long a caller may fail to read before it is disconnected
-  Responder(HttpServerRequest request, Duration timeout, BooleanSupplier isServing) {
-    this.loop = Vertx.currentContext();
+  Responder(HttpServerRequest request, PortLoop loop, BooleanSupplier isServing) {
+    this.loop = loop;
     this.request = request;
     this.encoding = Encoding.of(request);
-    this.timeout = timeout;
+
     this.isServing = isServing;
     request.response().closeHandler(_ -> isClosed = true).exceptionHandler(_ -> isClosed = true);
     if (request.version() == HttpVersion.HTTP_1_0) {
@@ -45,7 +40,7 @@ final class Responder {
   /// encoding, so closing is the only other way to mark the end of the body.
   private void closeUnlessDelimited() {
     if (!request.response().headers().contains("content-length")) {
-      loop.runOnContext(_ -> request.connection().close());
+      loop.context().runOnContext(_ -> request.connection().close());
     }
   }
 
@@ -54,23 +49,39 @@ final class Responder {
     return !isClosed && isServing.getAsBoolean();
   }
 
+  /// Writes a message of a stream, and blocks until it has left.
   void send(Message message) {
     Consumer<Buffer> sender = sender(deadlineNanos(), true);
     sender.accept(ChunkedEncoder.encode(encoding, message, sender));
   }
 
-  void finish(Message message) {
+  /// Writes the only message, and reports whether it has left. Must be called on the event loop.
+  Future<Boolean> finish(Message message) {
+    if (message.getSerializedSize() > PortLoop.SMALL_BYTES) {
+      return loop.onThread(() -> finishInChunks(message));
+    }
+    Buffer whole = encoding.encode(message);
+    return end(() -> encoding.finish(request.response(), whole));
+  }
+
+  /// Ends the call with an error. Must be called on the event loop.
+  Future<Boolean> fail(CallFailure failure) {
+    return end(() -> encoding.fail(request.response(), failure));
+  }
+
+  private Future<Boolean> end(Supplier<Future<Void>> output) {
+    return isClosed ? Future.succeededFuture(false) : loop.write(request.connection(), output);
+  }
+
+  private boolean finishInChunks(Message message) {
     long deadlineNanos = deadlineNanos();
     Buffer rest = ChunkedEncoder.encode(encoding, message, sender(deadlineNanos, false));
     write(deadlineNanos, () -> encoding.finish(request.response(), rest));
-  }
-
-  void fail(CallFailure failure) {
-    write(deadlineNanos(), () -> encoding.fail(request.response(), failure));
+    return !isClosed;
   }
 
   private long deadlineNanos() {
-    return System.nanoTime() + timeout.toNanos();
+    return System.nanoTime() + loop.transferTimeout().toNanos();
   }
 
   private Consumer<Buffer> sender(long deadlineNanos, boolean isStream) {
@@ -82,11 +93,11 @@ final class Responder {
       return;
     }
     var written = new CompletableFuture<Boolean>();
-    loop.runOnContext(
-        _ ->
-            Future.succeededFuture()
-                .compose(_ -> output.get())
-                .onComplete(result -> written.complete(result.succeeded())));
+    loop.context()
+        .runOnContext(
+            _ ->
+                PortLoop.catching(output)
+                    .onComplete(result -> written.complete(result.succeeded())));
     try {
       if (!written.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
         isClosed = true;

@@ -1,5 +1,6 @@
 package meridian.gateway.kv;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.Message;
@@ -10,11 +11,17 @@ import dev.meridian.v1.DeleteRequest;
 import dev.meridian.v1.GetRequest;
 import dev.meridian.v1.KeyValueProto;
 import dev.meridian.v1.OutcomeRequest;
+import dev.meridian.v1.PipelineRequest;
 import dev.meridian.v1.PutRequest;
 import dev.meridian.v1.RunRequest;
 import dev.meridian.v1.ScanRequest;
 import dev.meridian.v1.WatchRequest;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,7 +37,19 @@ enum Rpc {
   RUN(RunRequest.getDefaultInstance(), "Runs the text of a program."),
   CALL(CallRequest.getDefaultInstance(), "Runs a stored procedure."),
   OUTCOME(OutcomeRequest.getDefaultInstance(), "Resolves an unknown outcome."),
-  WATCH(WatchRequest.getDefaultInstance(), "Streams changes, one JSON object per line.");
+  WATCH(WatchRequest.getDefaultInstance(), "Streams changes, one JSON object per line."),
+  PIPELINE(PipelineRequest.getDefaultInstance(), "Runs many calls on one gRPC stream.");
+
+  private static final Map<String, Rpc> BY_PATH = new HashMap<>();
+  private static final Map<Descriptor, Rpc> BY_REQUEST = new HashMap<>();
+
+  static {
+    for (Rpc rpc : values()) {
+      BY_PATH.put(rpc.jsonPath, rpc);
+      BY_PATH.put(rpc.grpcPath, rpc);
+      BY_REQUEST.put(rpc.method.getInputType(), rpc);
+    }
+  }
 
   final Message request;
   final String summary;
@@ -54,10 +73,17 @@ enum Rpc {
     return KeyValueProto.getDescriptor().getServices().getFirst();
   }
 
+  /// The methods that are also available as JSON.
+  static List<Rpc> withJson() {
+    return Stream.of(values()).filter(rpc -> !rpc.method.isClientStreaming()).toList();
+  }
+
+  static Rpc of(Message request) {
+    return Objects.requireNonNull(BY_REQUEST.get(request.getDescriptorForType()));
+  }
+
   static Rpc at(String path) {
-    return Stream.of(values())
-        .filter(rpc -> rpc.jsonPath.equals(path) || rpc.grpcPath.equals(path))
-        .findFirst()
+    return Optional.ofNullable(BY_PATH.get(path))
         .orElseThrow(
             () ->
                 new CallFailure(
@@ -65,7 +91,7 @@ enum Rpc {
                     "there is no call %s: POST to one of %s, or GET %s"
                         .formatted(
                             path,
-                            Stream.of(values())
+                            withJson().stream()
                                 .map(rpc -> rpc.jsonPath)
                                 .collect(Collectors.joining(", ")),
                             OpenApi.PATH)));

@@ -13,7 +13,7 @@ import meridian.runtime.grpc.NodeServer;
 final class TestPort implements AutoCloseable {
   static final String ORIGIN = "https://app.example.com";
 
-  private final Vertx vertx = NodeServer.vertx(1);
+  private final Vertx vertx = NodeServer.vertx(2);
   private final CallerConnectionPool callers;
   final KeyValueServer server;
   final JsonClient client;

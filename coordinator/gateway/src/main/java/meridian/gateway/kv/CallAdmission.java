@@ -1,0 +1,97 @@
+package meridian.gateway.kv;
+
+import io.vertx.core.Future;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import meridian.runtime.Histogram;
+import meridian.server.telemetry.MetricCatalog;
+import meridian.server.telemetry.Scrape;
+
+/// Admits and measures the calls of all event loops of a port. Thread-safe.
+final class CallAdmission {
+  /// The most operations that one pipeline runs at a time.
+  static final int PIPELINE_DEPTH_MAX = 256;
+
+  private record Series(Rpc rpc, boolean isOk) {}
+
+  private final int limit;
+  private final Semaphore calls;
+  private final Semaphore streams;
+  private final Semaphore operations;
+  private final Map<Series, Histogram> durations = new ConcurrentHashMap<>();
+  private volatile boolean isServing = true;
+
+  CallAdmission(int limit) {
+    this.limit = limit;
+    this.calls = new Semaphore(limit);
+    this.streams = new Semaphore(limit);
+    this.operations = new Semaphore(limit);
+  }
+
+  boolean isServing() {
+    return isServing;
+  }
+
+  void stopServing() {
+    isServing = false;
+  }
+
+  /// Runs a call, or throws if it is refused.
+  ///
+  /// @param call reports whether the call succeeded, once it holds no more resources
+  Future<Boolean> admit(Rpc rpc, Supplier<Future<Boolean>> call) {
+    if (!isServing) {
+      throw CallFailure.shuttingDown();
+    }
+    Semaphore slots = rpc.method.isServerStreaming() ? streams : calls;
+    if (!slots.tryAcquire()) {
+      throw new CallFailure(
+          FailureReason.UNAVAILABLE,
+          "the gateway is running " + limit + " such calls, which is its limit: try again");
+    }
+    long startNanos = System.nanoTime();
+    return PortLoop.catching(call)
+        .andThen(
+            result -> {
+              slots.release();
+              recordDuration(rpc, result.succeeded() && result.result(), startNanos);
+            });
+  }
+
+  /// Admits one more operation of a pipeline, if there is room. The first needs no slot, so a
+  /// pipeline only ever waits for its own operations. It takes no more slots than it leaves free,
+  /// so busy pipelines converge on equal shares.
+  ///
+  /// @param running the pipeline's unfinished operations
+  boolean tryStartOperation(int running) {
+    return running == 0
+        || (running < Math.min(PIPELINE_DEPTH_MAX, operations.availablePermits())
+            && operations.tryAcquire());
+  }
+
+  /// @param remaining the pipeline's other unfinished operations
+  void endOperation(int remaining) {
+    if (remaining > 0) {
+      operations.release();
+    }
+  }
+
+  void recordDuration(Rpc rpc, boolean isOk, long startNanos) {
+    durations
+        .computeIfAbsent(new Series(rpc, isOk), _ -> new Histogram())
+        .record((System.nanoTime() - startNanos) / 1_000);
+  }
+
+  void addTo(Scrape scrape) {
+    durations.forEach(
+        (series, histogram) ->
+            scrape.add(
+                MetricCatalog.GATEWAY_CALLS,
+                histogram,
+                series.rpc.name().toLowerCase(Locale.ROOT),
+                series.isOk ? "ok" : "error"));
+  }
+}

@@ -1,0 +1,50 @@
+package meridian.gateway.kv;
+
+import io.vertx.core.http.HttpServerRequest;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Optional;
+import meridian.gateway.access.CallerCredentials;
+
+/// The credentials and the address of a request's sender.
+record Caller(CallerCredentials claim, String address) {
+  private static final String BASIC = "Basic ";
+  private static final int AUTHORIZATION_CHARS_MAX = 4_096;
+
+  static Caller of(HttpServerRequest request) {
+    return new Caller(credentials(request), request.remoteAddress().hostAddress());
+  }
+
+  private static CallerCredentials credentials(HttpServerRequest request) {
+    CallerCredentials claim =
+        request.isSSL() ? CallerCredentials.of(request.sslSession()) : CallerCredentials.ANONYMOUS;
+    String header = request.getHeader("authorization");
+    if (header == null) {
+      return claim;
+    }
+    return basicCredentials(header)
+        .map(text -> text.split(":", 2))
+        .filter(parts -> parts.length == 2)
+        .map(parts -> claim.withPassword(parts[0], parts[1]))
+        .orElseThrow(
+            () ->
+                new CallFailure(
+                    FailureReason.UNAUTHENTICATED,
+                    "expected Basic authorization with a user name and a password or token"));
+  }
+
+  private static Optional<String> basicCredentials(String header) {
+    if (!header.regionMatches(true, 0, BASIC, 0, BASIC.length())
+        || header.length() > AUTHORIZATION_CHARS_MAX) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          new String(
+              Base64.getDecoder().decode(header.substring(BASIC.length()).strip()),
+              StandardCharsets.UTF_8));
+    } catch (IllegalArgumentException notBase64) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package meridian.gateway.kv;
+
+import com.google.protobuf.Message;
+import dev.meridian.v1.DeleteRequest;
+import dev.meridian.v1.GetRequest;
+import dev.meridian.v1.PutRequest;
+import dev.meridian.v1.WriteResponse;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import meridian.client.Database;
+import meridian.client.NonBlockingSession;
+import meridian.client.ReadOptions;
+import meridian.model.Key;
+import meridian.model.Timestamp;
+import meridian.txn.CallbackResult;
+import meridian.txn.Entry;
+
+/// Implements the most frequent calls with callbacks on the event loop. The responses are those of
+/// [KeyValueService].
+///
+/// @param session the non-blocking form of `db`
+record NonBlockingCallHandler(
+    PortLoop loop, Database db, NonBlockingSession session, CallMemoryBudget allowance) {
+  private static final int KEYS_MAX = 16;
+
+  static boolean accepts(Message request) {
+    return (request instanceof GetRequest get
+            && get.getKeysCount() + get.getBinaryKeysCount() + get.getTupleKeysCount() <= KEYS_MAX)
+        || (request instanceof PutRequest put && !put.hasRequestId())
+        || (request instanceof DeleteRequest delete && !delete.hasRequestId());
+  }
+
+  /// Starts a call that this class [accepts][#accepts].
+  Future<Message> start(Message request) {
+    if (request instanceof GetRequest get) {
+      return get(get);
+    }
+    if (request instanceof PutRequest) {
+      Mutation.Put put = Mutation.put(request);
+      return write(put, done -> session.put(put.key(), put.value(), put.ttl(), done));
+    }
+    Mutation.Delete delete = Mutation.delete((DeleteRequest) request);
+    return write(delete, done -> session.delete(delete.key(), done));
+  }
+
+  private Future<Message> get(GetRequest request) {
+    List<Key> keys = ReadCallHandler.keys(request);
+    ReadOptions how = ReadCallHandler.options(request.getReads());
+    var reads = new ReadCallHandler(db, allowance);
+    Future<List<Optional<Entry>>> found =
+        loop.fromCallback(done -> session.getAll(keys, how, done));
+    return found.compose(
+        entries ->
+            loop.compute(
+                ReadCallHandler.bytes(entries), () -> reads.response(request, keys, entries)));
+  }
+
+  private Future<Message> write(
+      Mutation mutation, Consumer<Consumer<CallbackResult<Timestamp>>> operation) {
+    Mutation.checkWritable(mutation.key());
+    return loop.fromCallback(operation).map(this::committed);
+  }
+
+  private Message committed(Timestamp at) {
+    return new WriteCallResult(
+            WriteResponse.getDefaultInstance(), Optional.of(new Version(at, false)), false)
+        .complete(db);
+  }
+}
