@@ -21,7 +21,13 @@ public record BenchJob(Plan plan, AccessOptions access) {
   public BenchJob lasting(long warmUpMillis, long millis) {
     return new BenchJob(
         new Plan(
-            plan.workload(), plan.clients(), plan.warehouses(), warmUpMillis, millis, plan.seed()),
+            plan.workload(),
+            plan.clients(),
+            plan.warehouses(),
+            warmUpMillis,
+            millis,
+            plan.seed(),
+            plan.rate()),
         access);
   }
 
@@ -34,7 +40,8 @@ public record BenchJob(Plan plan, AccessOptions access) {
             plan.warehouses(),
             plan.warmUpMillis(),
             plan.millis(),
-            plan.seed() + offset),
+            plan.seed() + offset,
+            plan.rate()),
         access);
   }
 }

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import meridian.bench.AccessOptions;
 import meridian.bench.BenchJob;
@@ -51,6 +52,7 @@ import picocli.CommandLine.Spec;
       BackupBenchCommand.class,
       ChangesBenchCommand.class,
       FailoverBenchCommand.class,
+      GatewayBenchCommand.class,
       LargeDataBenchCommand.class,
       OverloadBenchCommand.class,
       PostgresBenchCommand.class,
@@ -61,7 +63,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Measures a cluster's throughput, latency and cost per transaction.",
       "",
-      "Clients run in a closed loop: each waits for a response before its next request. By default,"
+      "Without --rate, clients run in a closed loop: each waits for a response before its next request. By default,"
           + " the command starts three servers in a temporary directory. Keys have 17 characters"
           + " and start with a letter; with --connect, existing values of these keys are"
           + " overwritten. Options that take a comma-separated list measure each value in turn."
@@ -130,6 +132,13 @@ public final class BenchCommand extends SuiteCommand {
       defaultValue = "64",
       description = "Concurrent clients (default: 64)")
   private List<Integer> clients = List.of();
+
+  @Option(
+      names = "--rate",
+      paramLabel = "N",
+      description =
+          "Start N operations per second, at most --clients at a time, and measure each latency from the intended start (default: a closed loop)")
+  private Optional<Integer> rate = Optional.empty();
 
   @Option(
       names = "--warehouses",
@@ -495,7 +504,15 @@ public final class BenchCommand extends SuiteCommand {
     for (Workload workload : workloads.stream().map(Workload::titled).toList()) {
       for (Warehouses some : workload == Workload.TPCC ? warehouses() : List.of(Plan.ONE)) {
         for (int count : clients) {
-          Plan plan = new Plan(workload, count, some, warmUpMillis, time.toMillis(), seed);
+          Plan plan =
+              new Plan(
+                  workload,
+                  count,
+                  some,
+                  warmUpMillis,
+                  time.toMillis(),
+                  seed,
+                  rate.map(OptionalInt::of).orElse(OptionalInt.empty()));
           accesses().forEach(access -> jobs.add(new BenchJob(plan, access)));
         }
       }

@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import meridian.bench.BenchmarkException;
 import meridian.bench.ClusterVariant;
 import meridian.bench.Progress;
 import meridian.bench.cluster.ClusterSize;
 import meridian.bench.cluster.ServerProcesses;
+import meridian.bench.peer.PeerStore;
 import meridian.bench.report.AlternatingComparison;
 import meridian.exit.ExitCode;
 import meridian.terminal.DurationConverter;
@@ -78,5 +80,12 @@ abstract class ComparisonCommand extends SuiteCommand {
     } catch (IllegalStateException failure) {
       return fail(failure, ExitCode.UNAVAILABLE);
     }
+  }
+
+  /// Parses the `--peer` of a suite that compares only with etcd.
+  final Optional<PeerStore.Etcd> etcd(Optional<String> peer) {
+    Optional<PeerStore> store = validated(() -> peer.map(PeerStore::named));
+    require(store.stream().allMatch(PeerStore.Etcd.class::isInstance), "--peer must be an etcd");
+    return store.map(PeerStore.Etcd.class::cast);
   }
 }

@@ -23,10 +23,9 @@ final class WatchBenchCommand extends ComparisonCommand {
 
   @Override
   Measurements prepare(Path data) {
-    Optional<PeerStore> store = validated(() -> peer.map(PeerStore::named));
-    require(store.stream().allMatch(PeerStore.Etcd.class::isInstance), "--peer must be an etcd");
+    Optional<PeerStore.Etcd> etcd = etcd(peer);
     require(keys >= 1, "--keys must be at least 1");
     return (servers, results, progress) ->
-        new WatchBench(servers, results, progress).run(store.map(PeerStore.Etcd.class::cast), keys);
+        new WatchBench(servers, results, progress).run(etcd, keys);
   }
 }

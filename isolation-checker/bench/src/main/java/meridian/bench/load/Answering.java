@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /// The command loop of the process that runs another store's clients. It reads one request per line
 /// from standard input, and replies on standard output.
@@ -15,7 +16,7 @@ import java.util.Optional;
 /// ```
 ///  open ENDPOINT,... KEYS VALUE_BYTES           -> done
 ///  load                                         -> done
-///  run WORKLOAD CLIENTS WARM_UP_MILLIS MILLIS SEED
+///  run WORKLOAD CLIENTS WARM_UP_MILLIS MILLIS SEED [RATE]
 ///                           -> progress MILLIS ENDED, ..., begins, ..., ends, tally ...
 ///  watch LOAD MILLIS                            -> tally ...
 ///  check                                        -> done
@@ -90,9 +91,11 @@ public final class Answering {
         new Plan(
             Workload.titled(words[1]),
             Integer.parseInt(words[2]),
+            Plan.ONE,
             Long.parseLong(words[3]),
             Long.parseLong(words[4]),
-            Long.parseLong(words[5]));
+            Long.parseLong(words[5]),
+            words.length > 6 ? OptionalInt.of(Integer.parseInt(words[6])) : OptionalInt.empty());
     Opened on = current();
     return Loop.run(on.store, on.records, on.zipf, plan, new Teller());
   }

@@ -3,13 +3,16 @@ package meridian.bench.load;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.HdrHistogram.ConcurrentHistogram;
 
-/// A closed-loop load generator. Each client runs on its own virtual thread, and sends its next
-/// request when the previous one completes.
+/// A load generator. Each client runs on its own virtual thread. In a closed loop, it sends its
+/// next request when the previous one completes. At a fixed rate, it takes the next request of an
+/// [ArrivalSchedule], and the latency counts from when that was due.
 public final class Loop {
   /// Receives progress callbacks on the thread that runs the loop.
   public interface Watcher {
@@ -74,6 +77,9 @@ public final class Loop {
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
   private volatile Phase phase = Phase.WARMING;
 
+  /// When the measurement ended. It is set before the phase becomes `OVER`.
+  private volatile long endNanos;
+
   private Loop(Runner store, Records records, Zipf zipf, Plan plan) {
     this.store = store;
     this.records = records;
@@ -100,10 +106,14 @@ public final class Loop {
   }
 
   private Tally run(Watcher watcher) throws InterruptedException {
+    Optional<ArrivalSchedule> schedule =
+        plan.rate().stream()
+            .mapToObj(rate -> new ArrivalSchedule(System.nanoTime(), rate))
+            .findAny();
     List<Thread> clients = new ArrayList<>();
     for (int i = 0; i < plan.clients(); i++) {
       var ops = new Ops(plan, records, zipf, plan.seed() * 1_000_003 + i);
-      clients.add(Thread.ofVirtual().name("client-" + i).start(() -> client(ops)));
+      clients.add(Thread.ofVirtual().name("client-" + i).start(() -> client(ops, schedule)));
     }
     try {
       long start = System.nanoTime();
@@ -112,11 +122,14 @@ public final class Loop {
       long measuredFrom = System.nanoTime();
       phase = Phase.MEASURED;
       watch(start, plan.millis(), watcher);
+      endNanos = System.nanoTime();
       phase = Phase.OVER;
-      long measuredTo = System.nanoTime();
+      clients.forEach(LockSupport::unpark);
       watcher.ends();
       awaitLastReplies(clients, LAST_REPLY_TIMEOUT);
-      return tally(measuredTo - measuredFrom);
+      // Without the requests that were never sent, a stall at the end would hardly show.
+      schedule.ifPresent(rest -> rest.takeOverdue(endNanos, this::recordLatency));
+      return tally(endNanos - measuredFrom);
     } finally {
       phase = Phase.OVER;
     }
@@ -146,16 +159,23 @@ public final class Loop {
     }
   }
 
-  private void client(Ops ops) {
+  private void client(Ops ops, Optional<ArrivalSchedule> schedule) {
     try {
       while (phase != Phase.OVER) {
         Op op = ops.next();
-        long asked = System.nanoTime();
+        long asked = schedule.isPresent() ? schedule.get().takeNanos() : System.nanoTime();
+        if (schedule.isPresent() && !awaitDue(asked)) {
+          return;
+        }
         Store.Done done = store.run(op);
         long nanos = System.nanoTime() - asked;
         ended.increment();
         if (phase == Phase.MEASURED) {
           count(done, nanos);
+        } else if (phase == Phase.OVER
+            && schedule.isPresent()
+            && done.ending() == Store.Ending.COMMITTED) {
+          recordLatency(nanos);
         }
       }
     } catch (Throwable broken) {
@@ -163,12 +183,28 @@ public final class Loop {
     }
   }
 
+  /// Waits until a request is due. Returns false if the run ends before that time.
+  private boolean awaitDue(long dueNanos) {
+    while (phase != Phase.OVER) {
+      long remaining = dueNanos - System.nanoTime();
+      if (remaining <= 0) {
+        return true;
+      }
+      LockSupport.parkNanos(remaining);
+    }
+    return dueNanos - endNanos < 0;
+  }
+
+  private void recordLatency(long nanos) {
+    latencies.recordValue(Math.min(nanos, Tally.NANOS_MAX));
+  }
+
   private void count(Store.Done done, long nanos) {
     retries.add(done.attempts() - 1);
     switch (done.ending()) {
       case COMMITTED -> {
         committed.increment();
-        latencies.recordValue(Math.min(nanos, Tally.NANOS_MAX));
+        recordLatency(nanos);
       }
       case ABORTED -> aborted.increment();
       case UNKNOWN -> unknown.increment();

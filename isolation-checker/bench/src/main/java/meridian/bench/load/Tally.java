@@ -15,7 +15,8 @@ import org.HdrHistogram.Histogram;
 /// @param retries attempts beyond the first, summed over all operations
 /// @param nanos the duration of the measurement
 /// @param latencies uncorrected latencies of committed operations, including retries, in
-///   nanoseconds
+///   nanoseconds. At a fixed rate, they count from the due time, and include the operations that
+///   were overdue at the end
 public record Tally(
     int clients,
     long committed,

@@ -61,13 +61,14 @@ public final class PeerClientProcess implements AutoCloseable {
 
   public Tally run(Plan plan, Loop.Watcher watcher) throws BenchmarkException, IOException {
     sendLine(
-        "run %s %d %d %d %d"
+        "run %s %d %d %d %d%s"
             .formatted(
                 plan.workload().title(),
                 plan.clients(),
                 plan.warmUpMillis(),
                 plan.millis(),
-                plan.seed()));
+                plan.seed(),
+                plan.rate().isPresent() ? " " + plan.rate().getAsInt() : ""));
     return awaitTally(watcher);
   }
 

@@ -57,8 +57,11 @@ public record Report(String title, List<RunResult> runs, List<Ratio> ratios) {
   private static final double NANOS_PER_SECOND = 1e9;
   private static final String CORRECTED =
       "latencies in ms, corrected for coordinated omission (raw: as measured): a latency above a client's"
-          + " mean request interval also counts for the requests that it delayed\n"
-          + "costs per committed transaction: messages, bytes and log records of all nodes, syncs of one node,"
+          + " mean request interval also counts for the requests that it delayed";
+  private static final String FROM_SCHEDULE =
+      "latencies in ms, from the intended start of each request";
+  private static final String LEGEND =
+      "costs per committed transaction: messages, bytes and log records of all nodes, syncs of one node,"
           + " CPU microseconds of all servers and of the clients\n"
           + "compilerCpu: the JIT compilers' part of that; frames received by nodes; context switches (waits: voluntary),"
           + " bytes written to disk and bytes allocated, of servers and clients\n"
@@ -94,7 +97,8 @@ public record Report(String title, List<RunResult> runs, List<Ratio> ratios) {
         fields ->
             rows.add(names.stream().map(name -> cell(fields.getOrDefault(name, ""))).toList()));
     TableLayout.print(rows, out);
-    out.println(CORRECTED);
+    out.println(runs.getFirst().plan().rate().isPresent() ? FROM_SCHEDULE : CORRECTED);
+    out.println(LEGEND);
     notes().forEach(note -> out.println("note: " + note));
     if (!ratios.isEmpty()) {
       out.println("medians of the rounds:");
@@ -118,6 +122,12 @@ public record Report(String title, List<RunResult> runs, List<Ratio> ratios) {
       notes.add(
           "--seconds is not a multiple of the flush period, %d s".formatted(flushMillis / 1_000));
     }
+    runs.stream()
+        .filter(RunResult::missedRate)
+        .map(RunResult::store)
+        .distinct()
+        .forEach(
+            store -> notes.add(store + " did not sustain --rate: lower it, or raise --clients"));
     return notes;
   }
 
@@ -253,7 +263,7 @@ public record Report(String title, List<RunResult> runs, List<Ratio> ratios) {
   /// Returns the output columns of a run, with empty strings for unknown values.
   private static Map<String, Object> fields(RunResult run) {
     Tally tally = run.tally();
-    Histogram corrected = tally.corrected();
+    Histogram corrected = run.correctedLatencies();
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("store", run.store());
     fields.put("round", run.round());
@@ -307,6 +317,7 @@ public record Report(String title, List<RunResult> runs, List<Ratio> ratios) {
             .filter(OptionalLong::isPresent)
             .<Object>map(OptionalLong::getAsLong)
             .orElse(""));
+    fields.put("rate", run.plan().rate().isPresent() ? run.plan().rate().getAsInt() : "");
     return fields;
   }
 

@@ -6,6 +6,7 @@ import meridian.bench.AccessOptions;
 import meridian.bench.ClusterVariant;
 import meridian.bench.load.Plan;
 import meridian.bench.load.Tally;
+import org.HdrHistogram.Histogram;
 
 /// The parameters and results of one measurement.
 ///
@@ -48,6 +49,7 @@ public record RunResult(
   }
 
   private static final double MILLIS_PER_SECOND = 1e3;
+  private static final double SUSTAINED_SHARE = 0.98;
 
   /// Returns throughput as a fraction of the maximum that network distance allows this number of
   /// closed-loop clients; empty if distance imposes no limit.
@@ -56,5 +58,15 @@ public record RunResult(
         ? OptionalDouble.of(
             tally.perSecond() * leastMillis.getAsDouble() / MILLIS_PER_SECOND / tally.clients())
         : OptionalDouble.empty();
+  }
+
+  /// Returns the latencies free of coordinated omission. Those of a fixed rate need no correction.
+  Histogram correctedLatencies() {
+    return plan.rate().isPresent() ? tally.latencies() : tally.corrected();
+  }
+
+  /// Whether the store committed noticeably less than the fixed rate.
+  boolean missedRate() {
+    return tally.perSecond() < SUSTAINED_SHARE * plan.rate().orElse(0);
   }
 }

@@ -64,6 +64,18 @@ final class GrpcRunner implements Runner, AutoCloseable {
     return new Store.Done(Store.Ending.COMMITTED, 1);
   }
 
+  /// Starts a Pipeline call on this connection.
+  PipelineRunner openPipeline() {
+    var opened = new CompletableFuture<PipelineRunner>();
+    context.runOnContext(
+        _ ->
+            client
+                .request(gateway, method("Pipeline"))
+                .map(call -> new PipelineRunner(context, call))
+                .onComplete(opened::complete, opened::completeExceptionally));
+    return opened.join();
+  }
+
   private GrpcStatus call(ServiceMethod<Buffer, Buffer> method, Message request) {
     Buffer body = Buffer.buffer(request.toByteArray());
     var status = new CompletableFuture<GrpcStatus>();

@@ -118,4 +118,19 @@ final class BenchCommandTest {
     assertTrue(err.toString().contains("set MERIDIAN_USER"), err::toString);
     assertFalse(err.toString().contains("secret"), err::toString);
   }
+
+  @Test
+  void aFixedRateIsNotCorrectedAndAShortfallIsNoted() throws Exception {
+    String plan = "--embedded --workload get --rate 1000000 --clients 2 --keys 100 --warm-up 0";
+    assertEquals(
+        0,
+        run(plan + " --seconds 0.3 --no-wide-area --format json --data " + folder),
+        err::toString);
+    JsonNode report = new ObjectMapper().readTree(out.toString());
+    JsonNode run = report.get("runs").get(0);
+    assertEquals(1_000_000, run.get("rate").asInt());
+    assertEquals(run.get("rawP50"), run.get("p50"));
+    assertTrue(run.get("p50").asDouble() > 100, run::toString);
+    assertTrue(report.get("notes").toString().contains("did not sustain --rate"));
+  }
 }

@@ -23,6 +23,9 @@ class SuiteOptionsTest {
     assertRefused("sql --seconds=1s", "Unknown option");
     assertRefused("--seconds 1s failover", "--seconds precedes 'failover'");
     assertRefused("--tls certs/app", "--tls requires --connect");
+    assertRefused("--rate 0", "--rate must be 1 to");
+    assertRefused("gateway --clients 0", "--clients must be 1 to");
+    assertRefused("gateway --peer ignite", "--peer must be an etcd");
     assertRefused("--warehouses 2", "--warehouses requires");
   }
 
