@@ -1,5 +1,9 @@
 package meridian.gateway;
 
+import meridian.client.ReadOptions;
+
+import meridian.model.Value;
+
 import static meridian.gateway.access.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -125,12 +129,12 @@ class SecureGatewayTest {
     authority.signUser("bob", validity);
     authority.signClient("app", validity);
     server = new TestServer(folder, Map.of("tls", folder.resolve("node1").toString()));
-    vertx = NodeServer.vertx(1);
+    vertx = NodeServer.vertx(2);
     plain = gateway("plain");
     vouching = gateway("vouching");
     withoutUsersACertificateIsRequired();
     server.node().addUser("root", SECRET, true, List.of());
-    for (String user : List.of("ada", "bob", "eve")) {
+    for (String user : List.of("ada", "bob", "eve", "joe")) {
       server
           .node()
           .addUser(user, SECRET, false, List.of(new Grant(Right.WRITE, Key.utf8("cart/"))));
@@ -172,24 +176,47 @@ class SecureGatewayTest {
             .errorReason());
   }
 
-  @Test
-  void aRevokedCertificateLosesItsOpenConnection() throws Exception {
-    var upstream =
-        new TlsClusterConnector(
-            Endpoint.parseAll(server.uri()),
-            Options.defaults(),
-            files("vouching"),
-            Certificates.open(files("vouching")));
+  private static CallerConnectionPool vouchingPool() {
+ return new CallerConnectionPool(new TlsClusterConnector(Endpoint.parseAll(server.uri()), Options.defaults(), files("vouching"), Certificates.open(files("vouching"))));
+}
+
+/// Uses a lease until an event loop has its own connection, and returns that.
+private static Database loopConnection(CallerConnectionPool.Lease lease) throws Exception {
+ var loop = vertx.getOrCreateContext();
+ for (int call = 0; call < 1_000; call++) { lease.databaseOn(loop); }
+ eventually(() -> !lease.databaseOn(loop).equals(lease.database()));
+ return lease.databaseOn(loop);
+}
+
+@Test
+void aLoopsConnectionHasTheCallersSessionsRightsAndPassword() throws Exception {
+ Key key = Key.utf8("cart/joe");
+ try (var callers = vouchingPool(); var lease = callers.lease(CallerCredentials.ANONYMOUS.withPassword("joe", SECRET), "127.0.0.3")) {
+  Database own = loopConnection(lease);
+  lease.database().put(key, Value.utf8("1"));
+  own.resume(lease.database().sessionToken());
+  assertEquals(Optional.of(Value.utf8("1")), own.get(key, ReadOptions.SESSION));
+  assertEquals(ErrorReason.PERMISSION_DENIED, assertThrows(MeridianException.class, () -> own.get(Key.utf8("secret"))).errorReason());
+  server.node().directory().store().change(UserChanges.password("joe", "battery-staple"));
+  assertEquals(ErrorReason.UNAUTHENTICATED, assertThrows(MeridianException.class, () -> eventually(() -> own.get(key).isEmpty())).errorReason());
+ }
+}
+
+@Test
+void aRevokedCertificateLosesItsOpenConnection() throws Exception {
     var claim = new CallerCredentials(Optional.empty(), List.of(authority.certificate("bob")));
-    try (var callers = new CallerConnectionPool(upstream)) {
+    try (var callers = vouchingPool()) {
       assertEquals(Optional.empty(), callers.loginWithoutPassword("root", claim, "127.0.0.2"));
-      Database db =
-          callers.loginWithoutPassword("bob", claim, "127.0.0.2").orElseThrow().database();
+      var lease = callers.loginWithoutPassword("bob", claim, "127.0.0.2").orElseThrow();
+Database db = lease.database();
+Database onLoop = loopConnection(lease);
+assertTrue(onLoop.get(Key.utf8("cart/1")).isPresent());
       assertTrue(db.get(Key.utf8("cart/1")).isPresent());
       authority.revoke("bob");
       assertThrows(
           MeridianException.class, () -> eventually(() -> db.get(Key.utf8("cart/1")).isEmpty()));
       assertThrows(LoginFailure.class, () -> callers.login(claim, "127.0.0.2"));
+assertThrows(MeridianException.class, () -> onLoop.get(Key.utf8("cart/1")));
     }
   }
 

@@ -1,5 +1,7 @@
 package meridian.gateway.kv;
 
+import io.vertx.core.buffer.Buffer;
+
 import com.google.protobuf.Message;
 import dev.meridian.v1.PipelineRequest;
 import dev.meridian.v1.PipelineRequest.Operation;
@@ -227,7 +229,7 @@ final class PipelineCall {
     } while (!unsent.isEmpty()
         && bytes + unsent.element().result.getSerializedSize() <= RESPONSE_BYTES_MAX);
     isWriting = true;
-    write(() -> request.response().write(GrpcEncoding.NATIVE.encode(response.build())))
+    write(() -> encode(response.build()).compose(request.response()::write))
         .onComplete(
             _ -> {
               isWriting = false;
@@ -239,7 +241,13 @@ final class PipelineCall {
             });
   }
 
-  private void end() {
+  private Future<Buffer> encode(PipelineResponse response) {
+ Supplier<Buffer> encoder = () -> GrpcEncoding.NATIVE.encode(response);
+ // Several results are small enough for the loop, but a single one can have megabytes.
+ return response.getResultsCount() > 1 ? Future.succeededFuture(encoder.get()) : loop.compute(response.getSerializedSize(), encoder);
+}
+
+private void end() {
     input.close();
     HttpServerResponse response = request.response();
     ended.complete(failure.isEmpty());

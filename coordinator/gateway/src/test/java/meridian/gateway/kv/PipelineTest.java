@@ -87,7 +87,7 @@ class PipelineTest {
       pipeline.send(
           message(
               Operation.getDefaultInstance(),
-              put(1, "sql\fx", "reserved"),
+              put(1, "sql\025x", "reserved"),
               get(2, "k7"),
               Operation.newBuilder()
                   .setId(3)
@@ -132,6 +132,7 @@ class PipelineTest {
   @Tag("slow")
   void aShutdownWaitsForAnUnknownOutcome() throws Exception {
     try (var port = port();
+ var onOtherLoop = new PipelineClient(port);
         var pipeline = new PipelineClient(port)) {
       for (int endpoint = 0; endpoint < 2; endpoint++) {
         transport.lose(endpoint, _ -> false, ClientMessage.Ended.class::isInstance);
@@ -145,7 +146,9 @@ class PipelineTest {
       assertEquals("OUTCOME_UNKNOWN", error.getReason());
       assertTrue(error.hasOutcomeToken());
       assertEquals("UNAVAILABLE", pipeline.status());
-      pipeline.response().request().connection().close();
+      assertEquals("UNAVAILABLE", onOtherLoop.status());
+onOtherLoop.response().request().connection().close();
+pipeline.response().request().connection().close();
       draining.join();
     }
   }
