@@ -1,9 +1,5 @@
 package meridian.gateway;
 
-import meridian.client.ReadOptions;
-
-import meridian.model.Value;
-
 import static meridian.gateway.access.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -36,6 +32,7 @@ import meridian.client.Meridian;
 import meridian.client.MeridianException;
 import meridian.client.Options;
 import meridian.client.PermanentException;
+import meridian.client.ReadOptions;
 import meridian.config.BadConfig;
 import meridian.config.GatewayConfig;
 import meridian.gateway.access.CallerConnectionPool;
@@ -47,6 +44,7 @@ import meridian.gateway.kv.JsonClient;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.UserSpace;
+import meridian.model.Value;
 import meridian.net.HostPort;
 import meridian.rights.Grant;
 import meridian.rights.Right;
@@ -177,46 +175,60 @@ class SecureGatewayTest {
   }
 
   private static CallerConnectionPool vouchingPool() {
- return new CallerConnectionPool(new TlsClusterConnector(Endpoint.parseAll(server.uri()), Options.defaults(), files("vouching"), Certificates.open(files("vouching"))));
-}
+    return new CallerConnectionPool(
+        new TlsClusterConnector(
+            Endpoint.parseAll(server.uri()),
+            Options.defaults(),
+            files("vouching"),
+            Certificates.open(files("vouching"))));
+  }
 
-/// Uses a lease until an event loop has its own connection, and returns that.
-private static Database loopConnection(CallerConnectionPool.Lease lease) throws Exception {
- var loop = vertx.getOrCreateContext();
- for (int call = 0; call < 1_000; call++) { lease.databaseOn(loop); }
- eventually(() -> !lease.databaseOn(loop).equals(lease.database()));
- return lease.databaseOn(loop);
-}
+  /// Uses a lease until an event loop has its own connection, and returns that.
+  private static Database loopConnection(CallerConnectionPool.Lease lease) throws Exception {
+    var loop = vertx.getOrCreateContext();
+    for (int call = 0; call < 1_000; call++) {
+      lease.databaseOn(loop);
+    }
+    eventually(() -> !lease.databaseOn(loop).equals(lease.database()));
+    return lease.databaseOn(loop);
+  }
 
-@Test
-void aLoopsConnectionHasTheCallersSessionsRightsAndPassword() throws Exception {
- Key key = Key.utf8("cart/joe");
- try (var callers = vouchingPool(); var lease = callers.lease(CallerCredentials.ANONYMOUS.withPassword("joe", SECRET), "127.0.0.3")) {
-  Database own = loopConnection(lease);
-  lease.database().put(key, Value.utf8("1"));
-  own.resume(lease.database().sessionToken());
-  assertEquals(Optional.of(Value.utf8("1")), own.get(key, ReadOptions.SESSION));
-  assertEquals(ErrorReason.PERMISSION_DENIED, assertThrows(MeridianException.class, () -> own.get(Key.utf8("secret"))).errorReason());
-  server.node().directory().store().change(UserChanges.password("joe", "battery-staple"));
-  assertEquals(ErrorReason.UNAUTHENTICATED, assertThrows(MeridianException.class, () -> eventually(() -> own.get(key).isEmpty())).errorReason());
- }
-}
+  @Test
+  void aLoopsConnectionHasTheCallersSessionsRightsAndPassword() throws Exception {
+    Key key = Key.utf8("cart/joe");
+    try (var callers = vouchingPool();
+        var lease =
+            callers.lease(CallerCredentials.ANONYMOUS.withPassword("joe", SECRET), "127.0.0.3")) {
+      Database own = loopConnection(lease);
+      lease.database().put(key, Value.utf8("1"));
+      own.resume(lease.database().sessionToken());
+      assertEquals(Optional.of(Value.utf8("1")), own.get(key, ReadOptions.SESSION));
+      assertEquals(
+          ErrorReason.PERMISSION_DENIED,
+          assertThrows(MeridianException.class, () -> own.get(Key.utf8("secret"))).errorReason());
+      server.node().directory().store().change(UserChanges.password("joe", "battery-staple"));
+      assertEquals(
+          ErrorReason.UNAUTHENTICATED,
+          assertThrows(MeridianException.class, () -> eventually(() -> own.get(key).isEmpty()))
+              .errorReason());
+    }
+  }
 
-@Test
-void aRevokedCertificateLosesItsOpenConnection() throws Exception {
+  @Test
+  void aRevokedCertificateLosesItsOpenConnection() throws Exception {
     var claim = new CallerCredentials(Optional.empty(), List.of(authority.certificate("bob")));
     try (var callers = vouchingPool()) {
       assertEquals(Optional.empty(), callers.loginWithoutPassword("root", claim, "127.0.0.2"));
       var lease = callers.loginWithoutPassword("bob", claim, "127.0.0.2").orElseThrow();
-Database db = lease.database();
-Database onLoop = loopConnection(lease);
-assertTrue(onLoop.get(Key.utf8("cart/1")).isPresent());
+      Database db = lease.database();
+      Database onLoop = loopConnection(lease);
+      assertTrue(onLoop.get(Key.utf8("cart/1")).isPresent());
       assertTrue(db.get(Key.utf8("cart/1")).isPresent());
       authority.revoke("bob");
       assertThrows(
           MeridianException.class, () -> eventually(() -> db.get(Key.utf8("cart/1")).isEmpty()));
       assertThrows(LoginFailure.class, () -> callers.login(claim, "127.0.0.2"));
-assertThrows(MeridianException.class, () -> onLoop.get(Key.utf8("cart/1")));
+      assertThrows(MeridianException.class, () -> onLoop.get(Key.utf8("cart/1")));
     }
   }
 

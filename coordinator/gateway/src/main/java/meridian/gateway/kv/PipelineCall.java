@@ -1,7 +1,5 @@
 package meridian.gateway.kv;
 
-import io.vertx.core.buffer.Buffer;
-
 import com.google.protobuf.Message;
 import dev.meridian.v1.PipelineRequest;
 import dev.meridian.v1.PipelineRequest.Operation;
@@ -10,6 +8,7 @@ import dev.meridian.v1.PipelineResponse.Result;
 import io.netty.handler.codec.http2.Http2Error;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.ArrayDeque;
@@ -242,12 +241,14 @@ final class PipelineCall {
   }
 
   private Future<Buffer> encode(PipelineResponse response) {
- Supplier<Buffer> encoder = () -> GrpcEncoding.NATIVE.encode(response);
- // Several results are small enough for the loop, but a single one can have megabytes.
- return response.getResultsCount() > 1 ? Future.succeededFuture(encoder.get()) : loop.compute(response.getSerializedSize(), encoder);
-}
+    Supplier<Buffer> encoder = () -> GrpcEncoding.NATIVE.encode(response);
+    // Several results are small enough for the loop, but a single one can have megabytes.
+    return response.getResultsCount() > 1
+        ? Future.succeededFuture(encoder.get())
+        : loop.compute(response.getSerializedSize(), encoder);
+  }
 
-private void end() {
+  private void end() {
     input.close();
     HttpServerResponse response = request.response();
     ended.complete(failure.isEmpty());

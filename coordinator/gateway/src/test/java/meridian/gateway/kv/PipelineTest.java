@@ -132,7 +132,7 @@ class PipelineTest {
   @Tag("slow")
   void aShutdownWaitsForAnUnknownOutcome() throws Exception {
     try (var port = port();
- var onOtherLoop = new PipelineClient(port);
+        var onOtherLoop = new PipelineClient(port);
         var pipeline = new PipelineClient(port)) {
       for (int endpoint = 0; endpoint < 2; endpoint++) {
         transport.lose(endpoint, _ -> false, ClientMessage.Ended.class::isInstance);
@@ -147,8 +147,8 @@ class PipelineTest {
       assertTrue(error.hasOutcomeToken());
       assertEquals("UNAVAILABLE", pipeline.status());
       assertEquals("UNAVAILABLE", onOtherLoop.status());
-onOtherLoop.response().request().connection().close();
-pipeline.response().request().connection().close();
+      onOtherLoop.response().request().connection().close();
+      pipeline.response().request().connection().close();
       draining.join();
     }
   }
