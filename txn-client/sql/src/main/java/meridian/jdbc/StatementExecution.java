@@ -119,7 +119,8 @@ record StatementExecution(
       session.savepoint(BEFORE_ACTIONS);
     }
     try {
-      return all(actions, values, false).getFirst(); // a later one may count rows
+      // A later action may count rows.
+      return session.largeChanges().runActions(() -> all(actions, values, false)).getFirst();
 
     } catch (SQLException | RuntimeException failed) {
       if (isNested && session.timeLeft().isPresent()) {

@@ -22,6 +22,7 @@ import org.h2.value.ValueNull;
 /// transaction, runs in transactions of its own, and begins a new one.
 public final class LargeChanges {
   private static final String TOO_LARGE = "54000";
+  private static final String UNFINISHED = "the statement is unfinished, and ";
 
   /// A statement that scans no more than this many steps' rows stays atomic.
   private static final int ATOMIC_STEPS = 4;
@@ -57,6 +58,20 @@ public final class LargeChanges {
         ? List.of(small.get())
         : transaction.suspended(
             () -> changesSchema(plan) ? List.of(execution.run()) : inPieces(execution, count));
+  }
+
+  /// Runs the actions of one ALTER TABLE. Once one has run in pieces, the failure of a later one
+  /// leaves the statement unfinished.
+  public <T> T runActions(SqlSession.Work<T> actions) throws SQLException {
+    long before = transaction.suspensions();
+    try {
+      return actions.run();
+    } catch (SQLException failed) {
+      throw transaction.suspensions() == before
+              || String.valueOf(failed.getMessage()).startsWith(UNFINISHED)
+          ? failed
+          : unfinished("its earlier steps have been committed", failed);
+    }
   }
 
   /// Splits ADD COLUMN into statements that can each run in pieces. Returns none if there is
@@ -172,7 +187,7 @@ public final class LargeChanges {
   /// Returns an error that no framework takes for a rollback, which it would answer with a retry.
   static SQLException unfinished(String committed, SQLException cause) {
     return new SQLException(
-        "the statement is unfinished, and " + committed + ": " + cause.getMessage(),
+        UNFINISHED + committed + ": " + cause.getMessage(),
         "08007".equals(cause.getSQLState()) ? "08007" : "55000",
         cause);
   }

@@ -70,6 +70,8 @@ final class UserTransaction implements AutoCloseable {
   /// Whether the last commit has failed.
   private boolean lastCommitFailed;
 
+  private long suspensions;
+
   /// The savepoints, oldest first. Each hides the earlier ones of its name.
   private final List<Savepoint> savepoints = new ArrayList<>();
 
@@ -369,6 +371,11 @@ final class UserTransaction implements AutoCloseable {
     return open.isPresent() && !(open.get() instanceof OpenTransaction);
   }
 
+  /// How many transactions [#suspended] has committed.
+  long suspensions() {
+    return suspensions;
+  }
+
   /// Commits any open transaction, runs work in autocommit mode, and begins a new transaction. Its
   /// savepoints have the same names, and all mark its start.
   <T> T suspended(SqlSession.Work<T> work) throws SQLException {
@@ -378,6 +385,7 @@ final class UserTransaction implements AutoCloseable {
     List<String> names = savepoints.stream().map(Savepoint::name).toList();
     boolean wasAutoCommit = isAutoCommit;
     commit();
+    suspensions++;
     isAutoCommit = true;
     try {
       return work.run();

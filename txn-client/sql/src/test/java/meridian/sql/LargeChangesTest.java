@@ -159,4 +159,18 @@ class LargeChangesTest {
     assertEquals("100", rows(c, "select count(distinct id) from keyless"));
     assertEquals("", Local.problems(c, "keyless"));
   }
+
+  @Test
+  void aFailureAfterAnActionInPiecesIsNoRollback() throws SQLException {
+    assertEquals("42S22", state(c, "alter table t drop note, alter missing set default 1"));
+    assertEquals("0", rows(c, "select count(note) from t"));
+    assertEquals(
+        "55000", state(c, "alter table t drop note, add unique (n), alter missing set default 1"));
+    assertEquals(
+        "55000",
+        state(
+            c,
+            "alter table t add r float default case when random() < 2 then 1 else null end references missing"));
+    assertEquals("100", rows(c, "select count(r) from t"));
+  }
 }

@@ -154,7 +154,7 @@ public final class AlterTableSplitter {
       if (i == 0
           || (i > 1
               && isKeyword
-              && !column.get(i - 1).isAny(Set.of("SET", "NOT"))
+              && !column.get(i - 1).isAny(Set.of("SET", "NOT", "THEN", "ELSE", "IS"))
               && !column.get(i - 2).is("CONSTRAINT"))) {
         clauses.add(new ArrayList<>());
       }
