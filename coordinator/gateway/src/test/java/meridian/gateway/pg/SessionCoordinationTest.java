@@ -293,18 +293,18 @@ class SessionCoordinationTest {
   }
 
   @Test
-  void aNameInAnotherCaseMatchesUnlessPostgresWouldSkipTheObject() throws SQLException {
+  void aNameInAnotherCaseMatchesUnlessThatDeletesWhatPostgresKeeps() throws SQLException {
     each(
         first,
         "create schema \"App\"",
+        "create type \"Role\" as enum ('admin')",
         "create table \"Post\"(id int, \"userId\" int)",
         "insert into \"Post\" values (1, 2)");
     for (String sql :
         List.of(
             "drop table if exists post",
             "alter table if exists post drop id",
-            "alter table post add if not exists userid int",
-            "create table if not exists post(id int)",
+            "drop type if exists role cascade",
             "alter table \"Post\" drop column if exists userid",
             "drop schema if exists app cascade",
             "create schema if not exists app")) {
@@ -321,6 +321,7 @@ class SessionCoordinationTest {
         "drop table if exists Orders",
         "drop table post",
         "drop schema \"App\"",
+        "drop type if exists public.\"Role\"",
         "create schema if not exists public");
   }
 
@@ -390,5 +391,46 @@ class SessionCoordinationTest {
     each(first, "drop table if exists item", "drop index if exists byid", "drop index \"ById\"");
     assertEquals("1", rows(first, "table \"Item\""));
     each(first, "truncate \"Item\" restart identity", "drop table \"Item\"");
+  }
+
+  @Test
+  void releasedConventionsApplyWithAWarning() throws SQLException {
+    each(first, "create table \"Tag\"(\"tagId\" int)", "create view tags as select 1 as n");
+    each(second, "set meridian.conventions = postgres");
+    assertEquals("0A000", state(second, "create table if not exists tag(id int)"));
+    assertEquals("42809", state(second, "drop table tags"));
+    for (String sql :
+        List.of(
+            "create table if not exists tag(id int)",
+            "alter table tag add if not exists tagid int",
+            "alter table if exists tag add n int",
+            "drop table tags")) {
+      try (var statement = first.createStatement()) {
+        statement.execute(sql);
+        assertEquals("01000", statement.getWarnings().getSQLState(), sql);
+      }
+    }
+    assertEquals("1 2", rows(first, "insert into tag values (1, 2) returning *"));
+    assertEquals("42P01", state(first, "table tags"));
+  }
+
+  @Test
+  void orderByPrefersAColumnToAnAliasInAnotherCase() throws SQLException {
+    each(
+        first,
+        "create table sale(id int primary key, n int)",
+        "insert into sale values (1, 1), (2, 2)");
+    for (String grouping : List.of("", "group by n", "group by id")) {
+      assertEquals(
+          "-1;-2",
+          rows(first, "select -n as \"N\" from sale " + grouping + " order by n"),
+          grouping);
+    }
+    assertEquals("-1 1;-2 2", rows(first, "select -n as \"N\", n from sale order by n"));
+    assertEquals("-2;-1", rows(first, "select -n as \"N\" from sale order by \"N\""));
+    // PostgreSQL rejects these, so they can only mean the alias.
+    assertEquals("-2;-1", rows(first, "select distinct -n as \"N\" from sale order by n"));
+    assertEquals(
+        "-2;-1", rows(first, "select -sum(n) as \"N\" from sale group by id % 2 order by n"));
   }
 }

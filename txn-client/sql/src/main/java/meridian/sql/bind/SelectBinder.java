@@ -3,8 +3,10 @@ package meridian.sql.bind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import meridian.sql.lower.BoundQuery;
 import meridian.sql.lower.Field;
@@ -27,6 +29,9 @@ final class SelectBinder {
   private final Scope scope;
   private final Query.Ordered tail;
   private final SelectBlock block = new SelectBlock();
+
+  /// Whether DISTINCT and grouping leave an input column available to ORDER BY.
+  private Predicate<Typed> canSortBy = column -> false;
 
   SelectBinder(Binder binder, Scope outer, Query.Ordered tail, Sql limit) {
     this.binder = binder;
@@ -74,6 +79,13 @@ final class SelectBinder {
             .map(set -> set.stream().map(this::groupingKey).toList())
             .toList();
     block.isDistinct = select.isDistinct();
+    canSortBy =
+        column ->
+            select.isDistinct()
+                ? Field.values(block.fields).contains(column)
+                : (groups.isEmpty() && !block.isGrouped())
+                    || !ungrouped(groups.stream().flatMap(List::stream).toList())
+                        .containsKey(column.sql());
     select
         .distinctOn()
         .forEach(
@@ -217,10 +229,7 @@ final class SelectBinder {
   /// Resolves a key that is the position or the name of an output column.
   private Optional<Typed> output(Expr key) {
     if (key instanceof Expr.Name name && name.parts().size() == 1) {
-      return block.fields.stream()
-          .filter(field -> field.name().equalsIgnoreCase(name.parts().getFirst()))
-          .findFirst()
-          .map(Field::value);
+      return named(name.parts().getFirst());
     }
     return (key instanceof Expr.Literal literal
             ? Constants.integer(Constants.of(literal.token()))
@@ -235,6 +244,21 @@ final class SelectBinder {
             });
   }
 
+  /// Finds an output column. Through a gateway the exact spelling wins, even that of an input
+  /// column.
+  private Optional<Typed> named(String name) {
+    Optional<Typed> inAnyCase = first(block.fields, name::equalsIgnoreCase);
+    return inAnyCase.isEmpty() || !binder.isGateway()
+        ? inAnyCase
+        : first(block.fields, name::equals)
+            .or(() -> first(scope.columns, name::equals).filter(canSortBy))
+            .or(() -> inAnyCase);
+  }
+
+  private static Optional<Typed> first(List<Field> fields, Predicate<String> name) {
+    return fields.stream().filter(field -> name.test(field.name())).findFirst().map(Field::value);
+  }
+
   /// Unlike in ORDER BY, an input column takes precedence over an output column.
   private Typed groupingKey(Expr key) {
     boolean isInput = key instanceof Expr.Name name && scope.ownColumn(name.parts()).isPresent();
@@ -247,9 +271,9 @@ final class SelectBinder {
     return value;
   }
 
-  /// Requires each column outside an aggregate to be a key, or to depend on a primary key among the
-  /// keys. H2 would fail only once a group has two values.
-  private void checkGrouped(List<Typed> keys) {
+  /// Returns the names of the input columns that are neither keys nor depend on a primary key among
+  /// the keys.
+  private Map<Sql, String> ungrouped(List<Typed> keys) {
     Set<Sql> grouped = keys.stream().map(Typed::sql).collect(Collectors.toSet());
     var ungrouped = new HashMap<Sql, String>();
     for (Range range : scope.ranges) {
@@ -261,11 +285,20 @@ final class SelectBinder {
                 field -> ungrouped.put(field.value().sql(), range.name() + "." + field.name()));
       }
     }
+    grouped.forEach(ungrouped::remove);
+    return ungrouped;
+  }
+
+  /// Refuses an ungrouped column outside an aggregate. H2 would fail only once a group has two
+  /// values.
+  private void checkGrouped(List<Typed> keys) {
+    Set<Sql> grouped = keys.stream().map(Typed::sql).collect(Collectors.toSet());
+    Map<Sql, String> ungrouped = ungrouped(keys);
     block
         .outputs()
         .visit(
             node -> {
-              if (!grouped.contains(node) && ungrouped.containsKey(node)) {
+              if (ungrouped.containsKey(node)) {
                 throw new SqlError(
                     "42803",
                     "column \""

@@ -2,6 +2,7 @@ package meridian.sql.define;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import meridian.sql.bind.BoundDefinition;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ConstraintDefinition;
@@ -61,9 +62,9 @@ public record DefinitionChange(BoundDefinition bound, CatalogNames names, Profil
   }
 
   /// Returns the statements that H2 must run first.
-  public List<String> prerequisites() {
+  public List<String> prerequisites(Consumer<String> warnings) {
     if (profile == Profile.GATEWAY) {
-      new TargetCheck(this).run();
+      new TargetCheck(this, warnings).run();
     }
     if (bound.statement().actions().stream()
         .anyMatch(

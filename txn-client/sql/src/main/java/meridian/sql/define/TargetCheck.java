@@ -1,60 +1,84 @@
 package meridian.sql.define;
 
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Ddl;
+import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.SqlError;
 
-/// Refuses a gateway's schema change that would drop or reuse an object which PostgreSQL would
-/// leave alone. H2 matches names in any letter case, and its DROP TABLE also drops views.
+/// Checks a gateway's schema change that drops or reuses an object which PostgreSQL would leave
+/// alone. H2 matches names in any letter case, and its DROP TABLE also drops views.
+///
+/// Release 0.3.0 documented both, so by default they only cause a warning. A statement is refused
+/// if it would delete stored values, or names a schema or an enum, which that release lacked.
 ///
 /// Without IF EXISTS or IF NOT EXISTS, PostgreSQL rejects a name in another case. No application
 /// can then mean anything but the existing object, so the name matches.
-record TargetCheck(DefinitionChange change) {
+record TargetCheck(DefinitionChange change, Consumer<String> warnings) {
   void run() {
     var statement = change.bound().statement();
-    checkTable(change.subject());
+    statement.actions().forEach(this::check);
+    checkTable(change.subject(), this::tolerateCase);
     if (!statement.createsSubject()) {
       change.bound().columns().stream()
           .filter(column -> column.written().isNew())
-          .forEach(column -> checkColumn(column.written().column()));
+          .forEach(column -> checkColumn(column.written().column(), this::tolerateCase));
     }
-    statement.actions().forEach(this::check);
   }
 
   private void check(SchemaAction action) {
     if (action instanceof SchemaAction.DropTable(List<String> name)) {
       String stored = change.names().relation(name);
       if (change.before().named(stored).filter(ViewDefinition.class::isInstance).isPresent()) {
-        throw new SqlError("42809", Ddl.quoted(name.getLast()) + " is not a table: use DROP VIEW");
+        if (followsPostgres()) {
+          throw new SqlError(
+              "42809", Ddl.quoted(name.getLast()) + " is not a table: use DROP VIEW");
+        }
+        warnings.accept("DROP TABLE applies to the view " + Ddl.quoted(name.getLast()));
       }
-      checkTable(stored);
-    } else if (action instanceof SchemaAction.DropColumn drop && drop.ifExists()) {
-      checkColumn(drop.name());
-    } else if (action instanceof SchemaAction.DropAuxiliary drop
-        && drop.kind() == SchemaAction.ObjectKind.SCHEMA) {
-      checkSchema(drop.name().getLast());
+      checkTable(stored, TargetCheck::checkCase);
+    } else if (action instanceof SchemaAction.DropColumn drop) {
+      checkTable(change.subject(), TargetCheck::checkCase);
+      if (drop.ifExists()) {
+        checkColumn(drop.name(), TargetCheck::checkCase);
+      }
+
+    } else if (action instanceof SchemaAction.DropAuxiliary drop) {
+      if (drop.kind() == SchemaAction.ObjectKind.SCHEMA) {
+        checkSchema(drop.name().getLast());
+      } else if (drop.kind() == SchemaAction.ObjectKind.TYPE) {
+        checkType(drop.name());
+      }
     } else if (action instanceof SchemaAction.CreateSchema(String name) && change.isConditional()) {
       checkSchema(name);
     }
   }
 
-  private void checkColumn(String name) {
+  private void checkColumn(String name, BiConsumer<String, String> compare) {
     change
         .before()
         .table(change.subject())
         .flatMap(table -> table.columnNamed(name))
         .filter(TargetCheck::isFromGateway)
-        .ifPresent(column -> checkCase(name, column.name()));
+        .ifPresent(column -> compare.accept(name, column.name()));
+  }
+
+  private void checkType(List<String> name) {
+    SearchPath path = change.names().path();
+    path.enumType(name)
+        .filter(type -> !path.candidates(name).contains(type.name()))
+        .ifPresent(type -> checkCase(String.join(".", name), type.name()));
   }
 
   private void checkSchema(String name) {
     change.before().schema(name).ifPresent(existing -> checkCase(name, existing));
   }
 
-  private void checkTable(String name) {
+  private void checkTable(String name, BiConsumer<String, String> compare) {
     // The first column shows who has created the table; either interface may have added others.
     change
         .before()
@@ -63,12 +87,26 @@ record TargetCheck(DefinitionChange change) {
             table ->
                 change.isConditional()
                     && table.columns().stream().limit(1).anyMatch(TargetCheck::isFromGateway))
-        .ifPresent(table -> checkCase(name, table.name()));
+        .ifPresent(table -> compare.accept(name, table.name()));
   }
 
   /// JDBC keeps the case of unquoted names, which a gateway folds, so those must match in any case.
   private static boolean isFromGateway(ColumnDefinition column) {
     return !column.declared().type().isEmpty() || column.declared().enumType().isPresent();
+  }
+
+  private boolean followsPostgres() {
+    return change.names().path().letterCase() == SearchPath.LetterCase.REQUIRED;
+  }
+
+  private void tolerateCase(String written, String existing) {
+    if (followsPostgres()) {
+      checkCase(written, existing);
+    } else if (!written.equals(existing)) {
+      warnings.accept(
+          "the name %s refers to the existing %s, because letter case is ignored"
+              .formatted(Ddl.quoted(written), Ddl.quoted(existing)));
+    }
   }
 
   private static void checkCase(String written, String existing) {

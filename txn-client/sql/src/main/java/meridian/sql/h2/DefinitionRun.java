@@ -2,6 +2,7 @@ package meridian.sql.h2;
 
 import java.sql.SQLException;
 import java.util.List;
+import java.util.function.Consumer;
 import meridian.sql.bind.Binder;
 import meridian.sql.bind.BoundDefinition;
 import meridian.sql.catalog.Catalog;
@@ -33,8 +34,8 @@ final class DefinitionRun {
   }
 
   /// Does the work that precedes H2's statement.
-  void prepare(KeyConstraintDropHandler keys) throws SQLException {
-    for (String sql : change.prerequisites()) {
+  void prepare(KeyConstraintDropHandler keys, Consumer<String> warnings) throws SQLException {
+    for (String sql : change.prerequisites(warnings)) {
       keys.prepare(sql);
       engine.execute(sql);
     }

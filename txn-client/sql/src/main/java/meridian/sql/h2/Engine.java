@@ -484,7 +484,7 @@ public final class Engine implements AutoCloseable {
           BoundDefinition bound = plan.translation().definition().orElseThrow();
           warnings.addAll(bound.statement().warnings());
           definition = Optional.of(new DefinitionRun(this, bound));
-          definition.get().prepare(keys);
+          definition.get().prepare(keys, warnings::add);
         }
         keys.prepare(plan.h2Sql());
         SerialDefaultChange.prepare(this, sequences, plan);
