@@ -1,12 +1,14 @@
 // Verifies an export as ledger-format.md specifies, without pruned chains or accepted signer sets.
-// Usage: node verify-ledger.mjs TRUSTED_HEAD EXPORT_DIRECTORY. Exits with 1 unless the export is valid.
+// Exits with 1 unless the export is valid.
 // Hashes, keys and encodings are hexadecimal strings, which compare like their bytes.
-import { createHash, verify } from "node:crypto";
+import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { parseArgs } from "node:util";
 
 const MIB = 1 << 20;
 const UNBOUNDED = "g"; // sorts after every key
-const ED25519_SPKI_PREFIX = "302a300506032b6570032100";
+const USAGE = `usage: node verify-ledger.mjs [--through TIME] [--retired SHARD]... TRUSTED_HEAD EXPORT_DIRECTORY
+       node verify-ledger.mjs --vectors FILE`;
 const ascii = (text) => Buffer.from(text).toString("hex");
 const sha256 = (data) => createHash("sha256").update(data, "hex").digest("hex");
 const leaf = (data) => sha256(`00${data}`);
@@ -73,9 +75,10 @@ class Reader {
       case 6: return { key: this.bytes(), commit: this.i64(), delta: this.hex(8) };
       case 7: return { deleted: this.range(), commit: this.i64() };
       case 8: return { key: this.bytes(), ts: this.i64(), value: this.value() };
-      case 9: return { ts: this.i64() };
+      case 9: return { endsBase: true, ts: this.i64() };
       case 10: return { owns: this.range(), ts: this.i64() };
       case 11: return { handover: this.handover() };
+      case 12: return { txn: this.hex(28), commit: this.i64(), user: this.bytes(MIB) };
       default: throw new Error("unknown record type");
     }
   }
@@ -96,12 +99,56 @@ class Frontier {
   root = () => (this.size ? this.roots.reduceRight((right, left) => node(left, right)) : sha256(""));
 }
 
+// Ed25519 with the cofactor. Node's own `verify` omits it, and so gives other verdicts. A point is [X, Y, Z, T].
+const P = 2n ** 255n - 19n, L = 2n ** 252n + 27742317777372353535851937790883648493n;
+const mod = (n) => ((n % P) + P) % P;
+const power = (n, e) => (e ? mod(power(mod(n * n), e >> 1n) * (e & 1n ? n : 1n)) : 1n);
+const littleEndian = (hex) => BigInt(`0x${Buffer.from(hex, "hex").reverse().toString("hex")}`);
+const D = mod(-121665n * power(121666n, P - 2n)), NEUTRAL = [0n, 1n, 1n, 0n], BASE = decodePoint(`58${"66".repeat(31)}`);
+
+function decodePoint(hex) {
+  const y = littleEndian(hex) % 2n ** 255n, sign = littleEndian(hex) >> 255n;
+  const square = mod((y * y - 1n) * power(D * y * y + 1n, P - 2n));
+  let x = power(square, (P + 3n) / 8n);
+  if (mod(x * x) !== square) x = mod(x * power(2n, (P - 1n) / 4n));
+  if (y >= P || mod(x * x) !== square || (x === 0n && sign)) return null;
+  if ((x & 1n) !== sign) x = P - x;
+  return [x, y, 1n, mod(x * y)];
+}
+
+function plus([x1, y1, z1, t1], [x2, y2, z2, t2]) {
+  const a = (y1 - x1) * (y2 - x2), b = (y1 + x1) * (y2 + x2), c = 2n * D * mod(t1 * t2), d = 2n * z1 * z2;
+  return [(b - a) * (d - c), (d + c) * (b + a), (d - c) * (d + c), (b - a) * (b + a)].map(mod);
+}
+
+function times(n, point) {
+  if (n === 0n) return NEUTRAL;
+  const even = times(n >> 1n, plus(point, point));
+  return n & 1n ? plus(even, point) : even;
+}
+const isSame = (p, q) => [0, 1].every((i) => mod(p[i] * q[2] - q[i] * p[2]) === 0n);
+
+function hasSigned(key, message, signature) {
+  const a = decodePoint(key), r = decodePoint(signature.slice(0, 64)), s = littleEndian(signature.slice(64));
+  if (!a || !r || s >= L || isSame(times(8n, a), NEUTRAL)) return false;
+  const k = littleEndian(createHash("sha512").update(signature.slice(0, 64) + key + message, "hex").digest("hex")) % L;
+  return isSame(times(8n * s, BASE), times(8n, plus(r, times(k, a))));
+}
+
+function checkVectors(path) {
+  const vectors = readFileSync(path, "utf8").split("\n").filter((line) => /^\w/.test(line));
+  for (const vector of vectors) {
+    const [verdict, key, message, signature] = vector.split(" ");
+    check(hasSigned(key, message, signature) === (verdict === "valid"), `wrong verdict: ${vector}`);
+  }
+  console.log(`${vectors.length} vectors have the expected verdicts`);
+}
+
 function checkSignatures(set, signatures, message) {
   check(signatures.size >= set.quorum, "too few signatures");
   for (const [server, signature] of signatures) {
     check(set.keys.has(server), "unknown signer");
-    const key = { key: Buffer.from(ED25519_SPKI_PREFIX + set.keys.get(server), "hex"), format: "der", type: "spki" };
-    check(verify(null, Buffer.from(message, "hex"), key, Buffer.from(signature, "hex")), "false signature");
+    check(hasSigned(set.keys.get(server), message, signature), "false signature");
   }
 }
 const checkEndorsements = (shard, set, { next, endorsements }) => endorsements.size && checkSignatures(
@@ -139,7 +186,8 @@ function authenticate(heads, trusted) {
 }
 
 function verifyChain(shard, { header: last, handovers }, kept) {
-  const history = new Frontier(), chain = { kept, owned: [], keptOwned: [], oldestNewCommit: Infinity };
+  const history = new Frontier();
+  const chain = { shard, kept, owned: [], keptOwned: [], oldestNewCommit: Infinity, newestCommit: 0n, closed: 0n };
   const expect = (condition, problem) => check(condition, `shard s${shard}, block ${history.size}: ${problem}`);
   let previous = { hash: "00".repeat(32), closed: 0n }, set = NO_SIGNERS;
   for (const name of segments(shard).filter((name) => parseInt(name, 10) <= last.height)) {
@@ -149,12 +197,14 @@ function verifyChain(shard, { header: last, handovers }, kept) {
     do {
       const from = file.at, header = file.header(), records = new Frontier();
       while (records.size < header.count) {
-        const { hash, commit = Infinity, owns, handover } = file.record();
+        const { hash, commit = Infinity, owns, endsBase, handover } = file.record();
         expect(commit > previous.closed, "backdated record");
         expect(!handover || handovers.some((own) => matches(own, handover)), "the head lacks a handover");
         if (handover) checkEndorsements(shard, set, handover);
         if (header.height > (kept?.height ?? -1) && commit < chain.oldestNewCommit) chain.oldestNewCommit = commit;
+        if (commit !== Infinity && commit > chain.newestCommit) chain.newestCommit = commit;
         if (owns) chain.owned.push(owns);
+        if (endsBase || (owns && !hasKeys(chain.owned[0]))) chain.closed = last.closed;
         set = handover?.next ?? set;
         records.add(hash);
       }
@@ -179,8 +229,34 @@ const covers = (ranges, { start, end }) => end <= ranges.toSorted((a, b) => (a.s
 const hasAllShards = (owned) => covers(owned.flatMap((own) => own.slice(-1)), { start: "", end: UNBOUNDED }) &&
   owned.every((own, s) => own.slice(1).every((range, i) => covers([own[i], ...owned.toSpliced(s, 1).flat()], range)));
 
-check(process.argv.length === 4, "usage: node verify-ledger.mjs TRUSTED_HEAD EXPORT_DIRECTORY");
-const [trustedFile, directory] = process.argv.slice(2);
+const hasKeys = (range) => range?.start < range?.end;
+const timeOf = (ts) => new Date(Number(ts >> 16n));
+
+// Returns the chain that closes the earliest time, among those whose shards may have further commits.
+function shortestOpenChain(chains, retired) {
+  const open = chains.filter(({ shard, owned }) => {
+    const last = owned.at(-1), higher = chains.filter((other) => other.shard > shard);
+    if (retired.includes(`s${shard}`)) {
+      const hasFirstKey = ({ start, end }) => start <= last.start && last.start < end;
+      check(!hasKeys(last) || higher.some((other) => other.owned.some(hasFirstKey)), `shard s${shard} is not retired`);
+      return false;
+    }
+    const mayHaveHeir = higher.some((other) => other.owned.slice(other.keptOwned.length).some(hasKeys));
+    return !last || hasKeys(last) || (owned.length === 1 && mayHaveHeir);
+  });
+  return open.reduce((shortest, chain) => (chain.closed < shortest.closed ? chain : shortest));
+}
+
+const TEXT = { type: "string" };
+const { values: { through = "1970-01-01T00:00:00Z", retired = [], vectors }, positionals } =
+  parseArgs({ allowPositionals: true, options: { through: TEXT, retired: { ...TEXT, multiple: true }, vectors: TEXT } });
+check(positionals.length === (vectors ? 0 : 2), USAGE);
+if (vectors) {
+  checkVectors(vectors);
+  process.exit();
+}
+check(/T.*(Z|[+-]\d\d:\d\d)$/.test(through) && Date.parse(through) >= 0, "--through expects a time such as 2026-01-01T00:00:00Z");
+const [trustedFile, directory] = positionals;
 const trusted = readVerifiedHeads(trustedFile), heads = readVerifiedHeads(`${directory}/head`);
 const height = (shard) => heads.get(shard)?.header.height ?? -1;
 authenticate(heads, trusted);
@@ -193,7 +269,15 @@ check([...heads.keys()].every((s) => s <= Math.max(...trusted.keys()) || heads.h
 const chains = [...heads].map(([shard, head]) => verifyChain(shard, head, trusted.get(shard)?.header));
 check(hasAllShards(chains.map((chain) => chain.owned)), "a shard is missing");
 if (hasAllShards(chains.map((chain) => chain.keptOwned))) {
-  const owners = chains.filter(({ keptOwned }) => keptOwned.at(-1)?.start < keptOwned.at(-1)?.end);
+  const owners = chains.filter(({ keptOwned }) => hasKeys(keptOwned.at(-1)));
   check(chains.every((chain) => owners.some(({ kept }) => chain.oldestNewCommit > kept.closed)), "backdated record");
 }
+const shortest = shortestOpenChain(chains, retired), complete = timeOf(shortest.closed).toISOString();
+check(Date.parse(through) <= timeOf(shortest.closed), `shard s${shortest.shard} is complete only through ${complete}`);
 console.log(`verified: the export continues ${trustedFile}`);
+console.log(`all shards are complete through ${complete}`);
+const ahead = chains.filter((chain) => chain.newestCommit > shortest.closed).map((chain) => `s${chain.shard}`);
+if (ahead.length) {
+  console.warn(`warning: later commits in [${ahead.join(", ")}] are not verified, ` +
+    `because shard s${shortest.shard} ends at that time and may lack parts of them`);
+}

@@ -18,6 +18,7 @@
         <include>docs/**/*.png</include>
         <include>docs/console.png</include>
         <include>docs/reference/verify-ledger.mjs</include>
+        <include>docs/reference/ed25519-vectors.txt</include>
         <include>docs/monitoring/alerts.yml</include>
         <include>docs/monitoring/dashboard.json</include>
         <include>%regex[terraform/.*\.(md|tf|tftest\.hcl|tfmock\.hcl|sh|service|timer|java|py)]</include>

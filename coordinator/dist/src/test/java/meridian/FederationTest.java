@@ -439,6 +439,7 @@ class FederationTest {
             audit));
     at(federation, FIRST, 0, "ledger export --wait 0 --at", export);
     offline(0, "verify", audit, "--save-head", head);
+    first.put(OWN, Value.EMPTY);
     TxnId txn = first.execute(Program.of(Syntax.let("own", Syntax.get(OWN)))).txn();
     at(
         federation,
@@ -452,7 +453,11 @@ class FederationTest {
     contains("\"exists\":true", offline(0, "check", proof, "--head", head));
     contains("does not lead to", offline(1, "check --strict", proof, "--head", head));
     at(federation, FIRST, 0, "ledger export --wait 0 --at", export);
-    offline(0, "verify", audit, "--since", head, "--save-head", head);
+    contains("complete through", offline(0, "verify", audit, "--since", head, "--save-head", head));
+    contains(
+        "is complete only through",
+        offline(1, "history org1/a --through 2999-01-01T00:00:00Z", "--from", audit));
+    contains("\"user\":\"org1\"", offline(0, "history org1/a --incomplete", "--from", audit));
     contains(
         "committed",
         offline(0, "prove --member org1", "--txn", txn, "--from", audit, "--out", proof));

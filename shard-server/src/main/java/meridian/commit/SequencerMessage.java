@@ -15,7 +15,9 @@ public sealed interface SequencerMessage extends Message {
   }
 
   /// Asks a server to run a program. The sender has checked its client's rights.
-  record HandOn(ClientMessage.Execute request) implements SequencerMessage {}
+  ///
+  /// @param author the user that the ledger records; empty if none
+  record HandOn(ClientMessage.Execute request, String author) implements SequencerMessage {}
 
   /// The outcome of a forwarded program.
   ///

@@ -45,6 +45,7 @@ public record Greeting(
           Feature.LOAD_FOLLOWING,
           Feature.SEGMENT_LOG,
           Feature.LEDGER,
+          Feature.AUTHORS,
           Feature.EXPIRY,
           Feature.SIBLINGS,
           Feature.WATCHES,

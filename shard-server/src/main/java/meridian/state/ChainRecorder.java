@@ -20,7 +20,6 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
-import meridian.model.Write;
 import meridian.storage.ChainState;
 
 /// Groups the effects of applied entries into ledger blocks. It reads no stored version, so a
@@ -118,33 +117,7 @@ public final class ChainRecorder {
   }
 
   void committed(TxnPart part, Decision.Commit commit, ProgramEffects effects) {
-    if (!part.hasPrograms() && part.writes().isEmpty()) {
-      // Do not record a read-only part. It may be a large `Batch` whose precondition has failed,
-      // and the record would serve as a proof that the batch committed (rule T26).
-      return;
-    }
-    if (part.isOfClient() && part.programs().size() == 1 && !effects.isCompleted(0)) {
-      add(new ChainRecord.Aborted(part.txn())); // A lone program without effect (rule Q14).
-      return;
-    }
-    Timestamp ts = commit.ts();
-    add(new ChainRecord.Committed(part.txn(), ts));
-    for (int i = 0; i < effects.ends().size(); i++) {
-      add(new ChainRecord.Ran(part.programs().get(i).txn(), ts, effects.isCompleted(i)));
-    }
-    for (var input : commit.inputs().values().entrySet()) {
-      if (owned.contains(input.getKey())) { // Recorded reads serve as proofs of values (rule T2).
-        add(new ChainRecord.Read(input.getKey(), ts, input.getValue()));
-      }
-    }
-    part.deletedRanges().forEach(range -> add(new ChainRecord.RangeDeleted(range, ts)));
-    effects.writes().forEach(write -> add(recordOf(write, ts)));
-  }
-
-  private static ChainRecord recordOf(Write write, Timestamp ts) {
-    return write instanceof Write.Add(Key key, long delta)
-        ? new ChainRecord.Added(key, ts, delta)
-        : new ChainRecord.Written(write.key(), ts, ShardState.result(write, Optional.empty()));
+    new CommitRecords(part, commit, effects).emit(owned, this::add);
   }
 
   private void own(KeyRange keys) {

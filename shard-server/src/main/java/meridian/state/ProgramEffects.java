@@ -3,7 +3,10 @@ package meridian.state;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import meridian.model.BatchedProgram;
+import meridian.model.Key;
 import meridian.model.Lifetime;
 import meridian.model.TxnPart;
 import meridian.model.Value;
@@ -60,6 +63,20 @@ public record ProgramEffects(List<Write> writes, List<ProgramEnd> ends, List<Boo
   /// decoded.
   public static ProgramBatch run(List<BatchedProgram> programs, Inputs inputs) {
     return ProgramBatch.run(calls(programs), inputs.values());
+  }
+
+  /// Returns the positions of the programs that write each key. It runs them again, so that
+  /// clusters without a ledger need not track this.
+  static SortedMap<Key, List<Integer>> writers(List<BatchedProgram> programs, Inputs inputs) {
+    SortedMap<Key, List<Integer>> writers = new TreeMap<>();
+    ProgramBatch.run(
+        calls(programs),
+        inputs.values(),
+        (written, program) ->
+            written
+                .keySet()
+                .forEach(key -> writers.computeIfAbsent(key, _ -> new ArrayList<>()).add(program)));
+    return writers;
   }
 
   /// Whether the inputs have every key that the programs of a part read, in any shard.

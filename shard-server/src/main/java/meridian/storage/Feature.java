@@ -106,6 +106,10 @@ public enum Feature {
   /// The ledger. An earlier release cannot read its log entries and messages.
   LEDGER("ledger", false),
 
+  /// The authors of commits, in a cluster with a ledger. An earlier release would build blocks
+  /// without them.
+  AUTHORS("authors", true),
+
   /// The cluster has been recovered. An earlier release would admit servers from before that.
   EPOCHS("epochs", false),
 

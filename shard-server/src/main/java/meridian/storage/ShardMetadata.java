@@ -11,6 +11,7 @@ import meridian.entry.LeaderlessState;
 import meridian.model.BatchedProgram;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Loops;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
@@ -91,6 +92,7 @@ public record ShardMetadata(
       elements += program.participants().size();
     }
     return part.sizeBytes()
+        + Loops.sum(part.authors(), user -> ELEMENT_OVERHEAD_BYTES + user.length())
         + ELEMENT_OVERHEAD_BYTES * elements
         + HEADER_BYTES * (1 + part.programs().size());
   }

@@ -61,4 +61,9 @@ public record RecoveryGate(
   public String userName(NodeId client) {
     return rights.userName(client);
   }
+
+  @Override
+  public String author(NodeId client) {
+    return rights.author(client);
+  }
 }

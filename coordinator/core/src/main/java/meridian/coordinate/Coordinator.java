@@ -331,6 +331,9 @@ public final class Coordinator implements Node {
   }
 
   private void onRequest(ClientMessage.Request request, NodeId client, Now now, Effects out) {
+    // Look up the author first. Another thread forgets the login when the client disconnects, so a
+    // later lookup could leave an authorized commit without its author.
+    String author = authorOf(request, client);
     Optional<Complaint> refusal =
         gate.refusal(client, request)
             .or(() -> RangeDeletionChecks.beforeUpgrade(request, isInUse))
@@ -373,12 +376,12 @@ public final class Coordinator implements Node {
       case ClientMessage.KeepTurns m -> turns.renew(m.renewal(), client, out);
       case ClientMessage.Commit m -> {
         if (admits(m, m.timeoutMicros(), client, now, out)) {
-          commits.on(m, client, now, out);
+          commits.on(m, client, author, now, out);
         }
       }
       case ClientMessage.Execute m -> {
         if (admits(m, m.timeoutMicros(), client, now, out)) {
-          programs.on(m, client, now, out);
+          programs.on(m, client, author, now, out);
         }
       }
       case ClientMessage.Resolve m -> {
@@ -393,6 +396,15 @@ public final class Coordinator implements Node {
       case ClientMessage.OfDirectory m ->
           procedures.apply(m, client).ifPresent(reply -> out.send(client, reply));
     }
+  }
+
+  /// Returns the user that the ledger records for a request, or an empty name (rule T28).
+  private String authorOf(ClientMessage.Request request, NodeId client) {
+    boolean mayWrite =
+        request instanceof ClientMessage.Commit || request instanceof ClientMessage.Execute;
+    return mayWrite && isInUse.test(Feature.LEDGER) && isInUse.test(Feature.AUTHORS)
+        ? gate.author(client)
+        : "";
   }
 
   /// Refuses a request that uses key expiry before the upgrade is finished. An earlier release

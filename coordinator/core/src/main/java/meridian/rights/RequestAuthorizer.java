@@ -24,6 +24,11 @@ public interface RequestAuthorizer {
     return "";
   }
 
+  /// The name under which the ledger records a client's commits; empty if it has none.
+  default String author(NodeId client) {
+    return userName(client);
+  }
+
   /// The organization that runs this server in a federation; 0 outside a federation. The
   /// coordinator commits no transaction whose id names another organization. One organization
   /// cannot recognize another's requests, so a transaction resent through both could commit twice

@@ -18,6 +18,7 @@ import meridian.coordinate.routing.CoordinatorLimits;
 import meridian.coordinate.routing.Router;
 import meridian.entry.Ballot;
 import meridian.entry.Configuration;
+import meridian.model.Complaint;
 import meridian.model.Hlc;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -77,6 +78,7 @@ public final class CoordinatorFixture {
   private static final Ballot FIRST = new Ballot(1, A);
 
   public final List<Effects.Send> sent = new ArrayList<>();
+  final Map<NodeId, String> logins = new TreeMap<>();
   final List<String> contradictions = new ArrayList<>();
   public final Set<Feature> unused = EnumSet.noneOf(Feature.class);
   private final Hlc hlc = new Hlc(Timestamp.ZERO, 500);
@@ -120,7 +122,18 @@ public final class CoordinatorFixture {
       ClockBound bound,
       User user) {
     Router router = new Router(LAYOUT, distances);
-    RequestAuthorizer gate = (client, request) -> RightsChecker.refusal(user, request);
+    RequestAuthorizer gate =
+        new RequestAuthorizer() {
+          @Override
+          public Optional<Complaint> refusal(NodeId client, ClientMessage.Request request) {
+            return RightsChecker.refusal(user, request);
+          }
+
+          @Override
+          public String userName(NodeId client) {
+            return logins.getOrDefault(client, "");
+          }
+        };
     coordinator =
         new Coordinator(
             self,

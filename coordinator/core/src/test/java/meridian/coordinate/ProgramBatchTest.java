@@ -534,4 +534,14 @@ class ProgramBatchTest {
     fixture.pass(10_000);
     assertEquals(List.of(txn), programs(fixture.part(LOW)));
   }
+
+  /// T28.
+  @Test
+  void aForwardedProgramKeepsItsAuthor() {
+    fixture.logins.put(CLIENT, "ada");
+    refusedBecauseOf(C);
+    var sequencer = new CoordinatorFixture(C);
+    sequencer.from(CoordinatorFixture.SELF, fixture.takeOne(SequencerMessage.HandOn.class));
+    assertEquals(List.of("ada"), sequencer.part(HIGH).authors());
+  }
 }

@@ -11,6 +11,10 @@ import io.vertx.grpc.client.GrpcClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -60,12 +64,33 @@ class LedgerPageTest {
       page.takeSection("Keep a head").forEach(line -> run(0, line));
       detectChange(page);
       prove(page);
+      auditRow(page);
       proveFailedPrecondition();
       learn(page);
       prune(page.take("ledger prune"));
     }
     page.assertCovered();
     verifyIndependently();
+  }
+
+  private void auditRow(Page page) throws SQLException {
+    try (Connection connection = DriverManager.getConnection("jdbc:meridian://" + address);
+        Statement statement = connection.createStatement()) {
+      statement.execute(
+          "CREATE TABLE account (name TEXT PRIMARY KEY, balance INT CHECK (balance >= 0), n SERIAL)");
+      statement.execute("INSERT INTO account (name, balance) VALUES ('alice', 100)");
+      statement.execute("TRUNCATE account");
+      statement.execute("INSERT INTO account (name, balance) VALUES ('alice', 60)");
+      statement.execute("ALTER TABLE account ADD COLUMN tier INT DEFAULT 3");
+    }
+    run(0, "./meridian ledger export --at localhost:7101 --out ledger-rows");
+    find(
+        "(?s)\"balance\":100.*\"balance\":60",
+        run(0, page.take("history --table").replace("audit", "ledger-rows")));
+    run(0, page.take("prove --table"));
+    find(
+        "columns .*\"name\":\"alice\",\"balance\":60,.*\"tier\":3",
+        run(0, page.take("check row.proof")));
   }
 
   private void proveFailedPrecondition() {
@@ -130,7 +155,7 @@ class LedgerPageTest {
   }
 
   private void prove(Page page) {
-    String listChanges = page.take("ledger history");
+    String listChanges = page.take("ledger history invoice");
     find(" head .*EUR-250\n.* signatures .*paid", run(0, listChanges.replace("second", "first")));
     String history = run(0, listChanges);
     String txn = find("(\\S+) +put +EUR-100\n.*EUR-250\n.*paid\n", history).group(1);

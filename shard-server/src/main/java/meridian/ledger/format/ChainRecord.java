@@ -25,6 +25,12 @@ public sealed interface ChainRecord {
   /// without a Merkle tree over the state (rule T2).
   record Read(Key key, Timestamp ts, Optional<Value> value) implements ChainRecord {}
 
+  /// The user who sent a committed transaction or program. Consecutive records of this type name
+  /// the authors of the changes that follow them (rule T28).
+  ///
+  /// @param user empty if unknown
+  record Author(TxnId txn, Timestamp ts, String user) implements ChainRecord {}
+
   /// A put or, without a value, a deletion.
   record Written(Key key, Timestamp ts, Optional<Value> value) implements ChainRecord {}
 
@@ -62,6 +68,7 @@ public sealed interface ChainRecord {
       case BaseComplete r -> out.u8(9).timestamp(r.ts());
       case Owns r -> out.u8(10).range(r.range()).timestamp(r.ts());
       case SignersChanged r -> r.handover().write(out.u8(11));
+      case Author r -> out.u8(12).txn(r.txn()).timestamp(r.ts()).value(Value.utf8(r.user()));
     }
     return Value.wrap(out.toBytes());
   }
@@ -85,6 +92,7 @@ public sealed interface ChainRecord {
       case 9 -> new BaseComplete(in.timestamp());
       case 10 -> new Owns(in.range(), in.timestamp());
       case 11 -> new SignersChanged(SignerHandover.read(in));
+      case 12 -> new Author(in.txn(), in.timestamp(), in.value().toUtf8());
       default -> throw new InvalidChain("unknown record type " + type);
     };
   }

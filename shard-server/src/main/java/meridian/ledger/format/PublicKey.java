@@ -5,6 +5,7 @@ import meridian.model.Value;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /// An Ed25519 public key. All signatures are checked here, since libraries disagree on edge cases.
+/// The ledger format specifies the verdicts (rule T30).
 public record PublicKey(Value bytes) {
   public PublicKey {
     InvalidChain.require(

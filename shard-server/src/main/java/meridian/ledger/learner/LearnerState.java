@@ -169,6 +169,7 @@ public final class LearnerState {
       case ChainRecord.Committed _,
           ChainRecord.Aborted _,
           ChainRecord.Ran _,
+          ChainRecord.Author _,
           ChainRecord.Read _,
           ChainRecord.SignersChanged _ -> {}
     }

@@ -21,11 +21,15 @@ public final class TestChain implements ChainReader {
 
   /// Block 0 has the range and an empty base, and block 1 names the servers 1 to 3 as signers.
   public TestChain(ShardId shard, KeyRange owned) {
-    position = Checkpoint.start(shard);
-    append(
-        Timestamp.ZERO,
+    this(
+        shard,
         new ChainRecord.Owns(owned, Timestamp.ZERO),
         new ChainRecord.BaseComplete(Timestamp.ZERO));
+  }
+
+  public TestChain(ShardId shard, ChainRecord... firstBlock) {
+    position = Checkpoint.start(shard);
+    append(Timestamp.ZERO, firstBlock);
     handOver(false, 1, 2, 3);
   }
 

@@ -135,7 +135,8 @@ class VotingTest {
             good.reads(),
             List.of(put("a", "2")),
             List.of(),
-            good.hash());
+            good.hash(),
+            List.of());
     fixture.prepare(bad);
     fixture.takeOne(CoordinatorMessage.Busy.class);
     assertTrue(fixture.about(good.txn()).isEmpty());

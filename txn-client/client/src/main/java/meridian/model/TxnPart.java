@@ -27,6 +27,9 @@ import java.util.stream.Stream;
 ///   timestamp, deadline and coordinator, because a client may resend the transaction through
 ///   another coordinator. The shard's first vote then holds, so that a retry cannot change the
 ///   outcome (rule L1)
+/// @param authors the user who sent the transaction, or that of each program; none unless the
+///   ledger records them. The hash excludes them, because a resend may pass a coordinator that
+///   records none
 public record TxnPart(
     TxnId txn,
     ShardId shard,
@@ -39,12 +42,15 @@ public record TxnPart(
     List<Observed> reads,
     List<Write> writes,
     List<BatchedProgram> programs,
-    long hash) {
+    long hash,
+    List<String> authors) {
+
   public TxnPart {
     participants = List.copyOf(participants);
     reads = List.copyOf(reads);
     writes = List.copyOf(writes);
     programs = List.copyOf(programs);
+    authors = List.copyOf(authors);
   }
 
   /// Creates a part of a strictly serializable transaction, and computes its hash.
@@ -95,7 +101,8 @@ public record TxnPart(
             reads,
             writes,
             List.of(),
-            0);
+            0,
+            List.of());
     return part.with(reads, writes, List.of(), part.expectedHash());
   }
 
@@ -119,11 +126,31 @@ public record TxnPart(
         reads,
         writes,
         programs,
-        hash);
+        hash,
+        authors);
+  }
+
+  /// Returns a copy with the given authors. An empty name stands for an unknown user.
+  public TxnPart withAuthors(List<String> users) {
+    return new TxnPart(
+        txn,
+        shard,
+        ts,
+        deadline,
+        coordinator,
+        participants,
+        isolation,
+        snapshot,
+        reads,
+        writes,
+        programs,
+        hash,
+        users);
   }
 
   /// Returns a copy without reads, writes and programs, for a receiver that already has them. The
-  /// unchanged hash identifies that content.
+  /// unchanged hash identifies that content. The authors remain, because the receiver's copy may
+  /// name others, and replicas would then build different blocks (rule T28).
   public TxnPart bare() {
     return with(List.of(), List.of(), List.of(), hash);
   }

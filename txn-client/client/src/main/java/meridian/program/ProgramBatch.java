@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ObjIntConsumer;
 import meridian.model.Key;
 import meridian.model.Lifetime;
 import meridian.model.Limits;
@@ -39,6 +40,14 @@ public record ProgramBatch(
   ///
   /// @param held the initial value of every key that they read; empty for an absent key
   public static ProgramBatch run(List<ProgramCall> calls, Map<Key, Optional<Value>> held) {
+    return run(calls, held, (values, program) -> {});
+  }
+
+  /// Runs programs in order, and passes the writes and the position of each to `observer`.
+  public static ProgramBatch run(
+      List<ProgramCall> calls,
+      Map<Key, Optional<Value>> held,
+      ObjIntConsumer<Map<Key, Optional<Value>>> observer) {
     Map<Key, Optional<Value>> now = new TreeMap<>(held);
     SortedMap<Key, Optional<Value>> written = new TreeMap<>();
     SortedMap<Key, Lifetime> lifetimes = new TreeMap<>();
@@ -57,6 +66,7 @@ public record ProgramBatch(
         continue;
       }
       bytes += more;
+      observer.accept(run.written(), ends.size());
       ends.add(end);
       hasWritten.add(!run.written().isEmpty());
       now.putAll(run.written());

@@ -189,6 +189,7 @@ public final class ModelCodec {
     isolation(out, 10, part.isolation());
     ts(out, 11, part.snapshot());
     out.list(12, part.programs(), ModelCodec::program);
+    out.list(13, part.authors(), (author, user) -> author.text(1, user));
   }
 
   private static void program(WireWriter out, BatchedProgram program) {
@@ -226,7 +227,8 @@ public final class ModelCodec {
         reads,
         writes,
         in.list(12, ModelCodec::program),
-        hash);
+        hash,
+        in.list(13, author -> author.text(1)));
   }
 
   public static void isolation(WireWriter out, int field, Isolation isolation) {

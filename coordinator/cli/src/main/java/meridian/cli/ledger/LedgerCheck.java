@@ -5,14 +5,18 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import meridian.federation.audit.CertifiedHeads;
 import meridian.federation.audit.ClaimProof;
 import meridian.federation.audit.ConfigurationHistory;
 import meridian.federation.audit.FileKind;
 import meridian.federation.audit.ProvenEvidence;
 import meridian.ledger.audit.AuditFiles;
+import meridian.ledger.audit.RowProof;
 import meridian.ledger.format.InvalidChain;
 import meridian.ledger.format.Proof;
+import meridian.ledger.format.TrustedHeads;
+import meridian.model.ShardId;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -52,6 +56,8 @@ final class LedgerCheck extends LedgerSubcommand {
           "Require that the head itself commits to the record. Signatures are not enough.")
   private boolean isStrict;
 
+  private Proof.Basis weakestBasis = Proof.Basis.HEAD;
+
   @Override
   void run() throws IOException {
     if (headFile.isEmpty() && (isStrict || !federation.isPresent())) {
@@ -72,19 +78,26 @@ final class LedgerCheck extends LedgerSubcommand {
         AuditFiles.read(
             file,
             ConfigurationHistory.FILE_BYTES_MAX,
-            bytes ->
-                FileKind.PROOF.matches(bytes)
-                    ? check(ClaimProof.decode(bytes, trusted), heads)
-                    : check(ProvenEvidence.decode(bytes, trusted), heads));
+            bytes -> {
+              if (RowProof.matches(bytes)) {
+                return checkRow(
+                    bytes,
+                    part -> ProvenRecord.of(checked(ClaimProof.decode(part, trusted), heads)));
+              }
+              return FileKind.PROOF.matches(bytes)
+                  ? withBasis(
+                      FederatedOutputFields.of(checked(ClaimProof.decode(bytes, trusted), heads)))
+                  : check(ProvenEvidence.decode(bytes, trusted), heads);
+            });
     show(proven);
   }
 
-  private JsonObject check(ClaimProof proof, Optional<CertifiedHeads> heads) {
-    Proof.Basis basis = heads.map(proof::basis).orElse(Proof.Basis.SIGNATURES);
-    if (isStrict && basis != Proof.Basis.HEAD) {
-      throw new InvalidChain(ONLY_SIGNED);
-    }
-    return FederatedOutputFields.of(proof).put("basis", basis.name().toLowerCase(Locale.ROOT));
+  private ClaimProof checked(ClaimProof proof, Optional<CertifiedHeads> heads) {
+    relyOn(
+        heads.map(proof::basis).orElse(Proof.Basis.SIGNATURES),
+        proof.block().shard(),
+        proof.block().height());
+    return proof;
   }
 
   private JsonObject check(ProvenEvidence proven, Optional<CertifiedHeads> heads) {
@@ -96,11 +109,43 @@ final class LedgerCheck extends LedgerSubcommand {
   }
 
   private void checkCluster() throws IOException {
-    Proof proof = AuditFiles.readProof(file);
-    Proof.Basis basis = proof.check(trust.with(headFile));
-    if (isStrict && basis != Proof.Basis.HEAD) {
-      throw new InvalidChain(proof.header().shard(), proof.header().height(), ONLY_SIGNED);
+    TrustedHeads trusted = trust.with(headFile);
+    Function<byte[], ProvenRecord> checker =
+        bytes -> {
+          Proof proof = AuditFiles.decodeProof(bytes);
+          relyOn(proof.check(trusted), proof.header().shard(), proof.header().height());
+          return ProvenRecord.of(proof);
+        };
+    JsonObject proven =
+        AuditFiles.read(
+            file,
+            RowProof.BYTES_MAX,
+            bytes ->
+                RowProof.matches(bytes)
+                    ? checkRow(bytes, checker)
+                    : withBasis(checker.apply(bytes).fields()));
+    show(proven);
+  }
+
+  private JsonObject checkRow(byte[] bytes, Function<byte[], ProvenRecord> checker) {
+    RowProof proof = RowProof.decode(bytes);
+    return withBasis(
+        LedgerOutputFields.of(
+            proof,
+            checker.apply(proof.definition().unsafeBytes()).record(),
+            checker.apply(proof.row().unsafeBytes()).record()));
+  }
+
+  private void relyOn(Proof.Basis basis, ShardId shard, long height) {
+    if (basis != Proof.Basis.HEAD) {
+      if (isStrict) {
+        throw new InvalidChain(shard, height, ONLY_SIGNED);
+      }
+      weakestBasis = basis;
     }
-    show(LedgerOutputFields.of(proof).put("basis", basis.name().toLowerCase(Locale.ROOT)));
+  }
+
+  private JsonObject withBasis(JsonObject claim) {
+    return claim.put("basis", weakestBasis.name().toLowerCase(Locale.ROOT));
   }
 }

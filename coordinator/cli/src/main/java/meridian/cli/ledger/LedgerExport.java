@@ -77,7 +77,7 @@ final class LedgerExport extends LedgerSubcommand {
                   trust.accepted(),
                   allowsPruned,
                   header -> count(header.shard(), header.height()))
-              .run(ledger::currentChains);
+              .run(ledger::alignedChains);
       show(
           heads.byShard().values().stream()
               .map(

@@ -4,8 +4,12 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import meridian.client.Database;
+import meridian.client.ReadOptions;
 import meridian.client.Tokens;
 import meridian.exit.ExitCode;
 import meridian.federation.audit.CertifiedHeads;
@@ -15,35 +19,53 @@ import meridian.federation.audit.ClaimProver;
 import meridian.ledger.audit.AuditException;
 import meridian.ledger.audit.AuditFiles;
 import meridian.ledger.audit.ClusterLedger;
+import meridian.ledger.audit.Completeness;
 import meridian.ledger.audit.Export;
+import meridian.ledger.audit.ExportVerifier;
 import meridian.ledger.audit.FederatedLedger;
 import meridian.ledger.audit.Prover;
+import meridian.ledger.audit.RowProof;
 import meridian.ledger.format.Heads;
+import meridian.ledger.format.InvalidChain;
 import meridian.ledger.format.Proof;
 import meridian.model.Key;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.program.Program;
+import meridian.program.Step;
 import meridian.program.Syntax;
 import meridian.shell.KeyArgumentParser;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.StoredTable;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.h2.RecordedRows;
 import meridian.terminal.DurationConverter;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /// `meridian ledger prove`: writes a proof of a transaction's outcome, a key's value or a note.
 @Command(
     name = "prove",
     description =
-        "Writes a proof of a transaction's outcome, of a key's current value or absence, or of a note.",
+        "Writes a proof of a transaction's outcome, of the current value or absence of a key or row, or of a note.",
     footer = {
       "  meridian ledger prove --key balance/alice --at localhost:7101 --out a.proof",
+      "  meridian ledger prove --table account alice --at localhost:7101 --out r.proof",
       "  meridian ledger prove --txn ID --from audit --head may.head --out t.proof",
       "  meridian ledger prove --note contract.pdf --from audit --cluster first.yaml --out n.proof"
     })
 final class LedgerProve extends LedgerSubcommand {
   @Mixin private FederationOption federation = new FederationOption();
+  @Mixin private CompletenessOptions extent = new CompletenessOptions();
+
+  @Parameters(
+      paramLabel = "VALUE",
+      arity = "0..*",
+      description = "With --table, a value for each column of the primary key.")
+  private List<String> primaryKey = new ArrayList<>();
 
   private static final class Subject {
     @Option(
@@ -65,7 +87,13 @@ final class LedgerProve extends LedgerSubcommand {
         description = "A file that `ledger note` has recorded in a federation.")
     Optional<Path> note = Optional.empty();
 
-    boolean isKey() {
+    @Option(
+        names = "--table",
+        paramLabel = "NAME",
+        description = "The SQL table of a row. Requires --at.")
+    Optional<String> table = Optional.empty();
+
+    boolean isRead() {
       return txn.isEmpty() && note.isEmpty();
     }
   }
@@ -116,14 +144,72 @@ final class LedgerProve extends LedgerSubcommand {
 
   @Override
   void run() throws IOException {
-    if (subject.isKey() && source.export.isPresent()) {
+    if (subject.isRead() && source.export.isPresent()) {
       throw new IllegalArgumentException(
-          "--key reads the current value, so it requires --at; for an export, use `ledger history`");
+          (subject.table.isPresent() ? "--table" : "--key")
+              + " reads the current value, so it requires --at; for an export, use `ledger history`");
     }
-    if (federation.isPresent()) {
+    if (subject.table.isPresent() == primaryKey.isEmpty()) {
+      throw new IllegalArgumentException(
+          "specify --table together with the values of a primary key");
+    }
+    if (source.export.isPresent()) {
+      reportCompleteness(source.export.get());
+    } else if (extent.isPresent()) {
+      throw new IllegalArgumentException("--through and --retired require --from");
+    }
+    if (subject.table.isPresent()) {
+      proveRow(subject.table.get());
+    } else if (subject.isRead()) {
+      ProvenRecord read = proveReads(List.of(KeyArgumentParser.parse(subject.key))).getFirst();
+      save(read.file().unsafeBytes(), read.fields());
+    } else if (federation.isPresent()) {
       proveInFederation();
     } else {
       proveInCluster();
+    }
+  }
+
+  /// A proof is valid by itself, even from a damaged export. But the absence of a commit means
+  /// something only as far as the export is complete.
+  private void reportCompleteness(Path export) throws IOException {
+    try {
+      Completeness shown =
+          federation.isPresent()
+              ? federation
+                  .export(export)
+                  .verify(
+                      Optional.empty(),
+                      (block, _) -> reportProgress(block.header().shard(), block.height()))
+                  .completeness()
+              : ExportVerifier.completenessOf(new Export(export), this::reportProgress);
+      CompletenessOptions.report(extent.check(shown), this);
+    } catch (InvalidChain invalid) {
+      if (extent.isPresent()) {
+        throw invalid;
+      }
+      warn("the export is not complete through any time: " + invalid.getMessage());
+    }
+  }
+
+  private void proveRow(String name) throws IOException {
+    List<ProvenRecord> reads = proveReads(keysOfRow(name));
+    var proof = new RowProof(primaryKey, reads.getFirst().file(), reads.getLast().file());
+    save(
+        proof.encode(),
+        LedgerOutputFields.of(proof, reads.getFirst().record(), reads.getLast().record()));
+  }
+
+  /// Returns the keys of the table's definition and of the row.
+  private List<Key> keysOfRow(String name) {
+    try (Database database = source.cluster.database();
+        var rows = new RecordedRows()) {
+      Catalog catalog = database.read(ReadOptions.STRICT, Catalog::read);
+      TableDefinition table =
+          catalog
+              .table(StoredTable.storedName(name))
+              .orElseThrow(() -> new IllegalArgumentException("there is no table " + name));
+      return List.of(StoredTable.keyOf(table), rows.keyOf(table, primaryKey));
     }
   }
 
@@ -136,11 +222,9 @@ final class LedgerProve extends LedgerSubcommand {
     } else {
       try (FederatedLedger ledger = source.cluster.federatedLedger(wait, federation.trusted())) {
         proof =
-            subject.isKey()
-                ? proveRead(ledger, recipient)
-                : proveRecorded(
-                    prover(ledger.currentChains(), recipient),
-                    member.or(() -> Optional.of(ledger.member())));
+            proveRecorded(
+                prover(ledger.currentChains(), recipient),
+                member.or(() -> Optional.of(ledger.member())));
       }
     }
     save(proof.encode(), FederatedOutputFields.of(proof));
@@ -149,16 +233,6 @@ final class LedgerProve extends LedgerSubcommand {
   private ClaimProver prover(ChainSource chains, Optional<CertifiedHeads> recipient) {
     return new ClaimProver(
         chains, recipient, header -> reportProgress(header.shard(), header.height()));
-  }
-
-  private ClaimProof proveRead(FederatedLedger ledger, Optional<CertifiedHeads> recipient) {
-    Key key = KeyArgumentParser.parse(subject.key);
-    try (Database database = source.cluster.database()) {
-      Timestamp ts = database.execute(reading(key)).commitTimestamp().orElseThrow();
-      return prover(ledger.currentChains(), recipient)
-          .read(key, ts)
-          .orElseThrow(() -> notRecorded(key));
-    }
   }
 
   private ClaimProof proveRecorded(ClaimProver prover, Optional<String> owner) throws IOException {
@@ -185,10 +259,7 @@ final class LedgerProve extends LedgerSubcommand {
 
   private void proveInCluster() throws IOException {
     Heads recipient = TrustOptions.read(headFile);
-    Proof proof =
-        subject.txn.isPresent()
-            ? proveOutcome(subject.txn.get(), recipient)
-            : proveValue(KeyArgumentParser.parse(subject.key), recipient);
+    Proof proof = proveOutcome(subject.txn.orElseThrow(), recipient);
     save(proof.encode(), LedgerOutputFields.of(proof));
   }
 
@@ -219,8 +290,11 @@ final class LedgerProve extends LedgerSubcommand {
         ExitCode.UNAVAILABLE, "no signed block records the read of " + key + ": try again");
   }
 
-  private static Program reading(Key key) {
-    return Program.of(Syntax.let("value", Syntax.get(key)));
+  private static Program reading(List<Key> keys) {
+    return Program.of(
+        IntStream.range(0, keys.size())
+            .mapToObj(i -> Syntax.let("value" + i, Syntax.get(keys.get(i))))
+            .toArray(Step[]::new));
   }
 
   private Optional<Proof> findOutcome(TxnId txn, Heads recipient) throws IOException {
@@ -237,20 +311,39 @@ final class LedgerProve extends LedgerSubcommand {
     }
   }
 
-  /// Proves a key's value by running a program that reads the key. The ledger records the values
+  /// Proves the values of keys by running a program that reads them. The ledger records the values
   /// that programs read, so that record serves as the proof, and servers need not maintain a Merkle
   /// tree over all keys (rule T2).
-  private Proof proveValue(Key key, Heads recipient) {
+  private List<ProvenRecord> proveReads(List<Key> keys) throws IOException {
+    return federation.isPresent()
+        ? proveFederatedReads(keys, federation.heads(headFile))
+        : proveClusterReads(keys, TrustOptions.read(headFile));
+  }
+
+  private List<ProvenRecord> proveFederatedReads(
+      List<Key> keys, Optional<CertifiedHeads> recipient) {
+    try (FederatedLedger ledger = source.cluster.federatedLedger(wait, federation.trusted());
+        Database database = source.cluster.database()) {
+      Timestamp ts = database.execute(reading(keys)).commitTimestamp().orElseThrow();
+      ClaimProver prover = prover(ledger.currentChains(), recipient);
+      return keys.stream()
+          .map(key -> ProvenRecord.of(prover.read(key, ts).orElseThrow(() -> notRecorded(key))))
+          .toList();
+    }
+  }
+
+  private List<ProvenRecord> proveClusterReads(List<Key> keys, Heads recipient) {
     try (ClusterLedger ledger = source.cluster.ledger(wait, this::warn)) {
       // Wait until every shard's chain has started; an earlier read would not be recorded.
       ledger.await(_ -> true, Timestamp.ZERO);
       try (Database database = source.cluster.database()) {
-        var read = database.execute(reading(key));
+        var read = database.execute(reading(keys));
         Timestamp ts = read.commitTimestamp().orElseThrow();
-        return new Prover(
-                ledger.await(read.shards()::contains, ts), recipient, this::reportProgress)
-            .read(key, ts)
-            .orElseThrow(() -> notRecorded(key));
+        var prover =
+            new Prover(ledger.await(read.shards()::contains, ts), recipient, this::reportProgress);
+        return keys.stream()
+            .map(key -> ProvenRecord.of(prover.read(key, ts).orElseThrow(() -> notRecorded(key))))
+            .toList();
       }
     }
   }

@@ -54,7 +54,8 @@ final class LedgerPrune extends VerifyingCommand {
     try (ClusterLedger ledger = cluster.ledger(Duration.ZERO, this::warn)) {
       var pruner = new Pruner(ledger, export);
       List<Pruner.Step> steps =
-          pruner.plan(verify(export, (_, _) -> {}), Timestamp.ofMillis(before.toEpochMilli()));
+          pruner.plan(
+              verify(export, (_, _) -> {}).heads(), Timestamp.ofMillis(before.toEpochMilli()));
       show(steps.stream().map(LedgerPrune::row).toList());
       if (isDryRun || steps.isEmpty()) {
         note("nothing was deleted");

@@ -65,7 +65,7 @@ abstract class LedgerSubcommand implements Callable<Integer> {
     boolean isFederation = given.hasMatchedOption("--cluster");
     for (String option :
         isFederation
-            ? List.of("--pruned", "--accept-signers", "--accept-shards")
+            ? List.of("--pruned", "--accept-signers", "--accept-shards", "--retired")
             : List.of("--note", "--member")) {
       if (given.hasMatchedOption(option)) {
         throw new IllegalArgumentException(
@@ -114,7 +114,9 @@ abstract class LedgerSubcommand implements Callable<Integer> {
   void show(JsonObject fields) {
     format.print(
         fields.encode(),
-        fields.stream().map(field -> List.of(field.getKey(), field.getValue().toString())).toList(),
+        fields.stream()
+            .map(field -> List.of(field.getKey(), LedgerOutputFields.cell(field.getValue())))
+            .toList(),
         spec);
   }
 }

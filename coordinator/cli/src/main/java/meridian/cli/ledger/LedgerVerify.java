@@ -7,14 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import meridian.federation.audit.CertifiedHeads;
 import meridian.federation.entry.Receipt;
 import meridian.ledger.audit.AuditFiles;
+import meridian.ledger.audit.Completeness;
 import meridian.ledger.audit.Export;
-import meridian.ledger.format.ChainRecord;
 import meridian.ledger.format.Head;
-import meridian.ledger.format.Header;
-import meridian.ledger.format.Heads;
 import meridian.model.ShardId;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,6 +23,7 @@ import picocli.CommandLine.Parameters;
     name = "verify",
     description = {
       "Checks every hash and signature of an export, offline. In a federation it also validates every entry.",
+      "States the time through which all shards are complete. Later transactions may lack parts.",
       "Exits with 1 at the first fault, and names its shard and block."
     },
     footer = "  meridian ledger verify audit --since may.head --save-head june.head")
@@ -42,7 +40,6 @@ final class LedgerVerify extends VerifyingCommand {
   private Optional<Path> headFile = Optional.empty();
 
   private final Map<ShardId, Long> blocks = new TreeMap<>();
-  private final Map<ShardId, Long> commits = new TreeMap<>();
 
   @Override
   void run() throws IOException {
@@ -55,47 +52,43 @@ final class LedgerVerify extends VerifyingCommand {
 
   private void verifyFederation() throws IOException {
     Map<ShardId, Long> entries = new TreeMap<>();
-    CertifiedHeads heads =
-        federation
-            .export(directory)
-            .verify(
-                federation.heads(since()),
-                block -> {
-                  entries.merge(
-                      block.header().shard(),
-                      block.entries().stream().filter(leaf -> !Receipt.isReceipt(leaf)).count(),
-                      Long::sum);
-                  reportProgress(block.header().shard(), block.height());
-                });
-    if (headFile.isPresent()) {
-      AuditFiles.write(headFile.get(), heads.encode());
-    }
-    note(
-        "verified: every signature and entry is valid"
-            + since().map(file -> ", and the export continues " + file).orElse(""));
-    show(FederatedOutputFields.of(heads, "entries", entries));
+    var verified =
+        verify(
+            federation,
+            directory,
+            (block, _) ->
+                entries.merge(
+                    block.header().shard(),
+                    block.entries().stream().filter(leaf -> !Receipt.isReceipt(leaf)).count(),
+                    Long::sum));
+    finish(
+        verified.heads().encode(),
+        FederatedOutputFields.of(verified.heads(), "entries", entries),
+        verified.completeness());
   }
 
   private void verifyCluster() throws IOException {
-    Heads heads = verify(new Export(directory), this::count);
-    if (headFile.isPresent()) {
-      AuditFiles.write(headFile.get(), heads.encode());
-    }
-    show(heads.byShard().values().stream().map(this::row).toList());
+    var verified =
+        verify(new Export(directory), (header, _) -> blocks.merge(header.shard(), 1L, Long::sum));
+    finish(
+        verified.heads().encode(),
+        verified.heads().byShard().values().stream().map(head -> row(head, verified)).toList(),
+        verified.completeness());
   }
 
-  private void count(Header header, List<ChainRecord> records) {
-    blocks.merge(header.shard(), 1L, Long::sum);
-    commits.merge(
-        header.shard(),
-        records.stream().filter(ChainRecord.Committed.class::isInstance).count(),
-        Long::sum);
-  }
-
-  private JsonObject row(Head head) {
+  private JsonObject row(Head head, Verified verified) {
     ShardId shard = head.header().shard();
     return LedgerOutputFields.of(head)
         .put("blocks", blocks.get(shard))
-        .put("commits", commits.get(shard));
+        .put("commits", verified.commits().applyAsLong(shard));
+  }
+
+  private void finish(byte[] heads, List<JsonObject> rows, Completeness completeness)
+      throws IOException {
+    if (headFile.isPresent()) {
+      AuditFiles.write(headFile.get(), heads);
+    }
+    String through = LedgerOutputFields.time(completeness.through());
+    show(rows.stream().map(row -> row.put("complete", through)).toList());
   }
 }

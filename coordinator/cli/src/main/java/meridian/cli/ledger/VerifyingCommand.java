@@ -3,10 +3,17 @@ package meridian.cli.ledger;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.ToLongFunction;
+import meridian.federation.audit.CertifiedHeads;
+import meridian.federation.block.Block;
+import meridian.ledger.audit.Completeness;
 import meridian.ledger.audit.Export;
 import meridian.ledger.audit.ExportVerifier;
+import meridian.ledger.audit.FederatedExport;
 import meridian.ledger.format.ChainRecord;
 import meridian.ledger.format.Header;
 import meridian.ledger.format.Heads;
@@ -20,6 +27,7 @@ import picocli.CommandLine.Option;
 /// The base of the commands that verify an export.
 abstract class VerifyingCommand extends LedgerSubcommand {
   @Mixin private TrustOptions trust = new TrustOptions();
+  @Mixin private CompletenessOptions extent = new CompletenessOptions();
 
   @Option(
       names = "--since",
@@ -36,22 +44,48 @@ abstract class VerifyingCommand extends LedgerSubcommand {
   private boolean acceptsShards;
 
   private Heads kept = Heads.NONE;
+  private final Map<ShardId, Long> keptHeights = new TreeMap<>();
 
-  Optional<Path> since() {
-    return since;
-  }
+  /// A verified export of an ordinary cluster.
+  ///
+  /// @param commits the number of each shard's commits up to the time through which it is complete
+  record Verified(Heads heads, Completeness completeness, ToLongFunction<ShardId> commits) {}
 
   /// Returns what authenticates a block of the verified export: the trusted head, or only
   /// signatures.
   Proof.Basis basis(ShardId shard, long height) {
-    return kept.of(shard).filter(head -> height <= head.header().height()).isPresent()
+    return height <= keptHeights.getOrDefault(shard, -1L)
         ? Proof.Basis.HEAD
         : Proof.Basis.SIGNATURES;
   }
 
-  Heads verify(Export export, BiConsumer<Header, List<ChainRecord>> visitor) throws IOException {
+  FederatedExport.Verified verify(
+      FederationOption federation, Path directory, BiConsumer<Block, List<ChainRecord>> visitor)
+      throws IOException {
+    Optional<CertifiedHeads> trusted = federation.heads(since);
+    trusted.ifPresent(
+        all ->
+            all.heads()
+                .forEach(head -> keptHeights.put(head.header().shard(), head.header().height())));
+    var verified =
+        federation
+            .export(directory)
+            .verify(
+                trusted,
+                visitor.andThen(
+                    (block, _) -> reportProgress(block.header().shard(), block.height())));
+    Completeness completeness = extent.check(verified.completeness());
+    note(
+        "verified: every signature and entry is valid"
+            + since.map(file -> ", and the export continues " + file).orElse(""));
+    CompletenessOptions.report(completeness, this);
+    return verified;
+  }
+
+  Verified verify(Export export, BiConsumer<Header, List<ChainRecord>> visitor) throws IOException {
     TrustedHeads trusted = trust.with(since);
     kept = trusted.kept();
+    kept.byShard().forEach((shard, head) -> keptHeights.put(shard, head.header().height()));
     var verifier =
         new ExportVerifier(
             export, trusted, allowsPruned, visitor.andThen((header, _) -> reportProgress(header)));
@@ -81,12 +115,14 @@ abstract class VerifyingCommand extends LedgerSubcommand {
     if (export.isIncomplete()) {
       warn("an export is running or was interrupted; blocks above the heads were ignored");
     }
+    Completeness completeness = extent.check(verifier.completeness(heads));
     note(
         since
             .map(file -> "verified: the export continues " + file)
             .orElse(
                 "the export is consistent with its own keys; to detect rewritten history, specify --since"));
-    return heads;
+    CompletenessOptions.report(completeness, this);
+    return new Verified(heads, completeness, shard -> verifier.wholeCommits(shard, completeness));
   }
 
   /// Checks for gaps in the shard numbers. A shard that was split off and later merged away owns no

@@ -31,8 +31,11 @@ public final class AuditFiles {
     return read(file, Heads.BYTES_MAX, bytes -> Heads.decode(ordinary(bytes)));
   }
 
-  public static Proof readProof(Path file) throws IOException {
-    return read(file, Proof.BYTES_MAX, bytes -> Proof.decode(ordinary(bytes)));
+  public static Proof decodeProof(byte[] bytes) {
+    if (ordinary(bytes).length > Proof.BYTES_MAX) {
+      throw new InvalidChain("the proof exceeds the limit of " + Proof.BYTES_MAX + " bytes");
+    }
+    return Proof.decode(bytes);
   }
 
   public static CertifiedHeads readHeads(Path file, ConfigurationHistory trusted)
@@ -44,7 +47,7 @@ public final class AuditFiles {
   private static byte[] ordinary(byte[] file) {
     if (Stream.of(FileKind.values()).anyMatch(kind -> kind.matches(file))) {
       throw new IllegalArgumentException(
-          "this is a federation's ledger: export, verify, prove and check require --cluster, and other commands are not supported");
+          "this is a federation's ledger: export, verify, history, prove and check require --cluster, and other commands are not supported");
     }
     return file;
   }

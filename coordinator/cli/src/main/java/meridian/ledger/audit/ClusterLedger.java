@@ -38,6 +38,11 @@ public final class ClusterLedger implements AutoCloseable {
   /// @param time the latest clock reading of any server
   private record Survey(
       SortedMap<ShardId, RemoteChain> chains, List<ShardId> shards, Timestamp time) {
+    boolean hasClosed(ShardId shard, Timestamp ts) {
+      return chains.containsKey(shard)
+          && !chains.get(shard).certified().header().closed().isBefore(ts);
+    }
+
     boolean hasCertified(ShardId shard, Timestamp ts) {
       return chains.containsKey(shard)
           && chains.get(shard).copies().stream()
@@ -94,11 +99,45 @@ public final class ClusterLedger implements AutoCloseable {
                 + wait.toSeconds()
                 + " s: check `meridian admin status`, or change --wait");
       }
-      try {
-        Thread.sleep(POLL_INTERVAL);
-      } catch (InterruptedException _) {
-        throw interrupted();
+      pause();
+    }
+  }
+
+  /// Like [#currentChains], but the heads themselves show that no shard lacks a part of an earlier
+  /// commit (rule T27). That takes an idle shard's next block. If it comes too late, this only
+  /// warns.
+  public List<CertifiedChain> alignedChains() {
+    if (wait.isZero()) {
+      return currentChains();
+    }
+    long start = System.nanoTime();
+    Timestamp now = survey().time();
+    Timestamp newest =
+        await(_ -> true, now).stream()
+            .map(chain -> chain.certified().header().closed())
+            .reduce(Timestamp.ZERO, Timestamp::max);
+    Timestamp target = Timestamp.min(now, newest);
+    while (true) {
+      Survey survey = survey();
+      List<ShardId> behind =
+          survey.shards().stream().filter(shard -> !survey.hasClosed(shard, target)).toList();
+      if (behind.isEmpty()) {
+        return List.copyOf(survey.chains().values());
       }
+      if (System.nanoTime() - start >= wait.toNanos()) {
+        warn(
+            "the chains of " + behind + " end before the others: export again, or increase --wait");
+        return await(_ -> true, now);
+      }
+      pause();
+    }
+  }
+
+  private static void pause() {
+    try {
+      Thread.sleep(POLL_INTERVAL);
+    } catch (InterruptedException _) {
+      throw interrupted();
     }
   }
 

@@ -4,12 +4,19 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import meridian.ledger.format.ChainRecord;
 import meridian.ledger.format.ChainVerifier;
 import meridian.ledger.format.Checkpoint;
 import meridian.ledger.format.ExportSegment;
+import meridian.ledger.format.Hash;
 import meridian.ledger.format.Head;
 import meridian.ledger.format.Header;
 import meridian.ledger.format.Heads;
@@ -29,6 +36,12 @@ public final class ExportVerifier {
   private final BiConsumer<Header, List<ChainRecord>> visitor;
   private final KeyOwnershipCheck ownership = new KeyOwnershipCheck();
   private final List<ShardId> omittedShards = new ArrayList<>();
+  private final CommitTally commits = new CommitTally();
+
+  /// The shards whose chains end before the copy of the keys that they had when the ledger was
+  /// turned on.
+  private final Set<ShardId> lackingBase = new TreeSet<>();
+
   private Timestamp closed = Timestamp.ZERO;
   private Optional<Commit> oldestNewCommit = Optional.empty();
   private boolean hasNewShard;
@@ -62,6 +75,7 @@ public final class ExportVerifier {
       }
     }
     heads.byShard().values().forEach(trusted::verify);
+    heads.byShard().values().forEach(commits::addHead);
     rejectUncertifiedSegments(export, heads);
     List<Commit> oldestNewCommits = new ArrayList<>();
     for (Head head : heads.byShard().values()) {
@@ -75,6 +89,49 @@ public final class ExportVerifier {
         .filter(commit -> !commit.ts().isAfter(keptClosed))
         .forEach(this::checkBackdated);
     return heads;
+  }
+
+  /// Returns how far the export is complete.
+  ///
+  /// @param verified the result of [#verify]
+  public Completeness completeness(Heads verified) {
+    SortedMap<ShardId, Timestamp> open = new TreeMap<>();
+    verified
+        .byShard()
+        .forEach(
+            (shard, head) -> {
+              if (!ownership.hasEnded(shard, trusted.kept())) {
+                open.put(
+                    shard, lackingBase.contains(shard) ? Timestamp.ZERO : head.header().closed());
+              }
+            });
+    return new Completeness(
+        open,
+        commits.newest(),
+        open.keySet().stream().filter(ownership::mayBeRetired).collect(Collectors.toSet()),
+        ownership.isPruned());
+  }
+
+  /// Returns how far an export is complete if its own signers are trusted.
+  public static Completeness completenessOf(Export export, Consumer<Header> progress)
+      throws IOException {
+    Set<Hash> signers =
+        export.heads().byShard().values().stream()
+            .flatMap(head -> head.handovers().stream())
+            .map(handover -> handover.next().hash())
+            .collect(Collectors.toSet());
+    var verifier =
+        new ExportVerifier(
+            export,
+            new TrustedHeads(Heads.NONE, signers),
+            true,
+            (header, _) -> progress.accept(header));
+    return verifier.completeness(verifier.verify());
+  }
+
+  /// Returns the number of a shard's commits whose other parts are in the export too.
+  public long wholeCommits(ShardId shard, Completeness completeness) {
+    return commits.through(shard, completeness.through());
   }
 
   /// Handles a backdated commit: its timestamp is one that the trusted heads had already closed,
@@ -185,6 +242,11 @@ public final class ExportVerifier {
       }
       if (record instanceof ChainRecord.Owns owns) {
         ownership.add(header, owns.range());
+        if (header.height() == 0 && !owns.range().isEmpty() && record.equals(records.getFirst())) {
+          lackingBase.add(header.shard());
+        }
+      } else if (record instanceof ChainRecord.BaseComplete) {
+        lackingBase.remove(header.shard());
       } else if (record instanceof ChainRecord.SignersChanged(SignerHandover handover)) {
         checkHandover(head, header, handover);
       } else if (!ts.isAfter(closed)) {
@@ -193,6 +255,7 @@ public final class ExportVerifier {
       }
     }
     closed = header.closed();
+    Completeness.commitTimes(records).forEach(ts -> commits.add(header.shard(), ts));
     visitor.accept(header, records);
   }
 
@@ -209,10 +272,11 @@ public final class ExportVerifier {
   }
 
   /// Returns the record's commit timestamp, or the maximum timestamp if it is not part of a commit.
-  private static Timestamp commitTimestamp(ChainRecord record) {
+  static Timestamp commitTimestamp(ChainRecord record) {
     return switch (record) {
       case ChainRecord.Committed r -> r.ts();
       case ChainRecord.Ran r -> r.ts();
+      case ChainRecord.Author r -> r.ts();
       case ChainRecord.Read r -> r.ts();
       case ChainRecord.Written r -> r.ts();
       case ChainRecord.Added r -> r.ts();

@@ -5,10 +5,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import meridian.exit.ExitCode;
 import meridian.federation.archive.Segment;
@@ -22,9 +26,11 @@ import meridian.federation.block.CommitProof;
 import meridian.federation.block.Header;
 import meridian.federation.membership.CodecSupport;
 import meridian.files.FileTrees;
+import meridian.ledger.format.ChainRecord;
 import meridian.ledger.format.InvalidChain;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.model.Timestamp;
 import meridian.storage.StateStore;
 import meridian.storage.lmdb.DataDirectory;
 import meridian.storage.lmdb.LmdbRecords;
@@ -112,24 +118,39 @@ public record FederatedExport(Export export, ConfigurationHistory trusted) {
     }
   }
 
+  /// The result of [#verify].
+  public record Verified(CertifiedHeads heads, Completeness completeness) {}
+
   /// Replays every shard, one at a time, with its state in a temporary directory.
-  public CertifiedHeads verify(Optional<CertifiedHeads> since, Consumer<Block> verified)
+  public Verified verify(
+      Optional<CertifiedHeads> since, BiConsumer<Block, List<ChainRecord>> verified)
       throws IOException {
     ChainSource chains = chains();
     since.ifPresent(kept -> kept.requireContinuedBy(chains));
+    SortedMap<ShardId, Timestamp> closed = new TreeMap<>();
+    SortedMap<ShardId, Timestamp> newest = new TreeMap<>();
+    var visitor =
+        verified.andThen(
+            (block, records) ->
+                Completeness.commitTimes(records)
+                    .forEach(ts -> newest.merge(block.header().shard(), ts, Timestamp::max)));
     for (ShardId shard : trusted.first().shards()) {
       Path scratch = Files.createTempDirectory("meridian-verify");
       try {
-        replay(chains, shard, scratch, verified);
+        closed.put(shard, replay(chains, shard, scratch, visitor));
       } finally {
         FileTrees.delete(scratch);
       }
     }
-    return chains.heads();
+    closed.remove(ShardId.DIRECTORY); // It owns no keys.
+    return new Verified(chains.heads(), new Completeness(closed, newest, Set.of(), false));
   }
 
-  private static void replay(
-      ChainSource chains, ShardId shard, Path scratch, Consumer<Block> verified)
+  private static Timestamp replay(
+      ChainSource chains,
+      ShardId shard,
+      Path scratch,
+      BiConsumer<Block, List<ChainRecord>> verified)
       throws IOException {
     Path index = scratch.resolve("index");
     LmdbRecords.create(index);
@@ -138,7 +159,8 @@ public record FederatedExport(Export export, ConfigurationHistory trusted) {
                 scratch.resolve("state"), new DataDirectory.Identity("audit", new NodeId(1)));
         StateStore state = LmdbStores.openState(directory, MapLimits.DEFAULT);
         RecordStore records = LmdbRecords.open(index)) {
-      new ChainAuditor(chains.heads().lineage(), shard, state, records).verify(chains, verified);
+      return new ChainAuditor(chains.heads().lineage(), shard, state, records)
+          .verify(chains, verified);
     }
   }
 }

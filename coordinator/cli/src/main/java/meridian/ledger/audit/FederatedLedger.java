@@ -68,8 +68,17 @@ public final class FederatedLedger implements AutoCloseable {
 
   public ChainSource currentChains() {
     SortedMap<ShardId, Holder> holders = holders();
+    // All chains must pass the same time, or an idle shard would end before the others' last
+    // commits.
+    Timestamp target =
+        wait.isZero()
+            ? Timestamp.ZERO
+            : holders.entrySet().stream()
+                .map(one -> timeOf(one.getKey(), one.getValue()))
+                .reduce(Timestamp.ZERO, Timestamp::max)
+                .plusMillis(MARGIN_MILLIS);
     List<CommitProof> heads =
-        holders.entrySet().stream().map(one -> head(one.getKey(), one.getValue())).toList();
+        holders.entrySet().stream().map(one -> head(one.getKey(), one.getValue(), target)).toList();
     // Fetch the configuration history from a server of shard 0, which learns of each configuration
     // first.
     byte[] lineage =
@@ -101,11 +110,18 @@ public final class FederatedLedger implements AutoCloseable {
     return holders;
   }
 
-  private CommitProof head(ShardId shard, Holder holder) {
+  private Segment currentSegment(ShardId shard, Holder holder) {
     Segment segment = Segment.decode(fetch(shard, holder, holder.height));
     CodecSupport.require(segment.contains(holder.height), "the server has sent another segment");
-    Timestamp target =
-        segment.block(holder.height).header().time().plusMillis(wait.isZero() ? 0 : MARGIN_MILLIS);
+    return segment;
+  }
+
+  private Timestamp timeOf(ShardId shard, Holder holder) {
+    return currentSegment(shard, holder).block(holder.height).header().time();
+  }
+
+  private CommitProof head(ShardId shard, Holder holder, Timestamp target) {
+    Segment segment = currentSegment(shard, holder);
     while (segment.proof().header().time().isBefore(target)) {
       segment = Segment.decode(fetch(shard, holder, segment.through() + 1));
     }

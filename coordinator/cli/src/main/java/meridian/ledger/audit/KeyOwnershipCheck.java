@@ -81,6 +81,34 @@ final class KeyOwnershipCheck {
         && ofShard.getLast().range().isEmpty();
   }
 
+  /// Whether the export shows that a shard has no commits beyond its chain (rule T27).
+  boolean hasEnded(ShardId shard, Heads kept) {
+    List<Claim> own = claims.getOrDefault(shard, List.of());
+    if (own.isEmpty() || !own.getLast().range().isEmpty()) {
+      return false;
+    }
+    boolean hasHandedOver = own.size() > 1 || pruned.contains(shard);
+    // A chain that never had keys belongs to a canceled or unfinished split, or was cut before it
+    // got
+    // them. In that case, a higher shard must have received them since (rule H1).
+    return hasHandedOver
+        || claimsAbove(shard).allMatch(claim -> claim.range().isEmpty() || claim.isCoveredBy(kept));
+  }
+
+  /// Whether a shard may have no keys left. It hands off its first key last (rule H1).
+  boolean mayBeRetired(ShardId shard) {
+    List<Claim> own = claims.getOrDefault(shard, List.of());
+    KeyRange last = own.isEmpty() ? KeyRange.NONE : own.getLast().range();
+    return last.isEmpty()
+        || claimsAbove(shard).anyMatch(claim -> claim.range().contains(last.start()));
+  }
+
+  private Stream<Claim> claimsAbove(ShardId shard) {
+    return claims.tailMap(shard).values().stream()
+        .flatMap(List::stream)
+        .filter(claim -> !claim.block().shard().equals(shard));
+  }
+
   void check() {
     if (claims.keySet().containsAll(pruned)) {
       checkCoverage();

@@ -27,14 +27,18 @@ public record Prover(List<CertifiedChain> chains, Heads recipient, Consumer<Head
 
   /// Searches for the transaction's commit, only near its start time.
   public Optional<Proof> commitNearStart(TxnId txn) {
-    return findNear(txn.begin(), record -> hasRun(txn, record));
+    return findNear(txn.begin(), record -> hasRun(txn, record))
+        .map(proof -> withAuthor(txn, proof));
   }
 
   /// Proves a transaction's outcome, scanning whole chains if necessary. A commit in any shard
   /// takes precedence, since an uninvolved shard may record an abort when asked for the outcome.
   public Optional<Proof> outcome(TxnId txn) {
     return commitNearStart(txn)
-        .or(() -> find(Timestamp.ZERO, Timestamp.MAX, record -> hasRun(txn, record)))
+        .or(
+            () ->
+                find(Timestamp.ZERO, Timestamp.MAX, record -> hasRun(txn, record))
+                    .map(proof -> withAuthor(txn, proof)))
         .or(() -> find(Timestamp.ZERO, Timestamp.MAX, new ChainRecord.Aborted(txn)::equals));
   }
 
@@ -47,6 +51,29 @@ public record Prover(List<CertifiedChain> chains, Heads recipient, Consumer<Head
                 && read.key().equals(key)
                 && read.ts().equals(ts);
     return findNear(ts, isWanted).or(() -> find(Timestamp.ZERO, ts, isWanted));
+  }
+
+  /// Prefers the record that proves both a commit and its author, if the ledger has one.
+  private Proof withAuthor(TxnId txn, Proof outcome) {
+    Timestamp ts = ExportVerifier.commitTimestamp(ChainRecord.decode(outcome.record()));
+    Timestamp from = Timestamp.min(ts, outcome.header().closed()).minusMillis(SEARCH_WINDOW_MILLIS);
+    return find(
+            from,
+            ts,
+            record ->
+                record instanceof ChainRecord.Author author
+                    && author.txn().equals(txn)
+                    && author.ts().equals(ts)
+                    && !author.user().isEmpty())
+        .filter(proof -> isUnderRecipientHead(proof) || !isUnderRecipientHead(outcome))
+        .orElse(outcome);
+  }
+
+  private boolean isUnderRecipientHead(Proof proof) {
+    return recipient
+        .of(proof.header().shard())
+        .filter(kept -> kept.header().equals(proof.head().header()))
+        .isPresent();
   }
 
   private static boolean hasRun(TxnId txn, ChainRecord record) {

@@ -2,5 +2,6 @@
 /// chains from running servers, and [Exporter] copies them into an [Export] directory.
 /// [ExportVerifier] checks that directory offline against trusted heads. [Prover] proves a single
 /// record, and [Pruner] deletes exported blocks from the servers. Federations use [FederatedLedger]
-/// and [FederatedExport].
+/// and [FederatedExport]. Both kinds of verification yield a [Completeness]. [KeyHistory] and
+/// [RecordedTable] list changes, and [RowProof] proves an SQL row.
 package meridian.ledger.audit;

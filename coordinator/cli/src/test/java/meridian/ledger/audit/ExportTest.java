@@ -259,10 +259,15 @@ class ExportTest {
 
     Heads heads = copy(export, low, high);
     List<String> changes = new ArrayList<>();
-    try (var history = new KeyHistory(key)) {
-      new ExportVerifier(export, new TrustedHeads(heads, Set.of()), false, history::add).verify();
+    try (var history = new KeyHistory(List.of(key), KeyRange.NONE)) {
+      new ExportVerifier(
+              export,
+              new TrustedHeads(heads, Set.of()),
+              false,
+              (header, records) -> history.add(header.shard(), header.height(), records))
+          .verify();
       history.forEach(
-          change -> changes.add(change.value().map(Value::toUtf8).orElse(change.kind())));
+          key, change -> changes.add(change.value().map(Value::toUtf8).orElse(change.kind())));
     }
     assertEquals("old0 old1 old2 old3 old4 old5 merged 7 delete-range", String.join(" ", changes));
   }
@@ -361,9 +366,14 @@ class ExportTest {
     low.append(ts, new ChainRecord.Row(Key.utf8("b"), ts, Optional.of(Value.EMPTY)));
     var trusted = new TrustedHeads(copy(export, low, high), Set.of());
     List<String> kinds = new ArrayList<>();
-    try (var history = new KeyHistory(Key.utf8("b"))) {
-      new ExportVerifier(export, trusted, false, history::add).verify();
-      history.forEach(change -> kinds.add(change.kind()));
+    try (var history = new KeyHistory(List.of(Key.utf8("b")), KeyRange.NONE)) {
+      new ExportVerifier(
+              export,
+              trusted,
+              false,
+              (header, records) -> history.add(header.shard(), header.height(), records))
+          .verify();
+      history.forEach(Key.utf8("b"), change -> kinds.add(change.kind()));
     }
     assertEquals(List.of("snapshot"), kinds);
   }
@@ -415,7 +425,8 @@ class ExportTest {
       sparse.setLength(1L << 32);
     }
     rejects("shard s2, block 3", this::verify);
-    rejects("exceeds the limit", () -> AuditFiles.readProof(file));
+    rejects(
+        "exceeds the limit", () -> AuditFiles.read(file, Proof.BYTES_MAX, AuditFiles::decodeProof));
     rejects("exceeds the limit", () -> AuditFiles.readHeads(file));
   }
 

@@ -89,7 +89,7 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
 
   // ---- requests
 
-  public void on(ClientMessage.Commit m, NodeId client, Now now, Effects out) {
+  public void on(ClientMessage.Commit m, NodeId client, String author, Now now, Effects out) {
     if (answerIfFinished(m.txn(), m.id(), client, now, out)) {
       return;
     }
@@ -105,8 +105,8 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
       return;
     }
     if (large.begin(m)) {
-      begin(m, client, due, now, out);
-    } else if (!large.enqueue(new LargeCommitQueue.Waiting(m, client, due))) {
+      begin(m, client, author, due, now, out);
+    } else if (!large.enqueue(new LargeCommitQueue.Waiting(m, client, author, due))) {
       out.send(client, admission.queueFull(m.id(), now));
     }
   }
@@ -118,11 +118,12 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
     }
     for (var next = large.next(); next.isPresent(); next = large.next()) {
       LargeCommitQueue.Waiting turn = next.get();
-      begin(turn.commit(), turn.client(), turn.dueMicros(), now, out);
+      begin(turn.commit(), turn.client(), turn.author(), turn.dueMicros(), now, out);
     }
   }
 
-  private void begin(ClientMessage.Commit m, NodeId client, long due, Now now, Effects out) {
+  private void begin(
+      ClientMessage.Commit m, NodeId client, String author, long due, Now now, Effects out) {
     PartitionedTransaction division = PartitionedTransaction.of(m, router.map(client));
     Optional<ClientMessage.Refused> refusal =
         admission.refusal(m, division, router.map(client), now);
@@ -148,7 +149,7 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
         TwoPhaseCommit.of(
             this,
             new Outcome.Token(m.txn(), participants, division.anchor()),
-            division.parts(ts, deadline, self),
+            division.parts(ts, deadline, self, author),
             large.send(m),
             due + limits.finishMicros());
     Awaited awaited = new Awaited(txn);

@@ -37,7 +37,7 @@ final class LargeCommitQueue {
   private static final long WAITING_BYTES_MAX = 8L * Limits.TXN_BYTES_MAX;
 
   /// A queued commit, of which no part has been sent.
-  record Waiting(ClientMessage.Commit commit, NodeId client, long dueMicros) {}
+  record Waiting(ClientMessage.Commit commit, NodeId client, String author, long dueMicros) {}
 
   private final TreeMap<TxnId, Long> inFlight = new TreeMap<>();
   private final SequencedMap<TxnId, Waiting> waiting = new LinkedHashMap<>();

@@ -86,21 +86,23 @@ record PartitionedTransaction(
   }
 
   /// Returns the part that each participant votes on.
-  List<TxnPart> parts(Timestamp ts, Timestamp deadline, NodeId coordinator) {
+  List<TxnPart> parts(Timestamp ts, Timestamp deadline, NodeId coordinator, String author) {
     List<ShardId> participants = participants();
-    return Loops.map(
-        participants,
-        shard ->
-            TxnPart.of(
-                commit.txn(),
-                shard,
-                ts,
-                deadline,
-                coordinator,
-                participants,
-                commit.isolation(),
-                commit.snapshot(),
-                reads.getOrDefault(shard, List.of()),
-                writes.getOrDefault(shard, List.of())));
+    List<TxnPart> parts =
+        Loops.map(
+            participants,
+            shard ->
+                TxnPart.of(
+                    commit.txn(),
+                    shard,
+                    ts,
+                    deadline,
+                    coordinator,
+                    participants,
+                    commit.isolation(),
+                    commit.snapshot(),
+                    reads.getOrDefault(shard, List.of()),
+                    writes.getOrDefault(shard, List.of())));
+    return author.isEmpty() ? parts : Loops.map(parts, part -> part.withAuthors(List.of(author)));
   }
 }

@@ -32,6 +32,9 @@ final class PendingProgram {
   final Outcome.Token token;
   final List<Waiter> waiters = new ArrayList<>();
 
+  /// The user that the ledger records; empty if none.
+  String author = "";
+
   /// The newest timestamp that the client has seen. The program commits after it.
   Timestamp after = Timestamp.ZERO;
 

@@ -103,7 +103,8 @@ public final class ProgramForwarder {
     out.send(
         program.handedTo.get(),
         new SequencerMessage.HandOn(
-            new ClientMessage.Execute(0, program.txn(), program.call, program.after, leftMicros)));
+            new ClientMessage.Execute(0, program.txn(), program.call, program.after, leftMicros),
+            program.author));
     return true;
   }
 

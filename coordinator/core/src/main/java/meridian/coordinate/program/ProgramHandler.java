@@ -106,9 +106,9 @@ public final class ProgramHandler implements TwoPhaseCommit.Owner {
 
   // --- from clients ---
 
-  public void on(ClientMessage.Execute m, NodeId client, Now now, Effects out) {
+  public void on(ClientMessage.Execute m, NodeId client, String author, Now now, Effects out) {
     var waiter = new PendingProgram.Waiter(client, m.id(), due(m.timeoutMicros(), now), false);
-    take(m, waiter, now, out).ifPresent(refusal -> out.send(client, refusal));
+    take(m, author, waiter, now, out).ifPresent(refusal -> out.send(client, refusal));
   }
 
   private static long due(long timeoutMicros, Now now) {
@@ -119,7 +119,7 @@ public final class ProgramHandler implements TwoPhaseCommit.Owner {
   ///
   /// @return the refusal, if the program is not admitted
   private Optional<ClientMessage.Refused> take(
-      ClientMessage.Execute m, PendingProgram.Waiter waiter, Now now, Effects out) {
+      ClientMessage.Execute m, String author, PendingProgram.Waiter waiter, Now now, Effects out) {
     if (isAnotherProgram(m)) {
       return Optional.of(admission.idInUse(m, now));
     }
@@ -139,6 +139,7 @@ public final class ProgramHandler implements TwoPhaseCommit.Owner {
       List<ShardId> participants = PendingProgram.participants(m.call(), router.map());
       program = new PendingProgram(m.txn(), m.call(), code(m.call(), participants), participants);
       program.after = m.after();
+      program.author = author;
       pending.put(m.txn(), program);
       await(program, waiter);
       begin(program, now, out);
@@ -194,9 +195,9 @@ public final class ProgramHandler implements TwoPhaseCommit.Owner {
   public void on(SequencerMessage message, NodeId from, Now now, Effects out) {
     forwarder.heard(from);
     switch (message) {
-      case SequencerMessage.HandOn(ClientMessage.Execute m) -> {
+      case SequencerMessage.HandOn(ClientMessage.Execute m, String author) -> {
         var waiter = new PendingProgram.Waiter(from, m.id(), due(m.timeoutMicros(), now), true);
-        if (take(m, waiter, now, out).isPresent()) {
+        if (take(m, author, waiter, now, out).isPresent()) {
           out.send(from, new SequencerMessage.Declined(m.txn()));
         }
       }

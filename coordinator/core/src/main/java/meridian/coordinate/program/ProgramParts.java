@@ -9,6 +9,7 @@ import meridian.coordinate.routing.Router;
 import meridian.model.BatchedProgram;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.Observed;
 import meridian.model.ShardId;
@@ -22,12 +23,17 @@ import meridian.model.Write;
 final class ProgramParts {
   private final Router router;
   private final List<BatchedProgram> code;
+  private final List<String> authors;
   private final SortedMap<ShardId, SortedSet<Key>> reads = new TreeMap<>();
   private final SortedMap<ShardId, SortedSet<Key>> writes = new TreeMap<>();
 
   ProgramParts(List<PendingProgram> programs, Router router) {
     this.router = router;
     this.code = programs.stream().map(program -> program.code).toList();
+    this.authors =
+        Loops.any(programs, program -> !program.author.isEmpty())
+            ? Loops.map(programs, program -> program.author)
+            : List.of();
     for (PendingProgram program : programs) {
       program.call.footprint().reads().forEach(key -> note(key, reads));
       program.call.footprint().writes().forEach(key -> note(key, writes));
@@ -64,6 +70,7 @@ final class ProgramParts {
                             .<Write>map(Write.Computed::new)
                             .toList())
                     .running(code))
+        .map(part -> authors.isEmpty() ? part : part.withAuthors(authors))
         .toList();
   }
 }

@@ -1,16 +1,20 @@
 package meridian.federation.audit;
 
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
+import meridian.entry.LogEntry;
 import meridian.federation.archive.Segment;
 import meridian.federation.block.Block;
 import meridian.federation.block.ChainHead;
 import meridian.federation.block.Header;
+import meridian.federation.membership.Member;
 import meridian.federation.validate.ChainIndex;
 import meridian.federation.validate.Validator;
 import meridian.federation.validate.ValidatorState;
+import meridian.ledger.format.ChainRecord;
 import meridian.ledger.format.InvalidChain;
 import meridian.model.ShardId;
+import meridian.model.Timestamp;
 import meridian.state.ShardState;
 import meridian.state.VersionStore;
 import meridian.storage.LogWrite;
@@ -29,6 +33,7 @@ public final class ChainAuditor {
   private final RecordStore recordStore;
   private final BufferedRecords records;
   private final Validator validator;
+  private final ReplayedCommits commits;
 
   /// Creates an auditor. The stores are scratch space, and must contain no data of this shard.
   public ChainAuditor(
@@ -36,6 +41,7 @@ public final class ChainAuditor {
     this.lineage = lineage;
     this.shard = shard;
     this.states = states;
+    this.commits = new ReplayedCommits(lineage.first().range(shard));
     this.recordStore = recordStore;
     this.records = new BufferedRecords(recordStore);
     this.validator =
@@ -48,24 +54,34 @@ public final class ChainAuditor {
 
   /// Verifies the chain through its head.
   ///
+  /// @param verified receives each block, with the records of the transactions that it commits
+  /// @return the time through which the chain has all commits of its shard (rule T27)
   /// @throws InvalidChain naming the first faulty block
-  public void verify(ChainSource chains, Consumer<Block> verified) {
+  public Timestamp verify(ChainSource chains, BiConsumer<Block, List<ChainRecord>> verified) {
     Header last = chains.heads().of(shard).header();
     while (head().height() < last.height()) {
       Segment segment = chains.segment(shard, head().height() + 1);
       lineage.verify(segment.proof());
       for (Block block : segment.blocks()) {
         if (block.height() <= last.height()) {
-          append(block);
-          verified.accept(block);
+          verified.accept(block, commits.of(append(block), number -> memberName(block, number)));
         }
       }
       flush();
     }
     require(head().header().equals(last), last.height(), "it is not the certified head");
+    return validator.state().closedThrough();
   }
 
-  private void append(Block block) {
+  private String memberName(Block block, int number) {
+    return lineage
+        .get(block.header().view().configuration())
+        .member(number)
+        .map(Member::name)
+        .orElse("");
+  }
+
+  private List<LogEntry> append(Block block) {
     require(head().isParentOf(block), head().height() + 1, "it does not continue the chain");
     validator.validate(block);
     require(
@@ -73,7 +89,7 @@ public final class ChainAuditor {
             .allMatch(next -> next.equals(lineage.get(next.number()))),
         block.height(),
         "its configuration differs from that of the heads");
-    validator.apply(head().append(block), _ -> {});
+    return validator.apply(head().append(block), _ -> {}).log();
   }
 
   private void flush() {

@@ -10,6 +10,7 @@ import static meridian.federation.validate.TestParts.payment;
 import static meridian.federation.validate.TestParts.running;
 import static meridian.federation.validate.TestParts.signed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -46,14 +47,17 @@ import meridian.federation.membership.Committee;
 import meridian.federation.membership.SignatureScheme;
 import meridian.federation.membership.TestFederation;
 import meridian.federation.membership.View;
+import meridian.ledger.format.ChainRecord;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
 import meridian.ledger.format.InvalidChain;
 import meridian.ledger.format.Proof;
+import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryDisk;
@@ -71,6 +75,7 @@ class AuditTest implements ChainSource {
       CONFIGURATION.shards().stream().map(TestChain::new).toList();
   private final List<List<Segment>> segments =
       List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+  private final List<ChainRecord> replayed = new ArrayList<>();
   private ConfigurationHistory lineage = TRUSTED;
 
   @BeforeEach
@@ -108,13 +113,13 @@ class AuditTest implements ChainSource {
     return new CommittedBlock(block, proof);
   }
 
-  private void verify(ShardId shard) {
-    new ChainAuditor(
+  private Timestamp verify(ShardId shard) {
+    return new ChainAuditor(
             lineage,
             shard,
             new MemoryDisk(new WireRecordFormat()).openState(),
             new MemoryRecordDisk().open())
-        .verify(this, _ -> {});
+        .verify(this, (_, records) -> replayed.addAll(records));
   }
 
   private TxnId id(int member) {
@@ -165,6 +170,32 @@ class AuditTest implements ChainSource {
     commit(S1, signed(increment(id(1), "b")));
     String fault = assertThrows(InvalidChain.class, () -> verify(S1)).toString();
     assertTrue(fault.contains("block 6: an entry is not authentic"), fault);
+  }
+
+  @Test
+  void aChainIsCompleteOnlyUpToItsUndecidedTransactions() {
+    TxnId txn = pay(); // Only the first shard has the decision.
+    chains.forEach(chain -> chain.time = chain.time.plusMillis(2_000));
+    CONFIGURATION.shards().forEach(this::commit);
+
+    Timestamp decided = verify(S1);
+    Timestamp commit = assertInstanceOf(ChainRecord.Committed.class, replayed.getFirst()).ts();
+    assertTrue(decided.isAfter(commit));
+    assertTrue(verify(S2).isBefore(commit), txn + " is undecided");
+  }
+
+  @Test
+  void theAuthorOfAReplayedCommitIsItsMember() {
+    TxnId txn = id(2);
+    commit(S1, signed(increment(txn, "a")));
+    verify(S1);
+    Timestamp ts = assertInstanceOf(ChainRecord.Committed.class, replayed.getFirst()).ts();
+    assertEquals(
+        List.of(
+            new ChainRecord.Committed(txn, ts),
+            new ChainRecord.Author(txn, ts, "org2"),
+            new ChainRecord.Added(Key.utf8("a"), ts, 1)),
+        replayed);
   }
 
   @Test

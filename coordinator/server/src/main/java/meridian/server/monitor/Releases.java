@@ -45,6 +45,7 @@ public final class Releases {
       case COPY_WINDOWS -> "splits and merges send several chunks at once";
       case EPOCHS -> "nodes from before a recovery are fenced";
       case LEDGER -> "shards record their history in a signed ledger";
+      case AUTHORS -> "a ledger records who commits; its learners and auditors need this release";
       case SEGMENT_LOG -> "servers move their logs from LMDB to segment files";
       case EXPIRY -> "keys can have a time to live or a lease";
       case RANGE_DELETION -> "one write can delete a range of keys";

@@ -58,7 +58,6 @@ import meridian.node.Input;
 import meridian.node.Node;
 import meridian.node.Now;
 import meridian.paxos.PaxosMessage;
-import meridian.rights.RequestAuthorizer;
 import meridian.runtime.NodeAdmission.Replaces;
 import meridian.server.host.LeaseExpiryTask;
 import meridian.server.host.NodeView;
@@ -197,7 +196,10 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
             cluster::serverOf,
             () -> peer.identity().roster().cluster(),
             new RecoveryGate(
-                RequestAuthorizer.OPEN, this::epoch, () -> peer.features().conflict(), local::map),
+                new SimAuthors(machine.id()),
+                this::epoch,
+                () -> peer.features().conflict(),
+                local::map),
             this::answer));
   }
 

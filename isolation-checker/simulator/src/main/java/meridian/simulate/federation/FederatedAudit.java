@@ -30,7 +30,7 @@ record FederatedAudit(FederatedCluster cluster) implements ChainSource {
     for (ShardId shard : shards()) {
       var scratch = new FederatedDisk();
       new ChainAuditor(lineage(), shard, scratch.openState(), scratch.openLog())
-          .verify(this, _ -> cluster.count(FederatedCoveragePoint.AUDITED_BLOCKS));
+          .verify(this, (_, _) -> cluster.count(FederatedCoveragePoint.AUDITED_BLOCKS));
     }
   }
 

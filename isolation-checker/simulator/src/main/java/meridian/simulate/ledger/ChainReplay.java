@@ -65,7 +65,10 @@ final class ChainReplay {
         owned = r.range();
         validFrom = Timestamp.max(validFrom, r.ts());
       }
-      case ChainRecord.Aborted _, ChainRecord.Ran _, ChainRecord.SignersChanged _ -> {}
+      case ChainRecord.Aborted _,
+          ChainRecord.Ran _,
+          ChainRecord.Author _,
+          ChainRecord.SignersChanged _ -> {}
     }
   }
 

@@ -183,6 +183,10 @@ public final class LedgerChecks implements Observer {
       case ChainRecord.Committed r -> checkOutcome(r.txn(), true);
       case ChainRecord.Aborted r -> checkOutcome(r.txn(), false);
       case ChainRecord.Ran r -> checkOutcome(r.txn(), r.isCompleted());
+      case ChainRecord.Author r -> {
+        checkOutcome(r.txn(), true);
+        cluster.world().tally().count("ledger authors");
+      }
       default -> {}
     }
   }

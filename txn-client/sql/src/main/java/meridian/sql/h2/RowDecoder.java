@@ -29,6 +29,10 @@ public final class RowDecoder implements AutoCloseable {
 
   public RowDecoder() throws SQLException {}
 
+  Engine engine() {
+    return engine;
+  }
+
   /// Returns the catalog used for decoding.
   public Catalog catalog() {
     return engine.catalog();

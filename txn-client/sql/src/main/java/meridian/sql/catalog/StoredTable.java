@@ -1,0 +1,69 @@
+package meridian.sql.catalog;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import meridian.model.Key;
+import meridian.model.Value;
+
+/// Reads one table's definition without the rest of the catalog, for tools that decode recorded
+/// rows.
+public final class StoredTable {
+  private static final Pattern TYPE =
+      Pattern.compile("[A-Z ]++(\\(\\d+(, ?\\d+)?\\))?[A-Z ]*+(\\[\\d+])?");
+
+  private StoredTable() {}
+
+  public static Key keyOf(TableDefinition table) {
+    return SqlKeyLayout.definition(table.number());
+  }
+
+  /// Returns the table that a key and its value define, or empty if they define something else.
+  ///
+  /// @throws IllegalArgumentException if the definition is malformed
+  public static Optional<TableDefinition> decode(Key key, Value value) {
+    if (!SqlKeyLayout.definitions().contains(key) || key.equals(SqlKeyLayout.VERSION)) {
+      return Optional.empty();
+    }
+    return DefinitionCodec.decode(SqlKeyLayout.number(key), value) instanceof TableDefinition table
+            && keyOf(table).equals(key)
+        ? Optional.of(table)
+        : Optional.empty();
+  }
+
+  /// Returns the stored form of `table` or `schema.table`.
+  public static String storedName(String name) {
+    int dot = name.indexOf('.');
+    return dot < 0
+        ? name
+        : new QualifiedName(name.substring(0, dot), name.substring(dot + 1)).stored();
+  }
+
+  /// Returns a catalog with only the table's column types and primary key. It refers to no other
+  /// object, and loading it evaluates no expression of a definition that may be untrusted.
+  public static Catalog layoutOf(TableDefinition table) {
+    return Catalog.EMPTY.with(
+        table
+            .mapColumns(StoredTable::withoutExpressions)
+            .constrained(List.of())
+            .with(
+                table.index(IndexDefinition.ROWS).filter(rows -> rows.computed().isEmpty()).stream()
+                    .toList()));
+  }
+
+  private static ColumnDefinition withoutExpressions(ColumnDefinition column) {
+    if (!TYPE.matcher(column.type()).matches()) {
+      throw new IllegalArgumentException("column " + column.name() + " has an unknown type");
+    }
+    return new ColumnDefinition(
+        column.name(),
+        column.place(),
+        column.type(),
+        column.isNullable(),
+        new ColumnDefinition.Filling.Nothing(),
+        Optional.empty(),
+        "",
+        column.added(),
+        ColumnDeclaration.NONE);
+  }
+}
