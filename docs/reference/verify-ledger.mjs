@@ -241,7 +241,7 @@ function shortestOpenChain(chains, retired) {
       check(!hasKeys(last) || higher.some((other) => other.owned.some(hasFirstKey)), `shard s${shard} is not retired`);
       return false;
     }
-    const mayHaveHeir = higher.some((other) => other.owned.slice(other.keptOwned.length).some(hasKeys));
+    const mayHaveHeir = higher.some((other) => other.owned.some(hasKeys));
     return !last || hasKeys(last) || (owned.length === 1 && mayHaveHeir);
   });
   return open.reduce((shortest, chain) => (chain.closed < shortest.closed ? chain : shortest));

@@ -100,7 +100,7 @@ public final class ExportVerifier {
         .byShard()
         .forEach(
             (shard, head) -> {
-              if (!ownership.hasEnded(shard, trusted.kept())) {
+              if (!ownership.hasEnded(shard)) {
                 open.put(
                     shard, lackingBase.contains(shard) ? Timestamp.ZERO : head.header().closed());
               }

@@ -82,17 +82,16 @@ final class KeyOwnershipCheck {
   }
 
   /// Whether the export shows that a shard has no commits beyond its chain (rule T27).
-  boolean hasEnded(ShardId shard, Heads kept) {
+  boolean hasEnded(ShardId shard) {
     List<Claim> own = claims.getOrDefault(shard, List.of());
     if (own.isEmpty() || !own.getLast().range().isEmpty()) {
       return false;
     }
     boolean hasHandedOver = own.size() > 1 || pruned.contains(shard);
     // A chain that never had keys belongs to a canceled or unfinished split, or was cut before it
-    // got
-    // them. In that case, a higher shard must have received them since (rule H1).
-    return hasHandedOver
-        || claimsAbove(shard).allMatch(claim -> claim.range().isEmpty() || claim.isCoveredBy(kept));
+    // got them. If it was cut, a higher shard has received them since (rule H1). A trusted head
+    // does not settle this, because it may have been saved from the shortened export.
+    return hasHandedOver || claimsAbove(shard).allMatch(claim -> claim.range().isEmpty());
   }
 
   /// Whether a shard may have no keys left. It hands off its first key last (rule H1).

@@ -126,6 +126,8 @@ class CompletenessTest {
     own(source, 200, LOW);
     own(heir, 200, HIGH);
     audit.copy(source, cut, heir);
+    audit.verify(1, THROUGH_SECOND);
+    audit.keep(source, cut, heir); // Saving its head does not make the export complete.
     shows("specify --retired s2", audit.verify(1, THROUGH_SECOND));
     audit.verify(0, THROUGH_SECOND + " --retired s2");
     shows("shard s2 is complete only", node(1, THROUGH_SECOND, audit.head(), audit.export()));
