@@ -453,7 +453,7 @@ class FederationTest {
     contains("\"exists\":true", offline(0, "check", proof, "--head", head));
     contains("does not lead to", offline(1, "check --strict", proof, "--head", head));
     at(federation, FIRST, 0, "ledger export --wait 0 --at", export);
-    contains("complete through", offline(0, "verify", audit, "--since", head, "--save-head", head));
+    contains("\"complete\":\"2", offline(0, "verify", audit, "--since", head, "--save-head", head));
     contains(
         "is complete only through",
         offline(1, "history org1/a --through 2999-01-01T00:00:00Z", "--from", audit));

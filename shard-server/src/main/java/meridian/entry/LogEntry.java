@@ -14,7 +14,10 @@ public record LogEntry(long slot, Ballot origin, Command command) {
   /// About how many bytes the entry takes, for batching.
   public long sizeBytes() {
     if (command instanceof Command.Yes yes) {
-      return OVERHEAD_BYTES + yes.part().sizeBytes() + yes.inputs().sizeBytes() + Loops.sum(yes.part().authors(), String::length);
+      return OVERHEAD_BYTES
+          + yes.part().sizeBytes()
+          + yes.inputs().sizeBytes()
+          + Loops.sum(yes.part().authors(), String::length);
     }
     return OVERHEAD_BYTES
         + command.inputs().sizeBytes()

@@ -83,16 +83,22 @@ class LedgerPageTest {
       statement.execute("INSERT INTO account (name, balance) VALUES ('alice', 60)");
       statement.execute("ALTER TABLE account ADD COLUMN tier INT DEFAULT 3");
       statement.execute("CREATE TYPE mood AS ENUM ('sad', 'glad')");
-      statement.execute("""
+      statement.execute(
+          """
           CREATE TABLE visit (id BIGINT, seen TIMESTAMPTZ, m mood, tags TEXT[], doc JSONB,
             fee NUMERIC, u UUID, b BYTEA, PRIMARY KEY (seen, id))""");
-      statement.execute("INSERT INTO visit (id, seen, m, fee) VALUES (7, '2026-05-01 12:00:00+02', 'glad', 1.5)");
+      statement.execute(
+          "INSERT INTO visit (id, seen, m, fee) VALUES (7, '2026-05-01 12:00:00+02', 'glad', 1.5)");
     }
     run(0, "./meridian ledger export --at localhost:7101 --out ledger-rows");
     find(
         "(?s)\"balance\":100.*\"balance\":60",
         run(0, page.take("history --table").replace("audit", "ledger-rows")));
-    find("glad.*1.5", run(0, "./meridian ledger history --table visit 2026-05-01T10:00:00Z 7 --from ledger-rows"));
+    find(
+        "glad.*1.5",
+        run(
+            0,
+            "./meridian ledger history --table visit 2026-05-01T10:00:00Z 7 --from ledger-rows"));
     run(0, page.take("prove --table"));
     find(
         "columns .*\"name\":\"alice\",\"balance\":60,.*\"tier\":3",

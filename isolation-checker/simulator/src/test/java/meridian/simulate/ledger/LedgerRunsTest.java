@@ -13,7 +13,11 @@ class LedgerRunsTest {
     Seeds.runUntil(
         3,
         Seeds.resharding(LedgerChecks.WORKLOAD),
-        Seeds.reached("ledger handovers", "ledger authors", "learner snapshots checked", "learner named the liar")
+        Seeds.reached(
+                "ledger handovers",
+                "ledger authors",
+                "learner snapshots checked",
+                "learner named the liar")
             .and(counts -> counts.getOrDefault("ledger blocks verified", 0L) > 100));
   }
 }
