@@ -45,6 +45,7 @@ import meridian.identity.NodeRejectedException;
 import meridian.identity.RecoveryProgress;
 import meridian.identity.UnconfirmedDiskGuard;
 import meridian.ledger.LedgerMessage;
+import meridian.model.Complaint;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -206,6 +207,11 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
   /// Handles a client request that the directory serves. A failed request gets no reply, so its
   /// client sees a timeout.
   private Optional<ClientMessage.Reply> answer(ClientMessage.OfDirectory request, NodeId client) {
+    if (request instanceof ClientMessage.ChangeAccess) {
+      return Optional.of(
+          ClientMessage.Refused.of(
+              request.id(), Complaint.invalid("the cluster has no users"), 0, Timestamp.ZERO));
+    }
     if (request instanceof ClientMessage.FeedRequest feed) {
       spawn(
           () -> {

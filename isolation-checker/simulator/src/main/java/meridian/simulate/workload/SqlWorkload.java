@@ -16,6 +16,7 @@ import meridian.simulate.oracle.ClientHistory.Op;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.lower.Sql;
 
 /// A workload of SQL clients. They read and write registers, which are rows with an index and a
 /// foreign key, delete parent rows while others add children, and change the schema. Finally CHECK
@@ -51,6 +52,9 @@ public final class SqlWorkload implements Workload {
           "create table app.job(id int primary key, state app.state default 'new', price numeric unique, tags text[] default '{}', name text)",
           "create unique index one_open on app.job(lower(name)) where state < 'done'",
           "create unique index if not exists by_abs on register(abs(alias)) where v is not null",
+          "create table if not exists tally(id int primary key, n int default 0)",
+          "create index if not exists by_tally on tally(n)",
+          "insert into tally(id) select x from system_range(1, 14) on conflict do nothing",
           "insert into parent values (0, 0) on conflict do nothing");
 
   private static final List<String> READS =
@@ -101,6 +105,10 @@ public final class SqlWorkload implements Workload {
   private final List<String> faults = new ArrayList<>();
   private long values;
 
+  // How often an increment of all tallies has begun, and how often one is known to be complete.
+  private int incrementsBegun;
+  private int incrementsDone;
+
   /// Returns shard boundaries that separate rows, their index entries and their parents.
   public static List<Key> cuts() {
     return Stream.of(
@@ -132,6 +140,9 @@ public final class SqlWorkload implements Workload {
     if (chance.percent(5)) {
       return allowing(DEFINITION_REFUSALS, chance.pick(DEFINITIONS));
     }
+    if (chance.percent(2)) {
+      return incrementInPieces();
+    }
     if (chance.percent(30)) {
       return chance.flip()
           ? change(chance)
@@ -140,6 +151,42 @@ public final class SqlWorkload implements Workload {
     return chance.flip()
         ? step(chance)
         : together(List.of(step(chance), step(chance), step(chance)));
+  }
+
+  private Sql incrementInPieces() {
+    return sql -> {
+      sql.execute("set meridian.large_changes = pieces");
+      try {
+        incrementsBegun++;
+        sql.execute("update tally set n = n + 1");
+        incrementsDone++;
+      } catch (SQLException error) {
+        if (!"55000".equals(error.getSQLState())) {
+          throw error;
+        }
+      } finally {
+        sql.execute("set meridian.large_changes = atomic");
+      }
+    };
+  }
+
+  /// An unfinished increment covers the first rows, so a repeated or skipped piece breaks the order
+  /// or the bounds.
+  private Sql checkTallies() {
+    return sql -> {
+      int least = incrementsDone;
+      List<Integer> tallies =
+          sql.execute("select n from tally order by id desc").stream()
+              .map(Integer::valueOf)
+              .toList();
+      if (!tallies.equals(tallies.stream().sorted().toList())
+          || tallies.getFirst() < least
+          || tallies.getLast() > incrementsBegun) {
+        faults.add(
+            "%d to %d increments in pieces have left %s"
+                .formatted(least, incrementsBegun, tallies));
+      }
+    };
   }
 
   private static Sql change(SeededRandom chance) {
@@ -224,6 +271,8 @@ public final class SqlWorkload implements Workload {
         check("parent"),
         check("register"),
         check("child"),
+        check("tally"),
+        checkTallies(),
         check("app.job"));
   }
 
