@@ -78,6 +78,7 @@ class SecureClusterIT {
     runner.run(page("upgrades").takeRest());
     setCommitMode(page("leaderless"));
     replaceDisk();
+    page("sizing").skip("simulate --large", "LargeSimulationTest runs that profile");
     page("rebuild").skip("offline unfence", "RecoveryIT runs it");
     revoke(page("certificates"));
     pages.values().forEach(Page::assertCovered);
