@@ -1,6 +1,7 @@
 package meridian.control;
 
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import meridian.directory.ClusterMap;
 import meridian.directory.RecoveryState;
@@ -15,23 +16,40 @@ import meridian.txn.ClientMessage;
 /// Turns clients away during a recovery. They would otherwise act on rebuilt shards with cached SQL
 /// definitions and sequence values that the rebuild has lost (rule N28). It also does so while
 /// another part of the cluster serves different data (rule I10).
+///
+/// @param bypassesSqlFence whether a commit changes an SQL catalog that no recovery has fenced
 public record RecoveryGate(
     RequestAuthorizer rights,
     Supplier<Epoch> epoch,
     Supplier<Optional<String>> conflict,
-    Supplier<ClusterMap> map)
+    Supplier<ClusterMap> map,
+    Predicate<ClientMessage.Commit> bypassesSqlFence)
     implements RequestAuthorizer {
   public static final String MESSAGE =
       "the cluster is being recovered: try again. If `meridian admin recover --apply` was interrupted, repeat it";
+
+  private static final Complaint UNFENCED_CATALOG =
+      new Complaint(
+          ErrorReason.INVALID_ARGUMENT,
+          "this schema change could reuse table versions that a recovery has lost: create the first table with a driver or shell newer than 0.3.0, or, if the tables were imported, run `meridian admin recover --apply`");
 
   @Override
   public Optional<Complaint> refusal(NodeId client, ClientMessage.Request request) {
     Epoch present = epoch.get();
     boolean isClosed = !present.isFirst() && RecoveryState.isRecovering(map.get(), present);
     Optional<String> reason = isClosed ? Optional.of(MESSAGE) : conflict.get();
-    return reason.isPresent() && !isExempt(client, request)
-        ? Optional.of(new Complaint(ErrorReason.UNAVAILABLE, reason.get()))
-        : rights.refusal(client, request);
+    if (reason.isPresent() && !isExempt(client, request)) {
+      return Optional.of(new Complaint(ErrorReason.UNAVAILABLE, reason.get()));
+    }
+    // A commit from before the recovery may have been applied, so it must not be reported as
+    // refused.
+    if (!present.isFirst()
+        && request instanceof ClientMessage.Commit commit
+        && !mayHaveLostVotes(client, commit.txn())
+        && bypassesSqlFence.test(commit)) {
+      return Optional.of(UNFENCED_CATALOG);
+    }
+    return rights.refusal(client, request);
   }
 
   @Override

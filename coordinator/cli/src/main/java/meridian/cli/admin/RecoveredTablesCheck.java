@@ -33,6 +33,9 @@ final class RecoveredTablesCheck {
 
   List<RecoveryFinding> run() throws SQLException {
     Catalog catalog = database.read(ReadOptions.STRICT, Catalog::read);
+    if (catalog.version() > 0 && !catalog.isOfOtherEpoch(Catalog.EMPTY)) {
+      CatalogFence.raiseOverCopy(database);
+    }
     List<TableDefinition> tables = catalog.all(TableDefinition.class);
     if (tables.isEmpty()) {
       return List.of();

@@ -35,6 +35,8 @@ import meridian.admin.Routes;
 import meridian.admin.client.AdminClient;
 import meridian.backup.BackupException;
 import meridian.backup.EpochCheck;
+import meridian.backup.cli.BackupCommand;
+import meridian.backup.cli.RestoreCommand;
 import meridian.client.Database;
 import meridian.client.Login;
 import meridian.client.Meridian;
@@ -594,6 +596,36 @@ class ServersComeAndGoTest {
     stop("n3");
     start("n3-lost", "cluster: cluster.yaml, node: 3");
     assertDismissed("n3-lost", NodeRejectedException.Reason.SUPERSEDED);
+  }
+
+  @Test
+  void aCatalogThatIsRestoredAfterARecoveryIsFenced() throws Exception {
+    found(3);
+    try (Database db = Meridian.connect("meridian://" + address(1));
+        var connection = MeridianDriver.connect(db);
+        var sql = connection.createStatement()) {
+      sql.execute("create table t(id serial primary key)");
+      String archive = folder.resolve("backup").toString();
+      assertEquals(
+          0,
+          new CommandLine(new BackupCommand()).execute("--connect", address(1), "--to", archive));
+      sql.execute("insert into t default values");
+      db.transact(
+          tx -> {
+            tx.scan(KeyRange.ALL).list().forEach(row -> tx.delete(row.key()));
+          });
+      stop("n2", "n3");
+      run(new AdminCommand(), "recover --apply --fence n2,n3");
+
+      assertEquals(
+          0,
+          new CommandLine(new RestoreCommand())
+              .execute("--connect", address(1), "--from", archive));
+      try (var row = sql.executeQuery("insert into t default values returning id")) {
+        assertTrue(row.next());
+        assertTrue(row.getLong(1) > 1_000_000);
+      }
+    }
   }
 
   @Test

@@ -47,6 +47,7 @@ import meridian.server.telemetry.Telemetry;
 import meridian.shard.RecoveredStores;
 import meridian.shard.Tuning;
 import meridian.shard.placement.PlacementPolicy;
+import meridian.sql.catalog.CatalogFence;
 import meridian.storage.Feature;
 import meridian.storage.LogStore;
 import meridian.storage.StoreUnusable;
@@ -281,7 +282,11 @@ final class HostedNodeFactory {
             serverOf,
             () -> gatekeeper.greeting().identity().roster().cluster(),
             new RecoveryGate(
-                directory.logins(), gatekeeper::epoch, gatekeeper::conflict, controlPlane::map),
+                directory.logins(),
+                gatekeeper::epoch,
+                gatekeeper::conflict,
+                controlPlane::map,
+                CatalogFence::isBypassedBy),
             directory::answer));
   }
 

@@ -67,6 +67,7 @@ import meridian.shard.RecoveredStores;
 import meridian.simulate.kernel.Machine;
 import meridian.simulate.kernel.SeededRandom;
 import meridian.simulate.oracle.ReplicaStateOracle;
+import meridian.sql.catalog.CatalogFence;
 import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 
@@ -200,7 +201,8 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
                 new SimAuthors(machine.id()),
                 this::epoch,
                 () -> peer.features().conflict(),
-                local::map),
+                local::map,
+                CatalogFence::isBypassedBy),
             this::answer));
   }
 

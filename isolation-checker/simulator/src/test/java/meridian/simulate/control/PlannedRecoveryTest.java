@@ -24,6 +24,8 @@ import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.shard.Tuning;
 import meridian.simulate.kernel.Trace;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.CatalogFence;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -157,6 +159,44 @@ class PlannedRecoveryTest {
               "the end", () -> step(operator, List.of()).equals(Optional.of(Optional.empty())));
           assertEquals(Optional.empty(), client.call(operator, db -> db.get(Key.utf8("a"))));
           assertEquals(Optional.empty(), cluster.process(ControlCluster.COORDINATOR));
+          operator.restart(List.of(ControlCluster.COORDINATOR));
+        });
+  }
+
+  /// A driver of 0.3.0 starts an empty catalog at version 1.
+  @Test
+  void aFirstSchemaChangeMustRaiseTheFence() {
+    play(
+        (cluster, operator) -> {
+          lose(cluster, operator);
+          operator.await(
+              "the end", () -> step(operator, LOST).equals(Optional.of(Optional.empty())));
+          operator.pause(3 * SECONDS);
+          var client = new ScriptedClient(cluster, SURVIVOR);
+          MeridianException refused =
+              client.call(
+                  operator,
+                  db ->
+                      assertThrows(
+                          MeridianException.class,
+                          () ->
+                              db.transact(
+                                  tx -> {
+                                    Catalog.EMPTY
+                                        .nextVersion(Catalog.EMPTY)
+                                        .write(tx, Catalog.EMPTY);
+                                  })));
+          assertTrue(
+              refused.getMessage().contains("could reuse table versions"), refused::toString);
+          boolean isRaised =
+              client.call(
+                  operator,
+                  db ->
+                      db.transact(
+                          tx -> {
+                            return CatalogFence.raiseIfEmpty(db, tx);
+                          }));
+          assertTrue(isRaised);
           operator.restart(List.of(ControlCluster.COORDINATOR));
         });
   }

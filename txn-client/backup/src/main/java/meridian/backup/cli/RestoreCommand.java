@@ -32,6 +32,8 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.CatalogFence;
+import meridian.sql.catalog.SqlKeyLayout;
 import meridian.terminal.FormatOption;
 import meridian.terminal.OutputFormat;
 import meridian.txn.MetadataRow;
@@ -335,8 +337,8 @@ public final class RestoreCommand implements Callable<Integer> {
       try (Database database = connection.open(err)) {
         var chosen =
             new MetadataRestore(database.metadata(), rows.stream().filter(this::isChosen).toList());
+        var epoch = EpochCheck.begin(database);
         if (!skipsKeys) {
-          var epoch = EpochCheck.begin(database);
           var run = new RestoreRun(database, backup, mapping, err);
           long keys =
               selected.isPresent()
@@ -346,6 +348,13 @@ public final class RestoreCommand implements Callable<Integer> {
           out.printf(Locale.ROOT, "%s is restored: %,d keys written%n", what, keys);
         }
         chosen.run(out);
+        // Last, because a restore cannot be resumed once the fence has changed its keys.
+        if (!skipsKeys
+            && selected.isEmpty()
+            && mapping.apply(backup.keys()).overlaps(SqlKeyLayout.definitions())) {
+          CatalogFence.raiseOverCopy(database);
+        }
+        epoch.confirm();
       }
     }
     List<MetadataRow> left = rows.stream().filter(row -> !isChosen(row)).toList();

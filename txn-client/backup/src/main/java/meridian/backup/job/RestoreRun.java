@@ -140,8 +140,7 @@ public final class RestoreRun {
         row -> {
           writer.putDistinct(row);
           if (witnesses.size() == found && row.deadline().isEmpty()) {
-            // This row is a witness, so commit it before sending later rows. Otherwise the later
-            // rows
+            // This row is a witness, so commit it before sending later rows. Otherwise those
             // could go to the original cluster while a retry writes the witness to a replacement
             // cluster. The final check would then pass although those rows are missing.
             writer.finish();

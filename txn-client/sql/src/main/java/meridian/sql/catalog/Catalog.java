@@ -181,7 +181,11 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
 
   /// The version of the definitions in the store.
   public static long version(ReadTransaction tx) {
-    return tx.get(SqlKeyLayout.VERSION).map(value -> counts(value)[0]).orElse(0L);
+    return tx.get(SqlKeyLayout.VERSION).map(Catalog::version).orElse(0L);
+  }
+
+  static long version(Value stored) {
+    return counts(stored)[0];
   }
 
   /// Whether existing tables may change to format 2. A mark after the version allows it. A new

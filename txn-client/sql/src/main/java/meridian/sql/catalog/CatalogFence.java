@@ -12,6 +12,8 @@ import meridian.client.Transaction;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
+import meridian.model.Write;
+import meridian.txn.ClientMessage;
 
 /// Invalidates what SQL connections have cached before a recovery (rule N28). The recovery may have
 /// lost versions, table numbers and sequence values, which would otherwise be issued again with
@@ -78,6 +80,35 @@ public final class CatalogFence {
           .write(tx, Catalog.EMPTY);
     }
     return epoch > 0;
+  }
+
+  /// Raises the fence over definitions that were copied into a recovered store, since open
+  /// connections may have cached later versions of them.
+  public static void raiseOverCopy(Database kv) {
+    int epoch = kv.epoch().number();
+    if (epoch > 0) {
+      raise(kv, epoch, List.of());
+    }
+  }
+
+  /// Whether a commit is a schema change of a catalog without a fence. Drivers of 0.3.0 do not call
+  /// [#raiseIfEmpty]. A restore reads nothing, and raises the fence afterwards.
+  public static boolean isBypassedBy(ClientMessage.Commit commit) {
+    return !commit.reads().isEmpty()
+        && commit.writes().stream()
+            .anyMatch(
+                write ->
+                    write instanceof Write.Put put
+                        && put.key().equals(SqlKeyLayout.VERSION)
+                        && isUnfenced(put.value()));
+  }
+
+  private static boolean isUnfenced(Value version) {
+    try {
+      return Catalog.version(version) < VERSION_STEP;
+    } catch (IllegalArgumentException notACatalog) {
+      return false;
+    }
   }
 
   private static boolean isAvailable(Key key, List<KeyRange> lost) {
