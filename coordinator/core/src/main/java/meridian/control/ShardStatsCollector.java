@@ -22,8 +22,7 @@ import meridian.storage.cells.ShardSizeScanner;
 /// Measures the size and load of the shards that a server leads. A shard is rescanned only after
 /// enough writes, so measuring costs a fraction of writing.
 final class ShardStatsCollector {
-  /// A shard is rescanned once its writes exceed `1 / PARTS` of its size or of the split limit,
-  /// whichever is larger.
+  /// Writes cause a rescan only once they exceed `1 / PARTS` of the split limit.
   private static final int PARTS = 8;
 
   /// A shard with few writes is rescanned only after this multiple of its last scan's duration.
@@ -115,10 +114,14 @@ final class ShardStatsCollector {
     long flushed = replica.flushedBytes() - last.flushedBytes();
     Automation automation = local.map().automation();
     long limit = (automation.splitBytes() > 0 ? automation : Automation.DEFAULT).splitBytes();
+    long size = last.bytes().total();
+    // Precision matters only near the limit. Elsewhere it would make a load read its data many
+    // times over.
+    boolean mayHavePassedLimit = size <= limit && size + flushed > limit;
     // A negative difference means that a snapshot has replaced the replica's state.
     return !last.keys().equals(replica.range())
         || flushed < 0
-        || flushed > Math.max(last.bytes().total(), limit) / PARTS
+        || (flushed > limit / PARTS && (mayHavePassedLimit || flushed > size / 2))
         || (flushed > 0 && host.monotonicNanos() - last.restUntilNanos() > 0);
   }
 

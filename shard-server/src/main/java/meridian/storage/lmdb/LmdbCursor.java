@@ -24,6 +24,7 @@ final class LmdbCursor implements Cells.Writer, AutoCloseable {
   private final Txn<ByteBuffer> txn;
   private final Cursor<ByteBuffer> cursor;
   private final ByteBuffer nameIn;
+  private final ReadAhead readAhead = new ReadAhead();
 
   /// Opens a cursor in a transaction.
   ///
@@ -38,6 +39,7 @@ final class LmdbCursor implements Cells.Writer, AutoCloseable {
   /// Renews the cursor after its transaction was renewed.
   void renew() {
     cursor.renew(txn);
+    readAhead.reset();
   }
 
   @Override
@@ -52,7 +54,12 @@ final class LmdbCursor implements Cells.Writer, AutoCloseable {
 
   @Override
   public boolean next() {
-    return cursor.next();
+    boolean isFound = cursor.next();
+    // A damaged page can report any length.
+    if (isFound && cursor.val().remaining() > 0) {
+      readAhead.advancedTo(cursor.val());
+    }
+    return isFound;
   }
 
   @Override
@@ -103,6 +110,7 @@ final class LmdbCursor implements Cells.Writer, AutoCloseable {
       return NOTHING;
     }
     byte[] copy = new byte[Math.min(length - offset, bytesMax)];
+    readAhead.beforeCopy(content, offset, copy.length);
     content.get(content.position() + offset, copy);
     return copy;
   }
@@ -171,12 +179,13 @@ final class LmdbCursor implements Cells.Writer, AutoCloseable {
     return nameIn.clear().put(name).flip();
   }
 
-  private static byte[] copy(ByteBuffer from, int saneMax, int bytesMax) {
+  private byte[] copy(ByteBuffer from, int saneMax, int bytesMax) {
     int length = from.remaining();
     if (length <= 0 || length > saneMax) {
       return NOTHING;
     }
     byte[] copy = new byte[Math.min(length, bytesMax)];
+    readAhead.beforeCopy(from, 0, copy.length);
     from.get(from.position(), copy);
     return copy;
   }

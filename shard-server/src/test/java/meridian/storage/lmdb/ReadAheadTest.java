@@ -1,0 +1,60 @@
+package meridian.storage.lmdb;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import org.junit.jupiter.api.Test;
+
+final class ReadAheadTest {
+  private static final int PAGE = 4096;
+  private static final int PAGES = 1024;
+  private final ByteBuffer file = ByteBuffer.allocateDirect(PAGES * PAGE);
+  private final BitSet loaded = new BitSet();
+  private int requests;
+  private final ReadAhead readAhead =
+      new ReadAhead(
+          (address, bytes) -> {
+            long offset = address - MemorySegment.ofBuffer(file).address();
+            loaded.set((int) (offset / PAGE), (int) Math.ceilDiv(offset + bytes, PAGE));
+            requests++;
+          });
+
+  @Test
+  void aSequentialScanFindsItsPagesRequested() {
+    for (int page = 0; page < PAGES; page++) {
+      assertTrue(page < 12 || loaded.get(page), "page " + page);
+      scan(page);
+    }
+    assertTrue(requests < PAGES / 32, requests + " requests");
+  }
+
+  @Test
+  void scatteredPagesAndShortReadsRequestNothing() {
+    for (int page = 0; page < PAGES; page++) {
+      scan(page * 37 % PAGES);
+    }
+    for (int page = 0; page < PAGES; page++) {
+      readAhead.reset();
+      scan(page);
+    }
+    assertEquals(0, requests);
+  }
+
+  @Test
+  void onlyALargeContentIsRequestedAtOnce() {
+    readAhead.beforeCopy(file, 0, PAGE);
+    readAhead.beforeCopy(file, PAGE, 100 * PAGE);
+    assertEquals(1, loaded.nextSetBit(0));
+    assertEquals(100, loaded.cardinality());
+  }
+
+  /// LMDB fills a page from its end.
+  private void scan(int page) {
+    for (int row = 3; row > 0; row--) {
+      readAhead.advancedTo(file.slice(page * PAGE + row * 1000, 1000));
+    }
+  }
+}
