@@ -252,6 +252,9 @@ final class MigrationSource {
       pacer.stepped(now);
       Command.Import piece = running.next();
       hasCaughtUp = running.isDone();
+      if (!hasCaughtUp) {
+        voter.bulkWrites().copied(plan.keys(), piece.sizeBytes(), clock);
+      }
       if (targetClient.overlaps(piece)) {
         held = Optional.of(piece);
       } else {

@@ -71,6 +71,7 @@ public final class Voter {
 
   private final KeyReservations reservations;
   private final TurnQueues turns = new TurnQueues();
+  private final BulkWriteThrottle bulkWrites = new BulkWriteThrottle();
   private final IncrementalValidations validations;
 
   /// The waiting transactions that may be unblocked.
@@ -121,6 +122,10 @@ public final class Voter {
 
   public TurnQueues turns() {
     return turns;
+  }
+
+  public BulkWriteThrottle bulkWrites() {
+    return bulkWrites;
   }
 
   public boolean hasReservations() {

@@ -131,7 +131,7 @@ final class LmdbCells implements Cells {
   }
 
   /// Opens an environment without readahead, with which each page fault would read hundreds of
-  /// unrelated pages. Scans use [ReadAhead].
+  /// unrelated pages. Scans use [ScanReadAhead].
   private static Env<ByteBuffer> environment(Path folder, long mapBytes) {
     LmdbLibrary.load(folder);
     return Env.create()

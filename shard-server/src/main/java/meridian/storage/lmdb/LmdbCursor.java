@@ -24,7 +24,7 @@ final class LmdbCursor implements Cells.Writer, AutoCloseable {
   private final Txn<ByteBuffer> txn;
   private final Cursor<ByteBuffer> cursor;
   private final ByteBuffer nameIn;
-  private final ReadAhead readAhead = new ReadAhead();
+  private final ScanReadAhead readAhead = new ScanReadAhead();
 
   /// Opens a cursor in a transaction.
   ///
@@ -54,9 +54,9 @@ final class LmdbCursor implements Cells.Writer, AutoCloseable {
 
   @Override
   public boolean next() {
+    readAhead.leaving(cursor.val());
     boolean isFound = cursor.next();
-    // A damaged page can report any length.
-    if (isFound && cursor.val().remaining() > 0) {
+    if (isFound) {
       readAhead.advancedTo(cursor.val());
     }
     return isFound;

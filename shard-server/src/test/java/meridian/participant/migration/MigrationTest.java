@@ -138,6 +138,33 @@ class MigrationTest {
     assertEquals(Optional.of(fixture.ballot()), cede(PLANNED).ballot());
   }
 
+  /// H15.
+  @Test
+  void aLoadWaitsForTheCopyOfItsKeys() {
+    String large = "v".repeat(400_000);
+    IntStream.range(0, 12).forEach(i -> fixture.written("g" + i, large));
+    begin(PLANNED);
+    assertFalse(isDelayed("h1", large));
+    assertTrue(isDelayed("h2", large));
+    assertFalse(isDelayed("h3", "small"));
+    assertFalse(isDelayed("a", large), "a key that stays");
+
+    acceptPieces();
+    fixture.pass(STEP);
+    fixture.pass(STEP);
+    assertFalse(isDelayed("h4", large), "the next chunk earns credit");
+    assertTrue(isDelayed("h5", large));
+
+    fixture.skip(1_100_000);
+    fixture.tick();
+    assertFalse(isDelayed("h6", large), "the copy has stalled");
+  }
+
+  private boolean isDelayed(String key, String value) {
+    fixture.prepare(fixture.part(fixture.txn(), List.of(), put(key, value)));
+    return !fixture.take(CoordinatorMessage.Busy.class).isEmpty();
+  }
+
   @Test
   void whatIsWrittenDuringTheCopyIsSentToo() {
     fixture.written("a", "stays");

@@ -8,14 +8,15 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 import org.junit.jupiter.api.Test;
 
-final class ReadAheadTest {
+final class ScanReadAheadTest {
   private static final int PAGE = 4096;
   private static final int PAGES = 1024;
   private final ByteBuffer file = ByteBuffer.allocateDirect(PAGES * PAGE);
   private final BitSet loaded = new BitSet();
   private int requests;
-  private final ReadAhead readAhead =
-      new ReadAhead(
+  private ByteBuffer current = file;
+  private final ScanReadAhead readAhead =
+      new ScanReadAhead(
           (address, bytes) -> {
             long offset = address - MemorySegment.ofBuffer(file).address();
             loaded.set((int) (offset / PAGE), (int) Math.ceilDiv(offset + bytes, PAGE));
@@ -44,6 +45,16 @@ final class ReadAheadTest {
   }
 
   @Test
+  void stepsWithinChangedPagesDoNotEndARun() {
+    for (int page = 0; page < 50; page++) {
+      step(file.slice(page * PAGE, 1000));
+      current = file.slice(900 * PAGE + 1000, 1000);
+      step(file.slice(900 * PAGE, 1000));
+    }
+    assertTrue(loaded.get(50));
+  }
+
+  @Test
   void onlyALargeContentIsRequestedAtOnce() {
     readAhead.beforeCopy(file, 0, PAGE);
     readAhead.beforeCopy(file, PAGE, 100 * PAGE);
@@ -54,7 +65,13 @@ final class ReadAheadTest {
   /// LMDB fills a page from its end.
   private void scan(int page) {
     for (int row = 3; row > 0; row--) {
-      readAhead.advancedTo(file.slice(page * PAGE + row * 1000, 1000));
+      step(file.slice(page * PAGE + row * 1000, 1000));
     }
+  }
+
+  private void step(ByteBuffer next) {
+    readAhead.leaving(current);
+    current = next;
+    readAhead.advancedTo(next);
   }
 }

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 ///
 /// Rows that were written together are adjacent in the file. The window grows with the distance
 /// that the scan has covered without a jump, so a scan of scattered pages reads nothing extra.
-final class ReadAhead {
+final class ScanReadAhead {
   /// Loads the pages of an address range in the background.
   interface Loader {
     void load(long address, long bytes);
@@ -28,20 +28,22 @@ final class ReadAhead {
   /// The shortest sequential read that gets readahead, and the longest gap within one.
   private static final long NEAR_BYTES = 24 * 1024;
 
+  private static final long PAGE_BYTES = 4 * 1024;
   private static final int WINDOW_FACTOR = 4;
   private static final long WINDOW_BYTES_MAX = 512 * 1024;
 
   private final Loader loader;
   private int steps;
+  private long left;
   private long runStart;
   private long runEnd;
   private long requestedEnd;
 
-  ReadAhead() {
+  ScanReadAhead() {
     this(Kernel::load);
   }
 
-  ReadAhead(Loader loader) {
+  ScanReadAhead(Loader loader) {
     this.loader = loader;
   }
 
@@ -51,13 +53,23 @@ final class ReadAhead {
     runEnd = 0;
   }
 
-  /// Notes that the cursor has advanced to a cell with this mapped content.
+  /// Notes that the cursor is about to leave the cell with this content.
+  void leaving(ByteBuffer content) {
+    left = steps < STEPS_MIN ? 0 : address(content);
+  }
+
+  /// Notes that the cursor has advanced to the cell with this content.
   void advancedTo(ByteBuffer content) {
     if (steps < STEPS_MIN) {
       steps++;
       return;
     }
-    long address = MemorySegment.ofBuffer(content).address();
+    long address = address(content);
+    // Only arrivals on a page count: once a transaction has changed one, it sees a copy outside the
+    // map.
+    if (Math.abs(address - left) < PAGE_BYTES) {
+      return;
+    }
     if (Math.abs(address - runEnd) > NEAR_BYTES) {
       runStart = address;
       requestedEnd = address;
@@ -75,8 +87,13 @@ final class ReadAhead {
   /// Requests all pages of a large content at once.
   void beforeCopy(ByteBuffer content, int offset, int bytes) {
     if (bytes >= NEAR_BYTES) {
-      loader.load(MemorySegment.ofBuffer(content).address() + offset, bytes);
+      loader.load(address(content) + offset, bytes);
     }
+  }
+
+  private static long address(ByteBuffer content) {
+    // A damaged page can report a negative length.
+    return content.hasRemaining() ? MemorySegment.ofBuffer(content).address() : 0;
   }
 
   private static final class Kernel {
