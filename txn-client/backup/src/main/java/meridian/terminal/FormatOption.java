@@ -15,6 +15,13 @@ public final class FormatOption {
       description = "Default: table.")
   private OutputFormat format = OutputFormat.TABLE;
 
+  /// For a command that parses the option itself.
+  public static FormatOption of(OutputFormat format) {
+    var option = new FormatOption();
+    option.format = format;
+    return option;
+  }
+
   public OutputFormat value() {
     return format;
   }

@@ -2,8 +2,6 @@ package meridian.client;
 
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.file.FileSystemOptions;
 import java.util.Optional;
 import meridian.client.grpc.Dialling;
 import meridian.history.Recorder;
@@ -13,9 +11,6 @@ import meridian.history.Recorder;
 
 final class ClientLoop {
   static final ClientLoop SHARED = new ClientLoop();
-
-  /// An interval long enough to disable a periodic check in practice, in milliseconds.
-  private static final long NEVER_MILLIS = Integer.MAX_VALUE;
 
   private Optional<Vertx> running = Optional.empty();
   private int users;
@@ -44,7 +39,7 @@ final class ClientLoop {
 
   synchronized Vertx acquire() {
     if (running.isEmpty()) {
-      running = Optional.of(Vertx.vertx(vertxOptions()));
+      running = Optional.of(Vertx.vertx(Dialling.clientOptions()));
     }
     users++;
     return running.get();
@@ -56,21 +51,5 @@ final class ClientLoop {
       running.orElseThrow().close();
       running = Optional.empty();
     }
-  }
-
-  private static VertxOptions vertxOptions() {
-    return new VertxOptions()
-        .setEventLoopPoolSize(1)
-        .setWorkerPoolSize(1)
-        .setInternalBlockingPoolSize(1)
-        .setUseDaemonThread(true)
-        // The blocked-thread check would print stack traces to the application's output on a busy
-        // machine.
-        .setBlockedThreadCheckInterval(NEVER_MILLIS)
-        .setAddressResolverOptions(Dialling.freshAddresses())
-        .setFileSystemOptions(
-            new FileSystemOptions()
-                .setFileCachingEnabled(false)
-                .setClassPathResolvingEnabled(false));
   }
 }

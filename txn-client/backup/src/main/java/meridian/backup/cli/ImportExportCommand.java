@@ -27,7 +27,8 @@ abstract class ImportExportCommand implements Callable<Integer> {
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
-      description = "jsonl or csv (default: from the file extension, else jsonl).")
+      description =
+          "jsonl or csv, or etcd to import the JSON of etcdctl (default: from the file extension, else jsonl).")
   private Optional<String> format = Optional.empty();
 
   @Spec private CommandSpec spec;
@@ -54,5 +55,13 @@ abstract class ImportExportCommand implements Callable<Integer> {
   /// Returns the format given by `--format`, or else by the file's extension.
   final TextFormat format(Optional<Path> file) {
     return TextFormat.of(format, file);
+  }
+
+  final Optional<String> formatName() {
+    return format;
+  }
+
+  final CommandSpec spec() {
+    return spec;
   }
 }

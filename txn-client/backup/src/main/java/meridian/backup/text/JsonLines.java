@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Optional;
+import meridian.backup.BackupException;
 import meridian.backup.text.RowParser.Parsed;
+import meridian.exit.ExitCode;
 
 /// Reads and writes rows as JSON, one object per line.
 final class JsonLines {
@@ -123,6 +125,12 @@ final class JsonLines {
     private static Parsed parsed(byte[] line) throws IOException {
       try {
         JsonNode json = JSON.readTree(line);
+        // Such a row may or may not have been decoded already, and text can be valid Base64.
+        if (json.has("create_revision") && json.has("mod_revision")) {
+          throw new BackupException(
+              ExitCode.DATA,
+              "the input has entries of etcd: add --format etcd to decode their Base64, or remove create_revision if they are plain text");
+        }
         JsonNode key = json.path(TextRow.KEY);
         JsonNode value = json.path(TextRow.VALUE);
         JsonNode deadline = json.path(TextRow.DEADLINE);

@@ -1,7 +1,9 @@
 package meridian.client.grpc;
 
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.dns.AddressResolverOptions;
+import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
@@ -15,7 +17,27 @@ public final class Dialling {
   /// The refresh period of the hosts file. Vert.x interprets it as nanoseconds.
   private static final int HOSTS_FILE_NANOS = 500_000_000;
 
+  /// An interval long enough to disable a periodic check in practice, in milliseconds.
+  private static final long NEVER_MILLIS = Integer.MAX_VALUE;
+
   private Dialling() {}
+
+  /// Returns the options of a client's Vert.x instance, which has one event loop.
+  public static VertxOptions clientOptions() {
+    return new VertxOptions()
+        .setEventLoopPoolSize(1)
+        .setWorkerPoolSize(1)
+        .setInternalBlockingPoolSize(1)
+        .setUseDaemonThread(true)
+        // The blocked-thread check would print stack traces to the application's output on a busy
+        // machine.
+        .setBlockedThreadCheckInterval(NEVER_MILLIS)
+        .setAddressResolverOptions(freshAddresses())
+        .setFileSystemOptions(
+            new FileSystemOptions()
+                .setFileCachingEnabled(false)
+                .setClassPathResolvingEnabled(false));
+  }
 
   /// Returns a client for one connection, which leaks nothing once it is closed.
   ///

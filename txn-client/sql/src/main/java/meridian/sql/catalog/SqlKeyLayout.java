@@ -35,6 +35,11 @@ public final class SqlKeyLayout {
     return NUMBERED.contains(key);
   }
 
+  /// Returns the range of the keys that are reserved for SQL.
+  public static KeyRange reserved() {
+    return NUMBERED;
+  }
+
   /// Returns the prefix of a table's stamp, rows and index entries.
   public static byte[] table(long number) {
     return of(number).toBytes();

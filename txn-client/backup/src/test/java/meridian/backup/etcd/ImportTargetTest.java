@@ -1,0 +1,92 @@
+package meridian.backup.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import meridian.backup.Row;
+import meridian.backup.Stores;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.client.Options;
+import meridian.client.fake.FakeStore;
+import meridian.client.fake.InMemoryTransport;
+import meridian.exit.ExitCode;
+import meridian.model.Key;
+import meridian.model.Value;
+import meridian.txn.ClientMessage;
+import org.junit.jupiter.api.Test;
+
+class ImportTargetTest {
+  private static final Key KEY = Key.utf8("a/1");
+
+  private static ImportTarget claim(Database db, String prefix) {
+    var target = new ImportTarget(db, new ImportScope(Key.utf8(prefix)));
+    target.claim(found -> found.orElse(ImportState.begin("c", 1)));
+    return target;
+  }
+
+  private static void apply(ImportTarget target, long revision) {
+    var writes = new PendingWrites();
+    writes.add(new Row(KEY, Optional.of(Value.number(revision))));
+    target.commit(writes, target.state().at(revision));
+  }
+
+  @Test
+  void aSupersededRunWritesNothing() {
+    try (Database db = Stores.open()) {
+      ImportTarget first = claim(db, "a/");
+      apply(first, 2);
+      assertEquals(2, claim(db, "a/").state().revision());
+      assertThrows(ImportTarget.SupersededException.class, () -> apply(first, 3));
+      assertEquals(Optional.of(Value.number(2)), db.get(KEY));
+    }
+  }
+
+  @Test
+  void onlyDisjointImportsCoexist() {
+    try (Database db = Stores.open()) {
+      claim(db, "a/");
+      claim(db, "b/");
+      Stores.assertExit(ExitCode.CANNOT_CREATE, () -> claim(db, ""));
+      Stores.assertExit(ExitCode.CANNOT_CREATE, () -> claim(db, "a/b"));
+    }
+  }
+
+  @Test
+  void aLostCommitStopsTheRun() {
+    try (Database db = Stores.open()) {
+      ImportTarget target = claim(db, "a/");
+      Value earlier = target.state().encode();
+      apply(target, 2);
+      db.put(target.scope().stateKey(), earlier);
+      Stores.assertExit(ExitCode.GONE, () -> apply(target, 3));
+    }
+  }
+
+  @Test
+  void aCommitWithAnUnknownOutcomeIsRecognized() {
+    var transport = new InMemoryTransport(new FakeStore(7), "oregon");
+    try (Database db = Meridian.connect(transport, Options.defaults())) {
+      ImportTarget target = claim(db.withTimeout(Duration.ofMillis(600)), "a/");
+      // Replies are lost from a writing commit until the read that begins the next transaction.
+      var isDeaf = new AtomicBoolean();
+      transport.lose(
+          0,
+          request -> {
+            if (request instanceof ClientMessage.Commit commit) {
+              isDeaf.set(!commit.writes().isEmpty());
+            } else if (request instanceof ClientMessage.Read) {
+              isDeaf.set(false);
+            }
+            return false;
+          },
+          _ -> isDeaf.get());
+      apply(target, 2);
+      assertEquals(1, target.stored().orElseThrow().commits());
+      assertEquals(Optional.of(Value.number(2)), db.get(KEY));
+    }
+  }
+}
