@@ -638,6 +638,12 @@ public final class Database implements AutoCloseable {
     return driver.await(false, done -> session.askEpoch(micros(options.timeout()), done));
   }
 
+  /// Internal: returns the operations with which a gateway serves callers that keep their own
+  /// state.
+  public StatelessOperations stateless() {
+    return new StatelessOperations(this, driver);
+  }
+
   /// Returns this client's estimate of the cluster's time. The estimate lags by the transit time of
   /// the last response.
   public Timestamp now() {

@@ -146,6 +146,10 @@ public final class Attempt {
     return statement.get();
   }
 
+  TxnRetryLoop run() {
+    return run;
+  }
+
   AttemptLocks locks() {
     if (locks.isEmpty()) {
       locks = Optional.of(new AttemptLocks(this, run));

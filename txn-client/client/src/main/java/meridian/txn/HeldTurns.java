@@ -227,6 +227,23 @@ final class HeldTurns {
     send(List.of(), 1);
   }
 
+  /// Continues from parked turns, before any claim.
+  void resume(ParkedTurns parked) {
+    txn = parked.holder();
+    step = parked.step();
+    isFirm = true;
+    held.addAll(parked.keys());
+    heldBytes = Loops.sum(parked.keys(), Turns::sizeBytes);
+  }
+
+  /// Renews the turns, and forgets them without a release.
+  ParkedTurns park() {
+    sendRenewal();
+    var parked = new ParkedTurns(txn, step, List.copyOf(held));
+    forget(parked.keys());
+    return parked;
+  }
+
   /// Releases all turns, and makes no further claim.
   void close() {
     isClosed = true;
@@ -249,8 +266,12 @@ final class HeldTurns {
       if (!held.isEmpty()) {
         session.requests().endpoints().openAll(timers.nowMicros());
       }
-      send(List.of(), RENEWAL_COPIES);
+      sendRenewal();
     }
+  }
+
+  private void sendRenewal() {
+    send(List.of(), RENEWAL_COPIES);
   }
 
   private void send(List<Key> released, int copies) {

@@ -80,12 +80,16 @@ public final class LeaseRenewer {
     return held.isEmpty();
   }
 
-  /// Schedules the lease's loss at nine tenths of its time to live. The remainder allows for clock
-  /// differences.
+  /// Returns how long a holder may rely on a lease after it has sent a successful renewal. The rest
+  /// of the time to live allows for clock differences.
+  public static long trustedMicros(long ttlMicros) {
+    return ttlMicros / 10 * 9;
+  }
+
   private void renewed(Held lease, long sentMicros) {
     lease.renewedMicros = sentMicros;
     timers.cancel(lease.loss);
-    lease.loss = timers.at(sentMicros + lease.ttlMicros / 10 * 9, () -> end(lease.id));
+    lease.loss = timers.at(sentMicros + trustedMicros(lease.ttlMicros), () -> end(lease.id));
   }
 
   /// Starts a renewal once any lease has used a third of its time to live. The renewal includes all

@@ -47,6 +47,9 @@ public final class Session {
   /// An effectively infinite timeout that cannot overflow a deadline.
   static final long FOREVER_MICROS = Long.MAX_VALUE / 4;
 
+  /// The age at which [#recentEpoch] asks again.
+  private static final long EPOCH_REFRESH_MICROS = 1_000_000;
+
   private final SessionConfig config;
   private final long incarnation;
   private final Timers timers = new Timers();
@@ -74,6 +77,8 @@ public final class Session {
   private long sequence;
 
   private boolean isServerQuiet;
+  private ClusterEpoch recentEpoch = ClusterEpoch.UNKNOWN;
+  private long epochRefreshMicros = Long.MIN_VALUE;
 
   /// @param incarnation the client's ID, chosen at random at startup; it must be above all server
   ///   numbers
@@ -144,6 +149,7 @@ public final class Session {
     switch (reply) {
       case ClientMessage.Welcome welcome -> {
         learn(welcome, welcome.clock());
+        recentEpoch = welcome.isLearner() ? recentEpoch : welcome.epoch();
         if (organization == 0) {
           organization = welcome.organization();
         }
@@ -299,6 +305,15 @@ public final class Session {
                         : Optional.empty(),
                 epoch -> {},
                 done));
+  }
+
+  /// Returns the epoch that a coordinator has reported last, and refreshes it in the background.
+  public ClusterEpoch recentEpoch() {
+    if (timers.nowMicros() >= epochRefreshMicros) {
+      epochRefreshMicros = timers.nowMicros() + EPOCH_REFRESH_MICROS;
+      askEpoch(EPOCH_REFRESH_MICROS, answer -> {});
+    }
+    return recentEpoch;
   }
 
   /// Finds or changes a change feed.

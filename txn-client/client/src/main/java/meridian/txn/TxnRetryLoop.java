@@ -89,6 +89,7 @@ final class TxnRetryLoop implements OperationHandle {
   private List<Key> retryKeys = List.of();
 
   private int commitRetries;
+  private boolean passesTurns;
 
   /// @param memory the caller's session state
   TxnRetryLoop(
@@ -150,6 +151,16 @@ final class TxnRetryLoop implements OperationHandle {
       turns = Optional.of(new HeldTurns(session, txn, deadlineMicros, options.operationMicros()));
     }
     return turns.get();
+  }
+
+  /// Makes the transaction ignore all turns. Leaders allow that from the fifth attempt of a
+  /// transaction that makes no claim (rule L11), so it skips the earlier attempt numbers.
+  void passTurns(Attempt attempt) {
+    passesTurns = true;
+    while (!txn.hasTriedOften()) {
+      txn = txn.nextAttempt();
+    }
+    attempt.remint(txn);
   }
 
   boolean isClaiming() {
@@ -526,7 +537,8 @@ final class TxnRetryLoop implements OperationHandle {
   /// has read and written. Returns none if they did not cause the abort, since a turn would not
   /// help.
   private List<Key> keysToClaim(Attempt attempt, AbortReason reason) {
-    if (!isConflictOnKey(reason)
+    if (passesTurns
+        || !isConflictOnKey(reason)
         || reads != TxnOptions.Reads.VALIDATED
         || !requests.endpoints().knowTurns()) {
       return List.of();
@@ -558,7 +570,7 @@ final class TxnRetryLoop implements OperationHandle {
   private long backOffMicros(AbortReason reason) {
     SessionConfig config = session.config();
     boolean isKept = txn.hasTriedOften() && reason.kind().isOvertaken();
-    int times = isKept ? attempts - TxnId.OFTEN : attempts - 1;
+    int times = isKept && !passesTurns ? attempts - TxnId.OFTEN : attempts - 1;
     return SessionConfig.doubled(config.retryMicros(), times, config.retryMicrosMax());
   }
 

@@ -19,15 +19,19 @@ final class CallAdmission {
 
   private final int limit;
   private final Semaphore calls;
-  private final Semaphore streams;
+  private final int waitingLimit;
+  private final Semaphore waiting;
+  private final Semaphore pipelines;
   private final Semaphore operations;
   private final Map<Series, Histogram> durations = new ConcurrentHashMap<>();
   private volatile boolean isServing = true;
 
-  CallAdmission(int limit) {
+  CallAdmission(int limit, int waitingLimit) {
     this.limit = limit;
     this.calls = new Semaphore(limit);
-    this.streams = new Semaphore(limit);
+    this.waitingLimit = waitingLimit;
+    this.waiting = new Semaphore(waitingLimit);
+    this.pipelines = new Semaphore(limit);
     this.operations = new Semaphore(limit);
   }
 
@@ -46,11 +50,13 @@ final class CallAdmission {
     if (!isServing) {
       throw CallFailure.shuttingDown();
     }
-    Semaphore slots = rpc.method.isServerStreaming() ? streams : calls;
+    Semaphore slots = rpc.waits() ? waiting : rpc == Rpc.PIPELINE ? pipelines : calls;
     if (!slots.tryAcquire()) {
       throw new CallFailure(
           FailureReason.UNAVAILABLE,
-          "the gateway is running " + limit + " such calls, which is its limit: try again");
+          "the gateway is running "
+              + (rpc.waits() ? waitingLimit : limit)
+              + " such calls, which is its limit: try again");
     }
     long startNanos = System.nanoTime();
     return PortLoop.catching(call)
@@ -86,6 +92,7 @@ final class CallAdmission {
   }
 
   void addTo(Scrape scrape) {
+    scrape.add(MetricCatalog.GATEWAY_WAITING, waitingLimit - waiting.availablePermits());
     durations.forEach(
         (series, histogram) ->
             scrape.add(

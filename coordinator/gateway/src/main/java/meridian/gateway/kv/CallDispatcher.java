@@ -43,13 +43,10 @@ record CallDispatcher(PortLoop loop, CallerConnectionPool callers, Caller caller
             });
   }
 
-  /// Executes a call that streams responses until it fails.
-  Future<?> stream(Supplier<Message> decoder, CallMemoryBudget allowance, Responder responder) {
-    return onThread(
-        db -> {
-          service(db, allowance).stream(decoder.get(), responder);
-          return true;
-        });
+  /// Executes a call that [waits][Rpc#waits].
+  Future<Message> await(
+      Supplier<Message> decoder, CallMemoryBudget allowance, Responder responder) {
+    return onThread(db -> service(db, allowance).await(decoder.get(), responder));
   }
 
   private Future<Message> start(Lease lease, Message request, CallMemoryBudget allowance) {

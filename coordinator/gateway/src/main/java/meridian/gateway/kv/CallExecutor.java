@@ -17,6 +17,7 @@ final class CallExecutor {
   private final MessageBudget budget;
   private final RequestBodyReader uploads;
   private final Set<PipelineCall> pipelines = new HashSet<>();
+  private final Set<Responder> waiting = new HashSet<>();
 
   private record Call(
       Rpc rpc,
@@ -42,8 +43,9 @@ final class CallExecutor {
     return admission.isServing();
   }
 
-  /// Ends the open pipelines after their running operations.
-  void stopPipelines() {
+  /// Ends the waiting calls, and the open pipelines after their running operations.
+  void stopLongCalls() {
+    waiting.forEach(Responder::stopWaiting);
     pipelines.forEach(pipeline -> pipeline.stop(CallFailure.shuttingDown()));
   }
 
@@ -62,7 +64,7 @@ final class CallExecutor {
             Encoding.of(request),
             dispatcher,
             new CallMemoryBudget(budget),
-            new Responder(request, loop, this::isServing));
+            new Responder(request, loop));
     uploads
         .read(request, call.allowance)
         .compose(body -> admission.admit(rpc, () -> run(call, body)))
@@ -85,15 +87,20 @@ final class CallExecutor {
   }
 
   /// Executes a call and responds. Reports whether the call succeeded.
-  private static Future<Boolean> run(Call call, byte[] body) {
+  private Future<Boolean> run(Call call, byte[] body) {
     Supplier<Message> decoder = () -> call.encoding.decode(body, call.rpc.request, call.allowance);
-    Future<?> answered =
-        call.rpc.method.isServerStreaming()
-            ? call.dispatcher.stream(decoder, call.allowance, call.responder)
-            : call.dispatcher
-                .execute(body.length, decoder, call.allowance)
-                .compose(call.responder::finish);
-    return answered
+    Future<Message> response;
+    if (call.rpc.waits()) {
+      waiting.add(call.responder);
+      response =
+          call.dispatcher
+              .await(decoder, call.allowance, call.responder)
+              .andThen(_ -> waiting.remove(call.responder));
+    } else {
+      response = call.dispatcher.execute(body.length, decoder, call.allowance);
+    }
+    return response
+        .compose(call.responder::finish)
         .map(true)
         .recover(
             failure -> call.responder.fail(CallFailure.of(failure, call.rpc.isWrite())).map(false));

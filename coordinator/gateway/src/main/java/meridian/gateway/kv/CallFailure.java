@@ -3,14 +3,15 @@ package meridian.gateway.kv;
 import dev.meridian.v1.Failure;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.Supplier;
 import meridian.client.GaveUpException;
 import meridian.client.MeridianException;
 import meridian.client.UnknownOutcomeException;
 import meridian.gateway.access.LoginFailure;
 import meridian.gateway.access.MessageBudget;
+import meridian.model.LeaseId;
 import meridian.txn.InvalidRequest;
+import meridian.txn.LeaseOperations;
 
 /// A failure as the caller will see it.
 final class CallFailure extends RuntimeException {
@@ -20,23 +21,61 @@ final class CallFailure extends RuntimeException {
   /// gRPC clients allow for trailers.
   private static final int MESSAGE_CHARS_MAX = 600;
 
-  private final FailureReason reason;
-  private final Optional<String> outcomeToken;
+  // The values of `Failure.retry`.
+  private static final String RESEND = "resend";
+  private static final String RESTART = "restart";
+  private static final String NEVER = "never";
+
+  private final Failure details;
 
   CallFailure(FailureReason reason, String message) {
-    this(reason, message, Optional.empty());
+    this(describe(reason, message));
   }
 
-  private CallFailure(FailureReason reason, String message, Optional<String> outcomeToken) {
-    super(
-        message.length() > MESSAGE_CHARS_MAX
-            ? message.substring(0, MESSAGE_CHARS_MAX) + "..."
-            : message,
-        null,
-        false,
-        false);
-    this.reason = reason;
-    this.outcomeToken = outcomeToken;
+  private CallFailure(Failure.Builder details) {
+    super(details.getMessage(), null, false, false);
+    this.details = details.build();
+  }
+
+  private static Failure.Builder describe(FailureReason reason, String message) {
+    return Failure.newBuilder()
+        .setReason(reason.name())
+        .setMessage(
+            message.length() > MESSAGE_CHARS_MAX
+                ? message.substring(0, MESSAGE_CHARS_MAX) + "..."
+                : message)
+        .setRetry(reason == FailureReason.UNAVAILABLE ? RESEND : NEVER);
+  }
+
+  /// A failure from a receipt, which no other copy of the request can overturn.
+  static CallFailure stored(Failure failure) {
+    return new CallFailure(
+        describe(FailureReason.valueOf(failure.getReason()), "")
+            .mergeFrom(failure)
+            .setOutcome("aborted"));
+  }
+
+  /// A conflict with another transaction, which new reads can resolve.
+  static CallFailure conflict(String message) {
+    return new CallFailure(describe(FailureReason.CONDITION_FAILED, message).setRetry(RESTART));
+  }
+
+  static CallFailure leaseEnded(LeaseId lease) {
+    return new CallFailure(
+        FailureReason.LEASE_ENDED, String.valueOf(LeaseOperations.ended(lease).getMessage()));
+  }
+
+  static CallFailure epochEnded(String current) {
+    return new CallFailure(
+        describe(
+                FailureReason.OUTCOME_UNKNOWN,
+                "the cluster was recovered or replaced since firstEpoch, so the request may have taken effect, even in part: check its keys, and do not send it again")
+            .setEpoch(current));
+  }
+
+  /// Returns this failure for a request that is safe to repeat.
+  CallFailure resendable() {
+    return new CallFailure(details.toBuilder().setRetry(RESEND));
   }
 
   static CallFailure invalid(String message) {
@@ -61,9 +100,10 @@ final class CallFailure extends RuntimeException {
 
   static CallFailure unknownOutcome(String token) {
     return new CallFailure(
-        FailureReason.OUTCOME_UNKNOWN,
-        "the request may or may not have taken effect: pass the outcome token to the Outcome call",
-        Optional.of(token));
+        describe(
+                FailureReason.OUTCOME_UNKNOWN,
+                "the request may or may not have taken effect: pass the outcome token to the Outcome call")
+            .setOutcomeToken(token));
   }
 
   /// Runs a parser of the client library, whose `IllegalArgumentException` means invalid input.
@@ -77,7 +117,7 @@ final class CallFailure extends RuntimeException {
 
   /// Converts any exception to the failure reported to the caller.
   ///
-  /// @param mayHaveWritten whether an unexpected error may have followed a commit
+  /// @param mayHaveWritten whether the error may have followed a commit that must not be repeated
   static CallFailure of(Throwable failure, boolean mayHaveWritten) {
     String message = String.valueOf(failure.getMessage());
     return switch (failure) {
@@ -85,6 +125,11 @@ final class CallFailure extends RuntimeException {
       case LoginFailure login -> new CallFailure(FailureReason.of(login.reason()), message);
       case InvalidRequest refused -> new CallFailure(FailureReason.of(refused.reason()), message);
       case GaveUpException _ -> new CallFailure(FailureReason.PROGRAM_ABORTED, message);
+      case UnknownOutcomeException _ when !mayHaveWritten ->
+          new CallFailure(
+                  FailureReason.OUTCOME_UNKNOWN,
+                  "the request may or may not have taken effect: send it again")
+              .resendable();
       case UnknownOutcomeException unknown -> unknownOutcome(unknown.outcomeToken());
       case MeridianException known ->
           new CallFailure(FailureReason.of(known.errorReason()), message);
@@ -98,13 +143,10 @@ final class CallFailure extends RuntimeException {
   }
 
   FailureReason reason() {
-    return reason;
+    return FailureReason.valueOf(details.getReason());
   }
 
   Failure toMessage() {
-    var failure =
-        Failure.newBuilder().setReason(reason.name()).setMessage(String.valueOf(getMessage()));
-    outcomeToken.ifPresent(failure::setOutcomeToken);
-    return failure.build();
+    return details;
   }
 }

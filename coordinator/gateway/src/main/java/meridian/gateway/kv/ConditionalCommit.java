@@ -13,37 +13,49 @@ import meridian.client.Transaction;
 import meridian.client.Wanted;
 import meridian.model.Key;
 import meridian.model.Value;
+import meridian.program.Step;
 import meridian.txn.Entry;
 
-/// Writes with their preconditions: the calls Put, Delete and Commit.
+/// Writes with their preconditions: the calls Put, Delete, DeleteRange and Commit.
 record ConditionalCommit(
-    List<ReadToken> unchanged, List<Requirement> required, List<Mutation> mutations) {
+    List<LockFence> locks,
+    List<ReadToken> unchanged,
+    List<Requirement> required,
+    List<Mutation> mutations) {
   record Requirement(Key key, Predicate<Optional<Entry>> test, String violation) {}
 
-  ConditionalCommit {
+  static ConditionalCommit of(Mutation mutation) {
+    return new ConditionalCommit(List.of(), List.of(), List.of(), List.of(mutation));
+  }
+
+  static ConditionalCommit of(CommitRequest request) {
+    return new ConditionalCommit(
+        LockFence.of(request.getLocksList()),
+        request.getUnchangedList().stream().distinct().map(ReadToken::parse).toList(),
+        request.getConditionsList().stream().map(ConditionalCommit::requirement).toList(),
+        writesOf(request));
+  }
+
+  private static List<Mutation> writesOf(CommitRequest request) {
+    List<Mutation.OfKey> unordered = new ArrayList<>();
+    request.getPutList().forEach(put -> unordered.add(Mutation.put(put)));
+    request.getDeleteList().forEach(delete -> unordered.add(Mutation.delete(delete)));
+    request.getAddList().forEach(add -> unordered.add(Mutation.add(add)));
+    if (unordered.isEmpty()) {
+      return request.getWritesList().stream().map(Mutation::of).toList();
+    }
+    if (request.getWritesCount() > 0) {
+      throw CallFailure.invalid(
+          "a commit has writes and also put, delete or add: move all into writes");
+    }
     Set<Key> written = new HashSet<>();
-    for (Mutation mutation : mutations) {
-      Mutation.checkWritable(mutation.key());
+    for (Mutation.OfKey mutation : unordered) {
       if (!written.add(mutation.key())) {
         throw CallFailure.invalid(
             "a commit can write a key only once, but has two writes of " + mutation.key());
       }
     }
-  }
-
-  static ConditionalCommit of(Mutation mutation) {
-    return new ConditionalCommit(List.of(), List.of(), List.of(mutation));
-  }
-
-  static ConditionalCommit of(CommitRequest request) {
-    List<Mutation> mutations = new ArrayList<>();
-    request.getPutList().forEach(put -> mutations.add(Mutation.put(put)));
-    request.getDeleteList().forEach(delete -> mutations.add(Mutation.delete(delete)));
-    request.getAddList().forEach(add -> mutations.add(Mutation.add(add)));
-    return new ConditionalCommit(
-        request.getUnchangedList().stream().distinct().map(ReadToken::parse).toList(),
-        request.getConditionsList().stream().map(ConditionalCommit::requirement).toList(),
-        mutations);
+    return List.copyOf(unordered);
   }
 
   private static Requirement requirement(CommitRequest.Condition condition) {
@@ -73,9 +85,30 @@ record ConditionalCommit(
     };
   }
 
+  private boolean isPlain() {
+    return locks.isEmpty()
+        && unchanged.isEmpty()
+        && required.isEmpty()
+        && mutations.stream().allMatch(Mutation::isPlain);
+  }
+
+  private Stream<Key> counters() {
+    return mutations.stream()
+        .flatMap(
+            write -> write instanceof Mutation.Add add ? Stream.of(add.key()) : Stream.empty());
+  }
+
+  /// The same writes as steps of a program, if there are no preconditions, and additions that could
+  /// conflict in a transaction.
+  Optional<List<Step>> asProgram() {
+    return isPlain() && counters().findAny().isPresent()
+        ? Optional.of(mutations.stream().flatMap(Mutation::steps).toList())
+        : Optional.empty();
+  }
+
   /// The same writes as a batch, which never conflicts, if there are no preconditions.
   Optional<Batch> unconditional() {
-    if (!unchanged.isEmpty() || !required.isEmpty()) {
+    if (!isPlain()) {
       return Optional.empty();
     }
     var batch = new Batch();
@@ -90,14 +123,13 @@ record ConditionalCommit(
     Stream<Key> keys =
         Stream.concat(
             required.stream().map(Requirement::key),
-            mutations.stream().filter(Mutation.Add.class::isInstance).map(Mutation::key));
+            Stream.concat(locks.stream().map(LockFence::key), counters()));
     tx.readAhead(
         Stream.concat(unchanged.stream().map(ReadToken::reread), keys.map(Wanted::key)).toList());
+    locks.forEach(lock -> lock.check(tx));
     for (ReadToken seen : unchanged) {
       if (!seen.holds(tx)) {
-        throw new CallFailure(
-            FailureReason.CONDITION_FAILED,
-            seen.range() + " has changed since it was read: read again");
+        throw CallFailure.conflict(seen.range() + " has changed since it was read: read again");
       }
     }
     for (Requirement requirement : required) {

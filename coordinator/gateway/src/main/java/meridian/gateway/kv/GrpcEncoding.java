@@ -25,7 +25,7 @@ enum GrpcEncoding implements Encoding {
   WEB_TEXT("application/grpc-web-text");
 
   static final String STATUS_HEADERS =
-      "grpc-status, grpc-message, meridian-reason, meridian-outcome-token";
+      "grpc-status, grpc-message, meridian-reason, meridian-outcome-token, meridian-retry, meridian-outcome, meridian-epoch";
 
   static final int PREFIX_BYTES = 5;
   private static final byte MESSAGE = 0;
@@ -125,6 +125,13 @@ enum GrpcEncoding implements Encoding {
     status.put("grpc-status", String.valueOf(failure.reason().grpcStatus.code));
     status.put("grpc-message", percentEncoded(details.getMessage()));
     status.put("meridian-reason", details.getReason());
+    status.put("meridian-retry", details.getRetry());
+    if (details.hasOutcome()) {
+      status.put("meridian-outcome", details.getOutcome());
+    }
+    if (details.hasEpoch()) {
+      status.put("meridian-epoch", details.getEpoch());
+    }
     if (details.hasOutcomeToken()) {
       status.put("meridian-outcome-token", details.getOutcomeToken());
     }

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import meridian.client.Database;
@@ -20,6 +21,7 @@ import meridian.client.Result;
 import meridian.client.Returned;
 import meridian.client.Transaction;
 import meridian.client.UnknownOutcomeException;
+import meridian.model.ClusterEpoch;
 import meridian.model.Key;
 import meridian.model.Timestamp;
 import meridian.model.UserSpace;
@@ -37,14 +39,19 @@ import meridian.txn.Entry;
 ///
 /// The stored value is the request's hash, a tag, and the response or failure as a protobuf
 /// message.
-record IdempotencyReceipt(Key key, ByteString requestHash) {
-  static final int ID_BYTES_MAX = 128;
+///
+/// @param firstEpoch present if an earlier copy of the request may have committed
+record IdempotencyReceipt(Key key, ByteString requestHash, Optional<ClusterEpoch> firstEpoch) {
+  /// The version in a stored response whose program may have shared its commit with later ones
+  /// (rule Q17).
+  private static final long SHARED_COMMIT = -1;
+
   private static final Duration LIFETIME = Duration.ofHours(1);
   private static final ByteString SUCCEEDED = ByteString.copyFromUtf8("s");
   private static final ByteString FAILED = ByteString.copyFromUtf8("f");
 
   /// Fields that the request's hash omits, because a retry may change them.
-  private static final List<String> INCIDENTAL = List.of("session", "timeout");
+  private static final List<String> INCIDENTAL = List.of("session", "timeout", "first_epoch");
 
   /// The stored result of a request.
   ///
@@ -53,17 +60,19 @@ record IdempotencyReceipt(Key key, ByteString requestHash) {
 
   /// The receipt of a request that has an id.
   static Optional<IdempotencyReceipt> of(String user, Message request) {
-    return MessageFields.text(request, "request_id")
-        .map(
-            id -> {
-              int bytes = id.getBytes(StandardCharsets.UTF_8).length;
-              if (bytes < 1 || bytes > ID_BYTES_MAX) {
-                throw CallFailure.invalid(
-                    "requestId: expected 1 to %d bytes, such as a UUID, not %d"
-                        .formatted(ID_BYTES_MAX, bytes));
-              }
-              return new IdempotencyReceipt(UserSpace.RECEIPTS.key(user, id), hash(request));
-            });
+    Optional<ClusterEpoch> firstEpoch =
+        MessageFields.text(request, "first_epoch").map(EpochToken::parse);
+    Optional<String> requestId = MessageFields.text(request, "request_id");
+    if (firstEpoch.isPresent() && requestId.isEmpty()) {
+      throw CallFailure.invalid(
+          "firstEpoch needs a requestId: without one, a write is not safe to repeat");
+    }
+    return requestId.map(
+        id ->
+            new IdempotencyReceipt(
+                UserSpace.RECEIPTS.key(user, MessageFields.id("requestId", id)),
+                hash(request),
+                firstEpoch));
   }
 
   private static ByteString hash(Message request) {
@@ -90,15 +99,42 @@ record IdempotencyReceipt(Key key, ByteString requestHash) {
   WriteCallResult execute(Database db, Message type, Function<Transaction, Message> work) {
     Result<Stored> result;
     try {
-      result = db.execute(tx -> tx.getEntry(key).map(this::read).orElseGet(() -> write(tx, work)));
+      result =
+          db.execute(
+              tx -> {
+                Optional<Entry> receipt = tx.getEntry(key);
+                firstEpoch.ifPresent(first -> requireEpoch(db, first));
+                return receipt.map(this::read).orElseGet(() -> write(tx, work));
+              });
     } catch (UnknownOutcomeException unknown) {
       throw unknownOutcome();
     }
     Stored stored = result.value();
+    Message response = response(stored.result, type);
+    boolean isShared =
+        response.getField(MessageFields.field(response, "version")).equals(SHARED_COMMIT);
     return new WriteCallResult(
-        response(stored.result, type),
-        stored.earlier.or(result::commitTimestamp).map(at -> new Version(at, false)),
+        response,
+        stored.earlier.or(result::commitTimestamp).map(at -> new Version(at, isShared)),
         stored.earlier.isPresent());
+  }
+
+  /// Refuses a repeat if a recovery may have separated the receipt from its writes (rule N32). This
+  /// must follow the read of the receipt: a later rebuild then invalidates that read (rule N14).
+  private static void requireEpoch(Database db, ClusterEpoch first) {
+    ClusterEpoch current = db.epoch();
+    if (current.mayHaveLostCommitsOf(first)) {
+      throw CallFailure.epochEnded(EpochToken.format(current));
+    }
+  }
+
+  /// Like [#tryProgram], for steps that return nothing.
+  Optional<WriteCallResult> tryUpdate(
+      Database db, List<Step> work, Map<String, Value> arguments, Message type) {
+    Message stored =
+        type.toBuilder().setField(MessageFields.field(type, "version"), SHARED_COMMIT).build();
+    return tryProgram(db, work, arguments, Syntax.value(Value.wrap(stored.toByteArray())))
+        .map(result -> new WriteCallResult(type, result));
   }
 
   /// Runs `work` as a program on the servers and stores its response, unless the request has been
@@ -106,7 +142,11 @@ record IdempotencyReceipt(Key key, ByteString requestHash) {
   ///
   /// @param response computes the encoded response after the steps
   /// @return empty if nothing was written, in which case the caller must fall back to [#execute]
-  Optional<Result<Returned>> tryProgram(Database db, List<Step> work, Datum response) {
+  Optional<Result<Returned>> tryProgram(
+      Database db, List<Step> work, Map<String, Value> arguments, Datum response) {
+    if (firstEpoch.isPresent()) {
+      return Optional.empty(); // a program cannot check the epoch
+    }
     var steps = new ArrayList<Step>();
     steps.add(Syntax.require(Syntax.get(key).is(Syntax.nothing()), "a repeat"));
     steps.addAll(work);
@@ -116,7 +156,7 @@ record IdempotencyReceipt(Key key, ByteString requestHash) {
             Syntax.value(Value.wrap(requestHash.concat(SUCCEEDED).toByteArray())).join(response)));
     steps.add(Syntax.expire(key, LIFETIME));
     try {
-      return Optional.of(db.execute(new Program(Program.VERSION, steps)));
+      return Optional.of(db.execute(new Program(Program.VERSION, steps), arguments));
     } catch (UnknownOutcomeException unknown) {
       throw unknownOutcome();
     } catch (PermanentException noEffect) {
@@ -129,8 +169,9 @@ record IdempotencyReceipt(Key key, ByteString requestHash) {
   /// fails, the transaction still commits, in order to store that failure in the receipt.
   private static CallFailure unknownOutcome() {
     return new CallFailure(
-        FailureReason.OUTCOME_UNKNOWN,
-        "the request may or may not have taken effect: send it again with the same requestId");
+            FailureReason.OUTCOME_UNKNOWN,
+            "the request may or may not have taken effect: send it again with the same requestId")
+        .resendable();
   }
 
   private Stored read(Entry receipt) {
@@ -160,8 +201,7 @@ record IdempotencyReceipt(Key key, ByteString requestHash) {
       if (result.startsWith(SUCCEEDED)) {
         return type.getParserForType().parseFrom(result.substring(SUCCEEDED.size()));
       }
-      Failure failure = Failure.parseFrom(result.substring(FAILED.size()));
-      throw new CallFailure(FailureReason.valueOf(failure.getReason()), failure.getMessage());
+      throw CallFailure.stored(Failure.parseFrom(result.substring(FAILED.size())));
     } catch (InvalidProtocolBufferException damaged) {
       throw new IllegalStateException("the receipt " + key + " is damaged", damaged);
     }

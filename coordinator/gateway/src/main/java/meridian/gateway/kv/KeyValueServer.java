@@ -42,7 +42,8 @@ public final class KeyValueServer implements AutoCloseable {
   /// The limit on concurrent HTTP/2 streams. A client that reaches it queues further calls without
   /// reporting an error. It is therefore higher than the limits on uploads, calls and watches
   /// combined, so that a caller reaches one of those first and gets an error.
-  private static final int STREAMS_MAX = 4 * PortLimits.DEFAULT.calls();
+  private static final int STREAMS_MAX =
+      PortLimits.DEFAULT.waiting() + 4 * PortLimits.DEFAULT.calls();
 
   /// The limit on HTTP/2 stream resets. It is high because a client ends each watch with a reset. A
   /// client cannot use resets to start unbounded work, since a call counts against the limit on
@@ -70,7 +71,7 @@ public final class KeyValueServer implements AutoCloseable {
     }
 
     Future<Void> drain(Duration timeout) {
-      loop.runOnContext(_ -> calls.stopPipelines());
+      loop.runOnContext(_ -> calls.stopLongCalls());
       return server.shutdown(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
@@ -87,7 +88,7 @@ public final class KeyValueServer implements AutoCloseable {
       MessageBudget budget,
       PortLimits limits) {
     this.vertx = vertx;
-    this.admission = new CallAdmission(limits.calls());
+    this.admission = new CallAdmission(limits.calls(), limits.waiting());
     this.tls =
         options.certificates.map(
             ours -> new TlsPort(ours, ClientAuth.REQUEST, "the gateway", () -> {}));

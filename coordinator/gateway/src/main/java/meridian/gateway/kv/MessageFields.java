@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import meridian.base.Durations;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.LeaseId;
 import meridian.model.Limits;
 import meridian.model.Value;
 
@@ -25,6 +26,7 @@ import meridian.model.Value;
 final class MessageFields {
   private static final String BINARY = "binary_";
   private static final String TUPLE = "tuple_";
+  private static final int ID_BYTES_MAX = 128;
 
   /// The fields of each message type by name. Protobuf's own lookup builds and hashes a qualified
   /// name each time.
@@ -117,11 +119,41 @@ final class MessageFields {
                         .formatted(name, text)));
   }
 
-  static void setKey(Message.Builder message, Key key, boolean isBinary) {
+  /// Parses a duration of at most one minute.
+  static Duration shortDuration(String name, String text, long millisMin) {
+    Duration time = duration(name, text);
+    if (time.toMillis() < millisMin || time.toMillis() > Limits.TXN_MILLIS_MAX) {
+      throw CallFailure.invalid(
+          "%s: expected %dms to %dms, not %s"
+              .formatted(name, millisMin, Limits.TXN_MILLIS_MAX, text));
+    }
+    return time;
+  }
+
+  /// Checks an id that the caller has chosen.
+  static String id(String name, String text) {
+    int bytes = text.getBytes(StandardCharsets.UTF_8).length;
+    if (bytes < 1 || bytes > ID_BYTES_MAX) {
+      throw CallFailure.invalid(
+          "%s: expected 1 to %d bytes, such as a UUID, not %d"
+              .formatted(name, ID_BYTES_MAX, bytes));
+    }
+    return text;
+  }
+
+  static LeaseId lease(Message message) {
+    return CallFailure.parsing("lease", () -> LeaseId.parse(text(message, "lease").orElse("")));
+  }
+
+  /// @param addsTuple whether to add the tuple form of any key that has one
+  static void setKey(Message.Builder message, Key key, boolean isBinary, boolean addsTuple) {
     Optional<List<Part>> parts = isBinary ? Optional.empty() : TupleKeys.decode(key);
-    parts.ifPresentOrElse(
-        tuple -> message.setField(field(message, TUPLE + "key"), tuple),
-        () -> setBytes(message, "key", key.unsafeBytes(), isBinary));
+    if (parts.isEmpty()) {
+      setBytes(message, "key", key.unsafeBytes(), isBinary);
+    }
+    parts
+        .or(() -> addsTuple ? TupleKeys.decodeAny(key) : Optional.empty())
+        .ifPresent(tuple -> message.setField(field(message, TUPLE + "key"), tuple));
   }
 
   /// Sets the text form if the bytes are valid UTF-8, and otherwise the binary form.

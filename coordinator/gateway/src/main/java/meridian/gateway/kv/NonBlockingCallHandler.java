@@ -13,6 +13,7 @@ import meridian.client.Database;
 import meridian.client.NonBlockingSession;
 import meridian.client.ReadOptions;
 import meridian.model.Key;
+import meridian.model.Loops;
 import meridian.model.Timestamp;
 import meridian.txn.CallbackResult;
 import meridian.txn.Entry;
@@ -27,9 +28,18 @@ record NonBlockingCallHandler(
 
   static boolean accepts(Message request) {
     return (request instanceof GetRequest get
-            && get.getKeysCount() + get.getBinaryKeysCount() + get.getTupleKeysCount() <= KEYS_MAX)
-        || (request instanceof PutRequest put && !put.hasRequestId())
-        || (request instanceof DeleteRequest delete && !delete.hasRequestId());
+            && get.getKeysCount() + get.getBinaryKeysCount() + get.getTupleKeysCount() <= KEYS_MAX
+            && get.getPendingCount() == 0
+            && !get.getLifetimes()
+            && !get.getForUpdate()
+            && get.getHold().isEmpty())
+        || (request instanceof PutRequest put
+            && !put.hasRequestId()
+            && !put.hasFirstEpoch()
+            && !put.hasLease())
+        || (request instanceof DeleteRequest delete
+            && !delete.hasRequestId()
+            && !delete.hasFirstEpoch());
   }
 
   /// Starts a call that this class [accepts][#accepts].
@@ -38,11 +48,11 @@ record NonBlockingCallHandler(
       return get(get);
     }
     if (request instanceof PutRequest) {
-      Mutation.Put put = Mutation.put(request);
-      return write(put, done -> session.put(put.key(), put.value(), put.ttl(), done));
+      Mutation.Put put = Mutation.putWithoutLease(request);
+      return write(done -> session.put(put.key(), put.value(), put.ttl(), done));
     }
     Mutation.Delete delete = Mutation.delete((DeleteRequest) request);
-    return write(delete, done -> session.delete(delete.key(), done));
+    return write(done -> session.delete(delete.key(), done));
   }
 
   private Future<Message> get(GetRequest request) {
@@ -51,15 +61,17 @@ record NonBlockingCallHandler(
     var reads = new ReadCallHandler(db, allowance);
     Future<List<Optional<Entry>>> found =
         loop.fromCallback(done -> session.getAll(keys, how, done));
-    return found.compose(
-        entries ->
-            loop.compute(
-                ReadCallHandler.bytes(entries), () -> reads.response(request, keys, entries)));
+    return found
+        .map(entries -> Loops.map(entries, entry -> entry.map(ReadRow::new)))
+        .compose(
+            rows ->
+                loop.compute(
+                    ReadCallHandler.bytes(rows),
+                    () -> reads.response(request, keys, rows, PendingWrites.NONE).build()));
   }
 
-  private Future<Message> write(
-      Mutation mutation, Consumer<Consumer<CallbackResult<Timestamp>>> operation) {
-    Mutation.checkWritable(mutation.key());
+  private Future<Message> write(Consumer<Consumer<CallbackResult<Timestamp>>> operation) {
+
     return loop.fromCallback(operation).map(this::committed);
   }
 

@@ -2,6 +2,7 @@ package meridian.gateway.kv;
 
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import meridian.client.ReadOptions;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 
@@ -22,6 +23,10 @@ record PageToken(KeyRange rest, Optional<Timestamp> snapshot) {
     return new PageToken(
         token.range(),
         packed == 0 ? Optional.empty() : Optional.of(Version.parse("after", packed).timestamp()));
+  }
+
+  ReadOptions reads(ReadOptions requested) {
+    return snapshot.map(ReadOptions::at).orElse(requested);
   }
 
   String format(boolean isReverse) {

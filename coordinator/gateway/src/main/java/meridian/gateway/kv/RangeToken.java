@@ -55,11 +55,11 @@ record RangeToken(KeyRange range, byte[] payload) {
     }
   }
 
-  private static void putKey(ByteBuffer out, Key key) {
+  static void putKey(ByteBuffer out, Key key) {
     out.putShort((short) key.size()).put(key.unsafeBytes());
   }
 
-  private static byte[] take(ByteBuffer in, int length) {
+  static byte[] take(ByteBuffer in, int length) {
     if (length < 0 || length > in.remaining()) {
       throw new BufferUnderflowException();
     }
@@ -68,7 +68,7 @@ record RangeToken(KeyRange range, byte[] payload) {
     return bytes;
   }
 
-  private static int checksum(byte[] bytes, int length) {
+  static int checksum(byte[] bytes, int length) {
     var crc = new CRC32C();
     crc.update(bytes, 0, length);
     return (int) crc.getValue();

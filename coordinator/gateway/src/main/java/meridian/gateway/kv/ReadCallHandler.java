@@ -2,59 +2,92 @@ package meridian.gateway.kv;
 
 import dev.meridian.v1.GetRequest;
 import dev.meridian.v1.GetResponse;
-import dev.meridian.v1.Row;
-import dev.meridian.v1.ScanRequest;
-import dev.meridian.v1.ScanResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import meridian.client.Database;
-import meridian.client.RangeScan;
+import meridian.client.OpenTransaction;
 import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
+import meridian.client.RetriableException;
 import meridian.gateway.access.MessageBudget;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
-import meridian.model.Timestamp;
-import meridian.txn.Entry;
-import meridian.txn.TxnOptions;
+import meridian.model.Loops;
+import meridian.txn.ParkedTurns;
 
-/// Implements the Get and Scan calls.
+/// Implements the Get call.
 record ReadCallHandler(Database db, CallMemoryBudget allowance) {
-  /// The size limit of a scan page. With its tokens, a page stays below the 4 MiB that gRPC clients
-  /// accept by default.
-  static final int PAGE_BYTES_MAX = (4 << 20) - (64 << 10);
-
-  private record Page(
-      List<Entry> entries, List<Row> rows, boolean isFull, Optional<Timestamp> snapshot) {}
-
   GetResponse get(GetRequest request) {
     List<Key> keys = keys(request);
-    List<Optional<Entry>> entries =
-        db.reading(
-            options(request.getReads()),
-            tx -> {
-              if (keys.size() > 1) {
-                tx.getAll(keys); // prefetch all keys in one round trip
-              }
-              return keys.stream().map(tx::getEntry).toList();
-            });
-    return response(request, keys, entries);
-  }
-
-  static long bytes(List<Optional<Entry>> entries) {
-    long bytes = 0;
-    for (Optional<Entry> entry : entries) {
-      bytes += entry.isPresent() ? entry.get().key().size() + entry.get().value().size() : 0;
+    var pending = new PendingWrites(request.getPendingList());
+    Optional<HoldToken> hold = HoldToken.of(request, db);
+    if (request.getForUpdate() && !keys.isEmpty()) {
+      return getForUpdate(request, keys, pending, hold);
     }
-    return bytes;
+    var response =
+        response(
+            request,
+            keys,
+            db.reading(options(request.getReads()), tx -> read(tx, keys, request)),
+            pending);
+    if (hold.isPresent()) {
+      db.stateless().extend(hold.get().turns());
+      response.setHold(request.getHold());
+    }
+    return response.build();
   }
 
-  /// @param entries what was found for each of the keys
-  GetResponse response(GetRequest request, List<Key> keys, List<Optional<Entry>> entries) {
-    long bytes = bytes(entries);
+  private GetResponse getForUpdate(
+      GetRequest request, List<Key> keys, PendingWrites pending, Optional<HoldToken> earlier) {
+    if (!request.getReads().isEmpty()) {
+      throw CallFailure.invalid("forUpdate always reads the latest values: omit reads");
+    }
+    keys.forEach(Mutation::checkWritable);
+    try (OpenTransaction tx = db.begin(db.options().timeout())) {
+      HoldToken hold =
+          earlier.map(token -> token.advancedTo(db.now())).orElseGet(() -> HoldToken.first(tx));
+      ParkedTurns turns = db.stateless().lockForUpdate(tx, hold.turns(), keys);
+      return response(request, keys, read(tx, keys, request), pending)
+          .setHold(hold.with(turns).format())
+          .build();
+    } catch (RetriableException failed) {
+      throw failed.errorReason() == ErrorReason.CONFLICT
+          ? CallFailure.conflict(
+              "deadlock among reads for update: start again, and read keys in the same order or in one call")
+          : failed;
+    }
+  }
+
+  private static List<Optional<ReadRow>> read(
+      ReadTransaction tx, List<Key> keys, GetRequest request) {
+    if (keys.size() > 1) {
+      tx.getAll(keys); // prefetch all keys in one round trip
+    }
+    return keys.stream()
+        .map(key -> tx.getEntry(key).map(entry -> ReadRow.of(tx, entry, request.getLifetimes())))
+        .toList();
+  }
+
+  static long bytes(List<Optional<ReadRow>> rows) {
+    return Loops.sum(rows, row -> row.isPresent() ? row.get().bytes() : 0);
+  }
+
+  /// @param stored what was found for each of the keys
+  GetResponse.Builder response(
+      GetRequest request, List<Key> keys, List<Optional<ReadRow>> stored, PendingWrites pending) {
+    Map<Key, Optional<ReadRow>> applied = new TreeMap<>();
+    List<Optional<ReadRow>> rows = new ArrayList<>();
+    for (Optional<ReadRow> row : stored) {
+      rows.add(applied.computeIfAbsent(keys.get(rows.size()), key -> pending.applyToKey(key, row)));
+    }
+    long bytes = Math.max(bytes(stored), bytes(rows));
     if (bytes > MessageBudget.MESSAGE_BYTES_MAX) {
       throw new CallFailure(
           FailureReason.LIMIT_EXCEEDED,
@@ -63,13 +96,22 @@ record ReadCallHandler(Database db, CallMemoryBudget allowance) {
     }
     allowance.hold(bytes); // a repeated key is fetched once, but returned each time
     var response = GetResponse.newBuilder().setSession(db.sessionToken());
+    var format =
+        new ReadRow.Format(
+            request.getBinary(),
+            request.getTuples(),
+            true,
+            request.getLifetimes() ? Optional.of(db.now()) : Optional.empty());
     for (int i = 0; i < keys.size(); i++) {
-      entries.get(i).ifPresent(entry -> response.addRows(row(entry, request.getBinary())));
+      rows.get(i).ifPresent(row -> response.addRows(row.toMessage(format)));
+      response.addFound(rows.get(i).isPresent());
       response.addSeen(
-          ReadToken.of(KeyRange.point(keys.get(i)), entries.get(i).map(List::of).orElse(List.of()))
+          ReadToken.of(
+                  KeyRange.point(keys.get(i)),
+                  stored.get(i).map(row -> List.of(row.entry())).orElse(List.of()))
               .format());
     }
-    return response.build();
+    return response;
   }
 
   static List<Key> keys(GetRequest request) {
@@ -86,79 +128,13 @@ record ReadCallHandler(Database db, CallMemoryBudget allowance) {
     return keys;
   }
 
-  ScanResponse scan(ScanRequest request) {
-    boolean isReverse = request.getReverse();
-    KeyRange range = MessageFields.range(request);
-    PageToken from =
-        request.getAfter().isEmpty()
-            ? new PageToken(range, Optional.empty())
-            : PageToken.parse(request.getAfter(), range, isReverse);
-    ReadOptions how = from.snapshot().map(ReadOptions::at).orElse(options(request.getReads()));
-    int limit = limit(request);
-    Page page = db.reading(how, tx -> page(tx, from.rest(), limit, request));
-    allowance.hold(page.rows.stream().mapToLong(Row::getSerializedSize).sum());
-
-    var response = ScanResponse.newBuilder().addAllRows(page.rows).setSession(db.sessionToken());
-    KeyRange covered = from.rest();
-    if (page.isFull) {
-      Key last = page.entries.getLast().key();
-      Key cut = isReverse ? last : last.next();
-      KeyRange below = KeyRange.of(covered.start(), cut);
-      KeyRange above = new KeyRange(cut, covered.end());
-      covered = isReverse ? above : below;
-      KeyRange rest = isReverse ? below : above;
-      if (!rest.isEmpty()) {
-        Optional<Timestamp> snapshot =
-            page.snapshot.filter(_ -> how.reads() == TxnOptions.Reads.SNAPSHOT);
-        response.setNext(new PageToken(rest, snapshot).format(isReverse));
-      }
-    }
-    return response
-        .addSeen(ReadToken.of(covered, isReverse ? page.entries.reversed() : page.entries).format())
-        .build();
-  }
-
-  private static int limit(ScanRequest request) {
-    int limit = request.hasLimit() ? request.getLimit() : Limits.PAGE_ROWS_MAX;
-    if (limit < 1) {
-      throw CallFailure.invalid("limit: expected 1 or more, not " + limit);
-    }
-    return Math.min(limit, Limits.PAGE_ROWS_MAX);
-  }
-
-  private static Page page(ReadTransaction tx, KeyRange range, int limit, ScanRequest request) {
-    RangeScan scan = tx.scan(range);
-    List<Entry> entries = new ArrayList<>();
-    List<Row> rows = new ArrayList<>();
-    long bytes = 0;
-    for (List<Entry> fetched :
-        (request.getReverse() ? scan.reverse() : scan).limit(limit).pages()) {
-      for (Entry entry : fetched) {
-        Row row = row(entry, request.getBinary());
-        bytes += row.getSerializedSize();
-        if (bytes > PAGE_BYTES_MAX) {
-          return new Page(entries, rows, true, tx.snapshot());
-        }
-        entries.add(entry);
-        rows.add(row);
-      }
-    }
-    return new Page(entries, rows, rows.size() == limit, tx.snapshot());
-  }
-
-  private static Row row(Entry entry, boolean isBinary) {
-    Row.Builder row = Row.newBuilder().setVersion(entry.version().orElseThrow().packed());
-    MessageFields.setKey(row, entry.key(), isBinary);
-    MessageFields.setBytes(row, "value", entry.value().unsafeBytes(), isBinary);
-    return row.build();
-  }
-
   static ReadOptions options(String text) {
     String[] words = text.toLowerCase(Locale.ROOT).split(" ", 2);
     return switch (words.length == 1 ? words[0] : words[0] + " _") {
       case "", "strict" -> ReadOptions.STRICT;
       case "now" -> ReadOptions.NOW;
       case "session" -> ReadOptions.SESSION;
+      case "snapshot" -> ReadOptions.stale(Duration.ZERO);
       case "nearest" -> ReadOptions.NEAREST;
       case "stale _" -> ReadOptions.stale(MessageFields.duration("reads", words[1]));
       case "max-staleness _" -> ReadOptions.maxStaleness(MessageFields.duration("reads", words[1]));
@@ -169,7 +145,7 @@ record ReadCallHandler(Database db, CallMemoryBudget allowance) {
               .snapshot();
       default ->
           throw CallFailure.invalid(
-              "reads: expected strict, now, session, nearest, stale 5s, max-staleness 5s or at VERSION, not '"
+              "reads: expected strict, now, session, snapshot, nearest, stale 5s, max-staleness 5s or at VERSION, not '"
                   + text
                   + "'");
     };

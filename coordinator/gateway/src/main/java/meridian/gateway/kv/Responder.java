@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -20,17 +19,16 @@ final class Responder {
   private final HttpServerRequest request;
   private final Encoding encoding;
 
-  private final BooleanSupplier isServing;
+  private final CompletableFuture<Boolean> unwanted = new CompletableFuture<>();
   private volatile boolean isClosed;
 
   /// Creates a responder. Must be called on the request's event loop.
-  Responder(HttpServerRequest request, PortLoop loop, BooleanSupplier isServing) {
+  Responder(HttpServerRequest request, PortLoop loop) {
     this.loop = loop;
     this.request = request;
     this.encoding = Encoding.of(request);
 
-    this.isServing = isServing;
-    request.response().closeHandler(_ -> isClosed = true).exceptionHandler(_ -> isClosed = true);
+    request.response().closeHandler(_ -> disconnected()).exceptionHandler(_ -> disconnected());
     if (request.version() == HttpVersion.HTTP_1_0) {
       request.response().bodyEndHandler(_ -> closeUnlessDelimited());
     }
@@ -44,9 +42,24 @@ final class Responder {
     }
   }
 
-  /// Whether a stream should continue.
+  private void disconnected() {
+    isClosed = true;
+    stopWaiting();
+  }
+
+  /// Asks a stream or a waiting call to end.
+  void stopWaiting() {
+    unwanted.complete(true);
+  }
+
+  /// Whether a stream or a wait should continue.
   boolean isWanted() {
-    return !isClosed && isServing.getAsBoolean();
+    return !isClosed && !unwanted.isDone();
+  }
+
+  /// Runs an action on another thread once the caller has gone or the gateway stops.
+  void whenUnwanted(Runnable action) {
+    var _ = unwanted.thenRunAsync(action, Thread::startVirtualThread);
   }
 
   /// Writes a message of a stream, and blocks until it has left.

@@ -6,15 +6,33 @@ import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.Message;
 import dev.meridian.v1.AddRequest;
 import dev.meridian.v1.CallRequest;
+import dev.meridian.v1.CampaignRequest;
 import dev.meridian.v1.CommitRequest;
+import dev.meridian.v1.ConfirmFeedRequest;
+import dev.meridian.v1.CountRequest;
+import dev.meridian.v1.CreateFeedRequest;
+import dev.meridian.v1.DeleteRangeRequest;
 import dev.meridian.v1.DeleteRequest;
+import dev.meridian.v1.DropFeedRequest;
+import dev.meridian.v1.GetFeedRequest;
+import dev.meridian.v1.GetLeaseRequest;
 import dev.meridian.v1.GetRequest;
+import dev.meridian.v1.GrantRequest;
+import dev.meridian.v1.KeepAliveRequest;
 import dev.meridian.v1.KeyValueProto;
+import dev.meridian.v1.LeaderRequest;
+import dev.meridian.v1.LockRequest;
+import dev.meridian.v1.ObserveRequest;
 import dev.meridian.v1.OutcomeRequest;
 import dev.meridian.v1.PipelineRequest;
 import dev.meridian.v1.PutRequest;
+import dev.meridian.v1.ReleaseRequest;
+import dev.meridian.v1.ResignRequest;
+import dev.meridian.v1.RevokeRequest;
 import dev.meridian.v1.RunRequest;
 import dev.meridian.v1.ScanRequest;
+import dev.meridian.v1.StatusRequest;
+import dev.meridian.v1.UnlockRequest;
 import dev.meridian.v1.WatchRequest;
 import java.util.HashMap;
 import java.util.List;
@@ -38,6 +56,26 @@ enum Rpc {
   CALL(CallRequest.getDefaultInstance(), "Runs a stored procedure."),
   OUTCOME(OutcomeRequest.getDefaultInstance(), "Resolves an unknown outcome."),
   WATCH(WatchRequest.getDefaultInstance(), "Streams changes, one JSON object per line."),
+  STATUS(StatusRequest.getDefaultInstance(), "Returns the cluster's epoch."),
+  COUNT(CountRequest.getDefaultInstance(), "Counts the keys of a prefix or range."),
+  DELETE_RANGE(DeleteRangeRequest.getDefaultInstance(), "Deletes the keys of a prefix or range."),
+  RELEASE(ReleaseRequest.getDefaultInstance(), "Releases keys that were read for update."),
+  GRANT(GrantRequest.getDefaultInstance(), "Creates a lease."),
+  KEEP_ALIVE(KeepAliveRequest.getDefaultInstance(), "Renews a lease."),
+  GET_LEASE(GetLeaseRequest.getDefaultInstance(), "Returns the remaining time of a lease."),
+  REVOKE(RevokeRequest.getDefaultInstance(), "Ends a lease, and deletes its keys."),
+  LOCK(LockRequest.getDefaultInstance(), "Acquires a lock, or waits for it."),
+  UNLOCK(UnlockRequest.getDefaultInstance(), "Releases a lock, or leaves its queue."),
+  CAMPAIGN(
+      CampaignRequest.getDefaultInstance(),
+      "Becomes the leader of an election, or waits for that."),
+  RESIGN(ResignRequest.getDefaultInstance(), "Gives up a leadership or a campaign."),
+  LEADER(LeaderRequest.getDefaultInstance(), "Returns the leader of an election."),
+  OBSERVE(ObserveRequest.getDefaultInstance(), "Streams the leaders of an election."),
+  CREATE_FEED(CreateFeedRequest.getDefaultInstance(), "Creates a change feed."),
+  GET_FEED(GetFeedRequest.getDefaultInstance(), "Returns the position of a change feed."),
+  CONFIRM_FEED(ConfirmFeedRequest.getDefaultInstance(), "Advances a change feed."),
+  DROP_FEED(DropFeedRequest.getDefaultInstance(), "Drops a change feed."),
   PIPELINE(PipelineRequest.getDefaultInstance(), "Runs many calls on one gRPC stream.");
 
   private static final Map<String, Rpc> BY_PATH = new HashMap<>();
@@ -97,6 +135,12 @@ enum Rpc {
                             OpenApi.PATH)));
   }
 
+  /// Whether the call waits for other callers, and ends early if its own has gone.
+  boolean waits() {
+    return this == WATCH || this == OBSERVE || this == LOCK || this == CAMPAIGN;
+  }
+
+  /// Whether a repeat without a request id could take effect twice.
   boolean isWrite() {
     return method.getInputType().findFieldByName("request_id") != null;
   }

@@ -1,28 +1,25 @@
 package meridian.gateway.kv;
 
-import dev.meridian.v1.AddRequest;
-import dev.meridian.v1.AddResponse;
-import java.util.OptionalLong;
+import com.google.protobuf.Message;
 import meridian.client.Database;
-import meridian.client.RetriableException;
+import meridian.client.MeridianException;
+import meridian.gateway.access.CallerCredentials;
+import meridian.gateway.access.MessageBudget;
 
-/// Gives the simulator the gateway's handling of request ids, which is private to this package.
+/// Gives the simulator the gateway's calls, whose handlers are private to this package.
 public final class SimulatedGateway {
   private SimulatedGateway() {}
 
-  /// Adds 1 to a key, and returns the sum. Empty if the caller is to repeat the request.
-  public static OptionalLong increment(Database database, String key, String requestId) {
-    var request = AddRequest.newBuilder().setKey(key).setDelta(1).setRequestId(requestId).build();
-    try {
-      return OptionalLong.of(
-          ((AddResponse) new WriteCallHandler(database, "").add(request)).getValue());
-    } catch (RetriableException notNow) {
-      return OptionalLong.empty();
-    } catch (CallFailure failure) {
-      if (failure.reason() != FailureReason.OUTCOME_UNKNOWN) {
-        throw failure;
-      }
-      return OptionalLong.empty();
+  /// Executes a call that has one response, and returns that or a `Failure`.
+  public static Message call(Database database, Message request) {
+    Rpc rpc = Rpc.of(request);
+    try (var allowance = new CallMemoryBudget(new MessageBudget(MessageBudget.MESSAGE_BYTES_MAX))) {
+      var service = new KeyValueService(database, CallerCredentials.ANONYMOUS, allowance);
+      return rpc.waits()
+          ? new LockCallHandler(service.session(request)).acquire(request, () -> true)
+          : service.execute(request);
+    } catch (CallFailure | MeridianException failure) {
+      return CallFailure.of(failure, rpc.isWrite()).toMessage();
     }
   }
 }

@@ -22,6 +22,16 @@ final class TupleKeys {
     return TupleText.of(key).map(_ -> key.toTuple().stream().map(TupleKeys::part).toList());
   }
 
+  /// Returns the parts of any key that is the exact encoding of a tuple.
+  static Optional<List<Part>> decodeAny(Key key) {
+    try {
+      return Optional.of(key.toTuple().stream().map(TupleKeys::part).toList())
+          .filter(parts -> encode(parts).equals(key));
+    } catch (IllegalArgumentException noTuple) {
+      return Optional.empty();
+    }
+  }
+
   private static Object content(Part part) {
     return switch (part.getTypeCase()) {
       case TEXT -> part.getText();

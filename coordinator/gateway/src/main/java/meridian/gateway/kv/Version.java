@@ -1,7 +1,6 @@
 package meridian.gateway.kv;
 
 import java.util.Optional;
-import meridian.client.From;
 import meridian.client.ReadOptions;
 import meridian.client.Result;
 import meridian.model.Timestamp;
@@ -38,8 +37,8 @@ record Version(Timestamp timestamp, boolean isIntermediate) {
   }
 
   /// Returns the start position for a watch that must see every write after this version.
-  From laterChanges() {
-    return From.after(isIntermediate ? new Timestamp(timestamp.packed() - 1) : timestamp);
+  Timestamp beforeLaterChanges() {
+    return isIntermediate ? new Timestamp(timestamp.packed() - 1) : timestamp;
   }
 
   ReadOptions snapshot() {

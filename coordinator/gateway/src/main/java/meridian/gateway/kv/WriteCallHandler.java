@@ -4,12 +4,14 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.meridian.v1.AddRequest;
 import dev.meridian.v1.CallRequest;
+import dev.meridian.v1.CommitRequest;
 import dev.meridian.v1.OutcomeRequest;
 import dev.meridian.v1.OutcomeResponse;
 import dev.meridian.v1.ProgramResponse;
 import dev.meridian.v1.RunRequest;
 import dev.meridian.v1.WriteResponse;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -28,6 +30,7 @@ import meridian.model.Value;
 import meridian.program.Procedure;
 import meridian.program.Program;
 import meridian.program.ProgramCall;
+import meridian.txn.ParkedTurns;
 
 /// Implements the write calls and the Outcome call.
 ///
@@ -36,15 +39,34 @@ import meridian.program.ProgramCall;
 record WriteCallHandler(Database db, String user) {
   private static final int PROGRAM_CHARS_MAX = 4 * Limits.PROGRAM_BYTES_MAX;
 
-  Message commit(Message request, ConditionalCommit commit) {
+  Message write(Message request, Mutation mutation) {
+    return apply(request, ConditionalCommit.of(mutation), Optional.empty());
+  }
+
+  Message commit(CommitRequest request) {
+    Optional<ParkedTurns> turns = HoldToken.of(request, db).map(HoldToken::turns);
+    try {
+      return apply(request, ConditionalCommit.of(request), turns);
+    } finally {
+      turns.ifPresent(db.stateless()::release);
+    }
+  }
+
+  private Message apply(Message request, ConditionalCommit commit, Optional<ParkedTurns> turns) {
     Message response = WriteResponse.getDefaultInstance();
     Function<Transaction, Message> work =
         tx -> {
+          turns.ifPresent(own -> db.stateless().admit(tx, own));
           commit.applyTo(tx);
           return response;
         };
     return IdempotencyReceipt.of(user, request)
-        .map(receipt -> receipt.execute(db, response, work))
+        .map(
+            receipt ->
+                commit
+                    .asProgram()
+                    .flatMap(steps -> receipt.tryUpdate(db, steps, Map.of(), response))
+                    .orElseGet(() -> receipt.execute(db, response, work)))
         .or(
             () ->
                 commit
@@ -105,21 +127,43 @@ record WriteCallHandler(Database db, String user) {
 
   /// Runs a program, at most once if the request has an id.
   ///
-  /// @param source supplies the program. It is not called for a repeated request, whose procedure
-  ///   may have been removed
+  /// @param source supplies the program. It may fail for a repeated request, whose procedure may
+  ///   have been removed
   private Message execute(
       Message request, Supplier<ProgramCall> source, Function<Returned, Message> respond) {
     return IdempotencyReceipt.of(user, request)
         .map(
             receipt ->
-                receipt.execute(
-                    db,
-                    ProgramResponse.getDefaultInstance(),
-                    tx ->
-                        respond.apply(
-                            LocalPrograms.run(tx, source.get(), Mutation::checkWritable))))
+                tryOnServers(receipt, source)
+                    .orElseGet(
+                        () ->
+                            receipt.execute(
+                                db,
+                                ProgramResponse.getDefaultInstance(),
+                                tx ->
+                                    respond.apply(
+                                        LocalPrograms.run(
+                                            tx, source.get(), Mutation::checkWritable)))))
         .orElseGet(() -> execute(source.get(), respond))
         .complete(db);
+  }
+
+  /// Runs a program together with its receipt on the servers, where it queues instead of
+  /// conflicting. That excludes a program that returns values, because it could not encode them for
+  /// the receipt.
+  private Optional<WriteCallResult> tryOnServers(
+      IdempotencyReceipt receipt, Supplier<ProgramCall> source) {
+    ProgramCall call;
+    try {
+      call = source.get();
+      call.footprint().writes().forEach(Mutation::checkWritable);
+    } catch (CallFailure | PermanentException refused) {
+      return Optional.empty(); // the transaction reports this, unless it finds a receipt
+    }
+    return call.mayStray() || !call.program().returnedNames().isEmpty()
+        ? Optional.empty()
+        : receipt.tryUpdate(
+            db, call.program().steps(), call.arguments(), ProgramResponse.getDefaultInstance());
   }
 
   /// Runs a program, normally on the servers. If its keys depend on the values that it reads, it
@@ -188,7 +232,7 @@ record WriteCallHandler(Database db, String user) {
           }
           case Outcome.Aborted _ -> OutcomeResponse.newBuilder();
           case Outcome.Unknown(Outcome.Token token) ->
-              throw CallFailure.unknownOutcome(Tokens.format(token));
+              throw CallFailure.unknownOutcome(Tokens.format(token)).resendable();
         };
     return response.setSession(db.sessionToken()).build();
   }

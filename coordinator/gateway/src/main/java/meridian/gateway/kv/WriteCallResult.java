@@ -20,6 +20,8 @@ record WriteCallResult(Message response, Optional<Version> version, boolean isRe
         .setField(MessageFields.field(response, "version"), version.map(Version::number).orElse(0L))
         .setField(MessageFields.field(response, "replayed"), isReplayed)
         .setField(MessageFields.field(response, "session"), sessionToken(db))
+        .setField(
+            MessageFields.field(response, "epoch"), EpochToken.format(db.stateless().recentEpoch()))
         .build();
   }
 

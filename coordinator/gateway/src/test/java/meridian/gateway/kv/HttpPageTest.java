@@ -106,7 +106,8 @@ class HttpPageTest {
             .findFirst()
             .orElseThrow();
     String text =
-        Files.readString(page).replace("localhost:6101", "127.0.0.1:" + port.server.port());
+        (Files.readString(page) + Files.readString(page.resolveSibling("http-locks.md")))
+            .replace("localhost:6101", "127.0.0.1:" + port.server.port());
     List<String> blocks =
         BLOCK
             .matcher(text)

@@ -95,6 +95,7 @@ class HttpPortTest {
     var expected =
         WriteResponse.newBuilder()
             .setVersion(version.packed())
+            .setEpoch("e0-0")
             .setSession(db.sessionToken())
             .build();
     callers.close();
@@ -140,7 +141,7 @@ class HttpPortTest {
   @Test
   void aGrpcCallCountsUntilItsResponseHasLeft() throws Exception {
     Vertx vertx = NodeServer.vertx(1);
-    var limits = new PortLimits(9, 1, Duration.ofSeconds(60));
+    var limits = new PortLimits(9, 1, 1, Duration.ofSeconds(60));
     try (var port = new TestPort(callers, MessageBudget.ofHeap(), limits)) {
       var smallWindow =
           new HttpClientOptions()
@@ -253,7 +254,7 @@ class HttpPortTest {
   void slowUploadsAndSurplusConnectionsEnd() throws Exception {
     try (var port =
             new TestPort(
-                callers, MessageBudget.ofHeap(), new PortLimits(1, 9, Duration.ofMillis(50)));
+                callers, MessageBudget.ofHeap(), new PortLimits(1, 9, 9, Duration.ofMillis(50)));
         Socket slow = upload(port, "localhost", "{")) {
       assertEquals(503, status(slow));
       assertThrows(IllegalStateException.class, () -> port.client.post("scan", "{}"));

@@ -53,7 +53,11 @@ public record JsonClient(HttpClient http, String base, Map<String, String> heade
   }
 
   public Stream<JsonObject> watch(String body) {
-    return send("/v1/watch", json(body), HttpResponse.BodyHandlers.ofLines())
+    return stream("watch", body);
+  }
+
+  Stream<JsonObject> stream(String call, String body) {
+    return send("/v1/" + call, json(body), HttpResponse.BodyHandlers.ofLines())
         .body()
         .map(JsonObject::new);
   }

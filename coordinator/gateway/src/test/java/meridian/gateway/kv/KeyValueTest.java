@@ -470,7 +470,8 @@ class KeyValueTest {
   @Tag("slow")
   void oneConnectionCarriesAllWatchesAndSurvivesTheirResets() throws Exception {
     Vertx vertx = NodeServer.vertx(1);
-    try (var own = new TestPort(server.callers())) {
+    var limits = new PortLimits(9, 9, 1_024, Duration.ofMinutes(1));
+    try (var own = new TestPort(server.callers(), MessageBudget.ofHeap(), limits)) {
       var client =
           vertx.createHttpClient(
               new HttpClientOptions()
@@ -485,9 +486,7 @@ class KeyValueTest {
                   .await();
       String watch = JsonObject.of("key", "idle").encode();
       var watches =
-          Stream.generate(() -> post.apply("watch", watch))
-              .limit(PortLimits.DEFAULT.calls())
-              .toList();
+          Stream.generate(() -> post.apply("watch", watch)).limit(limits.waiting()).toList();
       assertEquals(watches.size(), watches.stream().filter(one -> one.statusCode() == 200).count());
       assertEquals(503, post.apply("watch", watch).statusCode());
       assertEquals(200, post.apply("get", "{}").statusCode());
@@ -530,7 +529,7 @@ class KeyValueTest {
         new TestPort(
             server.callers(),
             MessageBudget.ofHeap(),
-            new PortLimits(9, 1, Duration.ofMinutes(1)))) {
+            new PortLimits(9, 1, 1, Duration.ofMinutes(1)))) {
       try (var _ = small.client.watch("{'key': 'idle'}")) {
         small.client.fails(503, "limit", "watch", "{'after': 'x'}");
         assertEquals(List.of(), small.client.values("idle"));
@@ -572,6 +571,22 @@ scan | {'limit': 0} | limit
 run | {'program': 'put'} | program
 outcome | {'outcomeToken': 'x'} | token
 watch | {'after': 'x'} | token
+watch | {'heartbeat': '1ms'} | 100ms
+watch | {'feed': 'f', 'key': 'k'} | own keys
+put | {'key': 'bad', 'value': '', 'lease': ''} | lease id
+put | {'key': 'bad', 'value': '', 'lease': '', 'ttl': '1s'} | only one
+put | {'key': 'bad', 'value': '', 'firstEpoch': 'e0-0'} | needs a requestId
+put | {'key': 'bad', 'value': '', 'firstEpoch': '', 'requestId': 'e'} | firstEpoch
+commit | {'writes': [{}]} | write is empty
+commit | {'writes': [{}], 'delete': [{'key': 'bad'}]} | move all
+commit | {'locks': [{'key': 'bad'}]} | fencing token
+deleterange | {'prefix': ''} | all keys
+get | {'keys': ['bad'], 'forUpdate': true, 'reads': 'nearest'} | omit reads
+release | {} | hold
+grant | {} | ttl
+lock | {'key': 'bad', 'lease': '0000000000000000'} | claim
+lock | {'key': 'bad', 'wait': '2m'} | wait
+getfeed | {} | name
 """
         .lines()
         .map(line -> line.split(" \\| ", -1))

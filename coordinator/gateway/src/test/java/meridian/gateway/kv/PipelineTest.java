@@ -43,7 +43,7 @@ class PipelineTest {
   private final MessageBudget budget = new MessageBudget(4 << 20);
 
   private TestPort port(int calls, Duration transfer) throws IOException {
-    return new TestPort(callers, budget, new PortLimits(9, calls, transfer));
+    return new TestPort(callers, budget, new PortLimits(9, calls, calls, transfer));
   }
 
   private TestPort port() throws IOException {
@@ -212,14 +212,14 @@ class PipelineTest {
 
   @Test
   void aPipelineLeavesSlotsForOthersAndReturnsItsOwn() {
-    var admission = new CallAdmission(16);
+    var admission = new CallAdmission(16, 1);
     assertEquals(9, fill(admission));
     for (int remaining = 8; remaining >= 0; remaining--) {
       admission.endOperation(remaining);
     }
     assertEquals(
         List.of(9, 5, 3, 2, 1, 1), Stream.generate(() -> fill(admission)).limit(6).toList());
-    assertEquals(CallAdmission.PIPELINE_DEPTH_MAX, fill(new CallAdmission(1_024)));
+    assertEquals(CallAdmission.PIPELINE_DEPTH_MAX, fill(new CallAdmission(1_024, 1)));
   }
 
   private static int fill(CallAdmission admission) {

@@ -25,11 +25,13 @@ class RequestFuzzTest {
 
   @Test
   void aDamagedTokenIsRefusedAndNeverMisread() {
+    var hold = new HoldToken(Timestamp.ofMillis(7), 1, 2, List.of(RANGE.start()));
     var page = new PageToken(RANGE, Optional.of(Timestamp.ofMillis(7)));
     Fuzzer.run(
         _ ->
             List.of(
                 token(SEEN, SEEN.format(), ReadToken::parse),
+                token(hold, hold.format(), HoldToken::parse),
                 token(
                     page, page.format(false), text -> PageToken.parse(text, KeyRange.ALL, false))));
   }

@@ -307,6 +307,12 @@ public final class MetricCatalog {
           Metric.Type.HISTOGRAM,
           "call,outcome",
           "On a gateway: duration of key-value calls");
+  public static final Metric GATEWAY_WAITING =
+      add(
+          "meridian_gateway_waiting_calls",
+          Metric.Type.GAUGE,
+          "",
+          "On a gateway: open watches, observers and lock calls");
   public static final Metric FEDERATION_HEIGHT =
       add(
           "meridian_federation_height",

@@ -28,6 +28,7 @@ public final class MixedLoad {
 
   private final TrimmedQueueWorkload queue = new TrimmedQueueWorkload();
   private final RepeatedRequests requests = new RepeatedRequests();
+  private final GatewayLocks gatewayLocks = new GatewayLocks();
   private final ProgramBursts programs = new ProgramBursts();
   private final ContinuousBackup backup = new ContinuousBackup();
   private final AbandonedLockScenario lock = new AbandonedLockScenario();
@@ -164,6 +165,9 @@ public final class MixedLoad {
       tasks.add(new LeaseHolder(session, cluster.world().tally(), chance));
       tasks.add(
           new BlockingTask(session, task -> requests.send(task, cluster.world().tally(), chance)));
+      tasks.add(
+          new BlockingTask(
+              session, task -> gatewayLocks.step(task, cluster.world().tally(), chance)));
       if (runsBackup) {
         tasks.add(new BlockingTask(session, task -> backup.follow(task, cluster, chance)));
       } else {

@@ -1,5 +1,9 @@
 package meridian.simulate.workload;
 
+import com.google.protobuf.Message;
+import dev.meridian.v1.AddRequest;
+import dev.meridian.v1.AddResponse;
+import dev.meridian.v1.Failure;
 import java.time.Duration;
 import java.util.Optional;
 import meridian.gateway.kv.SimulatedGateway;
@@ -22,13 +26,21 @@ final class RepeatedRequests {
     task.sleep(chance.between(1, 1_000_000));
     long number = chance.percent(25) ? chance.between(1, answered + 1) : answered + 1;
     Duration timeout = Duration.ofMillis(chance.percent(30) ? chance.between(1, 300) : 4_000);
-    SimulatedGateway.increment(task.database().withTimeout(timeout), KEY, "request-" + number)
-        .ifPresent(
-            sum -> {
-              Invariant.check(sum == number, "request %s has returned %s", number, sum);
-              answered = Math.max(answered, number);
-              counters.count(ANSWERED);
-            });
+    var request =
+        AddRequest.newBuilder().setKey(KEY).setDelta(1).setRequestId("request-" + number).build();
+    Message response = SimulatedGateway.call(task.database().withTimeout(timeout), request);
+    if (response instanceof Failure failure) {
+      Invariant.check(
+          failure.getRetry().equals("resend"),
+          "request %s has failed: %s",
+          number,
+          failure.getMessage());
+      return;
+    }
+    long sum = ((AddResponse) response).getValue();
+    Invariant.check(sum == number, "request %s has returned %s", number, sum);
+    answered = Math.max(answered, number);
+    counters.count(ANSWERED);
   }
 
   /// Checks that the counter equals the number of answered requests, or one more, since the last

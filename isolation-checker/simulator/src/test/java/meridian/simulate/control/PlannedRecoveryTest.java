@@ -7,6 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.meridian.v1.AddRequest;
+import dev.meridian.v1.AddResponse;
+import dev.meridian.v1.Failure;
+import dev.meridian.v1.StatusRequest;
+import dev.meridian.v1.StatusResponse;
 import java.util.List;
 import java.util.Optional;
 import meridian.client.Batch;
@@ -86,6 +91,29 @@ class PlannedRecoveryTest {
               Outcome.Aborted.class,
               client.call(
                   operator, db -> outcomeInS2(db, new TxnId(db.now(), torn.incarnation(), 99, 0))));
+        });
+  }
+
+  /// N32: the counter is in s1, and its receipt and the lock are in s2.
+  @Test
+  void aRequestWhoseReceiptIsLostIsNotAppliedAgain() {
+    play(
+        (cluster, operator) -> {
+          var first = new ScriptedGateway(cluster, operator, LOST.getFirst());
+          var second = new ScriptedGateway(cluster, operator, SURVIVOR);
+          String epoch = second.call(StatusRequest.newBuilder(), StatusResponse.class).getEpoch();
+          lagIn(S2, cluster, operator);
+          var add = AddRequest.newBuilder().setKey("a-torn").setDelta(1).setRequestId("torn");
+          first.call(add, AddResponse.class);
+          long lostToken = first.lock(first.claim("z-lock")).getToken();
+          lose(cluster, operator);
+          new RecoveryEpisode(cluster, operator, LOST).recover(() -> {});
+
+          Failure refusal = second.call(add.setFirstEpoch(epoch), Failure.class);
+          assertEquals("OUTCOME_UNKNOWN never", refusal.getReason() + " " + refusal.getRetry());
+          add.setRequestId("next").setFirstEpoch(refusal.getEpoch());
+          assertEquals(2, second.call(add, AddResponse.class).getValue());
+          assertTrue(second.lock(second.claim("z-lock")).getToken() > lostToken);
         });
   }
 

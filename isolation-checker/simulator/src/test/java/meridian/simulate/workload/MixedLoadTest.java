@@ -40,6 +40,7 @@ class MixedLoadTest {
         Seeds.reached(
             ContinuousBackup.RESTORES,
             RepeatedRequests.ANSWERED,
+            GatewayLocks.FENCED_WRITES,
             LeaseHolder.RENEWED,
             SimStores.WITH_RUNS,
             SimStores.JOURNAL_READS));

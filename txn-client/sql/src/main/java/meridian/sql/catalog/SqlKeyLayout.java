@@ -18,7 +18,8 @@ public final class SqlKeyLayout {
   /// The key of the catalog version and of the highest assigned definition number.
   static final Key VERSION = Key.wrap(of(0).nullValue().toBytes());
 
-  private static final KeyRange NUMBERED =
+  /// The keys that are [reserved][#isReserved].
+  public static final KeyRange NUMBERED =
       new KeyRange(
           Key.wrap(table(Long.MIN_VALUE)), KeyRange.prefix(Key.wrap(table(Long.MAX_VALUE))).end());
 

@@ -1,0 +1,122 @@
+package meridian.simulate.control;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.meridian.v1.CommitRequest;
+import dev.meridian.v1.DeleteRequest;
+import dev.meridian.v1.EmptyResponse;
+import dev.meridian.v1.GetRequest;
+import dev.meridian.v1.GetResponse;
+import dev.meridian.v1.HeldLock;
+import dev.meridian.v1.KeepAliveRequest;
+import dev.meridian.v1.LeaderRequest;
+import dev.meridian.v1.LeaderResponse;
+import dev.meridian.v1.ReleaseRequest;
+import dev.meridian.v1.WriteResponse;
+import java.util.List;
+import meridian.gateway.kv.SimulatedGateway;
+import meridian.model.NodeId;
+import meridian.shard.Tuning;
+import meridian.simulate.kernel.Trace;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Sends the calls of one caller to different gateways (rules X10, X18 and L16).
+@Tag("slow")
+class StatelessGatewayTest {
+  private final ControlCluster cluster =
+      new ControlCluster(1, ControlPlan.of(3, 3, Tuning.DEFAULT, 1_000), Trace.silent());
+  private final SimOperator operator = new SimOperator(cluster, 25 * SimOperator.SECONDS);
+  private ScriptedGateway one;
+  private ScriptedGateway two;
+
+  @BeforeEach
+  void start() {
+    operator.awaitSetup();
+    operator.stopClients();
+    one = new ScriptedGateway(cluster, operator, new NodeId(1));
+    two = new ScriptedGateway(cluster, operator, new NodeId(2));
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void aClaimKeepsItsTokenItsPlaceAndItsEnd() {
+    var holder = one.claim("lock");
+    var first = holder.clone().setClaim("first").setWait("1ms");
+    var second = one.claim("lock").setWait("1ms");
+    var refused = holder.clone().setClaim("refused");
+    long token = one.lock(holder).getToken();
+    assertEquals(token, two.lock(holder).getToken());
+    for (var claim : List.of(first, second, refused)) {
+      assertFalse(one.lock(claim).getAcquired());
+    }
+    two.unlock(holder);
+    assertFalse(two.lock(second).getAcquired());
+    assertTrue(two.lock(first).getToken() > token);
+    one.unlock(second);
+    one.unlock(first);
+
+    assertEquals("LOCK_LOST", one.failure(holder));
+    assertFalse(two.lock(refused).getAcquired());
+    assertTrue(two.lock(holder.setClaim("new")).getAcquired());
+  }
+
+  @Test
+  void aFormerHolderCanDoNothing() {
+    var former = one.claim("lock");
+    var held = HeldLock.newBuilder().setKey("lock").setToken(one.lock(former).getToken());
+    var commit = CommitRequest.newBuilder().addLocks(held);
+    commit.addPutBuilder().setKey("z").setValue("1");
+    two.call(commit, WriteResponse.class);
+    two.call(DeleteRequest.newBuilder().setKey("lock"), WriteResponse.class);
+    long token = two.lock(two.claim("lock")).getToken();
+
+    assertEquals("LOCK_LOST", one.failure(commit));
+    assertEquals("LOCK_LOST", one.failure(former));
+    assertEquals(
+        "LOCK_LOST",
+        one.failure(KeepAliveRequest.newBuilder().setLease(former.getLease()).addLocks(held)));
+    one.unlock(former);
+    assertEquals(
+        token,
+        one.call(LeaderRequest.newBuilder().setKey("lock"), LeaderResponse.class)
+            .getLeader()
+            .getToken());
+  }
+
+  @Test
+  void aHoldMovesBetweenGateways() {
+    var third = new ScriptedClient(cluster, new NodeId(3));
+    var get = GetRequest.newBuilder().addKeys("hot").setForUpdate(true);
+    GetResponse read = one.call(get, GetResponse.class);
+    var waiter = third.start(db -> (GetResponse) SimulatedGateway.call(db, get.build()));
+    for (int i = 0; i < 3; i++) {
+      operator.pause(SimOperator.SECONDS);
+      two.call(GetRequest.newBuilder().setHold(read.getHold()), GetResponse.class);
+    }
+    assertFalse(waiter.isDone());
+
+    var commit =
+        CommitRequest.newBuilder()
+            .addAllUnchanged(read.getSeenList())
+            .setHold(read.getHold())
+            .setTimeout("500ms");
+    commit.addPutBuilder().setKey("hot").setValue("1");
+    two.call(commit, WriteResponse.class);
+    operator.pause(SimOperator.SECONDS / 4);
+    assertTrue(waiter.isDone());
+    assertEquals("1", waiter.join().getRows(0).getValue());
+    assertEquals("CONDITION_FAILED", one.failure(commit));
+
+    two.call(ReleaseRequest.newBuilder().setHold(waiter.join().getHold()), EmptyResponse.class);
+    assertTrue(one.call(get.setTimeout("300ms"), GetResponse.class).hasHold());
+  }
+}
