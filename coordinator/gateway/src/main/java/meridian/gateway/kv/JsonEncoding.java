@@ -1,5 +1,7 @@
 package meridian.gateway.kv;
 
+import com.fasterxml.jackson.core.util.JsonRecyclerPools;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
@@ -22,7 +24,9 @@ record JsonEncoding() implements Encoding {
   static final String SINGLE = "application/json";
   static final String STREAM = "application/x-ndjson";
 
-  private static final JsonFactory JSON = new JsonFactory();
+  
+/// By default, Jackson would keep buffers for each thread, and so for each open watch.
+private static final JsonFactory JSON = JsonFactory.builder().recyclerPool(JsonRecyclerPools.sharedBoundedPool()).build();
 
   @Override
   public Message decode(byte[] body, Message type, CallMemoryBudget allowance) {

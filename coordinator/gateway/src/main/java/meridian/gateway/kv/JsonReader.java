@@ -1,5 +1,7 @@
 package meridian.gateway.kv;
 
+import com.fasterxml.jackson.core.util.JsonRecyclerPools;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -35,7 +37,7 @@ final class JsonReader {
   private static final int STRING_CHARS_MAX = 2 * Limits.VALUE_BYTES_MAX;
 
   private static final JsonFactory JSON =
-      JsonFactory.builder()
+      JsonFactory.builder().recyclerPool(JsonRecyclerPools.sharedBoundedPool())
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
           .streamReadConstraints(

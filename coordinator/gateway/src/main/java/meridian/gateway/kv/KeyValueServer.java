@@ -43,7 +43,7 @@ public final class KeyValueServer implements AutoCloseable {
   /// reporting an error. It is therefore higher than the limits on uploads, calls and watches
   /// combined, so that a caller reaches one of those first and gets an error.
   private static final int STREAMS_MAX =
-      PortLimits.DEFAULT.waiting() + 4 * PortLimits.DEFAULT.calls();
+      PortLimits.DEFAULT.connections();
 
   /// The limit on HTTP/2 stream resets. It is high because a client ends each watch with a reset. A
   /// client cannot use resets to start unbounded work, since a call counts against the limit on

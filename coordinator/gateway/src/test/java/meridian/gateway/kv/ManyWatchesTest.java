@@ -1,5 +1,7 @@
 package meridian.gateway.kv;
 
+import meridian.gateway.access.MessageBudget;
+
 import static meridian.gateway.access.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -54,7 +56,7 @@ class ManyWatchesTest extends TwoGateways {
   @Timeout(300)
   void oneGatewayServesTenThousandWatches() throws Exception {
     Vertx vertx = NodeServer.vertx(1);
-    try (var port = new TestPort(server.callers())) {
+    try (var port = new TestPort(server.callers(), MessageBudget.ofHeap(), PortLimits.ofHeap(512 << 20))) {
       var separate =
           vertx.createHttpClient(
               new HttpClientOptions(), new PoolOptions().setHttp1MaxSize(CONNECTIONS));
