@@ -24,6 +24,7 @@ public final class MutantBank {
           "coordinator/cli/src/main/java",
           "coordinator/core/src/main/java",
           "coordinator/federation/src/main/java",
+          "coordinator/gateway/src/main/java",
           "coordinator/server/src/main/java",
           "shard-server/src/main/java",
           "txn-client/backup/src/main/java",

@@ -1,9 +1,8 @@
 package meridian.gateway.kv;
 
-import com.fasterxml.jackson.core.util.JsonRecyclerPools;
-
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MapEntry;
@@ -24,9 +23,9 @@ record JsonEncoding() implements Encoding {
   static final String SINGLE = "application/json";
   static final String STREAM = "application/x-ndjson";
 
-  
-/// By default, Jackson would keep buffers for each thread, and so for each open watch.
-private static final JsonFactory JSON = JsonFactory.builder().recyclerPool(JsonRecyclerPools.sharedBoundedPool()).build();
+  /// By default, Jackson would keep buffers for each thread, and so for each open watch.
+  private static final JsonFactory JSON =
+      JsonFactory.builder().recyclerPool(JsonRecyclerPools.sharedBoundedPool()).build();
 
   @Override
   public Message decode(byte[] body, Message type, CallMemoryBudget allowance) {

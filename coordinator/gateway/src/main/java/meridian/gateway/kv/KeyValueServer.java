@@ -42,8 +42,7 @@ public final class KeyValueServer implements AutoCloseable {
   /// The limit on concurrent HTTP/2 streams. A client that reaches it queues further calls without
   /// reporting an error. It is therefore higher than the limits on uploads, calls and watches
   /// combined, so that a caller reaches one of those first and gets an error.
-  private static final int STREAMS_MAX =
-      PortLimits.DEFAULT.connections();
+  private static final int STREAMS_MAX = PortLimits.DEFAULT.connections();
 
   /// The limit on HTTP/2 stream resets. It is high because a client ends each watch with a reset. A
   /// client cannot use resets to start unbounded work, since a call counts against the limit on

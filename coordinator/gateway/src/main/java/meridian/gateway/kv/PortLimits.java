@@ -11,15 +11,15 @@ import java.time.Duration;
 /// @param transfer the timeout for receiving a request or sending a response
 record PortLimits(int connections, int calls, int waiting, Duration transfer) {
   /// Leaves room for other work: an idle watch with its connection takes about half of this.
-private static final int HEAP_BYTES_PER_WATCH = 40 << 10;
+  private static final int HEAP_BYTES_PER_WATCH = 40 << 10;
 
-private static final int CALLS = 1_024;
-private static final int WAITING_MAX = 16_384;
+  private static final int CALLS = 1_024;
+  private static final int WAITING_MAX = 16_384;
 
-static final PortLimits DEFAULT = ofHeap(Runtime.getRuntime().maxMemory());
+  static final PortLimits DEFAULT = ofHeap(Runtime.getRuntime().maxMemory());
 
-static PortLimits ofHeap(long bytes) {
-  int waiting = Math.clamp(bytes / HEAP_BYTES_PER_WATCH, CALLS, WAITING_MAX);
-  return new PortLimits(waiting + 4 * CALLS, CALLS, waiting, Duration.ofSeconds(60));
-}
+  static PortLimits ofHeap(long bytes) {
+    int waiting = Math.clamp(bytes / HEAP_BYTES_PER_WATCH, CALLS, WAITING_MAX);
+    return new PortLimits(waiting + 4 * CALLS, CALLS, waiting, Duration.ofSeconds(60));
+  }
 }

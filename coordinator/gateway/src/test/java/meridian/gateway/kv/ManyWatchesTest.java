@@ -1,7 +1,5 @@
 package meridian.gateway.kv;
 
-import meridian.gateway.access.MessageBudget;
-
 import static meridian.gateway.access.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -28,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import meridian.client.Batch;
+import meridian.gateway.access.MessageBudget;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.runtime.grpc.NodeServer;
@@ -56,7 +55,8 @@ class ManyWatchesTest extends TwoGateways {
   @Timeout(300)
   void oneGatewayServesTenThousandWatches() throws Exception {
     Vertx vertx = NodeServer.vertx(1);
-    try (var port = new TestPort(server.callers(), MessageBudget.ofHeap(), PortLimits.ofHeap(512 << 20))) {
+    try (var port =
+        new TestPort(server.callers(), MessageBudget.ofHeap(), PortLimits.ofHeap(512 << 20))) {
       var separate =
           vertx.createHttpClient(
               new HttpClientOptions(), new PoolOptions().setHttp1MaxSize(CONNECTIONS));
