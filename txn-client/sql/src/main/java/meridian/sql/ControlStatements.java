@@ -1,5 +1,7 @@
 package meridian.sql;
 
+import java.util.function.Consumer;
+
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
@@ -17,7 +19,7 @@ record ControlStatements(
     SqlSession session,
     UserTransaction transaction,
     CatalogCache known,
-    StatementDispatcher dispatcher) {
+    StatementDispatcher dispatcher, Consumer<String> warnings) {
   Optional<String> run(ClassifiedStatement plan) throws SQLException {
 
     switch (plan.kind()) {
@@ -36,7 +38,7 @@ record ControlStatements(
 
       case UPGRADE_CATALOG -> session.upkeep().upgradeCatalog(transaction.isOpen());
       case REINDEX -> session.upkeep().reindex(plan.sql(), transaction.isOpen());
-      case GRANT -> privileges().change(Grant.parse(plan.sql()));
+      case GRANT -> grant(plan.sql());
       case SHOW_GRANTS -> {
         return Optional.of(privileges().show(Grant.shownFor(plan.sql())));
       }
@@ -91,7 +93,15 @@ record ControlStatements(
     session.refresh();
   }
 
-  private Privileges privileges() throws SQLException {
+  private void grant(String sql) throws SQLException {
+if (Grant.isVacuous(sql)) { warnings.accept("no privileges were changed: a schema has none of its own"); return; }
+Grant grant = Grant.parse(sql);
+try { privileges().change(grant); } catch (SQLException failed) {
+boolean isUnknownGrantee = "0LP01".equals(failed.getSQLState()) && String.valueOf(failed.getMessage()).matches("(?s).*(has no users|no user or role).*");
+if (!grant.isForPublic() || !isUnknownGrantee) { throw failed; }
+warnings.accept("no privileges were changed: PUBLIC holds none, so name a user or a role"); } }
+
+private Privileges privileges() throws SQLException {
     if (transaction.isOpen()) {
       throw new SQLException(
           "privileges cannot be changed within a transaction: COMMIT or ROLLBACK first", "25001");

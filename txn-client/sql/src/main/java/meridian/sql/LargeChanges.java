@@ -1,5 +1,7 @@
 package meridian.sql;
 
+import meridian.sql.syntax.SchemaAction;
+
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,7 +108,7 @@ public final class LargeChanges {
   }
 
   private static boolean changesSchema(ClassifiedStatement plan) {
-    return (plan.kind() == ClassifiedStatement.Kind.DEFINITION && !plan.createsTable())
+    return (plan.kind() == ClassifiedStatement.Kind.DEFINITION && !plan.createsTable() && !plan.hasAction(SchemaAction.Materialize.class))
         || SchemaChanges.isTruncate(plan);
   }
 

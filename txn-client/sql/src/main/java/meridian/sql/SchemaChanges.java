@@ -1,5 +1,7 @@
 package meridian.sql;
 
+import meridian.sql.syntax.SchemaAction;
+
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.Optional;
@@ -56,7 +58,10 @@ final class SchemaChanges {
 
   <T> T define(ClassifiedStatement plan, SqlSession.Work<T> work, StatementStats cost)
       throws SQLException {
-    Catalog before = engine.catalog();
+    if (plan.hasAction(SchemaAction.Materialize.class)) {
+// In steps, its query would see empty tables.
+return transact(cost, tx -> runner.run(tx, Optional.of(tx), plan, work, cost)); }
+Catalog before = engine.catalog();
     Optional<T> small = Optional.empty();
     try {
       small = withinBudget(engine.steps().rows(), DdlBatching.BYTES, plan, work, cost);

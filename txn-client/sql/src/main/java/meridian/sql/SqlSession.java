@@ -77,7 +77,7 @@ public final class SqlSession implements AutoCloseable {
     this.transaction = new UserTransaction(kv, engine, known, locking);
     this.planner = new StatementPlanner(engine, transaction, locking);
     this.dispatcher = new StatementDispatcher(kv, engine, known, transaction, locking);
-    this.controls = new ControlStatements(this, transaction, known, dispatcher);
+    this.controls = new ControlStatements(this, transaction, known, dispatcher, engine::warn);
     this.openQuery = new StreamingQuery(kv, engine, known);
     this.upkeep = new TableMaintenance(kv, engine);
     try {

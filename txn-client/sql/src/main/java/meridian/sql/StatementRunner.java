@@ -1,5 +1,15 @@
 package meridian.sql;
 
+import java.util.LinkedHashMap;
+
+import java.util.Map;
+
+import meridian.sql.catalog.Definition;
+
+import meridian.sql.syntax.SchemaAction;
+
+import meridian.sql.catalog.SqlKeyLayout;
+
 import java.sql.SQLException;
 import java.util.Optional;
 import meridian.client.Database;
@@ -119,7 +129,7 @@ final class StatementRunner {
           if (!isOutdated && outcome.error().isEmpty()) {
             locks.ifPresent(RowLocks::succeed);
             if (outcome.changed().isPresent()) {
-              accept(outcome.changed().get(), before, writer.orElseThrow());
+              accept(plan, outcome.changed().get(), before, writer.orElseThrow());
             }
             return outcome.result().orElseThrow();
           }
@@ -231,13 +241,21 @@ final class StatementRunner {
     return next;
   }
 
-  private void accept(Catalog after, Catalog before, Transaction tx) throws SQLException {
+  private void accept(ClassifiedStatement plan, Catalog after, Catalog before, Transaction tx) throws SQLException {
     if (!after.definitions().equals(before.definitions())) {
-      after.write(tx, before);
+      Map<Definition.Sequence, Long> counters = plan.hasAction(SchemaAction.SetIncrement.class) && !plan.hasAction(SchemaAction.Restart.class) ? continuedCounters(after, before, tx) : Map.of();
+after.write(tx, before);
       GrantTransfers.record(tx, before, after);
-      engine.adopt(after);
-    }
-  }
+      engine.adopt(after); counters.forEach(engine.sequences()::restart); } }
+
+/// Returns the counter of each sequence that has replaced one with another step. The transaction reads the old counter, and so conflicts with any later reservation from it.
+private Map<Definition.Sequence, Long> continuedCounters(Catalog after, Catalog before, Transaction tx) {
+var counters = new LinkedHashMap<Definition.Sequence, Long>();
+for (Definition.Sequence next : after.all(Definition.Sequence.class)) {
+if (before.named(next.name()).orElse(null) instanceof Definition.Sequence old && old.number() != next.number()) {
+long taken = engine.sequences().uncommittedCount(old).orElseGet(() -> tx.get(SqlKeyLayout.counter(old.number())).map(value -> value.asNumber().orElse(0)).orElse(0L));
+counters.put(next, next.counterAfter(old, taken)); } }
+return counters; }
 
   private void undo(
       Optional<Transaction> writer,

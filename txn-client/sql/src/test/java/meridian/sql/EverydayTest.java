@@ -102,8 +102,8 @@ class EverydayTest extends Cases {
   }
 
   @Test
-  void aTableStoresNoFunctionThatEarlierReleasesLack() {
-    fails("0A000", "SPLIT_PART", "create table t(s text check (split_part(s, '@', 2) <> ''))");
+  void aTableStoresNoAddedFunctionThatDependsOnTheSession() {
+    fails("0A000", "format", "create table t(s text check (format('%s', s) <> ''))");
     fails("0A000", "to_timestamp", "create table t(n int check (to_timestamp(n) is not null))");
   }
 

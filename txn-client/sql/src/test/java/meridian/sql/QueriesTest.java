@@ -1,5 +1,9 @@
 package meridian.sql;
 
+import meridian.sql.catalog.TableFormats;
+
+import java.util.Set;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -167,12 +171,14 @@ class QueriesTest extends Cases {
   }
 
   @Test
-  void storedDefinitionsCallOnlyWhatEarlierReleasesHave() throws SQLException {
+  void tablesOfTheFirstFormatCallOnlyWhatEarlierReleasesHave() throws SQLException {
     run(
         "create table t(s text check (upper(s) <> 'X'), j json, d text default lower('\"PUBLIC\".\"A\"('))");
     String stored = c.unwrap(SqlSession.class).catalog().definitions().toString();
     assertTrue(stored.contains("=UPPER(\"s\")"), stored);
-    fails("0A000", "views", "alter table t add check (j ->> 'a' = 'b')");
+    assertEquals(Set.of(), TableFormats.second(c.unwrap(SqlSession.class).catalog().definitions().values()));
+run("alter table t add check (j ->> 'a' = 'b')");
+assertEquals(Set.of(1L), TableFormats.second(c.unwrap(SqlSession.class).catalog().definitions().values()));
   }
 
   @Test

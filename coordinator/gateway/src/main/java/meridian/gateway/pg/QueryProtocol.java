@@ -143,7 +143,7 @@ final class QueryProtocol {
     names.closeStatement("");
     names.closePortal("");
     var commands = new ArrayDeque<Command>();
-    for (List<Node> statement : SqlTree.parse(sql)) {
+    for (List<Node> statement : statements(sql)) {
       commands.add(PgCommandParser.parse(statement));
     }
     if (commands.isEmpty()) {
@@ -171,7 +171,7 @@ final class QueryProtocol {
     if (parse.name().isEmpty()) {
       names.closeStatement("");
     }
-    List<List<Node>> statements = SqlTree.parse(parse.sql());
+    List<List<Node>> statements = statements(parse.sql());
     if (statements.size() > 1) {
       throw new SQLException("cannot insert multiple commands into a prepared statement", "42601");
     }
@@ -326,4 +326,6 @@ final class QueryProtocol {
   private static boolean isQuery(PgPreparedStatement statement) throws SQLException {
     return statement.command() instanceof Command.Sql(var nodes) && nodes.getFirst().is("select");
   }
+
+private List<List<Node>> statements(String text) throws SQLException { return settings.get(Setting.STANDARD_CONFORMING_STRINGS).equals("on") ? SqlTree.parse(text) : SqlTree.parseWithEscapes(text); }
 }

@@ -31,7 +31,7 @@ enum Setting {
   ROLE("none", text -> text),
   SESSION_AUTHORIZATION("", text -> text),
   SESSION_REPLICATION_ROLE("origin", oneOf("origin", "local")),
-  STANDARD_CONFORMING_STRINGS("on", oneOf("on")),
+  STANDARD_CONFORMING_STRINGS("on", Setting::bool),
   STATEMENT_TIMEOUT("1min", Durations::canonical),
   TIMEZONE("UTC", TimeZones::canonical),
   TRANSACTION_DEFERRABLE("off", Setting::bool),

@@ -1,5 +1,9 @@
 package meridian.gateway.pg;
 
+import org.junit.jupiter.api.io.TempDir;
+
+import meridian.gateway.access.TestServer;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -28,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class QueriesAsPostgresTest {
   @ParameterizedTest
-  @ValueSource(strings = {"queries.sql", "definitions.sql"})
+  @ValueSource(strings = {"queries.sql", "definitions.sql", "migrations.sql"})
   void onlyTheMarkedStatementsDiffer(String file) throws IOException, SQLException {
     Optional<Path> programs = Postgres.programs();
     assumeTrue(programs.isPresent(), "PostgreSQL is not installed");
@@ -74,7 +78,14 @@ class QueriesAsPostgresTest {
     }
   }
 
-  /// Returns the text to compare, followed by the message of any error.
+  @Test void aGrantToPublicWarnsThatItChangesNothing(@TempDir Path directory) throws Exception {
+try (var server = new TestServer(directory); var gateway = new TestGateway(server.callers()); Connection ours = gateway.connect(); Statement statement = ours.createStatement()) {
+statement.execute("create table t(a int)"); statement.execute("grant select on t to public");
+assertTrue(String.valueOf(statement.getWarnings()).contains("no privileges were changed"));
+assertEquals("0LP01", answer(ours, "grant select on t to ada").getFirst());
+assertEquals("0A000", answer(ours, "revoke all on schema public from ada").getFirst()); } }
+
+/// Returns the text to compare, followed by the message of any error.
   private static List<String> answer(Connection connection, String sql) {
     try (Statement statement = connection.createStatement()) {
       if (!statement.execute(sql)) {

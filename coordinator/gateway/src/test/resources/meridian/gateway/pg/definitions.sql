@@ -70,7 +70,7 @@ select id from e where m < 'happy' and id > 1
 select enum_range(null::mood), enum_first(null::mood), enum_last(null::mood)
 select x from unnest(enum_range(null::mood)) x order by x desc limit 1
 select id from e where ms @> '{ok}' or m = any ('{meh}')
-create table e2 as select m, ms from e -- differs: the command tag has no row count
+create table e2 as select m, ms from e
 insert into e2 values ('bad')
 drop type mood
 drop table e cascade

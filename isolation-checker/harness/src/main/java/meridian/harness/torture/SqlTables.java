@@ -36,7 +36,7 @@ record SqlTables(String run) {
               + " parent int references parent_$ on delete cascade)",
           "drop type if exists state_$; create type state_$ as enum ('new', 'done')",
           "create table if not exists job_$(id int primary key, state state_$ default 'new', price numeric, tags text[], name text)",
-          "create index if not exists by_price_$ on job_$(price)",
+          "create index if not exists by_price_$ on job_$(price)", "create index if not exists by_tags_$ on job_$ using gin(tags)",
           "create unique index if not exists one_open_$ on job_$(lower(name)) where state = 'new'",
           "create index if not exists by_alias_even_$ on even_$((alias || '!')) where v is not null",
           "create index if not exists by_alias_odd_$ on odd_$((alias || '!')) where v is not null",

@@ -96,7 +96,7 @@ public final class SqlWorkload implements Workload {
           "alter table child alter column n type int",
           "reindex table register",
           "create index if not exists by_upper on register(upper(v)) where k > 5",
-          "drop index if exists by_upper",
+          "drop index if exists by_upper", "create index if not exists by_tags on app.job using gin(tags)", "drop index if exists app.by_tags",
           "reindex table app.job",
           "alter type app.state add value if not exists 'held' before 'new'",
           "alter table register add column if not exists extra int default 7 not null",

@@ -113,7 +113,7 @@ final class AggregateCall {
               Type.INT8.as(Kind.INT4), binder.coercion.implicit(arguments.getFirst(), Type.INT4));
       case "percentile_disc/1", "percentile_cont/1" ->
           percentile(binder.coercion.implicit(arguments.getFirst(), Type.NUMERIC));
-      default -> ofH2(arguments);
+      default -> ofH2(arguments.stream().map(this::finiteIfStatistical).toList());
     };
   }
 
@@ -373,4 +373,8 @@ final class AggregateCall {
                         : binder.coercion.implicit(one, Type.INT8).wrapped("MERIDIAN_OFFSET(#)"))
             .toArray());
   }
+
+/// H2's statistics would turn NaN or Infinity into 0 or NULL.
+private Typed finiteIfStatistical(Typed value) {
+return binder.isGatewayStatement() && name.matches("(stddev|var|covar|corr|regr_(?!count)).*") && (value.stored().isFloat() || value.stored() == Kind.DECFLOAT) ? binder.library("statistical_input", value.type(), value) : value; }
 }

@@ -1,5 +1,7 @@
 package meridian.sql.bind;
 
+import java.util.ArrayList;
+
 import java.util.List;
 import java.util.Optional;
 import meridian.sql.lower.H2Text;
@@ -58,7 +60,7 @@ final class Arithmetic {
     }
     Typed result =
         operator.equals("/") ? quotient(left, right, common) : operation(operator, left, right);
-    return common.stored().isFloat() && binder.isGateway() && binder.isIn(Place.STATEMENT)
+    return common.stored().isFloat() && binder.isGatewayStatement()
         ? binder.library("float" + operator, result.type(), left, right)
         : result;
   }
@@ -143,10 +145,15 @@ final class Arithmetic {
     if (!value.kind().isNumber()) {
       return Optional.empty();
     }
-    if (hasPlaces) {
+    if (binder.isIn(Place.TABLE) && binder.isGateway() && name.matches("round|trunc.*|ceil.*|floor") && value.stored().isExact() && value.type().scale() == 0) {
+// H2 would drop the call, which a check needs once its column gets decimal places.
+var widened = new ArrayList<>(given);
+widened.set(0, operation("+", value, Constants.number("0.0")));
+return call(name, widened); }
+if (hasPlaces) {
       return Optional.of(scaled(name, value, number(given.getLast(), Type.INT4)));
     }
-    boolean isExact = binder.isGateway() && binder.isIn(Place.STATEMENT);
+    boolean isExact = binder.isGatewayStatement();
     List<Typed> arguments =
         given.stream()
             .map(

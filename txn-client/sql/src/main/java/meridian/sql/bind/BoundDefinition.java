@@ -10,11 +10,12 @@ import meridian.sql.types.Type;
 ///
 /// @param subject the stored name of the statement's subject; empty if it has none
 /// @param result the column types of a view or of CREATE TABLE AS
+/// @param query the query of such a statement, for H2; otherwise empty
 public record BoundDefinition(
     Statement.Utility statement,
     String subject,
     List<Declared> columns,
-    List<Type> result,
+    List<Type> result, String query,
     Optional<ComputedIndex> index) {
   /// A column whose type the statement declares.
   public record Declared(Statement.ColumnType written, Type type) {}

@@ -21,8 +21,12 @@ import meridian.sql.types.Type;
 /// function.
 final class Calls {
   private static final Set<String> VOLATILE =
-      Token.words("random rand random_uuid gen_random_uuid uuid secure_rand");
-  private static final Pattern PLAIN_NAME = Pattern.compile("\\w+");
+      Token.words("random rand random_uuid gen_random_uuid uuid secure_rand clock_timestamp");
+  
+/// The functions that see the padding of a CHAR.
+private static final Set<String> SEE_BLANKS = Token.words("~~ ~~* concat concat_ws format octet_length");
+
+private static final Pattern PLAIN_NAME = Pattern.compile("\\w+");
 
   private final Binder binder;
 
@@ -105,12 +109,14 @@ final class Calls {
                           arguments.getLast().type().isArray() ? type.array() : type,
                           checked(name) + "(#)",
                           arguments));
-      case "grouping" ->
+      // The operand stays, because it may be an aggregate.
+case "pg_typeof" -> Optional.of(Typed.of(Type.TEXT, "CASE WHEN #1 IS NULL THEN #2 ELSE #2 END", first, Typed.string(first.type().postgresName()))).filter(any -> arguments.size() == 1);
+case "grouping" ->
           Optional.of(
               new Typed(
                   Type.INT4,
                   Sql.node(Sql.Trait.GROUPING, arguments.stream().map(Typed::sql).toList())));
-      // A table's definition cannot call the library.
+      // In a definition, this form needs no library.
       case "array_length" ->
           binder.isIn(Place.TABLE) && arguments.size() == 2 && Casts.dimensions(first.type()) == 1
               ? Optional.of(
@@ -124,7 +130,7 @@ final class Calls {
           listed(name, arguments)
               .map(bound -> bound.wrapped(first.kind() == Kind.VECTOR ? "(# - 1)" : "#"));
       case "array_cat", "array_append" ->
-          binder.isIn(Place.STATEMENT) ? Optional.empty() : Optional.of(ofH2(name, arguments));
+          binder.prefersLibrary() ? Optional.empty() : Optional.of(ofH2(name, arguments));
       case "abs",
           "mod",
           "round",
@@ -143,13 +149,13 @@ final class Calls {
           "log10" ->
           binder.arithmetic.call(name, arguments);
       case "substr" ->
-          first.kind() == Kind.BYTEA && binder.isIn(Place.STATEMENT)
+          first.kind() == Kind.BYTEA && binder.prefersLibrary()
               ? listed("bytea_substr", arguments)
               : Optional.empty();
       default ->
           new DateCalls(binder, name, arguments)
               .bind()
-              .or(() -> new TextCalls(binder, name, arguments).bind());
+              .or(() -> new TextCalls(binder, name, SEE_BLANKS.contains(name) ? arguments : arguments.stream().map(binder.casts::unpadded).toList()).bind());
     };
   }
 

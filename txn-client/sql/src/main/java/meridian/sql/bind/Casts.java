@@ -81,8 +81,10 @@ final class Casts {
     if (type.kind() == Kind.INTERVAL) {
       return interval(value, name, type, isLiteral);
     }
-    if (isLiteral
-        && value.literal().filter(text -> text.matches(".*:\\d\\d\\.\\d{7}.*")).isPresent()
+    if (binder.isGatewayStatement() && type.kind().hasDate() && name.element().matches(".*\\([0-5]\\).*")) {
+Type exact = Type.of(type.kind());
+return binder.library("timestamp_for_rounding", exact, convert(value, exact)).cast(type, name.sql()); }
+if (isLiteral && !binder.isGateway() && value.literal().filter(text -> text.matches(".*:\\d\\d\\.\\d{7}.*")).isPresent()
         && name.element().matches("TIME(\\(6\\))?[A-Z ]*")) {
       // Keep the nanoseconds, for columns that store them.
       return Constants.read(value.literal().get(), resolve(new TypeName("", type.sql(), 0)))
@@ -96,7 +98,9 @@ final class Casts {
 
   private Typed interval(Typed value, TypeName name, Type type, boolean isLiteral) {
     if (!type.isMixedInterval()) {
-      boolean countsDays =
+      if (binder.isGateway() && value.kind().isText() && !name.element().contains("SECOND")) {
+throw SqlError.unsupported("a cast of a computed text to " + name.element(), "put the unit into the text, and cast it to INTERVAL"); }
+boolean countsDays =
           value.kind() == Kind.INT4 && value.type().equals(DateArithmetic.DAY_COUNT);
       return isLiteral && value.literal().isPresent()
           ? Intervals.standard(value.literal().get(), name, type, binder.isGateway())
@@ -136,10 +140,10 @@ final class Casts {
     if (type.isMixedInterval()) {
       return binder.library("interval", type, value);
     }
-    if (from.isText() || value.isUnknown()) {
-      return fromText(value, type, name);
-    }
-    if (from == Kind.JSON && (to.isNumber() || to == Kind.BOOL) && !binder.isIn(Place.TABLE)) {
+    if (to == Kind.FLOAT4 && (from.isText() || value.isUnknown() || from == Kind.FLOAT8 || from == Kind.NUMERIC) && binder.isGatewayStatement()) {
+return binder.library("float_to_real", type, from.isText() ? value.cast(Type.TEXT) : value); }
+if (from.isText() || value.isUnknown()) { return fromText(to == Kind.BYTEA ? padded(value) : value, type, name); }
+    if (from == Kind.JSON && (to.isNumber() || to == Kind.BOOL)) {
       return binder
           .library(
               "json_scalar",
@@ -156,12 +160,7 @@ final class Casts {
           .cast(type, from == Kind.FLOAT4 ? "DECFLOAT(6)" : "DECFLOAT(15)")
           .cast(type, name);
     }
-    if (to == Kind.FLOAT4
-        && (from == Kind.FLOAT8 || from == Kind.NUMERIC)
-        && binder.isGateway()
-        && binder.isIn(Place.STATEMENT)) {
-      return binder.library("float_to_real", type, value);
-    }
+    
     return (to.isInteger()
             ? roundedToEven(value)
                 .map(any -> binder.library("float_to_whole", Type.FLOAT8, value))
@@ -172,7 +171,7 @@ final class Casts {
 
   /// Rounds a float as PostgreSQL does, where that convention applies.
   Optional<Typed> roundedToEven(Typed value) {
-    return value.kind().isFloat() && binder.isGateway() && binder.isIn(Place.STATEMENT)
+    return value.kind().isFloat() && binder.isGatewayStatement()
         ? Optional.of(Typed.of(Type.FLOAT8, "MERIDIAN_ROUND_EVEN(#)", value))
         : Optional.empty();
   }
@@ -254,9 +253,7 @@ final class Casts {
       return binder.coercion.implicit(value, Type.TEXT);
     }
     Kind stored = value.stored();
-    if (stored.isText()) {
-      return value;
-    }
+    if (stored.isText()) { return unpadded(value); }
     if (value.kind().isNamedOid()) {
       return Typed.of(Type.TEXT, "#out(#)", value.kind().lowerName(), value);
     }
@@ -278,7 +275,7 @@ final class Casts {
 
   /// Restores the blanks of a CHAR(n), which H2 does not store.
   Typed padded(Typed value) {
-    return value.stored() == Kind.BPCHAR && binder.isGateway() && binder.isIn(Place.STATEMENT)
+    return value.stored() == Kind.BPCHAR && binder.isGatewayStatement()
         ? Typed.of(Type.TEXT, "RPAD(#, #)", value, value.type().precision())
         : value;
   }
@@ -287,6 +284,10 @@ final class Casts {
   Typed output(Typed value) {
     return value.kind() == Kind.BOOL && !binder.isIn(Place.TABLE)
         ? text(value).wrapped("LEFT(#, 1)")
-        : text(padded(value));
+        : text(value.kind() == Kind.BPCHAR ? padded(value).as(Type.TEXT) : value);
   }
+
+/// Removes the blanks from a CHAR of no fixed length, which H2 holds as a text.
+Typed unpadded(Typed value) {
+return value.kind() == Kind.BPCHAR && value.stored() == Kind.TEXT && binder.isGatewayStatement() ? Typed.of(Type.TEXT, "RTRIM(#)", value) : value; }
 }

@@ -1,5 +1,7 @@
 package meridian.sql.bind;
 
+import java.util.stream.Stream;
+
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -68,7 +70,7 @@ final class Coercion {
                 && value.type().isArray()
                 && !value.members().isEmpty()
                 && value.members().stream().allMatch(Typed::isUnknown));
-    return isNeeded ? binder.casts.convert(value, target.unlimited()) : value;
+    return isNeeded ? binder.casts.convert(value, target.unlimited()) : binder.casts.unpadded(value);
   }
 
   private Typed typed(Typed value, Type target) {
@@ -149,8 +151,12 @@ final class Coercion {
 
   /// Unifies the results of CASE or COALESCE. As in H2, a string that does not fit their type is an
   /// error only if a row needs it.
-  Unified unifyAlternatives(List<Typed> values) {
+  Unified unifyAlternatives(List<Typed> values) { return unifyAlternatives(values, Typed.NULL); }
+
+/// @param otherwise the ELSE of a CASE, which counts as the first value
+Unified unifyAlternatives(List<Typed> values, Typed otherwise) {
     Type type = common(values);
+if (binder.isGatewayStatement() && type.kind().isText() && values.stream().anyMatch(one -> one.kind() == Kind.BPCHAR)) { return withChar(values, otherwise); }
     List<Typed> fitting = values.stream().map(one -> fits(one, type) ? one : Typed.NULL).toList();
     Unified unified = unify(fitting);
     return new Unified(
@@ -160,7 +166,14 @@ final class Coercion {
             .toList());
   }
 
-  private boolean fits(Typed value, Type type) {
+  /// Among strings, the first with a type decides whether each CHAR keeps its blanks.
+private Unified withChar(List<Typed> values, Typed otherwise) {
+expectAlike(values);
+boolean isPadded = Stream.concat(Stream.of(otherwise), values.stream()).filter(one -> !one.isUnknown()).findFirst().orElseThrow().kind() == Kind.BPCHAR;
+Type type = isPadded ? Type.of(Kind.BPCHAR) : Type.TEXT;
+return new Unified(type, values.stream().map(one -> (isPadded ? binder.casts.padded(one) : binder.casts.text(one)).cast(type)).toList()); }
+
+private boolean fits(Typed value, Type type) {
     boolean isConvertedByH2 =
         type.kind().isNumber()
             || type.kind().hasDate()
@@ -215,6 +228,6 @@ final class Coercion {
         column.kind() == Kind.BOOL
             || (column.kind() == Kind.ENUM && value.literal().isPresent())
             || column.isArray();
-    return value.isUnknown() && isParsed ? implicit(value, column) : value;
+    return value.isUnknown() && isParsed ? implicit(value, column) : binder.casts.unpadded(value);
   }
 }

@@ -119,7 +119,9 @@ final class DateArithmetic {
         || (time.kind() == Kind.TIME && binder.isIn(Place.STATEMENT))) {
       return binder.library("plus_interval", type, time, signed);
     }
-    if (!isZoned || interval.stored() == Kind.HOURS || binder.isIn(Place.TABLE)) {
+    // What a table computes from its row must not depend on the session's zone.
+boolean keepsOffset = binder.isIn(Place.TABLE) && (!binder.isGateway() || time.has(Sql.Trait.COLUMN));
+if (!isZoned || interval.stored() == Kind.HOURS || keepsOffset) {
       return operation(type, time, operator, interval);
     }
     // H2 adds days and months at the value's own offset, and PostgreSQL in the session's zone.

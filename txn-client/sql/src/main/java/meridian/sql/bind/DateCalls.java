@@ -1,5 +1,7 @@
 package meridian.sql.bind;
 
+import java.util.regex.Matcher;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -31,14 +33,9 @@ final class DateCalls {
   /// Digits in a date format that are not part of a field, or text that must be skipped.
   private static final Pattern DIGITS = Pattern.compile("(?i)\"[^\"]*\"|HH24|HH12|FF\\d|(\\d+)");
 
-  /// The parts of a number's format to which H2 would apply Oracle's rules.
-  private static final Pattern ORACLE_NUMBER = Pattern.compile("(?i)[BCX]|[.D][09]*+[,G]");
+  private static final Pattern FRACTION = Pattern.compile("(?i)FF([1-5])");
 
-  /// The fields of a date's format that only Oracle has, or text that must be skipped.
-  private static final Pattern ORACLE_DATE =
-      Pattern.compile("(?i)\"[^\"]*\"|FX|DDD?|ID|(DL|[DT]S(?!S)|RR|X)");
-
-  private final Binder binder;
+private final Binder binder;
   private final String name;
   private final List<Typed> arguments;
 
@@ -81,7 +78,7 @@ final class DateCalls {
           case "age/1" ->
               binder.calls.scalar(
                   name, List.of(new SessionCalls(binder).keyword("current_date", ""), last));
-          // This is a common default, and a table's definition cannot call the function.
+          // This is a common default, and earlier drivers lack the function.
           case "timezone/2" ->
               binder.isIn(Place.TABLE)
                       && last.has(Sql.Trait.STABLE)
@@ -208,32 +205,12 @@ final class DateCalls {
                               .replaceAll(found -> found.group(1) == null ? "$0" : "\"$0\"")
                           : text);
       format.ifPresent(text -> given.set(1, Typed.string(text)));
-      if (value.kind().isNumber()
-          && format.isPresent()
-          && binder.isGateway()
-          && binder.isIn(Place.STATEMENT)) {
-        if (format.get().matches("(?i)[09]++([.D][09]{1,99})?EEEE")) {
-          return binder.library(
-              "scientific", Type.TEXT, value, format.get().replaceAll("^[09]+|\\D", "").length());
-        }
-        if (ORACLE_NUMBER.matcher(format.get().replaceAll("\"[^\"]*\"", "")).find()) {
-          throw SqlError.unsupported(
-              "B, C, X, or a separator among the decimal places, in a number's format",
-              "put text in double quotes, or use to_hex");
-        }
-        given.set(1, Typed.string(format.get().replaceFirst("(?<=[09])\\.$", "")));
-      }
-      if (value.kind().hasDate()
-          && binder.isGateway()
-          && binder.isIn(Place.STATEMENT)
-          && ORACLE_DATE
-              .matcher(format.orElse(""))
-              .results()
-              .anyMatch(found -> found.group(1) != null)) {
-        throw SqlError.unsupported(
-            "DL, DS, TS, RR or X in a date's format", "put text in double quotes");
-      }
-      Locale locale = Locale.getDefault(Locale.Category.FORMAT);
+      if (binder.isGatewayStatement() && name.equals("to_char")) {
+if (value.kind().isNumber() && format.orElse("").matches("(?i)[09]++([.D][09]{1,99})?EEEE")) {
+return binder.library("scientific", Type.TEXT, value, format.orElseThrow().replaceAll("^[09]+|\\D", "").length()); }
+String check = value.kind().isNumber() ? "number_format" : value.kind() == Kind.TIMESTAMP ? "local_format" : "zoned_format";
+given.set(1, binder.library(check, Type.TEXT, given.get(1))); }
+Locale locale = Locale.getDefault(Locale.Category.FORMAT);
       if (!Set.of(Locale.ROOT, Locale.ENGLISH, Locale.US).contains(locale)
           && format.filter(NEUTRAL_FORMAT.asMatchPredicate()).isEmpty()) {
         throw SqlError.unsupported(
@@ -241,6 +218,8 @@ final class DateCalls {
             "use a literal format of numeric fields, or FORMATDATETIME and PARSEDATETIME");
       }
     }
-    return new TextCalls(binder, name, given).versioned();
+    Typed result = new TextCalls(binder, name, given).versioned();
+Matcher fraction = FRACTION.matcher(arguments.getLast().literal().orElse(""));
+return binder.isGateway() && name.equals("to_timestamp") && fraction.find() ? result.cast(result.type(), "TIMESTAMP(" + fraction.group(1) + ") WITH TIME ZONE") : result;
   }
 }

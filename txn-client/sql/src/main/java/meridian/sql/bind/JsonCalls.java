@@ -1,5 +1,7 @@
 package meridian.sql.bind;
 
+import meridian.sql.lower.Field;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -68,14 +70,15 @@ final class JsonCalls {
   /// Prepares a value for H2's JSON constructors, which convert only simple types correctly.
   Typed element(Typed value) {
     Kind stored = value.stored();
-    boolean isSimple =
+    boolean usesLibrary = binder.isIn(Place.STATEMENT) || (binder.followsPostgres() && (stored.isNumber() || stored == Kind.TIMESTAMPTZ || stored == Kind.ARRAY));
+boolean isSimple =
         stored.isText()
             || stored.isExact()
             || stored == Kind.JSON
             || stored == Kind.BOOL
             || value.isUnknown();
     return !value.kind().isOid()
-            && (isSimple || (!binder.isIn(Place.STATEMENT) && stored != Kind.ROW))
+            && (isSimple || (!usesLibrary && stored != Kind.ROW))
         ? value
         : converted(value);
   }
@@ -93,7 +96,10 @@ final class JsonCalls {
     if (value.kind() == Kind.ROW && !value.members().isEmpty()) {
       return Typed.row(List.of(), value.members().stream().map(this::shown).toList());
     }
-    return value.kind().isOid() ? binder.casts.text(value) : binder.casts.padded(value);
+    if (value.kind() == Kind.ROW && binder.isGatewayStatement() && !value.has(Sql.Trait.VOLATILE) && value.type().members().stream().anyMatch(field -> field.type().stored() == Kind.BPCHAR)) {
+Typed row = shown(Typed.row(List.of(), Field.values(binder.expressions.fields(value))));
+return Typed.of(row.type(), "CASE WHEN # IS DISTINCT FROM NULL THEN # END", value, row); }
+return value.kind().isOid() ? binder.casts.text(value) : binder.casts.padded(value);
   }
 
   /// Lists the name of each field of a row, followed by a row with the same list for that field.

@@ -68,9 +68,8 @@ final class Operators {
       case "!~", "!~*", "!~~", "!~~*" -> Comparisons.not(infix(operator.substring(1), left, right));
       // A gateway writes a nested object or array with blanks.
       case "->>", "#>>" ->
-          listed(
-              binder.isGateway() && binder.isIn(Place.STATEMENT) ? operator + "jsonb" : operator,
-              both);
+          listed(binder.isGateway() && !binder.isIn(Place.VIEW) ? operator + "jsonb" : operator, List.of(indexable(left, right), right));
+case "->" -> listed(operator, List.of(indexable(left, right), right));
       case "OVERLAPS" -> overlaps(left, right);
       case "@@" ->
           throw SqlError.unsupported("full-text search (@@)", "use ILIKE or a regular expression");
@@ -114,7 +113,7 @@ final class Operators {
                               one, (left.isUnknown() ? right : left).type().element())
                           : one)
               .toList();
-      return (binder.isIn(Place.STATEMENT)
+      return (binder.prefersLibrary()
               ? binder.calls.listed("||", typed)
               : Optional.<Typed>empty())
           .orElseGet(() -> binder.typedByH2("(# || #)", typed));
@@ -147,4 +146,8 @@ final class Operators {
     }
     return binder.library("overlaps", Type.BOOL, binder.coercion.unify(bounds).values());
   }
+
+/// For a position, JSONB takes a scalar for an array of one element.
+private Typed indexable(Typed json, Typed key) {
+return binder.isGatewayStatement() && json.kind() == Kind.JSON && key.kind().isInteger() ? binder.library("json_enclose_scalar", Type.JSON, json) : json; }
 }

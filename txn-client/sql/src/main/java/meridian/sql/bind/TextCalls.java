@@ -40,7 +40,7 @@ final class TextCalls {
                   ? binder.library(name, Type.TEXT, outputs())
                   : Typed.of(
                       Type.TEXT,
-                      first.literal().isPresent() || binder.isIn(Place.TABLE)
+                      first.literal().isPresent() || (binder.isIn(Place.TABLE) && !binder.isGateway())
                           ? "CONCAT_WS(#1)"
                           : "CASE WHEN #2 IS NOT NULL THEN CONCAT_WS(#1) END",
                       outputs(),
@@ -49,7 +49,7 @@ final class TextCalls {
           case "quote_ident" ->
               isStatement && binder.isGateway() ? binder.library(name, Type.TEXT, outputs()) : null;
           case "array_to_string" ->
-              isStatement && first.type().isArray() && count > 1
+              (isStatement || binder.followsPostgres()) && first.type().isArray() && count > 1
                   ? binder.library(name, Type.TEXT, arguments)
                   : null;
           case "octet_length", "bit_length" ->
@@ -94,7 +94,7 @@ final class TextCalls {
       throw SqlError.unsupported("trim of BYTEA", "use substring, or convert_from");
     }
     // H2 removes blanks if the set of characters is empty.
-    return arguments.size() == 2 && binder.isIn(Place.STATEMENT)
+    return arguments.size() == 2 && (binder.isIn(Place.STATEMENT) || (binder.isGateway() && last.literal().orElse("").isEmpty()))
         ? binder.library(function, Type.TEXT, arguments)
         : Typed.of(
             Type.TEXT,

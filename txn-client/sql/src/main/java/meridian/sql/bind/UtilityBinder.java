@@ -1,5 +1,7 @@
 package meridian.sql.bind;
 
+import meridian.sql.lower.H2Text;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +45,7 @@ final class UtilityBinder {
   private final List<BoundDefinition.Declared> declared;
   private List<Type> result = List.of();
   private Optional<BoundDefinition.ComputedIndex> index = Optional.empty();
-  private boolean lacksTable;
+  private boolean lacksTable; private String queryText = "";
 
   UtilityBinder(Binder binder, Statement.Utility statement) {
     this.binder = binder;
@@ -79,16 +81,14 @@ final class UtilityBinder {
                 part -> part instanceof Statement.Stored || part instanceof Statement.Evaluated)) {
       addColumns();
     }
-    // ALTER TABLE can also rename an index or a sequence, which its action does.
-    boolean renamesOther =
-        statement.actions().stream().anyMatch(SchemaAction.Rename.class::isInstance)
-            && binder.environment.table(statement.subject()).isEmpty();
+    // The action renames an index or a sequence, and changes the letter case of a name.
+boolean renamesOther = statement.actions().stream().anyMatch(action -> action instanceof SchemaAction.Rename rename && (binder.environment.table(statement.subject()).isEmpty() || names.sibling(subject, rename.to()).equalsIgnoreCase(subject)));
     Sql sql =
         renamesOther
             ? Sql.empty()
             : Sql.join(" ", statement.parts().stream().map(this::part).toList());
     binder.definition =
-        Optional.of(new BoundDefinition(statement, subject, declared, result, index));
+        Optional.of(new BoundDefinition(statement, subject, declared, result, queryText, index));
     return sql;
   }
 
@@ -127,7 +127,7 @@ final class UtilityBinder {
             .or(
                 () ->
                     binder.isGateway() || !keys.isPlain() || subject.contains(".")
-                        ? Optional.of(names.newIndex(subject, keys.names()))
+                        ? Optional.of(names.newIndex(subject, keys.keys().stream().map(key -> ColumnNames.of(key.value()).replace(Field.UNNAMED, "expr")).toList()))
                         : Optional.empty());
     if (!keys.isPlain()) {
       Environment.Table table =
@@ -200,7 +200,7 @@ final class UtilityBinder {
       }
       case Statement.Body body -> {
         try {
-          yield body(body);
+          Sql query = body(body); queryText = H2Text.of(query).sql(); yield query;
         } catch (SqlError invalid) {
           // A forced view may name what does not exist yet. It then has no types, and keeps H2's
           // meaning.
@@ -241,7 +241,7 @@ final class UtilityBinder {
     return query
         .map(
             (i, field) -> {
-              Typed value = field.value();
+              Typed value = binder.casts.unpadded(field.value());
               Type column = result.get(i);
               boolean hidesFraction =
                   binder.isGateway()
@@ -249,8 +249,7 @@ final class UtilityBinder {
                       && column.stored().isInteger();
               Field typed =
                   !body.isView() && (hidesFraction || Arithmetic.wasUnlimited(value))
-                      ? field.with(value.cast(Type.NUMERIC))
-                      : field;
+                      ? field.with(value.cast(Type.NUMERIC)) : field.with(value);
               return body.hasColumnList() || !field.label().equals(field.name())
                   ? typed.named(labels.get(i))
                   : typed;

@@ -91,7 +91,7 @@ final class DefinitionCodec {
     return Value.wrap(out.toBytes());
   }
 
-  private static void write(TupleWriter out, TableDefinition table, boolean hasExpressions) {
+  private static void write(TupleWriter out, TableDefinition table, boolean isSecondFormat) {
     out.text(table.name()).integer(TABLE).integer(table.stamp());
     writeAll(out, table.columns(), column -> write(out, column));
     out.integer(table.placesUsed());
@@ -102,13 +102,13 @@ final class DefinitionCodec {
           out.integer(index.number()).text(index.name()).integer(index.kind().code());
           writePlaces(out, index.places());
           out.bool(index.isOfConstraint()).bool(index.isFilled());
-          if (hasExpressions) {
+          if (isSecondFormat) {
             index.computed().ifPresentOrElse(computed -> write(out, computed), out::nullValue);
           }
         });
     out.integer(table.indexesUsed());
     writeAll(out, table.constraints(), constraint -> write(out, constraint));
-    out.text(table.comment()).integer(DIALECT);
+    out.text(table.comment()); if (isSecondFormat) { out.text(table.contents().name()); } out.integer(DIALECT);
     if (table.columns().stream()
         .anyMatch(column -> !column.declared().equals(ColumnDeclaration.NONE))) {
       table.columns().forEach(column -> write(out, column.declared()));
@@ -119,7 +119,7 @@ final class DefinitionCodec {
     for (List<IndexExpressions.Term> terms :
         List.of(index.keys(), index.predicate().stream().toList())) {
       writeAll(out, terms, term -> out.text(term.sql()).text(term.source()));
-    }
+    } out.text(index.method()); writeAll(out, index.classes(), out::text);
   }
 
   private static void write(TupleWriter out, ColumnDeclaration column) {
@@ -228,11 +228,11 @@ final class DefinitionCodec {
 
   private static IndexExpressions expressions(TupleReader in) {
     Supplier<IndexExpressions.Term> term = () -> new IndexExpressions.Term(in.text(), in.text());
-    return new IndexExpressions(readAll(in, term), readAll(in, term).stream().findFirst());
+    return new IndexExpressions(readAll(in, term), readAll(in, term).stream().findFirst(), in.text(), readAll(in, in::text));
   }
 
   private static TableDefinition table(
-      TupleReader in, long number, String name, boolean hasExpressions) {
+      TupleReader in, long number, String name, boolean isSecondFormat) {
     return new TableDefinition(
         number,
         name,
@@ -249,12 +249,12 @@ final class DefinitionCodec {
                     places(in),
                     in.bool(),
                     in.bool(),
-                    !hasExpressions || in.skipIfNull()
+                    !isSecondFormat || in.skipIfNull()
                         ? Optional.empty()
                         : Optional.of(expressions(in)))),
         (int) in.integer(),
         readAll(in, () -> constraint(in)),
-        in.text());
+        in.text(), isSecondFormat ? TableDefinition.Contents.valueOf(in.text()) : TableDefinition.Contents.WRITTEN);
   }
 
   private static ColumnDefinition column(TupleReader in) {

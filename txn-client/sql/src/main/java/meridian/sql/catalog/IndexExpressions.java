@@ -1,5 +1,7 @@
 package meridian.sql.catalog;
 
+import java.util.stream.IntStream;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -7,7 +9,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The keys and the condition of a partial index, or of an index on expressions.
-public record IndexExpressions(List<Term> keys, Optional<Term> predicate) {
+///
+/// @param method `gin` or `gist` for an index that is only recorded; otherwise empty
+/// @param classes the operator class of each key; may be empty texts
+public record IndexExpressions(List<Term> keys, Optional<Term> predicate, String method, List<String> classes) {
   /// An expression over the columns of one row.
   ///
   /// @param sql its text for H2, which alone determines the entries
@@ -15,20 +20,24 @@ public record IndexExpressions(List<Term> keys, Optional<Term> predicate) {
   public record Term(String sql, String source) {}
 
   public IndexExpressions {
-    keys = List.copyOf(keys);
-  }
+    keys = List.copyOf(keys); classes = List.copyOf(classes); }
+
+public boolean hasEntries() { return method.isEmpty(); }
+
+/// Lists the texts of the keys, each with its operator class.
+public String keyList(List<String> texts) { return IntStream.range(0, texts.size()).mapToObj(i -> (texts.get(i) + " " + classes.get(i)).strip()).collect(Collectors.joining(", ")); }
 
   public Stream<Term> terms() {
     return Stream.concat(keys.stream(), predicate.stream());
   }
 
   public IndexExpressions map(UnaryOperator<Term> change) {
-    return new IndexExpressions(keys.stream().map(change).toList(), predicate.map(change));
+    return new IndexExpressions(keys.stream().map(change).toList(), predicate.map(change), method, classes);
   }
 
   /// The part of CREATE INDEX that follows the table's name.
   public String source() {
-    return keys.stream().map(Term::source).collect(Collectors.joining(", ", "(", ")"))
+    return (hasEntries() ? "(" : " USING " + method + " (") + keyList(keys.stream().map(Term::source).toList()) + ")"
         + predicate.map(condition -> " WHERE " + condition.source()).orElse("");
   }
 }

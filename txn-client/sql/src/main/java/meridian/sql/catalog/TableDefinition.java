@@ -24,8 +24,14 @@ public record TableDefinition(
     List<IndexDefinition> indexes,
     int indexesUsed,
     List<ConstraintDefinition> constraints,
-    String comment)
-    implements Definition.Named {
+    String comment, Contents contents) implements Definition.Named {
+/// Where the rows come from. The names are stored.
+public enum Contents { WRITTEN,
+/// From the query of a materialized view; see [MaterializedViews].
+MATERIALIZED,
+/// A materialized view WITH NO DATA, which cannot be read.
+UNPOPULATED }
+
   public TableDefinition {
     columns = List.copyOf(columns);
     indexes = List.copyOf(indexes);
@@ -47,7 +53,7 @@ public record TableDefinition(
   public TableDefinition with(List<IndexDefinition> others) {
     int used = others.stream().mapToInt(IndexDefinition::number).reduce(indexesUsed, Math::max);
     return new TableDefinition(
-        number, name, stamp, columns, placesUsed, others, used, constraints, comment);
+        number, name, stamp, columns, placesUsed, others, used, constraints, comment, contents);
   }
 
   public Optional<ColumnDefinition> columnNamed(String columnName) {
@@ -94,7 +100,7 @@ public record TableDefinition(
     }
     int used = others.stream().mapToInt(column -> column.place() + 1).reduce(placesUsed, Math::max);
     return new TableDefinition(
-        number, name, stamp, others, used, indexes, indexesUsed, constraints, comment);
+        number, name, stamp, others, used, indexes, indexesUsed, constraints, comment, contents);
   }
 
   public TableDefinition constrained(List<ConstraintDefinition> others) {
@@ -102,7 +108,7 @@ public record TableDefinition(
       return this;
     }
     return new TableDefinition(
-        number, name, stamp, columns, placesUsed, indexes, indexesUsed, others, comment);
+        number, name, stamp, columns, placesUsed, indexes, indexesUsed, others, comment, contents);
   }
 
   TableDefinition plus(ConstraintDefinition constraint) {
@@ -143,7 +149,7 @@ public record TableDefinition(
   /// Returns a copy stamped with the given catalog version.
   public TableDefinition stamped(long version) {
     return new TableDefinition(
-        number, name, version, columns, placesUsed, indexes, indexesUsed, constraints, comment);
+        number, name, version, columns, placesUsed, indexes, indexesUsed, constraints, comment, contents);
   }
 
   /// Returns a copy with the column at the same position replaced.
@@ -208,4 +214,8 @@ public record TableDefinition(
                     column.filling() instanceof ColumnDefinition.Filling.Identity identity
                         && identity.sequence() == sequence.number());
   }
+
+public boolean isMaterializedView() { return contents != Contents.WRITTEN; }
+
+public TableDefinition holding(Contents other) { return new TableDefinition(number, name, stamp, columns, placesUsed, indexes, indexesUsed, constraints, comment, other); }
 }

@@ -46,7 +46,7 @@ public final class Truncation {
         table.indexes(),
         table.indexesUsed(),
         table.constraints().stream().map(one -> renumbered(one, number)).toList(),
-        table.comment());
+        table.comment(), table.contents());
   }
 
   private static ConstraintDefinition renumbered(

@@ -27,8 +27,8 @@ import meridian.sql.syntax.Token;
 
 /// Creates, alters and drops schemas, extensions and enums.
 record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
-  /// The extensions whose UUID functions are built in.
-  private static final List<String> EXTENSIONS = List.of("uuid-ossp", "pgcrypto");
+  /// The extensions whose UUID functions are built in, and those that only widen index methods.
+  private static final List<String> EXTENSIONS = List.of("uuid-ossp", "pgcrypto", "btree_gin", "btree_gist");
 
   private static final int LABEL_BYTES_MAX = 63;
 
@@ -112,7 +112,7 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
     if (!EXTENSIONS.contains(name)) {
       throw SqlError.unsupported(
           "the extension " + name,
-          "only the UUID functions of " + String.join(" and ", EXTENSIONS) + " are available");
+          "only btree_gin, btree_gist, and the UUID functions of uuid-ossp and pgcrypto are available");
     }
     return catalog.find(Definition.Extension.class, name).isPresent()
         ? unchanged(exists("42710", "extension", name))

@@ -1,5 +1,7 @@
 package meridian.sql.define;
 
+import java.util.stream.Stream;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -79,8 +81,8 @@ public record DefinitionChange(BoundDefinition bound, CatalogNames names, Profil
     if (bound.statement().parts().isEmpty() && !subject().isEmpty() && !hasSubject()) {
       throw CatalogNames.noRelation(subject());
     }
-    return bound.statement().actions().stream()
-        .flatMap(new Prerequisites(this)::of)
+    new MaterializedViewEdits(this).checkTargets();
+return Stream.concat(new TypeChanges(this).prerequisites(), bound.statement().actions().stream().flatMap(new Prerequisites(this)::of))
         .distinct()
         .toList();
   }
@@ -93,7 +95,8 @@ public record DefinitionChange(BoundDefinition bound, CatalogNames names, Profil
     var relations = new RelationEdits(this);
     var sequences = new SequenceEdits(this);
     Catalog catalog = relations.declare(sequences.dropOrphans(extracted));
-    for (SchemaAction action : bound.statement().actions()) {
+    new TypeChanges(this).check(catalog);
+for (SchemaAction action : bound.statement().actions()) {
       if (action instanceof SchemaAction.OnAuxiliary edit) {
         catalog = new AuxiliaryEdits(this, catalog).apply(edit);
       } else if (action instanceof SchemaAction.OnSequence edit) {
@@ -104,6 +107,6 @@ public record DefinitionChange(BoundDefinition bound, CatalogNames names, Profil
         catalog = relations.renameColumn(rename, catalog);
       }
     }
-    return RelationEdits.withoutUnusedKeys(catalog);
+    return RelationEdits.withoutUnusedKeys(new MaterializedViewEdits(this).completed(catalog));
   }
 }

@@ -195,7 +195,7 @@ final class CatalogExtractor {
         indexes,
         table.indexes().numberLast(),
         constraints,
-        orEmpty(table.getComment()));
+        orEmpty(table.getComment()), before.table(table.layout().number()).map(TableDefinition::contents).orElse(TableDefinition.Contents.WRITTEN));
   }
 
   private ColumnDefinition describe(KvTable table, Column column) {

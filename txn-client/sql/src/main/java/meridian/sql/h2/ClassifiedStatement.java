@@ -190,4 +190,6 @@ public record ClassifiedStatement(
             .results()
             .anyMatch(one -> one.group(1) != null);
   }
+
+public boolean hasAction(Class<? extends SchemaAction> action) { return translation.actions().stream().anyMatch(action::isInstance); }
 }

@@ -1,5 +1,7 @@
 package meridian.sql.h2;
 
+import meridian.sql.catalog.MaterializedViews;
+
 import java.sql.SQLException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -139,4 +141,11 @@ final class DefinitionRun {
         .mapTables(table -> table.mapColumns(column -> column.with(ColumnDeclaration.NONE)))
         .all(Definition.Named.class);
   }
+
+/// Drops one materialized view whose query CASCADE has dropped, and returns whether there was one.
+boolean dropMaterializedOrphan() throws SQLException {
+for (TableDefinition old : engine.catalog().all(TableDefinition.class)) {
+if (MaterializedViews.hasQuery(engine.catalog(), old) && engine.table(old.name()).filter(table -> table.getSchema().findTableOrView(engine.session(), MaterializedViews.queryName(old.name())) == null).isPresent()) {
+engine.execute("DROP TABLE " + Ddl.quoted(old.name()) + " CASCADE"); return true; } }
+return false; }
 }

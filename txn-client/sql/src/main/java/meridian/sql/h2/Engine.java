@@ -310,9 +310,7 @@ public final class Engine implements AutoCloseable {
   public Catalog changed() throws SQLException {
     try {
       views.ifPresent(ViewRenameUpdater::recreateViews);
-      if (dropsWithViews) {
-        dropOrphanedViews();
-      }
+      if (dropsWithViews) { do { dropOrphanedViews(); } while (definition.orElseThrow().dropMaterializedOrphan()); }
       var dropped = new KeyConstraintDropHandler(this, schema.orElseThrow());
       if (keepsForeignKeys) {
         dropped.refuseLostForeignKeys();
@@ -502,7 +500,9 @@ public final class Engine implements AutoCloseable {
     }
   }
 
-  /// Returns the warnings of the statements since the last call.
+  public void warn(String message) { warnings.add(message); }
+
+/// Returns the warnings of the statements since the last call.
   public List<String> takeWarnings() {
     List<String> taken = List.copyOf(warnings);
     warnings.clear();

@@ -1,5 +1,7 @@
 package meridian.sql.h2;
 
+import org.h2.table.TableView;
+
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,7 +110,7 @@ final class ForUpdateClause {
   private void begin(long limit) {
     boolean readsView = !views.isEmpty();
     boolean waits = type != ForUpdate.Type.SKIP_LOCKED && type != ForUpdate.Type.NOWAIT;
-    if (readsView && tables.isEmpty() && !waits) {
+    if (readsView && !waits && (tables.isEmpty() || Loops.any(views, view -> view.getTable() instanceof TableView))) {
       throw DbException.fromUser(
           "0A000",
           "SKIP LOCKED and NOWAIT are not supported on a view or subquery: put the clause into the query that reads the table");

@@ -1,5 +1,7 @@
 package meridian.sql.h2;
 
+import meridian.sql.catalog.TableFormats;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -58,7 +60,7 @@ final class FunctionAliases {
               of(RegexFunctions.class, "MERIDIAN_SUBSTRING"),
               of(
                   DateFunctions.class,
-                  "DATE MAKE_DATE MERIDIAN_SECONDS MERIDIAN_IN_ZONE MERIDIAN_LOCAL_TIME"),
+                  "CLOCK_TIMESTAMP DATE MAKE_DATE MERIDIAN_SECONDS MERIDIAN_IN_ZONE MERIDIAN_LOCAL_TIME"),
               of(DateFunctions.class, "MERIDIAN_EXTRACT MERIDIAN_TRUNCATION MERIDIAN_FROM_EPOCH"),
               of(
                   JsonFunctions.class,
@@ -144,7 +146,7 @@ final class FunctionAliases {
             database.getMainSchema(), database.allocateObjectId(), one.name(), one.method(), false);
     // H2 must not fold a label's position into stored SQL.
     alias.setDeterministic(
-        !one.name().startsWith("MERIDIAN_ENUM_") && !one.name().equals(EffectFunctions.ALIAS));
+        !one.name().startsWith("MERIDIAN_ENUM_") && !one.name().equals(EffectFunctions.ALIAS) && !one.name().equals("CLOCK_TIMESTAMP"));
     database.addSchemaObject(session, alias);
   }
 
@@ -155,8 +157,7 @@ final class FunctionAliases {
   }
 
   /// Converts the expression of a default, a check or a generated column to its stored form, and
-  /// rejects functions that only Meridian has. An earlier release could not open any table if such
-  /// an expression called a function that it lacks.
+  /// rejects the functions of Meridian that a table may not call.
   static String inTable(String sql) {
     return portable(sql, true);
   }
@@ -177,13 +178,12 @@ final class FunctionAliases {
                 return "(";
               }
               if (name != null
-                  && refusesOwn
+                  && refusesOwn && !TableFormats.ADDED_FUNCTIONS.contains(name)
                   && ADDED.stream().anyMatch(one -> one.name().equals(name))) {
                 throw DbException.fromUser(
                     "0A000",
                     (name.startsWith("MERIDIAN_")
-                            ? "a JSON operator, AT TIME ZONE, a cast to bytea, to_timestamp of a number"
-                                + ", substring with a pattern, or a computed fraction of months"
+                            ? "to_timestamp of a number, or a computed fraction of months,"
                             : name)
                         + " is not supported in the definition of a table: use it in queries and views");
               }

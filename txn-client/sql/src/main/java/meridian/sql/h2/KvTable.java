@@ -1,5 +1,7 @@
 package meridian.sql.h2;
 
+import meridian.sql.catalog.TableDefinition;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -222,8 +224,7 @@ final class KvTable extends TableBase {
     engine.corrections().check();
     boolean isMadeKnown = engine.run().isEmpty(); // loading the catalog needs no version check
     if (!isMadeKnown && !isHidden && !isNew()) {
-      useDefinition();
-      if (lockType != READ_LOCK) {
+      useDefinition(); checkContents(lockType); if (lockType != READ_LOCK) {
         footprint().ifPresent(run -> run.addTarget(this));
       } else {
         footprint().ifPresent(run -> run.addQuery(this));
@@ -232,7 +233,12 @@ final class KvTable extends TableBase {
     return false;
   }
 
-  /// Makes the current run check that the table's definition is the stored one.
+  private void checkContents(int lockType) {
+if (engine.catalog().definitions().get(layout.number()) instanceof TableDefinition table && table.isMaterializedView()) {
+if (lockType != READ_LOCK && !engine.isDefining()) { throw DbException.fromUser("42809", "cannot change materialized view " + getName() + ": use REFRESH MATERIALIZED VIEW"); }
+if (lockType == READ_LOCK && table.contents() == TableDefinition.Contents.UNPOPULATED) { throw DbException.fromUser("55000", "materialized view " + getName() + " has not been populated: use REFRESH MATERIALIZED VIEW"); } } }
+
+/// Makes the current run check that the table's definition is the stored one.
   void useDefinition() {
     if (!isNew()) {
       run().use(SqlKeyLayout.stamp(layout.number()), stamp);

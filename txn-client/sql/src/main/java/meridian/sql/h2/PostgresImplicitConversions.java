@@ -1,5 +1,9 @@
 package meridian.sql.h2;
 
+import org.h2.value.TypeInfo;
+
+import meridian.sql.h2.function.DateFunctions;
+
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -40,7 +44,7 @@ final class PostgresImplicitConversions {
               ? ValueVarchar.get(TIME_WITH_OFFSET.matcher(value.getString()).replaceFirst("$1"))
               : value;
       case Value.REAL ->
-          DataType.isNumericType(value.getValueType()) ? FloatConversions.toReal(value) : value;
+          DataType.isNumericType(value.getValueType()) || value instanceof ValueVarchar ? FloatConversions.toReal(value) : value;
       case Value.SMALLINT, Value.INTEGER, Value.BIGINT ->
           value instanceof ValueDouble || value instanceof ValueReal
               ? ValueDouble.get(FloatConversions.toWhole(value))
@@ -110,4 +114,8 @@ final class PostgresImplicitConversions {
   private static boolean isJson(Expression value) {
     return value.getType() != null && value.getType().getValueType() == Value.JSON;
   }
+
+static Value forRounding(Value value, TypeInfo column, SessionLocal session) {
+int type = column.getValueType();
+return (type == Value.TIMESTAMP || type == Value.TIMESTAMP_TZ) && column.getScale() < 6 && value.getValueType() != Value.NULL ? DateFunctions.forRounding(value.convertTo(type, session), session) : value; }
 }

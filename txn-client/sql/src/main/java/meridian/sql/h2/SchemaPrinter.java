@@ -1,5 +1,7 @@
 package meridian.sql.h2;
 
+import meridian.sql.catalog.MaterializedViews;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -69,13 +71,14 @@ public final class SchemaPrinter {
     return switch (definition) {
       case TableDefinition table -> {
         var all = new ArrayList<String>();
-        all.add(createTable(table, true));
+        all.add(MaterializedViews.hasQuery(catalog, table) ? createMaterialized(table) : createTable(table, true));
         all.addAll(createIndexes(table));
         all.addAll(comments(table));
         all.addAll(unfinished(table));
         yield all;
       }
-      case ViewDefinition view -> {
+      case ViewDefinition view when MaterializedViews.owner(catalog, view).isPresent() -> List.of();
+case ViewDefinition view -> {
         var all = new ArrayList<String>();
         all.add(
             "CREATE VIEW %s(%s) AS\n%s"
@@ -384,4 +387,8 @@ public final class SchemaPrinter {
   private static String names(List<String> names) {
     return names.stream().map(SchemaPrinter::name).collect(Collectors.joining(", "));
   }
+
+private String createMaterialized(TableDefinition table) {
+ViewDefinition view = MaterializedViews.query(catalog, table);
+return "CREATE MATERIALIZED VIEW %s(%s) AS\n%s%s".formatted(name(view.name()), names(view.columns()), query(view), table.contents() == TableDefinition.Contents.UNPOPULATED ? " WITH NO DATA" : ""); }
 }

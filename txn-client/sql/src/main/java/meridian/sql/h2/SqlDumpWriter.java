@@ -1,5 +1,7 @@
 package meridian.sql.h2;
 
+import meridian.sql.catalog.MaterializedViews;
+
 import java.io.PrintWriter;
 import java.math.BigInteger;
 import java.sql.SQLException;
@@ -58,7 +60,7 @@ public final class SqlDumpWriter {
   /// Writes all sequences, tables and views.
   public void all() throws SQLException {
     text.createAuxiliaries().forEach(this::statement);
-    List<TableDefinition> tables = catalog.all(TableDefinition.class);
+    List<TableDefinition> tables = catalog.all(TableDefinition.class).stream().filter(table -> !MaterializedViews.hasQuery(catalog, table)).toList();
     for (Definition.Sequence sequence : catalog.all(Definition.Sequence.class)) {
       if (!sequence.isOfColumn()) {
         text.create(sequence).forEach(this::statement);
@@ -106,6 +108,9 @@ public final class SqlDumpWriter {
   private void view(ViewDefinition view, Set<Long> written) {
     if (written.add(view.number())) {
       catalog.viewsReadBy(view).forEach(read -> view(read, written));
+for (ViewDefinition other : catalog.all(ViewDefinition.class)) {
+if (MaterializedViews.owner(catalog, other).filter(table -> view.tables().contains(table.number())).isPresent()) { view(other, written); } }
+MaterializedViews.owner(catalog, view).ifPresent(table -> text.create(table).forEach(this::statement));
       // A view's dependencies may have been dropped, or may not exist yet.
       String create = isValid(view) ? "CREATE VIEW" : "CREATE FORCE VIEW";
       text.create(view).forEach(sql -> statement(sql.replaceFirst("^CREATE VIEW", create)));

@@ -137,7 +137,7 @@ final class TableIndexes {
   void add(String name, IndexExpressions expressions, IndexDefinition.Kind kind) {
     var terms = new IndexTerms(table, expressions);
     for (int key = 0; key < expressions.keys().size(); key++) {
-      if (!RowCodec.isOrdered(terms.type(key))) {
+      if (expressions.hasEntries() && !RowCodec.isOrdered(terms.type(key))) {
         throw DbException.getUnsupportedException(
             "an index on "
                 + expressions.keys().get(key).source()
@@ -153,7 +153,7 @@ final class TableIndexes {
             CatalogInstaller.type(kind, expressions.keys().size()),
             !existingRows().isHidden());
     table.useDefinition();
-    for (Cursor rows = scan.all(); rows.next(); ) {
+    for (Cursor rows = scan.all(); expressions.hasEntries() && rows.next(); ) {
       index.add(engine.session(), rows.get());
     }
     table.adopt(engine.session(), index);

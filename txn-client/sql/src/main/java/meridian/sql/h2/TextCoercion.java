@@ -52,9 +52,9 @@ final class TextCoercion {
           value = PostgresImplicitConversions.assigned(value, columns[i], session);
         }
         ComputedColumnScaleGuard.check(value, columns[i]);
-        row.setValue(
-            i,
-            read(assigned(value, columns[i]), columns[i].getType(), columns[i].getName(), session));
+        TypeInfo type = columns[i].getType();
+value = read(assigned(value, columns[i]), type, columns[i].getName(), session);
+row.setValue(i, hasPostgresDefaults ? PostgresImplicitConversions.forRounding(value, type, session) : value);
       }
     }
   }

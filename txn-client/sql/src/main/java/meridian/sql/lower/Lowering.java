@@ -18,6 +18,10 @@ import meridian.sql.types.Type;
 public final class Lowering {
   private static final AtomicLong OPERATORS = new AtomicLong();
 
+/// The functions whose results depend on a session's text formats or time zone.
+private static final Set<String> OF_SESSION = Token.words("format to_json age plus_interval");
+
+
   private final Set<String> aliases = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
   private final List<Operator> operators = new ArrayList<>();
   private final long sizeMax;
@@ -64,7 +68,7 @@ public final class Lowering {
 
   /// Calls a function of Meridian's library.
   public Typed call(String function, Type result, Object... arguments) {
-    if (place == Place.TABLE) {
+    if (place == Place.TABLE && OF_SESSION.contains(function)) {
       throw new SqlError(
           "0A000",
           function + " is not supported in the definition of a table: use it in queries and views");

@@ -27,7 +27,7 @@ final class DefinitionParser {
     in.refuse("DO", "there are no procedural languages");
     String verb =
         in.takeAny(
-            "CREATE", "ALTER", "DROP", "TRUNCATE", "COMMENT ON", "SET", "CALL", "SHOW TABLES");
+            "CREATE", "ALTER", "DROP", "TRUNCATE", "COMMENT ON", "SET", "CALL", "SHOW TABLES", "REFRESH");
     switch (verb) {
       case "CREATE", "ALTER", "DROP" -> definition(verb);
       case "TRUNCATE" -> {
@@ -35,7 +35,7 @@ final class DefinitionParser {
         out.name(Statement.Role.RELATION);
       }
       case "COMMENT ON" -> comment();
-      case "SET" -> setting();
+      case "SET" -> setting(); case "REFRESH" -> refresh();
       case "CALL" -> evaluated(queries.expressions()::expression);
       case "SHOW TABLES" -> out.replace(() -> {}, in.isAtEnd() ? "FROM main" : "");
       default -> {}
@@ -94,7 +94,8 @@ final class DefinitionParser {
       new IndexParser(in, queries.expressions()).create(out);
       return;
     }
-    String word = in.takeAny("TABLE", "VIEW", "INDEX", "SEQUENCE", "SCHEMA", "TYPE", "EXTENSION");
+    if (materializedViewAsTable()) { materializedView(verb); return; }
+String word = in.takeAny("TABLE", "VIEW", "INDEX", "SEQUENCE", "SCHEMA", "TYPE", "EXTENSION");
     if (word.isEmpty()) {
       return;
     }
@@ -192,14 +193,14 @@ final class DefinitionParser {
                 default -> Integer.MAX_VALUE;
               },
               true));
-    } else if (in.take("MAXVALUE")) {
+    } else if (!in.takeAny("INCREMENT BY", "INCREMENT").isEmpty()) { out.act(new SchemaAction.SetIncrement(number())); } else if (in.take("MAXVALUE")) {
       out.act(new SchemaAction.SetMaximum(number(), false));
     } else if (in.peek(1).category() == Token.Category.END && in.take("RESTART")) {
       out.act(new SchemaAction.Restart());
     } else if (!in.take("NO", "CYCLE")) {
       throw SqlError.unsupported(
               "ALTER SEQUENCE with " + in.peek().key(),
-              "use AS, MAXVALUE, OWNED BY, RENAME TO or RESTART alone, or create another sequence")
+              "use AS, INCREMENT, MAXVALUE, OWNED BY, RENAME TO or RESTART alone, or create another sequence")
           .at(in.offset());
     }
   }
@@ -208,7 +209,7 @@ final class DefinitionParser {
     try {
       return Long.parseLong(in.takeAny("-") + in.next().value());
     } catch (NumberFormatException invalid) {
-      throw new SqlError("22003", "MAXVALUE must be a BIGINT").at(in.peek(-1).start());
+      throw new SqlError("22003", "the value must be a BIGINT").at(in.peek(-1).start());
     }
   }
 
@@ -243,7 +244,7 @@ final class DefinitionParser {
 
   private void comment() {
     UnsupportedFeatures.checkObject("COMMENT ON", in);
-    if (!in.takeAny("TABLE", "VIEW").isEmpty()) {
+    if (materializedViewAsTable() || !in.takeAny("TABLE", "VIEW").isEmpty()) {
       out.name(Statement.Role.RELATION);
     } else if (in.take("COLUMN")) {
       out.add(
@@ -270,4 +271,28 @@ final class DefinitionParser {
       in.next();
     }
   }
+
+/// Reads MATERIALIZED VIEW, which is a table to H2, and returns whether it came next.
+private boolean materializedViewAsTable() {
+boolean isNext = in.is("MATERIALIZED", "VIEW");
+if (isNext) { out.replace(() -> in.expect("MATERIALIZED", "VIEW"), "TABLE"); }
+return isNext; }
+
+private void materializedView(String verb) {
+out.condition();
+switch (verb) {
+case "ALTER" -> alter(ObjectKind.TABLE);
+case "DROP" -> in.list(() -> out.name(Statement.Role.RELATION)).forEach(name -> out.act(new SchemaAction.DropMaterialized(name)));
+default -> {
+out.subject(true);
+boolean hasColumns = in.is("(") && !out.columns().isEmpty();
+if (out.omitAny("WITH")) { out.omit(out::storageParameters); }
+UnsupportedFeatures.checkTableClause(in);
+in.expect("AS");
+out.add(() -> new Statement.Body(queries.query(), true, hasColumns, Optional.empty()));
+materialize(); } } }
+
+private void refresh() { in.expect("MATERIALIZED", "VIEW"); in.take("CONCURRENTLY"); out.subject(false); out.withoutH2(); materialize(); }
+
+private void materialize() { out.act(new SchemaAction.Materialize(in.take("WITH", "DATA") || !in.take("WITH", "NO", "DATA"))); }
 }

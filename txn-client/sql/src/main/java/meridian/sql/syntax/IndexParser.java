@@ -1,5 +1,7 @@
 package meridian.sql.syntax;
 
+import java.util.Locale;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -10,7 +12,7 @@ record IndexParser(Tokens in, ExpressionParser expressions) {
   /// The operator classes that have the default order under the collation C.
   private static final Pattern CLASSES =
       Pattern.compile(
-          "(?i)((text|varchar|bpchar)(_pattern)?|int[248]|float[48]|numeric|bool|uuid|date|time|timestamp(tz)?|bytea|enum)_ops");
+          "(?i)((text|varchar|bpchar)(_pattern)?|int[248]|float[48]|numeric|bool|uuid|date|time|timestamp(tz)?|bytea|enum|array|jsonb(_path)?)_ops");
 
   /// Reads the statement after CREATE.
   void create(UtilityBuilder out) {
@@ -30,12 +32,9 @@ record IndexParser(Tokens in, ExpressionParser expressions) {
       in.take("IS");
       in.next();
     }
-    // An ordered index answers every search that these methods answer.
-    if (in.take("USING") && in.takeAny("BTREE", "HASH", "BRIN", "RTREE").isEmpty()) {
-      throw SqlError.unsupported("the index method " + in.peek().value(), "use btree")
-          .at(in.offset());
-    }
-    List<Statement.Term> keys = keys();
+    String method = in.take("USING") ? method(out) : "";
+if (!method.isEmpty() && !unique.isEmpty()) { throw SqlError.unsupported("a unique " + method + " index", "use btree"); }
+List<Statement.Term> keys = keys();
     if (in.take("INCLUDE")) {
       in.names(); // every lookup reads the row anyway
     }
@@ -49,13 +48,23 @@ record IndexParser(Tokens in, ExpressionParser expressions) {
             name,
             unique.isEmpty() ? "" : (unique + " " + nulls).strip(),
             ifNotExists,
-            new Statement.IndexKeys(keys, predicate())));
+            new Statement.IndexKeys(keys, predicate(), method)));
     if (!in.isAtEnd()) {
       throw in.unexpected();
     }
   }
 
-  private String nulls() {
+  /// Reads an index method, and returns it unless an ordered index answers all its searches.
+private String method(UtilityBuilder out) {
+String method = in.takeAny("BTREE", "HASH", "BRIN", "RTREE", "GIN", "GIST").toLowerCase(Locale.ROOT);
+if (method.isEmpty()) { throw SqlError.unsupported("the index method " + in.peek().value(), "use btree").at(in.offset()); }
+if (method.startsWith("gi")) {
+out.warn("a " + method + " index is recorded in the catalog, but has no entries: queries give the same results, and are no faster");
+return method; }
+if (!method.equals("btree")) { out.warn("a btree index is created in place of a " + method + " index"); }
+return ""; }
+
+private String nulls() {
     return in.takeAny("NULLS DISTINCT", "NULLS NOT DISTINCT", "NULLS ALL DISTINCT");
   }
 
@@ -74,7 +83,7 @@ record IndexParser(Tokens in, ExpressionParser expressions) {
       String name = in.qualifiedName().getLast();
       if (!CLASSES.matcher(name).matches()) {
         throw SqlError.unsupported("the operator class " + name, "omit it").at(at);
-      }
+      } key = new Statement.Term(key.value(), key.source(), name.toLowerCase(Locale.ROOT));
     }
     // Every index ascends, and is read in either direction.
     in.takeAny("ASC", "DESC");
@@ -84,6 +93,6 @@ record IndexParser(Tokens in, ExpressionParser expressions) {
 
   private Statement.Term term() {
     int start = in.index();
-    return new Statement.Term(expressions.expression(), in.textSince(start));
+    return new Statement.Term(expressions.expression(), in.textSince(start), "");
   }
 }

@@ -23,7 +23,16 @@ public sealed interface SchemaAction {
   /// An action on a sequence or an identity column.
   sealed interface OnSequence extends SchemaAction {}
 
-  /// CREATE SCHEMA.
+  /// CREATE or REFRESH MATERIALIZED VIEW.
+record Materialize(boolean hasData) implements SchemaAction {}
+
+/// One view of DROP MATERIALIZED VIEW, whose table H2 drops.
+record DropMaterialized(List<String> name) implements SchemaAction {}
+
+/// ALTER SEQUENCE ... INCREMENT.
+record SetIncrement(long step) implements OnSequence {}
+
+/// CREATE SCHEMA.
   record CreateSchema(String name) implements OnAuxiliary {}
 
   /// CREATE EXTENSION.

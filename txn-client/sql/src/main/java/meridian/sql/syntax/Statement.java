@@ -119,22 +119,26 @@ public sealed interface Statement {
       implements Part {}
 
   /// An expression with its text.
-  record Term(Expr value, String source) {}
+  ///
+/// @param operatorClass that of an index key; may be empty
+record Term(Expr value, String source, String operatorClass) {}
 
   /// The keys and the WHERE clause of an index, or of the target of ON CONFLICT.
-  record IndexKeys(List<Term> keys, Optional<Term> predicate) {
+  ///
+/// @param method `gin` or `gist`; empty for an ordered index
+record IndexKeys(List<Term> keys, Optional<Term> predicate, String method) {
     public boolean isPlain() {
-      return predicate.isEmpty() && keys.stream().allMatch(key -> key.value instanceof Expr.Name);
+      return predicate.isEmpty() && method.isEmpty() && keys.stream().allMatch(key -> key.value instanceof Expr.Name);
     }
 
-    /// The names of the keys, as PostgreSQL uses them to name an index.
+    /// The columns of the keys, with a placeholder for each expression.
     public List<String> names() {
       return keys.stream()
           .map(
               key ->
                   key.value instanceof Expr.Name column
                       ? column.parts().getLast()
-                      : key.value instanceof Expr.Call call ? call.name() : "expr")
+                      :  "expr")
           .toList();
     }
   }

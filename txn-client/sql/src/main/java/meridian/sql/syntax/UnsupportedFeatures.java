@@ -33,7 +33,7 @@ final class UnsupportedFeatures {
                 "EVENT TRIGGER",
                 "TEXT SEARCH",
                 "FOREIGN TABLE",
-                "MATERIALIZED VIEW",
+                
                 "RECURSIVE VIEW",
                 "DEFAULT PRIVILEGES");
     if (!object.isEmpty()) {

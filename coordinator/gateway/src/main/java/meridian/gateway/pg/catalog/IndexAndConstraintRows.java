@@ -32,7 +32,7 @@ record IndexAndConstraintRows(
     VisibleNames names,
     TableDefinition table,
     Row relation) {
-  private static final int BTREE = 403;
+  
 
   void addAll() throws SQLException {
     if (table.indexes().size() + table.constraints().size() >= CatalogRows.OIDS_PER_DEFINITION) {
@@ -119,15 +119,14 @@ record IndexAndConstraintRows(
         (isUnique ? "CREATE UNIQUE INDEX " : "CREATE INDEX ")
             + Identifiers.quotedIfNeeded(name)
             + " ON ";
-    String tail =
-        " USING btree ("
-            + String.join(", ", texts)
+    String method = index.computed().filter(one -> !one.hasEntries()).map(IndexExpressions::method).orElse("btree");
+String tail = " USING " + method + " (" + index.computed().map(one -> one.keyList(texts)).orElse(String.join(", ", texts))
             + ")"
             + nulls(index)
             + (predicate.isPresent() ? " WHERE " : "");
     Row own =
         rows.relation(oid, relation.number("relnamespace"), name, "i", keys.size())
-            .set("relam", BTREE)
+            .set("relam", rows.find("pg_am", "amname", method).oid())
             .definedAs(
                 Stream.concat(
                         Stream.of(

@@ -18,7 +18,7 @@ final class Lexer {
 
   private final String text;
   private final Matcher number;
-  private int position;
+  private int position; private int tokenStart;
 
   Lexer(String text) {
     this.text = text;
@@ -40,7 +40,7 @@ final class Lexer {
     if (position == text.length()) {
       return Node.END;
     }
-    char first = peek(0);
+    tokenStart = position; char first = peek(0);
     if (first == '\'' || first == '"') {
       return quoted();
     }
@@ -103,7 +103,7 @@ final class Lexer {
     }
     return switch (peek(0) == '\'' ? name : "") {
       case "e" -> Node.string(Literals.escaped("E'" + body(true) + "'"));
-      case "n" -> quoted();
+      case "n" -> national();
       case "b", "x" -> throw SqlStates.unsupported("a bit string", "write bytes as '\\x00ff'");
       // Quote non-ASCII names: they cannot be keywords, and the SQL engine would read some of their
       // characters as whitespace.
@@ -231,4 +231,20 @@ final class Lexer {
   private static boolean startsWord(char c) {
     return c >= 128 || c == '_' || Character.isLetter(c);
   }
+
+private Node national() throws SQLException {
+Node string = quoted();
+if (string.text().endsWith(" ")) { throw SqlStates.unsupported("N'...' with trailing blanks", "omit the N or the blanks"); }
+return string; }
+
+/// Turns each ordinary string with a backslash into an escape string.
+String withEscapeStrings() throws SQLException {
+var out = new StringBuilder(); int copied = 0;
+for (Node token = next(); token.kind() != Kind.END; token = next()) {
+if (token.kind() == Kind.STRING && "'nN".indexOf(text.charAt(tokenStart)) >= 0 && token.text().contains("\\")) {
+// Without \', a string ends at the same place under both settings.
+if ((token.text().replace("\\\\", "") + "'").contains("\\'")) { throw SqlStates.unsupported("\\' in an ordinary string", "write '', or use E'...'"); }
+out.append(text, copied, tokenStart).append(" E");
+copied = text.indexOf('\'', tokenStart); } }
+return out.append(text, copied, text.length()).toString(); }
 }

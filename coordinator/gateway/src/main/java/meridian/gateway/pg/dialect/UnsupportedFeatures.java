@@ -16,10 +16,10 @@ public final class UnsupportedFeatures {
       SqlTree.words(
           """
       ( select values table with insert update delete merge explain create alter drop truncate comment
-      grant revoke reindex check show set vacuum analyze analyse
+      grant revoke reindex check show set vacuum analyze analyse refresh
       """);
   private static final Set<String> OTHER_COMMANDS =
-      SqlTree.words("do call lock cluster checkpoint load refresh reassign security import");
+      SqlTree.words("do call lock cluster checkpoint load reassign security import");
 
   private UnsupportedFeatures() {}
 

@@ -14,6 +14,11 @@ pg_views
   select nspname schemaname, relname viewname, pg_get_userbyid(relowner) viewowner, pg_get_viewdef(c.oid) definition
   from pg_class c join pg_namespace n on n.oid = relnamespace where relkind = 'v'
 
+pg_matviews
+  select nspname schemaname, relname matviewname, pg_get_userbyid(relowner) matviewowner, relhasindex hasindexes,
+    relispopulated ispopulated, pg_get_viewdef(c.oid) definition
+  from pg_class c join pg_namespace n on n.oid = relnamespace where relkind = 'm'
+
 pg_indexes
   select schemaname, relname tablename, indexrelname indexname, pg_get_indexdef(indexrelid) indexdef from pg_stat_all_indexes
 
@@ -25,7 +30,8 @@ pg_sequences
 
 -- Clients read the statistics views for their names. The counters are unknown.
 pg_stat_all_tables
-  select c.oid relid, nspname schemaname, relname from pg_class c join pg_namespace n on n.oid = relnamespace where relkind = 'r'
+  select c.oid relid, nspname schemaname, relname from pg_class c join pg_namespace n on n.oid = relnamespace
+  where relkind in ('r', 'm')
 pg_stat_user_tables select * from pg_stat_all_tables where schemaname <> 'pg_catalog'
 pg_statio_all_tables select relid, schemaname, relname from pg_stat_all_tables
 pg_statio_user_tables select relid, schemaname, relname from pg_stat_user_tables

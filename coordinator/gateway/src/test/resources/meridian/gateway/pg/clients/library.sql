@@ -70,3 +70,10 @@ create unique index one_per_shelf on archive.book (lower(shelf), original, (id /
 create sequence archive.tickets as integer owned by archive.book.shelf;
 create view archive.lent as select id, state, tags[1] tag from archive.book where state >= 'lent' and 'a' = any(tags);
 insert into archive.book(original, state, shelf) values (10, 'new', 'A'), (15, 'lent', 'A');
+create table public.note(body jsonb check (jsonb_typeof(body) = 'object'), tags text[] check (tags <> '{}'),
+  pages int generated always as ((body ->> 'pages')::int) stored, due timestamptz default now() + interval '1 day');
+create index note_body on public.note using gin (body jsonb_path_ops);
+insert into public.note(body) values ('{"pages": 3}');
+create materialized view public.note_total(pages) as select sum(pages) from public.note;
+create unique index on public.note_total(pages);
+create materialized view public.note_later as select pages from public.note_total with no data;

@@ -1,5 +1,7 @@
 package meridian.sql.h2.function;
 
+import org.h2.value.ValueVarchar;
+
 import org.h2.message.DbException;
 import org.h2.value.Value;
 import org.h2.value.ValueReal;
@@ -18,7 +20,7 @@ public final class FloatConversions {
 
   public static Value toReal(Value number) {
     float real = number.getFloat();
-    if ((real == 0 && number.getSignum() != 0)
+    if ((real == 0 && (number instanceof ValueVarchar ? number.getDouble() : number.getSignum()) != 0)
         || (Float.isInfinite(real) && Double.isFinite(number.getDouble()))) {
       throw DbException.fromUser("22003", number.getDouble() + " is out of range for type real");
     }

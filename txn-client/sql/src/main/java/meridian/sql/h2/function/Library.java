@@ -22,7 +22,7 @@ public final class Library {
   static {
     ArrayLibrary.register();
     IntervalLibrary.register();
-    JsonLibrary.register();
+    FormatChecks.register();JsonLibrary.register();
     NumberLibrary.register();
     TextLibrary.register();
   }

@@ -14,7 +14,7 @@ import org.h2.value.Value;
 final class ToCharNumberFormat {
   private static final String TEXT = "(?:[ $%L]|\"[^\"\\\\]*\")*+";
 
-  private static final Pattern PICTURE =
+  static final Pattern PICTURE =
       Pattern.compile(
           "(?i)(?<compact>FM)?(?<before>%s)(?<lead>SG|S|MI)?(?<whole>[09][09,G]*+)".formatted(TEXT)
               + "(?:[.D](?<fraction>[09]++))?(?<trail>SG|S|MI|PR)?(?<after>%s)".formatted(TEXT));

@@ -1,0 +1,109 @@
+-- Type changes under stored expressions
+create table t(a int, b int, c int check (round(c) <= 2), d int check (d % 2 = 0), e numeric(3, 1) default '1.5', f bool default 't', g int generated always as (b / 2) stored)
+create table u(a int, c int)
+create view v as select round(x.a) as e, u.c from t x, u
+alter table t alter a type numeric(5, 1)
+alter table t alter b type numeric(5, 1)
+alter table t alter d type numeric(5, 1) -- differs: refused with 0A000
+alter table t alter c type numeric(5, 1)
+alter table t alter e type int, alter f type text
+insert into t(c) values (2.4) returning c, e, f
+alter table t rename to "T"
+select count(*) from v, pg_catalog.generate_series(1, 1)
+select relname from pg_class where lower(relname) = 't'
+alter table u rename to u
+create table copied as select c from "T"
+-- Added functions in definitions
+create table doc(id int primary key, body jsonb check (jsonb_typeof(body) = 'object'), tags text[] check (tags <@ array['a', 'b']) check (tags <> '{}'), token text default md5(random()::text), at timestamptz default clock_timestamp(), n int generated always as ((body ->> 'n')::int) stored, sub text generated always as (body ->> 's') stored, ends timestamptz default now() + interval '1 day')
+insert into doc(id, body, tags) values (1, '{"n": 3, "s": [1,2]}', '{a}'), (2, '{"n": 4}', '{b}')
+insert into doc(id, body) values (3, '[]')
+insert into doc(id, tags) values (3, '{c}')
+select count(distinct token), sum(n), max(sub), bool_and(at <= clock_timestamp()) from doc
+create view odd as select tags || null::text as a, array[null, id] = array[null, 1] as b, btrim(' a', '') as c, array_to_string(array[true], ',') as d, jsonb_build_array(id::float8) as e, substr('abc'::bytea, 0, 2) as f from doc
+select * from odd
+-- Indexes without entries
+create index by_body on doc using gin (body jsonb_path_ops) where id > 0
+create index on doc using gin (tags)
+create index on doc ((tags[1]))
+create unique index on doc using gin (tags)
+alter table doc add extra int
+alter table doc rename tags to labels
+update doc set extra = 1 where id > 0 and body = '{"n": 4}'
+select id from doc where id > 0 and body @> '{"n": 3}' and labels && '{a}'
+select indexdef from pg_indexes where indexname in ('by_body', 'doc_tags_idx')
+drop index doc_tags_idx, doc_tags_idx1
+-- Materialized views
+create table sale(k int, price numeric(5, 2))
+insert into sale values (1, 1.25), (1, 2), (2, 3)
+create materialized view total(k, amount) as select k, sum(price) from sale group by k
+create materialized view top as select max(amount) from total with no data
+create materialized view if not exists top as select 1 with no data
+create view over_top as select * from top
+create unique index on total(k)
+select * from over_top
+insert into sale values (3, 9)
+select * from total
+refresh materialized view concurrently total
+refresh materialized view top
+select * from over_top
+refresh materialized view sale -- differs: 42809, as for DROP
+insert into total values (5, 5)
+delete from total
+truncate total
+drop table top
+drop materialized view sale
+alter table total add x int
+alter table sale alter price type numeric(9, 2)
+drop table sale
+drop materialized view total
+alter table sale rename price to cost
+alter materialized view total rename to sums
+begin
+delete from sale where k = 1
+refresh materialized view sums
+select * from sums
+rollback
+select * from sums
+refresh materialized view top with no data
+select matviewname, ispopulated, hasindexes from pg_matviews
+select viewname from pg_views where schemaname = 'public'
+create materialized view one as select 1
+drop materialized view if exists one, missing
+drop table sale cascade
+select relname from pg_class where relname ~ '^(sums|top|over_top|one)'
+-- Sequences, grants and strings
+create sequence s
+select setval('s', 101)
+alter sequence s increment by 50
+select nextval('s') as a, nextval('s') as b
+alter sequence s increment 0
+revoke usage on schema public from public
+grant all on schema public to public
+set standard_conforming_strings = off
+select 'a\tb\\' as a, E'\\n' as b, $$\n$$ as c, text'\101' as d
+select 'it\'s' -- differs: refused with 0A000
+reset standard_conforming_strings
+select 'a\tb'
+-- Expressions
+create table w(c char(3), t text, r real, at timestamp(0))
+insert into w values ('a', 'b ', 1, '1990-01-01 00:00:00.5') returning at
+select coalesce(c, t) as a, coalesce(t, c) as b, case when r > 1 then c else 'x ' end as c, coalesce(c, '') || '|' as d, length(coalesce(c, t)) as e, concat(least(c, t), '|') as f, c::bytea as g from w
+select case when r > 0 then c else t end as a, case when r > 0 then t else c end || '|' as b, lag(c, 0, 'x') over () as c from w
+select coalesce(c, '') from w where coalesce(c, '') = 'a' and coalesce(c, t) = c and coalesce(c, t) in (select 'a') group by 1 order by 1
+select to_jsonb(x) from (select row(c) as x from w) s
+update w set t = coalesce(c, '') returning t
+select N'a ' -- differs: refused with 0A000
+select '1'::jsonb -> 0 as a, '"x"'::jsonb ->> -1 as b, '{}'::jsonb -> 0 as c, '[5]'::jsonb -> 0 as d
+select '1e-60'::real
+update w set r = '1e-60'
+select stddev(x)::text from (values (1), ('NaN'::float8)) v(x) -- differs: refused with 0A000
+select stddev(x), corr(x, x) from (values (1), (2::float8)) v(x)
+select to_char(1, '9V9' || left(t, 0)) from w -- differs: refused with 0A000
+select to_char(1.5, '990.00FM')
+set timezone = 'Europe/Paris'
+select to_char(at, 'TZH:TZM') as a, ('2020-07-01 12:00 CET' || left(t, 0))::timestamptz as b from w
+select '1990-01-01 00:00:00.5'::timestamp(0) as a, '2020-01-01 00:00:00.5'::timestamptz(0) as b, null::timestamp(0) as c
+select time '00:00:00.0000006' = '00:00:00.000001' as a, timestamp '2020-01-01 00:00:00.0000006' = '2020-01-01 00:00:00.000001' as b
+select to_timestamp('2020 1.26', 'YYYY SS.FF1') as a, interval '1.26' second(1) as b, interval '0.0000006 s' as c
+select '90'::text::interval minute -- differs: refused with 0A000
+select pg_typeof(count(*)) as a, pg_typeof(now()) as b, pg_typeof(array[1.5]) as c, array_dims(array[[1], [2]]) from w
