@@ -90,6 +90,8 @@ insert into w values ('a', 'b ', 1, '1990-01-01 00:00:00.5') returning at
 select coalesce(c, t) as a, coalesce(t, c) as b, case when r > 1 then c else 'x ' end as c, coalesce(c, '') || '|' as d, length(coalesce(c, t)) as e, concat(least(c, t), '|') as f, c::bytea as g from w
 select case when r > 0 then c else t end as a, case when r > 0 then t else c end || '|' as b, lag(c, 0, 'x') over () as c from w
 select coalesce(c, '') from w where coalesce(c, '') = 'a' and coalesce(c, t) = c and coalesce(c, t) in (select 'a') group by 1 order by 1
+select count(*) from (select distinct case when g = 1 then c else 'a' end from w, generate_series(1, 2) g) s
+select distinct coalesce(c, 'a') from w order by 1
 select to_jsonb(x) from (select row(c) as x from w) s
 update w set t = coalesce(c, '') returning t
 select N'a ' -- differs: refused with 0A000

@@ -1,5 +1,7 @@
 package meridian.sql.lower;
 
+import meridian.sql.types.Kind;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -50,7 +52,7 @@ public final class Ordering {
     // H2 would read an integer constant as a position.
     block.order.removeIf(key -> key.value().sql().isConstant() && !isSelected(key.value()));
     if (block.isDistinct
-        && block.fields.stream().anyMatch(field -> field.type().isMixedInterval())) {
+        && block.fields.stream().anyMatch(field -> field.type().stored() == Kind.TEXT && !equalityKey.apply(field.value()).equals(field.value()))) {
       block.isDistinct = false; // H2 would compare their texts
       block.distinctOn.addAll(Field.values(block.fields));
     }
