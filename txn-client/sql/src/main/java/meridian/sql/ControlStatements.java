@@ -1,11 +1,10 @@
 package meridian.sql;
 
-import java.util.function.Consumer;
-
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 import meridian.client.MeridianException;
 import meridian.client.Transaction;
 import meridian.sql.dialect.Grant;
@@ -19,7 +18,8 @@ record ControlStatements(
     SqlSession session,
     UserTransaction transaction,
     CatalogCache known,
-    StatementDispatcher dispatcher, Consumer<String> warnings) {
+    StatementDispatcher dispatcher,
+    Consumer<String> warnings) {
   Optional<String> run(ClassifiedStatement plan) throws SQLException {
 
     switch (plan.kind()) {
@@ -94,14 +94,26 @@ record ControlStatements(
   }
 
   private void grant(String sql) throws SQLException {
-if (Grant.isVacuous(sql)) { warnings.accept("no privileges were changed: a schema has none of its own"); return; }
-Grant grant = Grant.parse(sql);
-try { privileges().change(grant); } catch (SQLException failed) {
-boolean isUnknownGrantee = "0LP01".equals(failed.getSQLState()) && String.valueOf(failed.getMessage()).matches("(?s).*(has no users|no user or role).*");
-if (!grant.isForPublic() || !isUnknownGrantee) { throw failed; }
-warnings.accept("no privileges were changed: PUBLIC holds none, so name a user or a role"); } }
+    if (Grant.isVacuous(sql)) {
+      warnings.accept("no privileges were changed: a schema has none of its own");
+      return;
+    }
+    Grant grant = Grant.parse(sql);
+    try {
+      privileges().change(grant);
+    } catch (SQLException failed) {
+      boolean isUnknownGrantee =
+          "0LP01".equals(failed.getSQLState())
+              && String.valueOf(failed.getMessage())
+                  .matches("(?s).*(has no users|no user or role).*");
+      if (!grant.isForPublic() || !isUnknownGrantee) {
+        throw failed;
+      }
+      warnings.accept("no privileges were changed: PUBLIC holds none, so name a user or a role");
+    }
+  }
 
-private Privileges privileges() throws SQLException {
+  private Privileges privileges() throws SQLException {
     if (transaction.isOpen()) {
       throw new SQLException(
           "privileges cannot be changed within a transaction: COMMIT or ROLLBACK first", "25001");

@@ -1,7 +1,5 @@
 package meridian.sql;
 
-import meridian.sql.syntax.SchemaAction;
-
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +16,7 @@ import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.DdlBatching;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.TablePieces;
+import meridian.sql.syntax.SchemaAction;
 import org.h2.value.ValueNull;
 
 /// Implements `meridian.large_changes = pieces`. A change that proves large commits the open
@@ -108,7 +107,9 @@ public final class LargeChanges {
   }
 
   private static boolean changesSchema(ClassifiedStatement plan) {
-    return (plan.kind() == ClassifiedStatement.Kind.DEFINITION && !plan.createsTable() && !plan.hasAction(SchemaAction.Materialize.class))
+    return (plan.kind() == ClassifiedStatement.Kind.DEFINITION
+            && !plan.createsTable()
+            && !plan.hasAction(SchemaAction.Materialize.class))
         || SchemaChanges.isTruncate(plan);
   }
 

@@ -1,7 +1,5 @@
 package meridian.sql;
 
-import meridian.sql.syntax.SchemaAction;
-
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,6 +24,7 @@ import meridian.sql.h2.DdlBatching;
 import meridian.sql.h2.DdlScanLimiter;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.StatementStats;
+import meridian.sql.syntax.SchemaAction;
 
 /// Runs schema changes and TRUNCATE outside of a user's transaction: in one transaction if the
 /// table is small, and otherwise in steps.
@@ -59,9 +58,10 @@ final class SchemaChanges {
   <T> T define(ClassifiedStatement plan, SqlSession.Work<T> work, StatementStats cost)
       throws SQLException {
     if (plan.hasAction(SchemaAction.Materialize.class)) {
-// In steps, its query would see empty tables.
-return transact(cost, tx -> runner.run(tx, Optional.of(tx), plan, work, cost)); }
-Catalog before = engine.catalog();
+      // In steps, its query would see empty tables.
+      return transact(cost, tx -> runner.run(tx, Optional.of(tx), plan, work, cost));
+    }
+    Catalog before = engine.catalog();
     Optional<T> small = Optional.empty();
     try {
       small = withinBudget(engine.steps().rows(), DdlBatching.BYTES, plan, work, cost);

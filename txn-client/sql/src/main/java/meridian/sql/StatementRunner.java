@@ -1,16 +1,8 @@
 package meridian.sql;
 
-import java.util.LinkedHashMap;
-
-import java.util.Map;
-
-import meridian.sql.catalog.Definition;
-
-import meridian.sql.syntax.SchemaAction;
-
-import meridian.sql.catalog.SqlKeyLayout;
-
 import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.MeridianException;
@@ -18,6 +10,8 @@ import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
 import meridian.client.UnknownOutcomeException;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableFormats;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.ClassifiedStatement.Kind;
@@ -29,6 +23,7 @@ import meridian.sql.h2.RowLocks;
 import meridian.sql.h2.Sequences;
 import meridian.sql.h2.SpeculativeRun;
 import meridian.sql.h2.StatementStats;
+import meridian.sql.syntax.SchemaAction;
 import org.h2.api.ErrorCode;
 
 /// Runs one statement in one transaction. It reruns the statement until all speculative reads are
@@ -241,21 +236,43 @@ final class StatementRunner {
     return next;
   }
 
-  private void accept(ClassifiedStatement plan, Catalog after, Catalog before, Transaction tx) throws SQLException {
+  private void accept(ClassifiedStatement plan, Catalog after, Catalog before, Transaction tx)
+      throws SQLException {
     if (!after.definitions().equals(before.definitions())) {
-      Map<Definition.Sequence, Long> counters = plan.hasAction(SchemaAction.SetIncrement.class) && !plan.hasAction(SchemaAction.Restart.class) ? continuedCounters(after, before, tx) : Map.of();
-after.write(tx, before);
+      Map<Definition.Sequence, Long> counters =
+          plan.hasAction(SchemaAction.SetIncrement.class)
+                  && !plan.hasAction(SchemaAction.Restart.class)
+              ? continuedCounters(after, before, tx)
+              : Map.of();
+      after.write(tx, before);
       GrantTransfers.record(tx, before, after);
-      engine.adopt(after); counters.forEach(engine.sequences()::restart); } }
+      engine.adopt(after);
+      counters.forEach(engine.sequences()::restart);
+    }
+  }
 
-/// Returns the counter of each sequence that has replaced one with another step. The transaction reads the old counter, and so conflicts with any later reservation from it.
-private Map<Definition.Sequence, Long> continuedCounters(Catalog after, Catalog before, Transaction tx) {
-var counters = new LinkedHashMap<Definition.Sequence, Long>();
-for (Definition.Sequence next : after.all(Definition.Sequence.class)) {
-if (before.named(next.name()).orElse(null) instanceof Definition.Sequence old && old.number() != next.number()) {
-long taken = engine.sequences().uncommittedCount(old).orElseGet(() -> tx.get(SqlKeyLayout.counter(old.number())).map(value -> value.asNumber().orElse(0)).orElse(0L));
-counters.put(next, next.counterAfter(old, taken)); } }
-return counters; }
+  /// Returns the counter of each sequence that has replaced one with another step. The transaction
+  /// reads the old counter, and so conflicts with any later reservation from it.
+  private Map<Definition.Sequence, Long> continuedCounters(
+      Catalog after, Catalog before, Transaction tx) {
+    var counters = new LinkedHashMap<Definition.Sequence, Long>();
+    for (Definition.Sequence next : after.all(Definition.Sequence.class)) {
+      if (before.named(next.name()).orElse(null) instanceof Definition.Sequence old
+          && old.number() != next.number()) {
+        long taken =
+            engine
+                .sequences()
+                .uncommittedCount(old)
+                .orElseGet(
+                    () ->
+                        tx.get(SqlKeyLayout.counter(old.number()))
+                            .map(value -> value.asNumber().orElse(0))
+                            .orElse(0L));
+        counters.put(next, next.counterAfter(old, taken));
+      }
+    }
+    return counters;
+  }
 
   private void undo(
       Optional<Transaction> writer,

@@ -230,13 +230,27 @@ class DumpTest {
     return text.toString();
   }
 
-@Test void aMaterializedViewFollowsWhatItReads() throws SQLException {
-try (var first = new Local(1_000); var second = new Local(1_000); Connection source = first.connect(); Connection copy = second.connect()) {
-each(source, "create table a(x int[])", "create index i on a using gin(x)", "insert into a values ('{1}')", "create view v as select 0 as n", "create materialized view m(n) as select count(*) from a", "create index j on m(n)", "create or replace view v as select n from m");
-each(copy, dump(source, SqlDumpWriter::all).strip().split(";\n", -1));
-each(copy, "insert into a select array[x] from generate_series(1, 2500)");
-assertEquals("1", rows(copy, "select n from v"));
-each(copy, "refresh materialized view m", "drop index j");
-assertEquals("2501", rows(copy, "select n from v"));
-assertEquals("a 2501 rows, all well", rows(copy, "check table a")); } }
+  @Test
+  void aMaterializedViewFollowsWhatItReads() throws SQLException {
+    try (var first = new Local(1_000);
+        var second = new Local(1_000);
+        Connection source = first.connect();
+        Connection copy = second.connect()) {
+      each(
+          source,
+          "create table a(x int[])",
+          "create index i on a using gin(x)",
+          "insert into a values ('{1}')",
+          "create view v as select 0 as n",
+          "create materialized view m(n) as select count(*) from a",
+          "create index j on m(n)",
+          "create or replace view v as select n from m");
+      each(copy, dump(source, SqlDumpWriter::all).strip().split(";\n", -1));
+      each(copy, "insert into a select array[x] from generate_series(1, 2500)");
+      assertEquals("1", rows(copy, "select n from v"));
+      each(copy, "refresh materialized view m", "drop index j");
+      assertEquals("2501", rows(copy, "select n from v"));
+      assertEquals("a 2501 rows, all well", rows(copy, "check table a"));
+    }
+  }
 }

@@ -1,9 +1,5 @@
 package meridian.sql;
 
-import meridian.sql.catalog.TableFormats;
-
-import java.util.Set;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +7,8 @@ import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Locale;
+import java.util.Set;
+import meridian.sql.catalog.TableFormats;
 import meridian.sql.dialect.Dialect;
 import org.junit.jupiter.api.Test;
 
@@ -176,9 +174,12 @@ class QueriesTest extends Cases {
         "create table t(s text check (upper(s) <> 'X'), j json, d text default lower('\"PUBLIC\".\"A\"('))");
     String stored = c.unwrap(SqlSession.class).catalog().definitions().toString();
     assertTrue(stored.contains("=UPPER(\"s\")"), stored);
-    assertEquals(Set.of(), TableFormats.second(c.unwrap(SqlSession.class).catalog().definitions().values()));
-run("alter table t add check (j ->> 'a' = 'b')");
-assertEquals(Set.of(1L), TableFormats.second(c.unwrap(SqlSession.class).catalog().definitions().values()));
+    assertEquals(
+        Set.of(), TableFormats.second(c.unwrap(SqlSession.class).catalog().definitions().values()));
+    run("alter table t add check (j ->> 'a' = 'b')");
+    assertEquals(
+        Set.of(1L),
+        TableFormats.second(c.unwrap(SqlSession.class).catalog().definitions().values()));
   }
 
   @Test

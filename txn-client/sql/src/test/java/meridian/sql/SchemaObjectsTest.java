@@ -218,19 +218,27 @@ class SchemaObjectsTest extends Cases {
     assertEquals(List.of(1L, 1L, 1L, 1L, 1L), formats());
   }
 
-  @Test void anAddedFunctionOrAMaterializedViewNeedsTheSecondFormat() throws SQLException {
-run("create table a(t text default 'MD5(')", "create table b(t text check (md5(t) > ''))", "create materialized view m as select t from a");
-assertEquals(List.of(1L, 2L, 2L, 1L), formats()); }
+  @Test
+  void anAddedFunctionOrAMaterializedViewNeedsTheSecondFormat() throws SQLException {
+    run(
+        "create table a(t text default 'MD5(')",
+        "create table b(t text check (md5(t) > ''))",
+        "create materialized view m as select t from a");
+    assertEquals(List.of(1L, 2L, 2L, 1L), formats());
+  }
 
-@Test void anotherIncrementContinuesBeyondTheValuesOfAllSessions() throws SQLException {
-run("create sequence s");
-try (Connection other = local.connect()) {
-assertEquals("1", Local.rows(other, "select nextval('s')"));
-run("alter sequence s increment by 5");
-// The session had reserved 1 to 8.
-assertEquals("16 21", Local.rows(other, "select nextval('s'), nextval('s')")); } }
+  @Test
+  void anotherIncrementContinuesBeyondTheValuesOfAllSessions() throws SQLException {
+    run("create sequence s");
+    try (Connection other = local.connect()) {
+      assertEquals("1", Local.rows(other, "select nextval('s')"));
+      run("alter sequence s increment by 5");
+      // The session had reserved 1 to 8.
+      assertEquals("16 21", Local.rows(other, "select nextval('s'), nextval('s')"));
+    }
+  }
 
-private void writeVersionAsReleased() throws SQLException {
+  private void writeVersionAsReleased() throws SQLException {
     local
         .database()
         .put(
@@ -287,7 +295,8 @@ private void writeVersionAsReleased() throws SQLException {
             "CREATE FUNCTION",
             "create temp table u(a int)",
             "TEMP TABLE",
-            "create index on t using hnsw (s)", "hnsw",
+            "create index on t using hnsw (s)",
+            "hnsw",
             "create table u(s text collate \"de_DE\")",
             "de_DE",
             "create table u(a int) inherits (t)",

@@ -227,9 +227,14 @@ final class Planner implements AutoCloseable {
       warnings.accept(
           "the sequence has restarted, and ROLLBACK will not undo that; with meridian.conventions = postgres it would");
     }
-    if ((tag.equals("CREATE TABLE") || tag.equals("CREATE MATERIALIZED VIEW")) && SqlTree.find(nodes, 0, "as") < nodes.size()) {
-return Result.of(SqlTree.has(nodes, nodes.size() - 2, "no", "data") ? tag.replace("TABLE", "TABLE AS") : "SELECT " + statement.getLargeUpdateCount()); }
-return Result.of(countsRows ? tag + " " + statement.getLargeUpdateCount() : tag);
+    if ((tag.equals("CREATE TABLE") || tag.equals("CREATE MATERIALIZED VIEW"))
+        && SqlTree.find(nodes, 0, "as") < nodes.size()) {
+      return Result.of(
+          SqlTree.has(nodes, nodes.size() - 2, "no", "data")
+              ? tag.replace("TABLE", "TABLE AS")
+              : "SELECT " + statement.getLargeUpdateCount());
+    }
+    return Result.of(countsRows ? tag + " " + statement.getLargeUpdateCount() : tag);
   }
 
   private Result queryCatalog(List<Node> nodes, List<Value> values) throws SQLException {

@@ -327,5 +327,9 @@ final class QueryProtocol {
     return statement.command() instanceof Command.Sql(var nodes) && nodes.getFirst().is("select");
   }
 
-private List<List<Node>> statements(String text) throws SQLException { return settings.get(Setting.STANDARD_CONFORMING_STRINGS).equals("on") ? SqlTree.parse(text) : SqlTree.parseWithEscapes(text); }
+  private List<List<Node>> statements(String text) throws SQLException {
+    return settings.get(Setting.STANDARD_CONFORMING_STRINGS).equals("on")
+        ? SqlTree.parse(text)
+        : SqlTree.parseWithEscapes(text);
+  }
 }

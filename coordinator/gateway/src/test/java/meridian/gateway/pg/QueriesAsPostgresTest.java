@@ -1,9 +1,5 @@
 package meridian.gateway.pg;
 
-import org.junit.jupiter.api.io.TempDir;
-
-import meridian.gateway.access.TestServer;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,9 +17,11 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import meridian.gateway.access.TestServer;
 import meridian.sql.postgres.Postgres;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -78,14 +76,21 @@ class QueriesAsPostgresTest {
     }
   }
 
-  @Test void aGrantToPublicWarnsThatItChangesNothing(@TempDir Path directory) throws Exception {
-try (var server = new TestServer(directory); var gateway = new TestGateway(server.callers()); Connection ours = gateway.connect(); Statement statement = ours.createStatement()) {
-statement.execute("create table t(a int)"); statement.execute("grant select on t to public");
-assertTrue(String.valueOf(statement.getWarnings()).contains("no privileges were changed"));
-assertEquals("0LP01", answer(ours, "grant select on t to ada").getFirst());
-assertEquals("0A000", answer(ours, "revoke all on schema public from ada").getFirst()); } }
+  @Test
+  void aGrantToPublicWarnsThatItChangesNothing(@TempDir Path directory) throws Exception {
+    try (var server = new TestServer(directory);
+        var gateway = new TestGateway(server.callers());
+        Connection ours = gateway.connect();
+        Statement statement = ours.createStatement()) {
+      statement.execute("create table t(a int)");
+      statement.execute("grant select on t to public");
+      assertTrue(String.valueOf(statement.getWarnings()).contains("no privileges were changed"));
+      assertEquals("0LP01", answer(ours, "grant select on t to ada").getFirst());
+      assertEquals("0A000", answer(ours, "revoke all on schema public from ada").getFirst());
+    }
+  }
 
-/// Returns the text to compare, followed by the message of any error.
+  /// Returns the text to compare, followed by the message of any error.
   private static List<String> answer(Connection connection, String sql) {
     try (Statement statement = connection.createStatement()) {
       if (!statement.execute(sql)) {

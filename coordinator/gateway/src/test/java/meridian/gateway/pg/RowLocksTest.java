@@ -544,12 +544,19 @@ class RowLocksTest {
     each(first, "drop view lower, low");
   }
 
-@Test void forUpdateLocksOnlyTheRowsOfALimitedSubqueryAndNoneOfAWithQuery() throws Exception {
-String next = "select s.k from (select k from t order by k limit 1) s for update";
-each(first, "begin", next);
-assertEquals("1", rows(second, next + " skip locked"));
-each(first, "commit", "begin", "with w as (select k from t) select 1 from t, w where t.k = 0 for update");
-assertEquals("1", rows(second, next + " skip locked"));
-each(first, "commit");
-assertEquals("0A000", state(first, "select 1 from t, (select k from t) s for update skip locked")); }
+  @Test
+  void forUpdateLocksOnlyTheRowsOfALimitedSubqueryAndNoneOfAWithQuery() throws Exception {
+    String next = "select s.k from (select k from t order by k limit 1) s for update";
+    each(first, "begin", next);
+    assertEquals("1", rows(second, next + " skip locked"));
+    each(
+        first,
+        "commit",
+        "begin",
+        "with w as (select k from t) select 1 from t, w where t.k = 0 for update");
+    assertEquals("1", rows(second, next + " skip locked"));
+    each(first, "commit");
+    assertEquals(
+        "0A000", state(first, "select 1 from t, (select k from t) s for update skip locked"));
+  }
 }

@@ -374,7 +374,12 @@ final class AggregateCall {
             .toArray());
   }
 
-/// H2's statistics would turn NaN or Infinity into 0 or NULL.
-private Typed finiteIfStatistical(Typed value) {
-return binder.isGatewayStatement() && name.matches("(stddev|var|covar|corr|regr_(?!count)).*") && (value.stored().isFloat() || value.stored() == Kind.DECFLOAT) ? binder.library("statistical_input", value.type(), value) : value; }
+  /// H2's statistics would turn NaN or Infinity into 0 or NULL.
+  private Typed finiteIfStatistical(Typed value) {
+    return binder.isGatewayStatement()
+            && name.matches("(stddev|var|covar|corr|regr_(?!count)).*")
+            && (value.stored().isFloat() || value.stored() == Kind.DECFLOAT)
+        ? binder.library("statistical_input", value.type(), value)
+        : value;
+  }
 }

@@ -1,7 +1,6 @@
 package meridian.sql.bind;
 
 import java.util.ArrayList;
-
 import java.util.List;
 import java.util.Optional;
 import meridian.sql.lower.H2Text;
@@ -145,12 +144,17 @@ final class Arithmetic {
     if (!value.kind().isNumber()) {
       return Optional.empty();
     }
-    if (binder.isIn(Place.TABLE) && binder.isGateway() && name.matches("round|trunc.*|ceil.*|floor") && value.stored().isExact() && value.type().scale() == 0) {
-// H2 would drop the call, which a check needs once its column gets decimal places.
-var widened = new ArrayList<>(given);
-widened.set(0, operation("+", value, Constants.number("0.0")));
-return call(name, widened); }
-if (hasPlaces) {
+    if (binder.isIn(Place.TABLE)
+        && binder.isGateway()
+        && name.matches("round|trunc.*|ceil.*|floor")
+        && value.stored().isExact()
+        && value.type().scale() == 0) {
+      // H2 would drop the call, which a check needs once its column gets decimal places.
+      var widened = new ArrayList<>(given);
+      widened.set(0, operation("+", value, Constants.number("0.0")));
+      return call(name, widened);
+    }
+    if (hasPlaces) {
       return Optional.of(scaled(name, value, number(given.getLast(), Type.INT4)));
     }
     boolean isExact = binder.isGatewayStatement();

@@ -186,9 +186,14 @@ public final class Binder {
     return environment.describe(H2Text.of(Sql.of(template, samples)).sql());
   }
 
-/// Whether all of PostgreSQL's rules apply: no stored text and no JDBC convention is involved.
-boolean isGatewayStatement() { return isGateway() && isIn(Place.STATEMENT); }
+  /// Whether all of PostgreSQL's rules apply: no stored text and no JDBC convention is involved.
+  boolean isGatewayStatement() {
+    return isGateway() && isIn(Place.STATEMENT);
+  }
 
-/// Whether the library replaces an operation that H2 gets wrong for some operands. A definition through JDBC keeps H2's, which earlier drivers can evaluate.
-boolean prefersLibrary() { return isGateway() || isIn(Place.STATEMENT); }
+  /// Whether the library replaces an operation that H2 gets wrong for some operands. A definition
+  /// through JDBC keeps H2's, which earlier drivers can evaluate.
+  boolean prefersLibrary() {
+    return isGateway() || isIn(Place.STATEMENT);
+  }
 }

@@ -15,7 +15,8 @@ public record BoundDefinition(
     Statement.Utility statement,
     String subject,
     List<Declared> columns,
-    List<Type> result, String query,
+    List<Type> result,
+    String query,
     Optional<ComputedIndex> index) {
   /// A column whose type the statement declares.
   public record Declared(Statement.ColumnType written, Type type) {}

@@ -22,11 +22,12 @@ import meridian.sql.types.Type;
 final class Calls {
   private static final Set<String> VOLATILE =
       Token.words("random rand random_uuid gen_random_uuid uuid secure_rand clock_timestamp");
-  
-/// The functions that see the padding of a CHAR.
-private static final Set<String> SEE_BLANKS = Token.words("~~ ~~* concat concat_ws format octet_length");
 
-private static final Pattern PLAIN_NAME = Pattern.compile("\\w+");
+  /// The functions that see the padding of a CHAR.
+  private static final Set<String> SEE_BLANKS =
+      Token.words("~~ ~~* concat concat_ws format octet_length");
+
+  private static final Pattern PLAIN_NAME = Pattern.compile("\\w+");
 
   private final Binder binder;
 
@@ -110,8 +111,15 @@ private static final Pattern PLAIN_NAME = Pattern.compile("\\w+");
                           checked(name) + "(#)",
                           arguments));
       // The operand stays, because it may be an aggregate.
-case "pg_typeof" -> Optional.of(Typed.of(Type.TEXT, "CASE WHEN #1 IS NULL THEN #2 ELSE #2 END", first, Typed.string(first.type().postgresName()))).filter(any -> arguments.size() == 1);
-case "grouping" ->
+      case "pg_typeof" ->
+          Optional.of(
+                  Typed.of(
+                      Type.TEXT,
+                      "CASE WHEN #1 IS NULL THEN #2 ELSE #2 END",
+                      first,
+                      Typed.string(first.type().postgresName())))
+              .filter(any -> arguments.size() == 1);
+      case "grouping" ->
           Optional.of(
               new Typed(
                   Type.INT4,
@@ -155,7 +163,15 @@ case "grouping" ->
       default ->
           new DateCalls(binder, name, arguments)
               .bind()
-              .or(() -> new TextCalls(binder, name, SEE_BLANKS.contains(name) ? arguments : arguments.stream().map(binder.casts::unpadded).toList()).bind());
+              .or(
+                  () ->
+                      new TextCalls(
+                              binder,
+                              name,
+                              SEE_BLANKS.contains(name)
+                                  ? arguments
+                                  : arguments.stream().map(binder.casts::unpadded).toList())
+                          .bind());
     };
   }
 

@@ -81,10 +81,17 @@ final class Casts {
     if (type.kind() == Kind.INTERVAL) {
       return interval(value, name, type, isLiteral);
     }
-    if (binder.isGatewayStatement() && type.kind().hasDate() && name.element().matches(".*\\([0-5]\\).*")) {
-Type exact = Type.of(type.kind());
-return binder.library("timestamp_for_rounding", exact, convert(value, exact)).cast(type, name.sql()); }
-if (isLiteral && !binder.isGateway() && value.literal().filter(text -> text.matches(".*:\\d\\d\\.\\d{7}.*")).isPresent()
+    if (binder.isGatewayStatement()
+        && type.kind().hasDate()
+        && name.element().matches(".*\\([0-5]\\).*")) {
+      Type exact = Type.of(type.kind());
+      return binder
+          .library("timestamp_for_rounding", exact, convert(value, exact))
+          .cast(type, name.sql());
+    }
+    if (isLiteral
+        && !binder.isGateway()
+        && value.literal().filter(text -> text.matches(".*:\\d\\d\\.\\d{7}.*")).isPresent()
         && name.element().matches("TIME(\\(6\\))?[A-Z ]*")) {
       // Keep the nanoseconds, for columns that store them.
       return Constants.read(value.literal().get(), resolve(new TypeName("", type.sql(), 0)))
@@ -99,8 +106,11 @@ if (isLiteral && !binder.isGateway() && value.literal().filter(text -> text.matc
   private Typed interval(Typed value, TypeName name, Type type, boolean isLiteral) {
     if (!type.isMixedInterval()) {
       if (binder.isGateway() && value.kind().isText() && !name.element().contains("SECOND")) {
-throw SqlError.unsupported("a cast of a computed text to " + name.element(), "put the unit into the text, and cast it to INTERVAL"); }
-boolean countsDays =
+        throw SqlError.unsupported(
+            "a cast of a computed text to " + name.element(),
+            "put the unit into the text, and cast it to INTERVAL");
+      }
+      boolean countsDays =
           value.kind() == Kind.INT4 && value.type().equals(DateArithmetic.DAY_COUNT);
       return isLiteral && value.literal().isPresent()
           ? Intervals.standard(value.literal().get(), name, type, binder.isGateway())
@@ -140,9 +150,14 @@ boolean countsDays =
     if (type.isMixedInterval()) {
       return binder.library("interval", type, value);
     }
-    if (to == Kind.FLOAT4 && (from.isText() || value.isUnknown() || from == Kind.FLOAT8 || from == Kind.NUMERIC) && binder.isGatewayStatement()) {
-return binder.library("float_to_real", type, from.isText() ? value.cast(Type.TEXT) : value); }
-if (from.isText() || value.isUnknown()) { return fromText(to == Kind.BYTEA ? padded(value) : value, type, name); }
+    if (to == Kind.FLOAT4
+        && (from.isText() || value.isUnknown() || from == Kind.FLOAT8 || from == Kind.NUMERIC)
+        && binder.isGatewayStatement()) {
+      return binder.library("float_to_real", type, from.isText() ? value.cast(Type.TEXT) : value);
+    }
+    if (from.isText() || value.isUnknown()) {
+      return fromText(to == Kind.BYTEA ? padded(value) : value, type, name);
+    }
     if (from == Kind.JSON && (to.isNumber() || to == Kind.BOOL)) {
       return binder
           .library(
@@ -160,7 +175,7 @@ if (from.isText() || value.isUnknown()) { return fromText(to == Kind.BYTEA ? pad
           .cast(type, from == Kind.FLOAT4 ? "DECFLOAT(6)" : "DECFLOAT(15)")
           .cast(type, name);
     }
-    
+
     return (to.isInteger()
             ? roundedToEven(value)
                 .map(any -> binder.library("float_to_whole", Type.FLOAT8, value))
@@ -253,7 +268,9 @@ if (from.isText() || value.isUnknown()) { return fromText(to == Kind.BYTEA ? pad
       return binder.coercion.implicit(value, Type.TEXT);
     }
     Kind stored = value.stored();
-    if (stored.isText()) { return unpadded(value); }
+    if (stored.isText()) {
+      return unpadded(value);
+    }
     if (value.kind().isNamedOid()) {
       return Typed.of(Type.TEXT, "#out(#)", value.kind().lowerName(), value);
     }
@@ -287,7 +304,10 @@ if (from.isText() || value.isUnknown()) { return fromText(to == Kind.BYTEA ? pad
         : text(value.kind() == Kind.BPCHAR ? padded(value).as(Type.TEXT) : value);
   }
 
-/// Removes the blanks from a CHAR of no fixed length, which H2 holds as a text.
-Typed unpadded(Typed value) {
-return value.kind() == Kind.BPCHAR && value.stored() == Kind.TEXT && binder.isGatewayStatement() ? Typed.of(Type.TEXT, "RTRIM(#)", value) : value; }
+  /// Removes the blanks from a CHAR of no fixed length, which H2 holds as a text.
+  Typed unpadded(Typed value) {
+    return value.kind() == Kind.BPCHAR && value.stored() == Kind.TEXT && binder.isGatewayStatement()
+        ? Typed.of(Type.TEXT, "RTRIM(#)", value)
+        : value;
+  }
 }

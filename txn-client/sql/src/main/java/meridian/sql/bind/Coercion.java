@@ -1,11 +1,10 @@
 package meridian.sql.bind;
 
-import java.util.stream.Stream;
-
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.sql.lower.H2Text;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
@@ -70,7 +69,9 @@ final class Coercion {
                 && value.type().isArray()
                 && !value.members().isEmpty()
                 && value.members().stream().allMatch(Typed::isUnknown));
-    return isNeeded ? binder.casts.convert(value, target.unlimited()) : binder.casts.unpadded(value);
+    return isNeeded
+        ? binder.casts.convert(value, target.unlimited())
+        : binder.casts.unpadded(value);
   }
 
   private Typed typed(Typed value, Type target) {
@@ -151,12 +152,18 @@ final class Coercion {
 
   /// Unifies the results of CASE or COALESCE. As in H2, a string that does not fit their type is an
   /// error only if a row needs it.
-  Unified unifyAlternatives(List<Typed> values) { return unifyAlternatives(values, Typed.NULL); }
+  Unified unifyAlternatives(List<Typed> values) {
+    return unifyAlternatives(values, Typed.NULL);
+  }
 
-/// @param otherwise the ELSE of a CASE, which counts as the first value
-Unified unifyAlternatives(List<Typed> values, Typed otherwise) {
+  /// @param otherwise the ELSE of a CASE, which counts as the first value
+  Unified unifyAlternatives(List<Typed> values, Typed otherwise) {
     Type type = common(values);
-if (binder.isGatewayStatement() && type.kind().isText() && values.stream().anyMatch(one -> one.kind() == Kind.BPCHAR)) { return withChar(values, otherwise); }
+    if (binder.isGatewayStatement()
+        && type.kind().isText()
+        && values.stream().anyMatch(one -> one.kind() == Kind.BPCHAR)) {
+      return withChar(values, otherwise);
+    }
     List<Typed> fitting = values.stream().map(one -> fits(one, type) ? one : Typed.NULL).toList();
     Unified unified = unify(fitting);
     return new Unified(
@@ -167,13 +174,24 @@ if (binder.isGatewayStatement() && type.kind().isText() && values.stream().anyMa
   }
 
   /// Among strings, the first with a type decides whether each CHAR keeps its blanks.
-private Unified withChar(List<Typed> values, Typed otherwise) {
-expectAlike(values);
-boolean isPadded = Stream.concat(Stream.of(otherwise), values.stream()).filter(one -> !one.isUnknown()).findFirst().orElseThrow().kind() == Kind.BPCHAR;
-Type type = isPadded ? Type.of(Kind.BPCHAR) : Type.TEXT;
-return new Unified(type, values.stream().map(one -> (isPadded ? binder.casts.padded(one) : binder.casts.text(one)).cast(type)).toList()); }
+  private Unified withChar(List<Typed> values, Typed otherwise) {
+    expectAlike(values);
+    boolean isPadded =
+        Stream.concat(Stream.of(otherwise), values.stream())
+                .filter(one -> !one.isUnknown())
+                .findFirst()
+                .orElseThrow()
+                .kind()
+            == Kind.BPCHAR;
+    Type type = isPadded ? Type.of(Kind.BPCHAR) : Type.TEXT;
+    return new Unified(
+        type,
+        values.stream()
+            .map(one -> (isPadded ? binder.casts.padded(one) : binder.casts.text(one)).cast(type))
+            .toList());
+  }
 
-private boolean fits(Typed value, Type type) {
+  private boolean fits(Typed value, Type type) {
     boolean isConvertedByH2 =
         type.kind().isNumber()
             || type.kind().hasDate()

@@ -44,7 +44,8 @@ final class Comparisons {
       return Typed.of(Type.BYTEA, "MERIDIAN_JSON_KEY(#)", value);
     }
     return value.type().isMixedInterval()
-        ? binder.library("interval_length", Type.NUMERIC, value) : binder.casts.unpadded(value);
+        ? binder.library("interval_length", Type.NUMERIC, value)
+        : binder.casts.unpadded(value);
   }
 
   Typed sortKey(Typed value) {
@@ -132,7 +133,8 @@ final class Comparisons {
     Typed b = both.getLast();
     if (a.type().isArray()
         && b.type().isArray()
-        && !operator.startsWith("IS") && binder.prefersLibrary()) {
+        && !operator.startsWith("IS")
+        && binder.prefersLibrary()) {
       return Typed.of(
           Type.BOOL, "(# # 0)", binder.library("array_compare", Type.INT4, a, b), operator);
     }

@@ -120,8 +120,9 @@ final class DateArithmetic {
       return binder.library("plus_interval", type, time, signed);
     }
     // What a table computes from its row must not depend on the session's zone.
-boolean keepsOffset = binder.isIn(Place.TABLE) && (!binder.isGateway() || time.has(Sql.Trait.COLUMN));
-if (!isZoned || interval.stored() == Kind.HOURS || keepsOffset) {
+    boolean keepsOffset =
+        binder.isIn(Place.TABLE) && (!binder.isGateway() || time.has(Sql.Trait.COLUMN));
+    if (!isZoned || interval.stored() == Kind.HOURS || keepsOffset) {
       return operation(type, time, operator, interval);
     }
     // H2 adds days and months at the value's own offset, and PostgreSQL in the session's zone.

@@ -1,13 +1,12 @@
 package meridian.sql.bind;
 
-import java.util.regex.Matcher;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.sql.lower.Place;
 import meridian.sql.lower.Sql;
@@ -35,7 +34,7 @@ final class DateCalls {
 
   private static final Pattern FRACTION = Pattern.compile("(?i)FF([1-5])");
 
-private final Binder binder;
+  private final Binder binder;
   private final String name;
   private final List<Typed> arguments;
 
@@ -206,11 +205,21 @@ private final Binder binder;
                           : text);
       format.ifPresent(text -> given.set(1, Typed.string(text)));
       if (binder.isGatewayStatement() && name.equals("to_char")) {
-if (value.kind().isNumber() && format.orElse("").matches("(?i)[09]++([.D][09]{1,99})?EEEE")) {
-return binder.library("scientific", Type.TEXT, value, format.orElseThrow().replaceAll("^[09]+|\\D", "").length()); }
-String check = value.kind().isNumber() ? "number_format" : value.kind() == Kind.TIMESTAMP ? "local_format" : "zoned_format";
-given.set(1, binder.library(check, Type.TEXT, given.get(1))); }
-Locale locale = Locale.getDefault(Locale.Category.FORMAT);
+        if (value.kind().isNumber()
+            && format.orElse("").matches("(?i)[09]++([.D][09]{1,99})?EEEE")) {
+          return binder.library(
+              "scientific",
+              Type.TEXT,
+              value,
+              format.orElseThrow().replaceAll("^[09]+|\\D", "").length());
+        }
+        String check =
+            value.kind().isNumber()
+                ? "number_format"
+                : value.kind() == Kind.TIMESTAMP ? "local_format" : "zoned_format";
+        given.set(1, binder.library(check, Type.TEXT, given.get(1)));
+      }
+      Locale locale = Locale.getDefault(Locale.Category.FORMAT);
       if (!Set.of(Locale.ROOT, Locale.ENGLISH, Locale.US).contains(locale)
           && format.filter(NEUTRAL_FORMAT.asMatchPredicate()).isEmpty()) {
         throw SqlError.unsupported(
@@ -219,7 +228,9 @@ Locale locale = Locale.getDefault(Locale.Category.FORMAT);
       }
     }
     Typed result = new TextCalls(binder, name, given).versioned();
-Matcher fraction = FRACTION.matcher(arguments.getLast().literal().orElse(""));
-return binder.isGateway() && name.equals("to_timestamp") && fraction.find() ? result.cast(result.type(), "TIMESTAMP(" + fraction.group(1) + ") WITH TIME ZONE") : result;
+    Matcher fraction = FRACTION.matcher(arguments.getLast().literal().orElse(""));
+    return binder.isGateway() && name.equals("to_timestamp") && fraction.find()
+        ? result.cast(result.type(), "TIMESTAMP(" + fraction.group(1) + ") WITH TIME ZONE")
+        : result;
   }
 }

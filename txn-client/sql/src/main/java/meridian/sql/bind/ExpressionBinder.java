@@ -223,7 +223,9 @@ final class ExpressionBinder {
     }
     List<Typed> written = bind(choice.results(), scope);
     choice.otherwise().ifPresent(one -> written.add(bind(one, scope)));
-Coercion.Unified results = binder.coercion.unifyAlternatives(written, choice.otherwise().isPresent() ? written.getLast() : Typed.NULL);
+    Coercion.Unified results =
+        binder.coercion.unifyAlternatives(
+            written, choice.otherwise().isPresent() ? written.getLast() : Typed.NULL);
     var branches = new ArrayList<Sql>();
     for (int i = 0; i < written.size(); i++) {
       Typed result = results.values().get(i);

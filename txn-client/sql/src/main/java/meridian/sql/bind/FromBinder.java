@@ -162,8 +162,8 @@ final class FromBinder {
                     name,
                     query.apply(
                         scope.isUnlocked(table.alias().name().orElse(name))
-// PostgreSQL locks no rows of a WITH query.
-|| !scope.lock.isEmpty()
+                                // PostgreSQL locks no rows of a WITH query.
+                                || !scope.lock.isEmpty()
                             ? source(table).unlocked()
                             : source(table)),
                     table.alias(),
@@ -236,8 +236,11 @@ final class FromBinder {
   private Item derived(From.Derived derived, Scope scope) {
     String alias = derived.alias().name().orElse("$query");
     Source named = binder.lowering.source(alias);
-    Optional<Query> locking = scope.isUnlocked(alias) ? Optional.empty() : SubqueryLocks.pushedInto(derived.query(), scope.lock, binder.environment);
-Source source = scope.isUnlocked(alias) || locking.isPresent() ? named.unlocked() : named;
+    Optional<Query> locking =
+        scope.isUnlocked(alias)
+            ? Optional.empty()
+            : SubqueryLocks.pushedInto(derived.query(), scope.lock, binder.environment);
+    Source source = scope.isUnlocked(alias) || locking.isPresent() ? named.unlocked() : named;
     List<String> names = derived.alias().columns();
     if (derived.query() instanceof Query.Values values) {
       Relation rows = binder.queries.values(values, scope, source, names);
@@ -249,7 +252,8 @@ Source source = scope.isUnlocked(alias) || locking.isPresent() ? named.unlocked(
       return item(derived.at(), "", rows, derived.alias(), synonyms);
     }
     BoundQuery query =
-        QueryBinder.renamed(binder.queries.typed(locking.orElse(derived.query()), scope.child()), names);
+        QueryBinder.renamed(
+            binder.queries.typed(locking.orElse(derived.query()), scope.child()), names);
     return item(
         derived.at(),
         "",

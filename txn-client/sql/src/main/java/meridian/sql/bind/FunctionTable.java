@@ -1,7 +1,6 @@
 package meridian.sql.bind;
 
 import java.math.BigDecimal;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -176,8 +175,17 @@ final class FunctionTable {
     if (isSeries
         && arguments.stream()
             .allMatch(one -> one.stored().isInteger() && one.literal().isPresent())) {
-if (binder.isGateway() && arguments.size() == 2 && arguments.stream().map(one -> one.literal().orElseThrow()).filter(Constants::isNumber).map(BigDecimal::new).reduce(BigDecimal::subtract).filter(span -> span.compareTo(BigDecimal.valueOf(-Long.MAX_VALUE)) <= 0).isPresent()) {
-throw SqlError.unsupported("a series of 2^63 or more rows", "use closer bounds"); }
+      if (binder.isGateway()
+          && arguments.size() == 2
+          && arguments.stream()
+              .map(one -> one.literal().orElseThrow())
+              .filter(Constants::isNumber)
+              .map(BigDecimal::new)
+              .reduce(BigDecimal::subtract)
+              .filter(span -> span.compareTo(BigDecimal.valueOf(-Long.MAX_VALUE)) <= 0)
+              .isPresent()) {
+        throw SqlError.unsupported("a series of 2^63 or more rows", "use closer bounds");
+      }
       return Optional.of(Lowering.renamed(Sql.of("SYSTEM_RANGE(#)", arguments), fields, source));
     }
     if (binder.isIn(Place.STATEMENT) || !Sql.join("", arguments).freeColumns().isEmpty()) {

@@ -32,8 +32,11 @@ record IndexBinder(Binder binder, Environment.Table table) {
             .toList(),
         written
             .predicate()
-            .map(
-                condition -> term(condition, binder.expressions.filter(condition.value(), scope))), written.method(), written.keys().stream().map(key -> written.method().isEmpty() ? "" : key.operatorClass()).toList());
+            .map(condition -> term(condition, binder.expressions.filter(condition.value(), scope))),
+        written.method(),
+        written.keys().stream()
+            .map(key -> written.method().isEmpty() ? "" : key.operatorClass())
+            .toList());
   }
 
   private static BoundKeys.Term term(Statement.Term written, Sql bound) {

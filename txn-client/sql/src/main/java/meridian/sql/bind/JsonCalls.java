@@ -1,11 +1,10 @@
 package meridian.sql.bind;
 
-import meridian.sql.lower.Field;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import meridian.sql.lower.Field;
 import meridian.sql.lower.Place;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
@@ -70,15 +69,17 @@ final class JsonCalls {
   /// Prepares a value for H2's JSON constructors, which convert only simple types correctly.
   Typed element(Typed value) {
     Kind stored = value.stored();
-    boolean usesLibrary = binder.isIn(Place.STATEMENT) || (binder.followsPostgres() && (stored.isNumber() || stored == Kind.TIMESTAMPTZ || stored == Kind.ARRAY));
-boolean isSimple =
+    boolean usesLibrary =
+        binder.isIn(Place.STATEMENT)
+            || (binder.followsPostgres()
+                && (stored.isNumber() || stored == Kind.TIMESTAMPTZ || stored == Kind.ARRAY));
+    boolean isSimple =
         stored.isText()
             || stored.isExact()
             || stored == Kind.JSON
             || stored == Kind.BOOL
             || value.isUnknown();
-    return !value.kind().isOid()
-            && (isSimple || (!usesLibrary && stored != Kind.ROW))
+    return !value.kind().isOid() && (isSimple || (!usesLibrary && stored != Kind.ROW))
         ? value
         : converted(value);
   }
@@ -96,10 +97,15 @@ boolean isSimple =
     if (value.kind() == Kind.ROW && !value.members().isEmpty()) {
       return Typed.row(List.of(), value.members().stream().map(this::shown).toList());
     }
-    if (value.kind() == Kind.ROW && binder.isGatewayStatement() && !value.has(Sql.Trait.VOLATILE) && value.type().members().stream().anyMatch(field -> field.type().stored() == Kind.BPCHAR)) {
-Typed row = shown(Typed.row(List.of(), Field.values(binder.expressions.fields(value))));
-return Typed.of(row.type(), "CASE WHEN # IS DISTINCT FROM NULL THEN # END", value, row); }
-return value.kind().isOid() ? binder.casts.text(value) : binder.casts.padded(value);
+    if (value.kind() == Kind.ROW
+        && binder.isGatewayStatement()
+        && !value.has(Sql.Trait.VOLATILE)
+        && value.type().members().stream()
+            .anyMatch(field -> field.type().stored() == Kind.BPCHAR)) {
+      Typed row = shown(Typed.row(List.of(), Field.values(binder.expressions.fields(value))));
+      return Typed.of(row.type(), "CASE WHEN # IS DISTINCT FROM NULL THEN # END", value, row);
+    }
+    return value.kind().isOid() ? binder.casts.text(value) : binder.casts.padded(value);
   }
 
   /// Lists the name of each field of a row, followed by a row with the same list for that field.

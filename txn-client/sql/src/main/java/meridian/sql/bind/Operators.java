@@ -68,8 +68,10 @@ final class Operators {
       case "!~", "!~*", "!~~", "!~~*" -> Comparisons.not(infix(operator.substring(1), left, right));
       // A gateway writes a nested object or array with blanks.
       case "->>", "#>>" ->
-          listed(binder.isGateway() && !binder.isIn(Place.VIEW) ? operator + "jsonb" : operator, List.of(indexable(left, right), right));
-case "->" -> listed(operator, List.of(indexable(left, right), right));
+          listed(
+              binder.isGateway() && !binder.isIn(Place.VIEW) ? operator + "jsonb" : operator,
+              List.of(indexable(left, right), right));
+      case "->" -> listed(operator, List.of(indexable(left, right), right));
       case "OVERLAPS" -> overlaps(left, right);
       case "@@" ->
           throw SqlError.unsupported("full-text search (@@)", "use ILIKE or a regular expression");
@@ -113,9 +115,7 @@ case "->" -> listed(operator, List.of(indexable(left, right), right));
                               one, (left.isUnknown() ? right : left).type().element())
                           : one)
               .toList();
-      return (binder.prefersLibrary()
-              ? binder.calls.listed("||", typed)
-              : Optional.<Typed>empty())
+      return (binder.prefersLibrary() ? binder.calls.listed("||", typed) : Optional.<Typed>empty())
           .orElseGet(() -> binder.typedByH2("(# || #)", typed));
     }
     Kind common = CommonType.of(left.type(), right.type()).map(Type::kind).orElse(Kind.TEXT);
@@ -147,7 +147,10 @@ case "->" -> listed(operator, List.of(indexable(left, right), right));
     return binder.library("overlaps", Type.BOOL, binder.coercion.unify(bounds).values());
   }
 
-/// For a position, JSONB takes a scalar for an array of one element.
-private Typed indexable(Typed json, Typed key) {
-return binder.isGatewayStatement() && json.kind() == Kind.JSON && key.kind().isInteger() ? binder.library("json_enclose_scalar", Type.JSON, json) : json; }
+  /// For a position, JSONB takes a scalar for an array of one element.
+  private Typed indexable(Typed json, Typed key) {
+    return binder.isGatewayStatement() && json.kind() == Kind.JSON && key.kind().isInteger()
+        ? binder.library("json_enclose_scalar", Type.JSON, json)
+        : json;
+  }
 }

@@ -66,7 +66,9 @@ final class QuantifiedComparison {
       array = binder.casts.convert(array, wanted.unlimited());
     }
     Typed sought =
-        value.isUnknown() ? binder.coercion.implicit(value, array.type().element()) : binder.casts.unpadded(value);
+        value.isUnknown()
+            ? binder.coercion.implicit(value, array.type().element())
+            : binder.casts.unpadded(value);
     if (Comparisons.OPERATORS.contains(operator)
         && sought.kind() != Kind.JSON
         && (sought.kind() != Kind.ENUM || Comparisons.isEquality(operator))

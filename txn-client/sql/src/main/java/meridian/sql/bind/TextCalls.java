@@ -40,7 +40,8 @@ final class TextCalls {
                   ? binder.library(name, Type.TEXT, outputs())
                   : Typed.of(
                       Type.TEXT,
-                      first.literal().isPresent() || (binder.isIn(Place.TABLE) && !binder.isGateway())
+                      first.literal().isPresent()
+                              || (binder.isIn(Place.TABLE) && !binder.isGateway())
                           ? "CONCAT_WS(#1)"
                           : "CASE WHEN #2 IS NOT NULL THEN CONCAT_WS(#1) END",
                       outputs(),
@@ -94,7 +95,9 @@ final class TextCalls {
       throw SqlError.unsupported("trim of BYTEA", "use substring, or convert_from");
     }
     // H2 removes blanks if the set of characters is empty.
-    return arguments.size() == 2 && (binder.isIn(Place.STATEMENT) || (binder.isGateway() && last.literal().orElse("").isEmpty()))
+    return arguments.size() == 2
+            && (binder.isIn(Place.STATEMENT)
+                || (binder.isGateway() && last.literal().orElse("").isEmpty()))
         ? binder.library(function, Type.TEXT, arguments)
         : Typed.of(
             Type.TEXT,

@@ -1,7 +1,5 @@
 package meridian.sql.bind;
 
-import meridian.sql.lower.H2Text;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +8,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import meridian.sql.lower.BoundQuery;
 import meridian.sql.lower.Field;
+import meridian.sql.lower.H2Text;
 import meridian.sql.lower.Operator;
 import meridian.sql.lower.Place;
 import meridian.sql.lower.Source;
@@ -45,7 +44,8 @@ final class UtilityBinder {
   private final List<BoundDefinition.Declared> declared;
   private List<Type> result = List.of();
   private Optional<BoundDefinition.ComputedIndex> index = Optional.empty();
-  private boolean lacksTable; private String queryText = "";
+  private boolean lacksTable;
+  private String queryText = "";
 
   UtilityBinder(Binder binder, Statement.Utility statement) {
     this.binder = binder;
@@ -82,7 +82,13 @@ final class UtilityBinder {
       addColumns();
     }
     // The action renames an index or a sequence, and changes the letter case of a name.
-boolean renamesOther = statement.actions().stream().anyMatch(action -> action instanceof SchemaAction.Rename rename && (binder.environment.table(statement.subject()).isEmpty() || names.sibling(subject, rename.to()).equalsIgnoreCase(subject)));
+    boolean renamesOther =
+        statement.actions().stream()
+            .anyMatch(
+                action ->
+                    action instanceof SchemaAction.Rename rename
+                        && (binder.environment.table(statement.subject()).isEmpty()
+                            || names.sibling(subject, rename.to()).equalsIgnoreCase(subject)));
     Sql sql =
         renamesOther
             ? Sql.empty()
@@ -127,7 +133,15 @@ boolean renamesOther = statement.actions().stream().anyMatch(action -> action in
             .or(
                 () ->
                     binder.isGateway() || !keys.isPlain() || subject.contains(".")
-                        ? Optional.of(names.newIndex(subject, keys.keys().stream().map(key -> ColumnNames.of(key.value()).replace(Field.UNNAMED, "expr")).toList()))
+                        ? Optional.of(
+                            names.newIndex(
+                                subject,
+                                keys.keys().stream()
+                                    .map(
+                                        key ->
+                                            ColumnNames.of(key.value())
+                                                .replace(Field.UNNAMED, "expr"))
+                                    .toList()))
                         : Optional.empty());
     if (!keys.isPlain()) {
       Environment.Table table =
@@ -200,7 +214,9 @@ boolean renamesOther = statement.actions().stream().anyMatch(action -> action in
       }
       case Statement.Body body -> {
         try {
-          Sql query = body(body); queryText = H2Text.of(query).sql(); yield query;
+          Sql query = body(body);
+          queryText = H2Text.of(query).sql();
+          yield query;
         } catch (SqlError invalid) {
           // A forced view may name what does not exist yet. It then has no types, and keeps H2's
           // meaning.
@@ -249,7 +265,8 @@ boolean renamesOther = statement.actions().stream().anyMatch(action -> action in
                       && column.stored().isInteger();
               Field typed =
                   !body.isView() && (hidesFraction || Arithmetic.wasUnlimited(value))
-                      ? field.with(value.cast(Type.NUMERIC)) : field.with(value);
+                      ? field.with(value.cast(Type.NUMERIC))
+                      : field.with(value);
               return body.hasColumnList() || !field.label().equals(field.name())
                   ? typed.named(labels.get(i))
                   : typed;

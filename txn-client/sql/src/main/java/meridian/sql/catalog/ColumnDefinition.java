@@ -36,9 +36,12 @@ public record ColumnDefinition(
         name, place, type, isNullable, other, onUpdate, comment, added, declared);
   }
 
-  public ColumnDefinition withoutComment() { return new ColumnDefinition(name, place, type, isNullable, filling, onUpdate, "", added, declared); }
+  public ColumnDefinition withoutComment() {
+    return new ColumnDefinition(
+        name, place, type, isNullable, filling, onUpdate, "", added, declared);
+  }
 
-void forEachExpression(Consumer<String> action) {
+  void forEachExpression(Consumer<String> action) {
     onUpdate.ifPresent(action);
     switch (filling) {
       case Filling.Default(String expression) -> action.accept(expression);

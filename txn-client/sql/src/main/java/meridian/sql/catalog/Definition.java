@@ -1,10 +1,8 @@
 package meridian.sql.catalog;
 
 import java.math.BigDecimal;
-
-import java.math.RoundingMode;
-
 import java.math.BigInteger;
+import java.math.RoundingMode;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -48,11 +46,22 @@ public sealed interface Definition {
       return new Sequence(number, name, first, step, least, most, isIdentity);
     }
 
-    /// Converts the counter of a sequence that differs only in its step. The next value then lies at least one new step beyond all that were taken.
-public long counterAfter(Sequence old, long taken) {
-return taken == 0 ? 0 : new BigDecimal(BigInteger.valueOf(taken).min(old.count()).subtract(BigInteger.ONE).multiply(BigInteger.valueOf(old.step))).divide(BigDecimal.valueOf(step), RoundingMode.CEILING).add(BigDecimal.ONE).longValueExact(); }
+    /// Converts the counter of a sequence that differs only in its step. The next value then lies
+    /// at least one new step beyond all that were taken.
+    public long counterAfter(Sequence old, long taken) {
+      return taken == 0
+          ? 0
+          : new BigDecimal(
+                  BigInteger.valueOf(taken)
+                      .min(old.count())
+                      .subtract(BigInteger.ONE)
+                      .multiply(BigInteger.valueOf(old.step)))
+              .divide(BigDecimal.valueOf(step), RoundingMode.CEILING)
+              .add(BigDecimal.ONE)
+              .longValueExact();
+    }
 
-/// Returns the bound at which the sequence ends.
+    /// Returns the bound at which the sequence ends.
     public long last() {
       return step > 0 ? most : least;
     }

@@ -108,7 +108,11 @@ final class DefinitionCodec {
         });
     out.integer(table.indexesUsed());
     writeAll(out, table.constraints(), constraint -> write(out, constraint));
-    out.text(table.comment()); if (isSecondFormat) { out.text(table.contents().name()); } out.integer(DIALECT);
+    out.text(table.comment());
+    if (isSecondFormat) {
+      out.text(table.contents().name());
+    }
+    out.integer(DIALECT);
     if (table.columns().stream()
         .anyMatch(column -> !column.declared().equals(ColumnDeclaration.NONE))) {
       table.columns().forEach(column -> write(out, column.declared()));
@@ -119,7 +123,9 @@ final class DefinitionCodec {
     for (List<IndexExpressions.Term> terms :
         List.of(index.keys(), index.predicate().stream().toList())) {
       writeAll(out, terms, term -> out.text(term.sql()).text(term.source()));
-    } out.text(index.method()); writeAll(out, index.classes(), out::text);
+    }
+    out.text(index.method());
+    writeAll(out, index.classes(), out::text);
   }
 
   private static void write(TupleWriter out, ColumnDeclaration column) {
@@ -228,7 +234,11 @@ final class DefinitionCodec {
 
   private static IndexExpressions expressions(TupleReader in) {
     Supplier<IndexExpressions.Term> term = () -> new IndexExpressions.Term(in.text(), in.text());
-    return new IndexExpressions(readAll(in, term), readAll(in, term).stream().findFirst(), in.text(), readAll(in, in::text));
+    return new IndexExpressions(
+        readAll(in, term),
+        readAll(in, term).stream().findFirst(),
+        in.text(),
+        readAll(in, in::text));
   }
 
   private static TableDefinition table(
@@ -254,7 +264,10 @@ final class DefinitionCodec {
                         : Optional.of(expressions(in)))),
         (int) in.integer(),
         readAll(in, () -> constraint(in)),
-        in.text(), isSecondFormat ? TableDefinition.Contents.valueOf(in.text()) : TableDefinition.Contents.WRITTEN);
+        in.text(),
+        isSecondFormat
+            ? TableDefinition.Contents.valueOf(in.text())
+            : TableDefinition.Contents.WRITTEN);
   }
 
   private static ColumnDefinition column(TupleReader in) {

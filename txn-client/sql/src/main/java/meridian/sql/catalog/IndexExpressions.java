@@ -1,18 +1,18 @@
 package meridian.sql.catalog;
 
-import java.util.stream.IntStream;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The keys and the condition of a partial index, or of an index on expressions.
 ///
 /// @param method `gin` or `gist` for an index that is only recorded; otherwise empty
 /// @param classes the operator class of each key; may be empty texts
-public record IndexExpressions(List<Term> keys, Optional<Term> predicate, String method, List<String> classes) {
+public record IndexExpressions(
+    List<Term> keys, Optional<Term> predicate, String method, List<String> classes) {
   /// An expression over the columns of one row.
   ///
   /// @param sql its text for H2, which alone determines the entries
@@ -20,24 +20,35 @@ public record IndexExpressions(List<Term> keys, Optional<Term> predicate, String
   public record Term(String sql, String source) {}
 
   public IndexExpressions {
-    keys = List.copyOf(keys); classes = List.copyOf(classes); }
+    keys = List.copyOf(keys);
+    classes = List.copyOf(classes);
+  }
 
-public boolean hasEntries() { return method.isEmpty(); }
+  public boolean hasEntries() {
+    return method.isEmpty();
+  }
 
-/// Lists the texts of the keys, each with its operator class.
-public String keyList(List<String> texts) { return IntStream.range(0, texts.size()).mapToObj(i -> (texts.get(i) + " " + classes.get(i)).strip()).collect(Collectors.joining(", ")); }
+  /// Lists the texts of the keys, each with its operator class.
+  public String keyList(List<String> texts) {
+    return IntStream.range(0, texts.size())
+        .mapToObj(i -> (texts.get(i) + " " + classes.get(i)).strip())
+        .collect(Collectors.joining(", "));
+  }
 
   public Stream<Term> terms() {
     return Stream.concat(keys.stream(), predicate.stream());
   }
 
   public IndexExpressions map(UnaryOperator<Term> change) {
-    return new IndexExpressions(keys.stream().map(change).toList(), predicate.map(change), method, classes);
+    return new IndexExpressions(
+        keys.stream().map(change).toList(), predicate.map(change), method, classes);
   }
 
   /// The part of CREATE INDEX that follows the table's name.
   public String source() {
-    return (hasEntries() ? "(" : " USING " + method + " (") + keyList(keys.stream().map(Term::source).toList()) + ")"
+    return (hasEntries() ? "(" : " USING " + method + " (")
+        + keyList(keys.stream().map(Term::source).toList())
+        + ")"
         + predicate.map(condition -> " WHERE " + condition.source()).orElse("");
   }
 }

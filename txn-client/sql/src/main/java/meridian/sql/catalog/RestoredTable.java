@@ -126,7 +126,8 @@ public final class RestoredTable {
                 .toList(),
             table.indexesUsed(),
             table.constraints().stream().map(one -> renamed(one, names, number)).toList(),
-            table.comment(), TableDefinition.Contents.WRITTEN));
+            table.comment(),
+            TableDefinition.Contents.WRITTEN));
     return target.nextVersion(prepared.withRelations(all, prepared.numberLast()));
   }
 

@@ -24,13 +24,17 @@ public record TableDefinition(
     List<IndexDefinition> indexes,
     int indexesUsed,
     List<ConstraintDefinition> constraints,
-    String comment, Contents contents) implements Definition.Named {
-/// Where the rows come from. The names are stored.
-public enum Contents { WRITTEN,
-/// From the query of a materialized view; see [MaterializedViews].
-MATERIALIZED,
-/// A materialized view WITH NO DATA, which cannot be read.
-UNPOPULATED }
+    String comment,
+    Contents contents)
+    implements Definition.Named {
+  /// Where the rows come from. The names are stored.
+  public enum Contents {
+    WRITTEN,
+    /// From the query of a materialized view; see [MaterializedViews].
+    MATERIALIZED,
+    /// A materialized view WITH NO DATA, which cannot be read.
+    UNPOPULATED
+  }
 
   public TableDefinition {
     columns = List.copyOf(columns);
@@ -149,7 +153,16 @@ UNPOPULATED }
   /// Returns a copy stamped with the given catalog version.
   public TableDefinition stamped(long version) {
     return new TableDefinition(
-        number, name, version, columns, placesUsed, indexes, indexesUsed, constraints, comment, contents);
+        number,
+        name,
+        version,
+        columns,
+        placesUsed,
+        indexes,
+        indexesUsed,
+        constraints,
+        comment,
+        contents);
   }
 
   /// Returns a copy with the column at the same position replaced.
@@ -215,7 +228,21 @@ UNPOPULATED }
                         && identity.sequence() == sequence.number());
   }
 
-public boolean isMaterializedView() { return contents != Contents.WRITTEN; }
+  public boolean isMaterializedView() {
+    return contents != Contents.WRITTEN;
+  }
 
-public TableDefinition holding(Contents other) { return new TableDefinition(number, name, stamp, columns, placesUsed, indexes, indexesUsed, constraints, comment, other); }
+  public TableDefinition holding(Contents other) {
+    return new TableDefinition(
+        number,
+        name,
+        stamp,
+        columns,
+        placesUsed,
+        indexes,
+        indexesUsed,
+        constraints,
+        comment,
+        other);
+  }
 }

@@ -1,26 +1,29 @@
 package meridian.sql.catalog;
 
-import java.util.regex.Pattern;
-
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import meridian.model.Loops;
 
 /// Decides which tables are stored in format 2, which the drivers of release 0.3.0 refuse by name.
 /// All others stay in format 1.
 public final class TableFormats {
   /// The functions that a table may call although release 0.3.0 could not load or alter it.
-public static final Set<String> ADDED_FUNCTIONS = Set.of("""
+  public static final Set<String> ADDED_FUNCTIONS =
+      Set.of(
+"""
 STARTS_WITH REVERSE INITCAP SPLIT_PART STRPOS MD5 ENCODE MAKE_DATE CLOCK_TIMESTAMP JSON_TYPEOF
 JSON_ARRAY_LENGTH MERIDIAN_CALL MERIDIAN_BYTEA MERIDIAN_SUBSTRING MERIDIAN_IN_ZONE MERIDIAN_LOCAL_TIME
-MERIDIAN_JSON_GET MERIDIAN_JSON_TEXT MERIDIAN_JSON_CONCAT MERIDIAN_JSON_CONTAINS""".split("\\s+"));
+MERIDIAN_JSON_GET MERIDIAN_JSON_TEXT MERIDIAN_JSON_CONCAT MERIDIAN_JSON_CONTAINS"""
+              .split("\\s+"));
 
-private static final Pattern CALL_OR_QUOTED = Pattern.compile("\\b(\\w++)\\(|'[^']*+'|\"[^\"]*+\"");
+  private static final Pattern CALL_OR_QUOTED =
+      Pattern.compile("\\b(\\w++)\\(|'[^']*+'|\"[^\"]*+\"");
 
-private TableFormats() {}
+  private TableFormats() {}
 
   /// Returns the numbers of the tables that use a feature of format 2, and of those connected to
   /// them. An earlier driver would ignore the foreign key of a child that it cannot read, and could
@@ -64,10 +67,19 @@ private TableFormats() {}
       }
     }
     return Loops.any(table.indexes(), index -> index.computed().isPresent())
-        || table.isMaterializedView() || table.expressions().anyMatch(sql -> Definition.EnumType.isAnyUsedIn(sql) || callsAddedFunction(sql)); }
+        || table.isMaterializedView()
+        || table
+            .expressions()
+            .anyMatch(sql -> Definition.EnumType.isAnyUsedIn(sql) || callsAddedFunction(sql));
+  }
 
-private static boolean callsAddedFunction(String sql) {
-return sql.contains("(") && CALL_OR_QUOTED.matcher(sql).results().anyMatch(call -> call.group(1) != null && ADDED_FUNCTIONS.contains(call.group(1))); }
+  private static boolean callsAddedFunction(String sql) {
+    return sql.contains("(")
+        && CALL_OR_QUOTED
+            .matcher(sql)
+            .results()
+            .anyMatch(call -> call.group(1) != null && ADDED_FUNCTIONS.contains(call.group(1)));
+  }
 
   /// Returns why a change is refused unless the catalog [is upgraded][Catalog#isUpgraded].
   public static Optional<String> refusal(Catalog before, Catalog after) {

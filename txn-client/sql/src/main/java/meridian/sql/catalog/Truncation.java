@@ -46,7 +46,8 @@ public final class Truncation {
         table.indexes(),
         table.indexesUsed(),
         table.constraints().stream().map(one -> renumbered(one, number)).toList(),
-        table.comment(), table.contents());
+        table.comment(),
+        table.contents());
   }
 
   private static ConstraintDefinition renumbered(

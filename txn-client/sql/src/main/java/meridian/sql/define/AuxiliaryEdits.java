@@ -28,7 +28,8 @@ import meridian.sql.syntax.Token;
 /// Creates, alters and drops schemas, extensions and enums.
 record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
   /// The extensions whose UUID functions are built in, and those that only widen index methods.
-  private static final List<String> EXTENSIONS = List.of("uuid-ossp", "pgcrypto", "btree_gin", "btree_gist");
+  private static final List<String> EXTENSIONS =
+      List.of("uuid-ossp", "pgcrypto", "btree_gin", "btree_gist");
 
   private static final int LABEL_BYTES_MAX = 63;
 

@@ -1,10 +1,9 @@
 package meridian.sql.define;
 
-import java.util.stream.Stream;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import meridian.sql.bind.BoundDefinition;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ConstraintDefinition;
@@ -82,7 +81,9 @@ public record DefinitionChange(BoundDefinition bound, CatalogNames names, Profil
       throw CatalogNames.noRelation(subject());
     }
     new MaterializedViewEdits(this).checkTargets();
-return Stream.concat(new TypeChanges(this).prerequisites(), bound.statement().actions().stream().flatMap(new Prerequisites(this)::of))
+    return Stream.concat(
+            new TypeChanges(this).prerequisites(),
+            bound.statement().actions().stream().flatMap(new Prerequisites(this)::of))
         .distinct()
         .toList();
   }
@@ -96,7 +97,7 @@ return Stream.concat(new TypeChanges(this).prerequisites(), bound.statement().ac
     var sequences = new SequenceEdits(this);
     Catalog catalog = relations.declare(sequences.dropOrphans(extracted));
     new TypeChanges(this).check(catalog);
-for (SchemaAction action : bound.statement().actions()) {
+    for (SchemaAction action : bound.statement().actions()) {
       if (action instanceof SchemaAction.OnAuxiliary edit) {
         catalog = new AuxiliaryEdits(this, catalog).apply(edit);
       } else if (action instanceof SchemaAction.OnSequence edit) {

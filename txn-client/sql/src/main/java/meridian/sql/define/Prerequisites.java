@@ -54,9 +54,15 @@ final class Prerequisites {
           catalog.table(names.relation(reference.parent())).stream()
               .flatMap(parent -> impliedKey(parent, reference.columns()));
       case SchemaAction.KeyFromIndex key -> keyFromIndex(key);
-      case SchemaAction.Rename rename -> Stream.concat(rename(rename), new MaterializedViewEdits(change).rename(change.subject(), names.sibling(change.subject(), rename.to())));
-case SchemaAction.Materialize(boolean hasData) -> new MaterializedViewEdits(change).materialize(hasData);
-case SchemaAction.DropMaterialized(List<String> name) -> new MaterializedViewEdits(change).drop(names.relation(name));
+      case SchemaAction.Rename rename ->
+          Stream.concat(
+              rename(rename),
+              new MaterializedViewEdits(change)
+                  .rename(change.subject(), names.sibling(change.subject(), rename.to())));
+      case SchemaAction.Materialize(boolean hasData) ->
+          new MaterializedViewEdits(change).materialize(hasData);
+      case SchemaAction.DropMaterialized(List<String> name) ->
+          new MaterializedViewEdits(change).drop(names.relation(name));
       case SchemaAction.RenameLabel rename -> relabel(rename);
       case SchemaAction.AddIdentity identity ->
           Stream.of(
@@ -287,10 +293,15 @@ case SchemaAction.DropMaterialized(List<String> name) -> new MaterializedViewEdi
   private Stream<String> rename(SchemaAction.Rename rename) {
     String from = change.subject();
     String to = names.sibling(from, rename.to());
-if (from.equalsIgnoreCase(to) && catalog.named(from).filter(one -> !(one instanceof Definition.Sequence)).isPresent()) {
-// H2 would find the new name taken, as it is if not even the letter case changes.
-String between = quoted(catalog.named(from).orElseThrow().name().equals(to) ? to : to + "$renamed");
-return Stream.of("ALTER TABLE " + quoted(from) + " RENAME TO " + between, "ALTER TABLE " + between + " RENAME TO " + quoted(to)); }
+    if (from.equalsIgnoreCase(to)
+        && catalog.named(from).filter(one -> !(one instanceof Definition.Sequence)).isPresent()) {
+      // H2 would find the new name taken, as it is if not even the letter case changes.
+      String between =
+          quoted(catalog.named(from).orElseThrow().name().equals(to) ? to : to + "$renamed");
+      return Stream.of(
+          "ALTER TABLE " + quoted(from) + " RENAME TO " + between,
+          "ALTER TABLE " + between + " RENAME TO " + quoted(to));
+    }
     if (rename.kind() == ObjectKind.SEQUENCE
         || (rename.kind() != ObjectKind.INDEX && catalog.named(from).isPresent())) {
       return catalog.table(from).stream()

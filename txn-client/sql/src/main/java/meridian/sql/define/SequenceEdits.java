@@ -25,8 +25,9 @@ record SequenceEdits(DefinitionChange change) {
       case SchemaAction.Own(List<String> column) -> own(catalog, column);
       case SchemaAction.SetMaximum limit ->
           catalog.with(limited(sequence(catalog, change.subject()), limit));
-      case SchemaAction.SetIncrement(long step) -> withStep(catalog, sequence(catalog, change.subject()), step);
-case SchemaAction.Restart() -> renumbered(catalog, sequence(catalog, change.subject()));
+      case SchemaAction.SetIncrement(long step) ->
+          withStep(catalog, sequence(catalog, change.subject()), step);
+      case SchemaAction.Restart() -> renumbered(catalog, sequence(catalog, change.subject()));
       case SchemaAction.AddIdentity add -> addIdentity(catalog, add);
       case SchemaAction.SetIdentity set ->
           filled(
@@ -108,13 +109,21 @@ case SchemaAction.Restart() -> renumbered(catalog, sequence(catalog, change.subj
   }
 
   /// A counter counts steps, so another step needs another counter.
-private static Catalog withStep(Catalog catalog, Sequence old, long step) {
-if (step == 0) { throw new SqlError("22023", "INCREMENT must not be zero"); }
-var next = new Sequence(old.number(), old.name(), old.first(), step, old.least(), old.most(), old.isOfColumn());
-if (Long.signum(step) != Long.signum(old.step()) || !old.canRetire()) { throw SqlError.unsupported("this INCREMENT for the direction or range of " + old.name(), "create another sequence"); }
-return step == old.step() ? catalog : renumbered(catalog, next); }
+  private static Catalog withStep(Catalog catalog, Sequence old, long step) {
+    if (step == 0) {
+      throw new SqlError("22023", "INCREMENT must not be zero");
+    }
+    var next =
+        new Sequence(
+            old.number(), old.name(), old.first(), step, old.least(), old.most(), old.isOfColumn());
+    if (Long.signum(step) != Long.signum(old.step()) || !old.canRetire()) {
+      throw SqlError.unsupported(
+          "this INCREMENT for the direction or range of " + old.name(), "create another sequence");
+    }
+    return step == old.step() ? catalog : renumbered(catalog, next);
+  }
 
-/// Gives a sequence a new number, and so a new counter. Unlike resetting the counter, this can be
+  /// Gives a sequence a new number, and so a new counter. Unlike resetting the counter, this can be
   /// rolled back.
   private static Catalog renumbered(Catalog catalog, Sequence old) {
     if (!old.canRetire()) {

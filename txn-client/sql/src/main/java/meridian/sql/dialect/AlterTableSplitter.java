@@ -26,7 +26,8 @@ public final class AlterTableSplitter {
           "GEN_RANDOM_UUID",
           "UUID_GENERATE_V4",
           "UUIDV4",
-          "UUIDV7", "CLOCK_TIMESTAMP",
+          "UUIDV7",
+          "CLOCK_TIMESTAMP",
           "NEXTVAL",
           "NEXT");
   private static final Set<String> VERBS = Set.of("ADD", "DROP", "ALTER");

@@ -1,13 +1,11 @@
 package meridian.sql.dialect;
 
-import java.util.regex.Matcher;
-
-import java.util.regex.Pattern;
-
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import meridian.model.Access;
 
 /// A parsed GRANT or REVOKE statement.
@@ -17,8 +15,10 @@ import meridian.model.Access;
 public record Grant(boolean isRevoke, Access access, Target target, String grantee) {
   private static final String USAGE =
       "GRANT SELECT | ALL ON table, ... | ALL TABLES | SCHEMA main TO name, or REVOKE ... FROM name";
-  private static final Pattern ON_SCHEMA = Pattern.compile("(?i)\\s*+(\\w++(?:[\\s,]++(?:ALL|PRIVILEGES|USAGE|CREATE))++)\\s++ON\\s++SCHEMA\\s++(?!main\\s)\\S++\\s++(?:TO|FROM)\\s++([^\\s;]++)[\\s;]*+");
-private static final List<String> WRITES = List.of("INSERT", "UPDATE", "DELETE");
+  private static final Pattern ON_SCHEMA =
+      Pattern.compile(
+          "(?i)\\s*+(\\w++(?:[\\s,]++(?:ALL|PRIVILEGES|USAGE|CREATE))++)\\s++ON\\s++SCHEMA\\s++(?!main\\s)\\S++\\s++(?:TO|FROM)\\s++([^\\s;]++)[\\s;]*+");
+  private static final List<String> WRITES = List.of("INSERT", "UPDATE", "DELETE");
 
   /// The objects that a GRANT or REVOKE applies to.
   public sealed interface Target {
@@ -48,19 +48,28 @@ private static final List<String> WRITES = List.of("INSERT", "UPDATE", "DELETE")
   }
 
   /// Whether the grantee is PostgreSQL's name for all users. A role may have that name too.
-public boolean isForPublic() { return grantee.equalsIgnoreCase("public"); }
+  public boolean isForPublic() {
+    return grantee.equalsIgnoreCase("public");
+  }
 
-/// Whether a statement only concerns privileges of a schema that are not needed, or never held.
-///
-/// @throws SQLException if ignoring it would mislead a named user's administrator
-public static boolean isVacuous(String sql) throws SQLException {
-Matcher parts = ON_SCHEMA.matcher(sql);
-if (!parts.matches()) { return false; }
-if (!parts.group(2).equalsIgnoreCase("public") && !parts.group(1).matches("(?i)GRANT\\s+USAGE")) {
-throw new SQLException("a schema has no privileges of its own: name ALL TABLES IN SCHEMA, or SCHEMA main for all schemas and their definitions", "0A000"); }
-return true; }
+  /// Whether a statement only concerns privileges of a schema that are not needed, or never held.
+  ///
+  /// @throws SQLException if ignoring it would mislead a named user's administrator
+  public static boolean isVacuous(String sql) throws SQLException {
+    Matcher parts = ON_SCHEMA.matcher(sql);
+    if (!parts.matches()) {
+      return false;
+    }
+    if (!parts.group(2).equalsIgnoreCase("public")
+        && !parts.group(1).matches("(?i)GRANT\\s+USAGE")) {
+      throw new SQLException(
+          "a schema has no privileges of its own: name ALL TABLES IN SCHEMA, or SCHEMA main for all schemas and their definitions",
+          "0A000");
+    }
+    return true;
+  }
 
-/// Parses `SHOW GRANTS FOR name`, and returns the name.
+  /// Parses `SHOW GRANTS FOR name`, and returns the name.
   public static String shownFor(String sql) throws SQLException {
     var words = new StatementTokenReader(sql, "SHOW GRANTS FOR name");
     words.expect("SHOW");

@@ -195,7 +195,11 @@ final class CatalogExtractor {
         indexes,
         table.indexes().numberLast(),
         constraints,
-        orEmpty(table.getComment()), before.table(table.layout().number()).map(TableDefinition::contents).orElse(TableDefinition.Contents.WRITTEN));
+        orEmpty(table.getComment()),
+        before
+            .table(table.layout().number())
+            .map(TableDefinition::contents)
+            .orElse(TableDefinition.Contents.WRITTEN));
   }
 
   private ColumnDefinition describe(KvTable table, Column column) {

@@ -191,5 +191,7 @@ public record ClassifiedStatement(
             .anyMatch(one -> one.group(1) != null);
   }
 
-public boolean hasAction(Class<? extends SchemaAction> action) { return translation.actions().stream().anyMatch(action::isInstance); }
+  public boolean hasAction(Class<? extends SchemaAction> action) {
+    return translation.actions().stream().anyMatch(action::isInstance);
+  }
 }

@@ -74,7 +74,10 @@ final class ComputedIndexSearch extends TransientIndex {
                 Stream.ofNullable(isOptional ? null : where)));
     return table.indexes().computed().stream()
         .filter(
-            index -> index.isFilled() && index.terms().orElseThrow().definition().hasEntries() && conditions.imply(index.terms().orElseThrow().predicate()))
+            index ->
+                index.isFilled()
+                    && index.terms().orElseThrow().definition().hasEntries()
+                    && conditions.imply(index.terms().orElseThrow().predicate()))
         .map(index -> new ComputedIndexSearch(index, conditions))
         .filter(search -> search.selectivity() < 1)
         .min(Comparator.comparingDouble(ComputedIndexSearch::selectivity));

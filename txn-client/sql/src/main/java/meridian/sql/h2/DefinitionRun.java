@@ -1,7 +1,5 @@
 package meridian.sql.h2;
 
-import meridian.sql.catalog.MaterializedViews;
-
 import java.sql.SQLException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -13,6 +11,7 @@ import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
+import meridian.sql.catalog.MaterializedViews;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.define.CatalogNames;
 import meridian.sql.define.DefinitionChange;
@@ -142,10 +141,25 @@ final class DefinitionRun {
         .all(Definition.Named.class);
   }
 
-/// Drops one materialized view whose query CASCADE has dropped, and returns whether there was one.
-boolean dropMaterializedOrphan() throws SQLException {
-for (TableDefinition old : engine.catalog().all(TableDefinition.class)) {
-if (MaterializedViews.hasQuery(engine.catalog(), old) && engine.table(old.name()).filter(table -> table.getSchema().findTableOrView(engine.session(), MaterializedViews.queryName(old.name())) == null).isPresent()) {
-engine.execute("DROP TABLE " + Ddl.quoted(old.name()) + " CASCADE"); return true; } }
-return false; }
+  /// Drops one materialized view whose query CASCADE has dropped, and returns whether there was
+  /// one.
+  boolean dropMaterializedOrphan() throws SQLException {
+    for (TableDefinition old : engine.catalog().all(TableDefinition.class)) {
+      if (MaterializedViews.hasQuery(engine.catalog(), old)
+          && engine
+              .table(old.name())
+              .filter(
+                  table ->
+                      table
+                              .getSchema()
+                              .findTableOrView(
+                                  engine.session(), MaterializedViews.queryName(old.name()))
+                          == null)
+              .isPresent()) {
+        engine.execute("DROP TABLE " + Ddl.quoted(old.name()) + " CASCADE");
+        return true;
+      }
+    }
+    return false;
+  }
 }

@@ -310,7 +310,11 @@ public final class Engine implements AutoCloseable {
   public Catalog changed() throws SQLException {
     try {
       views.ifPresent(ViewRenameUpdater::recreateViews);
-      if (dropsWithViews) { do { dropOrphanedViews(); } while (definition.orElseThrow().dropMaterializedOrphan()); }
+      if (dropsWithViews) {
+        do {
+          dropOrphanedViews();
+        } while (definition.orElseThrow().dropMaterializedOrphan());
+      }
       var dropped = new KeyConstraintDropHandler(this, schema.orElseThrow());
       if (keepsForeignKeys) {
         dropped.refuseLostForeignKeys();
@@ -500,9 +504,11 @@ public final class Engine implements AutoCloseable {
     }
   }
 
-  public void warn(String message) { warnings.add(message); }
+  public void warn(String message) {
+    warnings.add(message);
+  }
 
-/// Returns the warnings of the statements since the last call.
+  /// Returns the warnings of the statements since the last call.
   public List<String> takeWarnings() {
     List<String> taken = List.copyOf(warnings);
     warnings.clear();

@@ -1,7 +1,5 @@
 package meridian.sql.h2;
 
-import org.h2.table.TableView;
-
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +16,7 @@ import org.h2.expression.ValueExpression;
 import org.h2.message.DbException;
 import org.h2.table.QueryExpressionTable;
 import org.h2.table.TableFilter;
+import org.h2.table.TableView;
 import org.h2.value.TypeInfo;
 import org.h2.value.Value;
 import org.h2.value.ValueBoolean;
@@ -110,7 +109,9 @@ final class ForUpdateClause {
   private void begin(long limit) {
     boolean readsView = !views.isEmpty();
     boolean waits = type != ForUpdate.Type.SKIP_LOCKED && type != ForUpdate.Type.NOWAIT;
-    if (readsView && !waits && (tables.isEmpty() || Loops.any(views, view -> view.getTable() instanceof TableView))) {
+    if (readsView
+        && !waits
+        && (tables.isEmpty() || Loops.any(views, view -> view.getTable() instanceof TableView))) {
       throw DbException.fromUser(
           "0A000",
           "SKIP LOCKED and NOWAIT are not supported on a view or subquery: put the clause into the query that reads the table");

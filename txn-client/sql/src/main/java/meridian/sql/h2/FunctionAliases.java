@@ -1,13 +1,12 @@
 package meridian.sql.h2;
 
-import meridian.sql.catalog.TableFormats;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import meridian.sql.catalog.TableFormats;
 import meridian.sql.h2.function.DateFunctions;
 import meridian.sql.h2.function.FormatFunctions;
 import meridian.sql.h2.function.Functions;
@@ -146,7 +145,9 @@ final class FunctionAliases {
             database.getMainSchema(), database.allocateObjectId(), one.name(), one.method(), false);
     // H2 must not fold a label's position into stored SQL.
     alias.setDeterministic(
-        !one.name().startsWith("MERIDIAN_ENUM_") && !one.name().equals(EffectFunctions.ALIAS) && !one.name().equals("CLOCK_TIMESTAMP"));
+        !one.name().startsWith("MERIDIAN_ENUM_")
+            && !one.name().equals(EffectFunctions.ALIAS)
+            && !one.name().equals("CLOCK_TIMESTAMP"));
     database.addSchemaObject(session, alias);
   }
 
@@ -178,7 +179,8 @@ final class FunctionAliases {
                 return "(";
               }
               if (name != null
-                  && refusesOwn && !TableFormats.ADDED_FUNCTIONS.contains(name)
+                  && refusesOwn
+                  && !TableFormats.ADDED_FUNCTIONS.contains(name)
                   && ADDED.stream().anyMatch(one -> one.name().equals(name))) {
                 throw DbException.fromUser(
                     "0A000",

@@ -64,7 +64,10 @@ final class IndexTerms {
               withInstants(IndexTexts.standalone(term.source(), path), text(compiled)));
         };
     return new IndexExpressions(
-        bound.keys().stream().map(stored).toList(), bound.predicate().map(stored), bound.method(), bound.classes());
+        bound.keys().stream().map(stored).toList(),
+        bound.predicate().map(stored),
+        bound.method(),
+        bound.classes());
   }
 
   /// Replaces the user's text by H2's if it has a local time, which a dump or a later ALTER TABLE
@@ -146,7 +149,8 @@ final class IndexTerms {
 
   boolean covers(Row values) {
     row.set(values);
-    return definition.hasEntries() && predicate.map(condition -> condition.getBooleanValue(row.getSession())).orElse(true);
+    return definition.hasEntries()
+        && predicate.map(condition -> condition.getBooleanValue(row.getSession())).orElse(true);
   }
 
   List<Value> keys(Row values) {

@@ -1,7 +1,5 @@
 package meridian.sql.h2;
 
-import meridian.sql.catalog.TableDefinition;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -10,6 +8,7 @@ import meridian.client.Wanted;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.TableDefinition;
 import meridian.sql.stats.TableStatistics;
 import org.h2.api.ErrorCode;
 import org.h2.command.ddl.CreateTableData;
@@ -224,7 +223,9 @@ final class KvTable extends TableBase {
     engine.corrections().check();
     boolean isMadeKnown = engine.run().isEmpty(); // loading the catalog needs no version check
     if (!isMadeKnown && !isHidden && !isNew()) {
-      useDefinition(); checkContents(lockType); if (lockType != READ_LOCK) {
+      useDefinition();
+      checkContents(lockType);
+      if (lockType != READ_LOCK) {
         footprint().ifPresent(run -> run.addTarget(this));
       } else {
         footprint().ifPresent(run -> run.addQuery(this));
@@ -234,11 +235,24 @@ final class KvTable extends TableBase {
   }
 
   private void checkContents(int lockType) {
-if (engine.catalog().definitions().get(layout.number()) instanceof TableDefinition table && table.isMaterializedView()) {
-if (lockType != READ_LOCK && !engine.isDefining()) { throw DbException.fromUser("42809", "cannot change materialized view " + getName() + ": use REFRESH MATERIALIZED VIEW"); }
-if (lockType == READ_LOCK && table.contents() == TableDefinition.Contents.UNPOPULATED) { throw DbException.fromUser("55000", "materialized view " + getName() + " has not been populated: use REFRESH MATERIALIZED VIEW"); } } }
+    if (engine.catalog().definitions().get(layout.number()) instanceof TableDefinition table
+        && table.isMaterializedView()) {
+      if (lockType != READ_LOCK && !engine.isDefining()) {
+        throw DbException.fromUser(
+            "42809",
+            "cannot change materialized view " + getName() + ": use REFRESH MATERIALIZED VIEW");
+      }
+      if (lockType == READ_LOCK && table.contents() == TableDefinition.Contents.UNPOPULATED) {
+        throw DbException.fromUser(
+            "55000",
+            "materialized view "
+                + getName()
+                + " has not been populated: use REFRESH MATERIALIZED VIEW");
+      }
+    }
+  }
 
-/// Makes the current run check that the table's definition is the stored one.
+  /// Makes the current run check that the table's definition is the stored one.
   void useDefinition() {
     if (!isNew()) {
       run().use(SqlKeyLayout.stamp(layout.number()), stamp);

@@ -1,12 +1,9 @@
 package meridian.sql.h2;
 
-import org.h2.value.TypeInfo;
-
-import meridian.sql.h2.function.DateFunctions;
-
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import meridian.sql.h2.function.DateFunctions;
 import meridian.sql.h2.function.FloatConversions;
 import org.h2.command.query.Query;
 import org.h2.engine.SessionLocal;
@@ -21,6 +18,7 @@ import org.h2.result.SortOrder;
 import org.h2.table.Column;
 import org.h2.table.Table;
 import org.h2.value.DataType;
+import org.h2.value.TypeInfo;
 import org.h2.value.Value;
 import org.h2.value.ValueDouble;
 import org.h2.value.ValueJson;
@@ -44,7 +42,9 @@ final class PostgresImplicitConversions {
               ? ValueVarchar.get(TIME_WITH_OFFSET.matcher(value.getString()).replaceFirst("$1"))
               : value;
       case Value.REAL ->
-          DataType.isNumericType(value.getValueType()) || value instanceof ValueVarchar ? FloatConversions.toReal(value) : value;
+          DataType.isNumericType(value.getValueType()) || value instanceof ValueVarchar
+              ? FloatConversions.toReal(value)
+              : value;
       case Value.SMALLINT, Value.INTEGER, Value.BIGINT ->
           value instanceof ValueDouble || value instanceof ValueReal
               ? ValueDouble.get(FloatConversions.toWhole(value))
@@ -115,7 +115,12 @@ final class PostgresImplicitConversions {
     return value.getType() != null && value.getType().getValueType() == Value.JSON;
   }
 
-static Value forRounding(Value value, TypeInfo column, SessionLocal session) {
-int type = column.getValueType();
-return (type == Value.TIMESTAMP || type == Value.TIMESTAMP_TZ) && column.getScale() < 6 && value.getValueType() != Value.NULL ? DateFunctions.forRounding(value.convertTo(type, session), session) : value; }
+  static Value forRounding(Value value, TypeInfo column, SessionLocal session) {
+    int type = column.getValueType();
+    return (type == Value.TIMESTAMP || type == Value.TIMESTAMP_TZ)
+            && column.getScale() < 6
+            && value.getValueType() != Value.NULL
+        ? DateFunctions.forRounding(value.convertTo(type, session), session)
+        : value;
+  }
 }

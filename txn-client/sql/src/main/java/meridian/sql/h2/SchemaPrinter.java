@@ -1,7 +1,5 @@
 package meridian.sql.h2;
 
-import meridian.sql.catalog.MaterializedViews;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +16,7 @@ import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
+import meridian.sql.catalog.MaterializedViews;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
@@ -71,14 +70,17 @@ public final class SchemaPrinter {
     return switch (definition) {
       case TableDefinition table -> {
         var all = new ArrayList<String>();
-        all.add(MaterializedViews.hasQuery(catalog, table) ? createMaterialized(table) : createTable(table, true));
+        all.add(
+            MaterializedViews.hasQuery(catalog, table)
+                ? createMaterialized(table)
+                : createTable(table, true));
         all.addAll(createIndexes(table));
         all.addAll(comments(table));
         all.addAll(unfinished(table));
         yield all;
       }
       case ViewDefinition view when MaterializedViews.owner(catalog, view).isPresent() -> List.of();
-case ViewDefinition view -> {
+      case ViewDefinition view -> {
         var all = new ArrayList<String>();
         all.add(
             "CREATE VIEW %s(%s) AS\n%s"
@@ -388,7 +390,13 @@ case ViewDefinition view -> {
     return names.stream().map(SchemaPrinter::name).collect(Collectors.joining(", "));
   }
 
-private String createMaterialized(TableDefinition table) {
-ViewDefinition view = MaterializedViews.query(catalog, table);
-return "CREATE MATERIALIZED VIEW %s(%s) AS\n%s%s".formatted(name(view.name()), names(view.columns()), query(view), table.contents() == TableDefinition.Contents.UNPOPULATED ? " WITH NO DATA" : ""); }
+  private String createMaterialized(TableDefinition table) {
+    ViewDefinition view = MaterializedViews.query(catalog, table);
+    return "CREATE MATERIALIZED VIEW %s(%s) AS\n%s%s"
+        .formatted(
+            name(view.name()),
+            names(view.columns()),
+            query(view),
+            table.contents() == TableDefinition.Contents.UNPOPULATED ? " WITH NO DATA" : "");
+  }
 }

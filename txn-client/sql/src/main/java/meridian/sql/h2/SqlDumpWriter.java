@@ -1,7 +1,5 @@
 package meridian.sql.h2;
 
-import meridian.sql.catalog.MaterializedViews;
-
 import java.io.PrintWriter;
 import java.math.BigInteger;
 import java.sql.SQLException;
@@ -18,6 +16,7 @@ import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.MaterializedViews;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
@@ -60,7 +59,10 @@ public final class SqlDumpWriter {
   /// Writes all sequences, tables and views.
   public void all() throws SQLException {
     text.createAuxiliaries().forEach(this::statement);
-    List<TableDefinition> tables = catalog.all(TableDefinition.class).stream().filter(table -> !MaterializedViews.hasQuery(catalog, table)).toList();
+    List<TableDefinition> tables =
+        catalog.all(TableDefinition.class).stream()
+            .filter(table -> !MaterializedViews.hasQuery(catalog, table))
+            .toList();
     for (Definition.Sequence sequence : catalog.all(Definition.Sequence.class)) {
       if (!sequence.isOfColumn()) {
         text.create(sequence).forEach(this::statement);
@@ -108,9 +110,15 @@ public final class SqlDumpWriter {
   private void view(ViewDefinition view, Set<Long> written) {
     if (written.add(view.number())) {
       catalog.viewsReadBy(view).forEach(read -> view(read, written));
-for (ViewDefinition other : catalog.all(ViewDefinition.class)) {
-if (MaterializedViews.owner(catalog, other).filter(table -> view.tables().contains(table.number())).isPresent()) { view(other, written); } }
-MaterializedViews.owner(catalog, view).ifPresent(table -> text.create(table).forEach(this::statement));
+      for (ViewDefinition other : catalog.all(ViewDefinition.class)) {
+        if (MaterializedViews.owner(catalog, other)
+            .filter(table -> view.tables().contains(table.number()))
+            .isPresent()) {
+          view(other, written);
+        }
+      }
+      MaterializedViews.owner(catalog, view)
+          .ifPresent(table -> text.create(table).forEach(this::statement));
       // A view's dependencies may have been dropped, or may not exist yet.
       String create = isValid(view) ? "CREATE VIEW" : "CREATE FORCE VIEW";
       text.create(view).forEach(sql -> statement(sql.replaceFirst("^CREATE VIEW", create)));

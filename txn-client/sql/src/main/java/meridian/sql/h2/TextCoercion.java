@@ -53,8 +53,12 @@ final class TextCoercion {
         }
         ComputedColumnScaleGuard.check(value, columns[i]);
         TypeInfo type = columns[i].getType();
-value = read(assigned(value, columns[i]), type, columns[i].getName(), session);
-row.setValue(i, hasPostgresDefaults ? PostgresImplicitConversions.forRounding(value, type, session) : value);
+        value = read(assigned(value, columns[i]), type, columns[i].getName(), session);
+        row.setValue(
+            i,
+            hasPostgresDefaults
+                ? PostgresImplicitConversions.forRounding(value, type, session)
+                : value);
       }
     }
   }

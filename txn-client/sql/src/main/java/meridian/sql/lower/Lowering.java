@@ -18,9 +18,8 @@ import meridian.sql.types.Type;
 public final class Lowering {
   private static final AtomicLong OPERATORS = new AtomicLong();
 
-/// The functions whose results depend on a session's text formats or time zone.
-private static final Set<String> OF_SESSION = Token.words("format to_json age plus_interval");
-
+  /// The functions whose results depend on a session's text formats or time zone.
+  private static final Set<String> OF_SESSION = Token.words("format to_json age plus_interval");
 
   private final Set<String> aliases = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
   private final List<Operator> operators = new ArrayList<>();

@@ -1,13 +1,12 @@
 package meridian.sql.lower;
 
-import meridian.sql.types.Kind;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import meridian.sql.types.Kind;
 
 /// Lowers the last steps of a SELECT, in PostgreSQL's order: set-returning functions, DISTINCT,
 /// ORDER BY, the limit, and calls of `nextval`.
@@ -52,7 +51,11 @@ public final class Ordering {
     // H2 would read an integer constant as a position.
     block.order.removeIf(key -> key.value().sql().isConstant() && !isSelected(key.value()));
     if (block.isDistinct
-        && block.fields.stream().anyMatch(field -> field.type().stored() == Kind.TEXT && !equalityKey.apply(field.value()).equals(field.value()))) {
+        && block.fields.stream()
+            .anyMatch(
+                field ->
+                    field.type().stored() == Kind.TEXT
+                        && !equalityKey.apply(field.value()).equals(field.value()))) {
       block.isDistinct = false; // H2 would compare their texts
       block.distinctOn.addAll(Field.values(block.fields));
     }

@@ -27,7 +27,15 @@ final class DefinitionParser {
     in.refuse("DO", "there are no procedural languages");
     String verb =
         in.takeAny(
-            "CREATE", "ALTER", "DROP", "TRUNCATE", "COMMENT ON", "SET", "CALL", "SHOW TABLES", "REFRESH");
+            "CREATE",
+            "ALTER",
+            "DROP",
+            "TRUNCATE",
+            "COMMENT ON",
+            "SET",
+            "CALL",
+            "SHOW TABLES",
+            "REFRESH");
     switch (verb) {
       case "CREATE", "ALTER", "DROP" -> definition(verb);
       case "TRUNCATE" -> {
@@ -35,7 +43,8 @@ final class DefinitionParser {
         out.name(Statement.Role.RELATION);
       }
       case "COMMENT ON" -> comment();
-      case "SET" -> setting(); case "REFRESH" -> refresh();
+      case "SET" -> setting();
+      case "REFRESH" -> refresh();
       case "CALL" -> evaluated(queries.expressions()::expression);
       case "SHOW TABLES" -> out.replace(() -> {}, in.isAtEnd() ? "FROM main" : "");
       default -> {}
@@ -94,8 +103,11 @@ final class DefinitionParser {
       new IndexParser(in, queries.expressions()).create(out);
       return;
     }
-    if (materializedViewAsTable()) { materializedView(verb); return; }
-String word = in.takeAny("TABLE", "VIEW", "INDEX", "SEQUENCE", "SCHEMA", "TYPE", "EXTENSION");
+    if (materializedViewAsTable()) {
+      materializedView(verb);
+      return;
+    }
+    String word = in.takeAny("TABLE", "VIEW", "INDEX", "SEQUENCE", "SCHEMA", "TYPE", "EXTENSION");
     if (word.isEmpty()) {
       return;
     }
@@ -193,7 +205,9 @@ String word = in.takeAny("TABLE", "VIEW", "INDEX", "SEQUENCE", "SCHEMA", "TYPE",
                 default -> Integer.MAX_VALUE;
               },
               true));
-    } else if (!in.takeAny("INCREMENT BY", "INCREMENT").isEmpty()) { out.act(new SchemaAction.SetIncrement(number())); } else if (in.take("MAXVALUE")) {
+    } else if (!in.takeAny("INCREMENT BY", "INCREMENT").isEmpty()) {
+      out.act(new SchemaAction.SetIncrement(number()));
+    } else if (in.take("MAXVALUE")) {
       out.act(new SchemaAction.SetMaximum(number(), false));
     } else if (in.peek(1).category() == Token.Category.END && in.take("RESTART")) {
       out.act(new SchemaAction.Restart());
@@ -272,27 +286,46 @@ String word = in.takeAny("TABLE", "VIEW", "INDEX", "SEQUENCE", "SCHEMA", "TYPE",
     }
   }
 
-/// Reads MATERIALIZED VIEW, which is a table to H2, and returns whether it came next.
-private boolean materializedViewAsTable() {
-boolean isNext = in.is("MATERIALIZED", "VIEW");
-if (isNext) { out.replace(() -> in.expect("MATERIALIZED", "VIEW"), "TABLE"); }
-return isNext; }
+  /// Reads MATERIALIZED VIEW, which is a table to H2, and returns whether it came next.
+  private boolean materializedViewAsTable() {
+    boolean isNext = in.is("MATERIALIZED", "VIEW");
+    if (isNext) {
+      out.replace(() -> in.expect("MATERIALIZED", "VIEW"), "TABLE");
+    }
+    return isNext;
+  }
 
-private void materializedView(String verb) {
-out.condition();
-switch (verb) {
-case "ALTER" -> alter(ObjectKind.TABLE);
-case "DROP" -> in.list(() -> out.name(Statement.Role.RELATION)).forEach(name -> out.act(new SchemaAction.DropMaterialized(name)));
-default -> {
-out.subject(true);
-boolean hasColumns = in.is("(") && !out.columns().isEmpty();
-if (out.omitAny("WITH")) { out.omit(out::storageParameters); }
-UnsupportedFeatures.checkTableClause(in);
-in.expect("AS");
-out.add(() -> new Statement.Body(queries.query(), true, hasColumns, Optional.empty()));
-materialize(); } } }
+  private void materializedView(String verb) {
+    out.condition();
+    switch (verb) {
+      case "ALTER" -> alter(ObjectKind.TABLE);
+      case "DROP" ->
+          in.list(() -> out.name(Statement.Role.RELATION))
+              .forEach(name -> out.act(new SchemaAction.DropMaterialized(name)));
+      default -> {
+        out.subject(true);
+        boolean hasColumns = in.is("(") && !out.columns().isEmpty();
+        if (out.omitAny("WITH")) {
+          out.omit(out::storageParameters);
+        }
+        UnsupportedFeatures.checkTableClause(in);
+        in.expect("AS");
+        out.add(() -> new Statement.Body(queries.query(), true, hasColumns, Optional.empty()));
+        materialize();
+      }
+    }
+  }
 
-private void refresh() { in.expect("MATERIALIZED", "VIEW"); in.take("CONCURRENTLY"); out.subject(false); out.withoutH2(); materialize(); }
+  private void refresh() {
+    in.expect("MATERIALIZED", "VIEW");
+    in.take("CONCURRENTLY");
+    out.subject(false);
+    out.withoutH2();
+    materialize();
+  }
 
-private void materialize() { out.act(new SchemaAction.Materialize(in.take("WITH", "DATA") || !in.take("WITH", "NO", "DATA"))); }
+  private void materialize() {
+    out.act(
+        new SchemaAction.Materialize(in.take("WITH", "DATA") || !in.take("WITH", "NO", "DATA")));
+  }
 }

@@ -1,8 +1,7 @@
 package meridian.sql.syntax;
 
-import java.util.Locale;
-
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -33,8 +32,10 @@ record IndexParser(Tokens in, ExpressionParser expressions) {
       in.next();
     }
     String method = in.take("USING") ? method(out) : "";
-if (!method.isEmpty() && !unique.isEmpty()) { throw SqlError.unsupported("a unique " + method + " index", "use btree"); }
-List<Statement.Term> keys = keys();
+    if (!method.isEmpty() && !unique.isEmpty()) {
+      throw SqlError.unsupported("a unique " + method + " index", "use btree");
+    }
+    List<Statement.Term> keys = keys();
     if (in.take("INCLUDE")) {
       in.names(); // every lookup reads the row anyway
     }
@@ -55,16 +56,27 @@ List<Statement.Term> keys = keys();
   }
 
   /// Reads an index method, and returns it unless an ordered index answers all its searches.
-private String method(UtilityBuilder out) {
-String method = in.takeAny("BTREE", "HASH", "BRIN", "RTREE", "GIN", "GIST").toLowerCase(Locale.ROOT);
-if (method.isEmpty()) { throw SqlError.unsupported("the index method " + in.peek().value(), "use btree").at(in.offset()); }
-if (method.startsWith("gi")) {
-out.warn("a " + method + " index is recorded in the catalog, but has no entries: queries give the same results, and are no faster");
-return method; }
-if (!method.equals("btree")) { out.warn("a btree index is created in place of a " + method + " index"); }
-return ""; }
+  private String method(UtilityBuilder out) {
+    String method =
+        in.takeAny("BTREE", "HASH", "BRIN", "RTREE", "GIN", "GIST").toLowerCase(Locale.ROOT);
+    if (method.isEmpty()) {
+      throw SqlError.unsupported("the index method " + in.peek().value(), "use btree")
+          .at(in.offset());
+    }
+    if (method.startsWith("gi")) {
+      out.warn(
+          "a "
+              + method
+              + " index is recorded in the catalog, but has no entries: queries give the same results, and are no faster");
+      return method;
+    }
+    if (!method.equals("btree")) {
+      out.warn("a btree index is created in place of a " + method + " index");
+    }
+    return "";
+  }
 
-private String nulls() {
+  private String nulls() {
     return in.takeAny("NULLS DISTINCT", "NULLS NOT DISTINCT", "NULLS ALL DISTINCT");
   }
 
@@ -83,7 +95,8 @@ private String nulls() {
       String name = in.qualifiedName().getLast();
       if (!CLASSES.matcher(name).matches()) {
         throw SqlError.unsupported("the operator class " + name, "omit it").at(at);
-      } key = new Statement.Term(key.value(), key.source(), name.toLowerCase(Locale.ROOT));
+      }
+      key = new Statement.Term(key.value(), key.source(), name.toLowerCase(Locale.ROOT));
     }
     // Every index ascends, and is read in either direction.
     in.takeAny("ASC", "DESC");

@@ -24,15 +24,15 @@ public sealed interface SchemaAction {
   sealed interface OnSequence extends SchemaAction {}
 
   /// CREATE or REFRESH MATERIALIZED VIEW.
-record Materialize(boolean hasData) implements SchemaAction {}
+  record Materialize(boolean hasData) implements SchemaAction {}
 
-/// One view of DROP MATERIALIZED VIEW, whose table H2 drops.
-record DropMaterialized(List<String> name) implements SchemaAction {}
+  /// One view of DROP MATERIALIZED VIEW, whose table H2 drops.
+  record DropMaterialized(List<String> name) implements SchemaAction {}
 
-/// ALTER SEQUENCE ... INCREMENT.
-record SetIncrement(long step) implements OnSequence {}
+  /// ALTER SEQUENCE ... INCREMENT.
+  record SetIncrement(long step) implements OnSequence {}
 
-/// CREATE SCHEMA.
+  /// CREATE SCHEMA.
   record CreateSchema(String name) implements OnAuxiliary {}
 
   /// CREATE EXTENSION.

@@ -120,25 +120,23 @@ public sealed interface Statement {
 
   /// An expression with its text.
   ///
-/// @param operatorClass that of an index key; may be empty
-record Term(Expr value, String source, String operatorClass) {}
+  /// @param operatorClass that of an index key; may be empty
+  record Term(Expr value, String source, String operatorClass) {}
 
   /// The keys and the WHERE clause of an index, or of the target of ON CONFLICT.
   ///
-/// @param method `gin` or `gist`; empty for an ordered index
-record IndexKeys(List<Term> keys, Optional<Term> predicate, String method) {
+  /// @param method `gin` or `gist`; empty for an ordered index
+  record IndexKeys(List<Term> keys, Optional<Term> predicate, String method) {
     public boolean isPlain() {
-      return predicate.isEmpty() && method.isEmpty() && keys.stream().allMatch(key -> key.value instanceof Expr.Name);
+      return predicate.isEmpty()
+          && method.isEmpty()
+          && keys.stream().allMatch(key -> key.value instanceof Expr.Name);
     }
 
     /// The columns of the keys, with a placeholder for each expression.
     public List<String> names() {
       return keys.stream()
-          .map(
-              key ->
-                  key.value instanceof Expr.Name column
-                      ? column.parts().getLast()
-                      :  "expr")
+          .map(key -> key.value instanceof Expr.Name column ? column.parts().getLast() : "expr")
           .toList();
     }
   }

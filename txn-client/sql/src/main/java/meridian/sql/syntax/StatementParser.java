@@ -215,7 +215,8 @@ public final class StatementParser {
     Optional<String> constraint =
         in.take("ON", "CONSTRAINT") ? Optional.of(in.name()) : Optional.empty();
     var index = new IndexParser(in, expressions);
-    var target = new Statement.IndexKeys(in.is("(") ? index.keys() : List.of(), index.predicate(), "");
+    var target =
+        new Statement.IndexKeys(in.is("(") ? index.keys() : List.of(), index.predicate(), "");
     if (in.take("DO", "NOTHING")) {
       return Optional.of(new Statement.Conflict(target, constraint, List.of(), Optional.empty()));
     }

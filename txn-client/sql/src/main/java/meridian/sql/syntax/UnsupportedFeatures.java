@@ -33,7 +33,6 @@ final class UnsupportedFeatures {
                 "EVENT TRIGGER",
                 "TEXT SEARCH",
                 "FOREIGN TABLE",
-                
                 "RECURSIVE VIEW",
                 "DEFAULT PRIVILEGES");
     if (!object.isEmpty()) {

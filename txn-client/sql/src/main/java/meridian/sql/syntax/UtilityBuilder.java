@@ -99,7 +99,8 @@ final class UtilityBuilder {
         () -> {
           int at = in.offset();
           String name = in.qualifiedName().getLast();
-          if (!name.matches("(?i)fillfactor|autovacuum_\\w+|n_distinct|deduplicate_items|fastupdate|gin_pending_list_limit")) {
+          if (!name.matches(
+              "(?i)fillfactor|autovacuum_\\w+|n_distinct|deduplicate_items|fastupdate|gin_pending_list_limit")) {
             throw SqlError.unsupported("the option " + name, "omit it").at(at);
           }
           if (in.take("=")) {

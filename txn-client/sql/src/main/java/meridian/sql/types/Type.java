@@ -1,8 +1,7 @@
 package meridian.sql.types;
 
-import java.util.Locale;
-
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -129,14 +128,19 @@ public record Type(
         : kind == Kind.OTHER ? sql : enumName().orElse(kind.lowerName());
   }
 
-/// The name that `pg_typeof` gives.
-public String postgresName() { return switch (kind) {
-case BOOL, INT2, INT4, INT8, FLOAT4, FLOAT8 -> kind.sql.toLowerCase(Locale.ROOT);
-case TEXT -> precision > 0 ? "character varying" : "text";
-case BPCHAR -> "character"; case CHAR -> "\"char\"";
-case TIME, TIMESTAMP -> this + " without time zone";
-case TIMETZ, TIMESTAMPTZ -> toString().replace("tz", " with time zone");
-case JSON -> "jsonb"; case ROW -> "record";
-case ARRAY -> element().postgresName() + (element().isArray() ? "" : "[]");
-default -> toString(); }; }
+  /// The name that `pg_typeof` gives.
+  public String postgresName() {
+    return switch (kind) {
+      case BOOL, INT2, INT4, INT8, FLOAT4, FLOAT8 -> kind.sql.toLowerCase(Locale.ROOT);
+      case TEXT -> precision > 0 ? "character varying" : "text";
+      case BPCHAR -> "character";
+      case CHAR -> "\"char\"";
+      case TIME, TIMESTAMP -> this + " without time zone";
+      case TIMETZ, TIMESTAMPTZ -> toString().replace("tz", " with time zone");
+      case JSON -> "jsonb";
+      case ROW -> "record";
+      case ARRAY -> element().postgresName() + (element().isArray() ? "" : "[]");
+      default -> toString();
+    };
+  }
 }

@@ -69,7 +69,8 @@ class FunctionGridTest {
       var grid = new Grid(theirs);
       String manual =
           Files.readString(Path.of("../../docs/sql/differences.md"))
-              + Files.readString(Path.of("../../docs/sql/jdbc-results.md")) + Files.readString(Path.of("../../docs/sql/wrong-results.md"));
+              + Files.readString(Path.of("../../docs/sql/jdbc-results.md"))
+              + Files.readString(Path.of("../../docs/sql/wrong-results.md"));
       grid.listed.forEach(one -> assertTrue(manual.contains(one.quotation()), one.quotation()));
       for (Connection connection : List.of(ours, theirs)) {
         Local.each(connection, "set time zone 'America/New_York'");

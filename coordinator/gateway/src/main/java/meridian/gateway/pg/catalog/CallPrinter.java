@@ -163,6 +163,11 @@ record CallPrinter(ExpressionPrinter expressions, QueryPrinter queries) {
         || (value instanceof Expr.Cast cast && cast.type().dimensions() > 0);
   }
 
-/// Whether a call orders two arrays. The binder compares its result with 0.
-static boolean comparesArrays(Expr.Call call) { return call.name().equals("meridian_call") && call.arguments().size() == 3 && call.arguments().getFirst() instanceof Expr.Literal name && name.token().value().equals("array_compare"); }
+  /// Whether a call orders two arrays. The binder compares its result with 0.
+  static boolean comparesArrays(Expr.Call call) {
+    return call.name().equals("meridian_call")
+        && call.arguments().size() == 3
+        && call.arguments().getFirst() instanceof Expr.Literal name
+        && name.token().value().equals("array_compare");
+  }
 }

@@ -1,7 +1,5 @@
 package meridian.gateway.pg.catalog;
 
-import meridian.sql.catalog.MaterializedViews;
-
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +17,7 @@ import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.MaterializedViews;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
@@ -81,11 +80,14 @@ final class CatalogRows {
       table(table)
           .set("relhastriggers", parents.contains(table.number()) || !table.parents().isEmpty());
     }
-    catalog.all(ViewDefinition.class).stream().filter(view -> MaterializedViews.owner(catalog, view).isEmpty()).forEach(view -> view(view, engine));
+    catalog.all(ViewDefinition.class).stream()
+        .filter(view -> MaterializedViews.owner(catalog, view).isEmpty())
+        .forEach(view -> view(view, engine));
   }
 
   private void extensions() {
-    new TreeMap<>(Map.of("pgcrypto", "1.3", "uuid-ossp", "1.1", "btree_gin", "1.3", "btree_gist", "1.7"))
+    new TreeMap<>(
+            Map.of("pgcrypto", "1.3", "uuid-ossp", "1.1", "btree_gin", "1.3", "btree_gist", "1.7"))
         .forEach(
             (name, version) -> {
               Row available =
@@ -177,7 +179,8 @@ final class CatalogRows {
         .set("seqmax", sequence.most());
   }
 
-  private void rule(Row relation, ViewDefinition view) { relation.set("relhasrules", true);
+  private void rule(Row relation, ViewDefinition view) {
+    relation.set("relhasrules", true);
     var printer = new ExpressionPrinter(names);
     Row rule =
         rows.add("pg_rewrite")
@@ -185,9 +188,13 @@ final class CatalogRows {
             .set("ev_class", relation.oid())
             .definedAs(List.of(" " + printer.view(view) + ";"));
     rows.dependency(rule, 'i', "pg_class", relation.oid());
-    printer.addDependencies(rows, rule); }
+    printer.addDependencies(rows, rule);
+  }
 
-private void view(ViewDefinition view, SessionLocal engine) { Row relation = relation(view, "v", view.columns().size()); rows.comment(relation, 0, view.comment()); rule(relation, view);
+  private void view(ViewDefinition view, SessionLocal engine) {
+    Row relation = relation(view, "v", view.columns().size());
+    rows.comment(relation, 0, view.comment());
+    rule(relation, view);
     for (Column column :
         engine
             .getDatabase()
@@ -216,9 +223,13 @@ private void view(ViewDefinition view, SessionLocal engine) { Row relation = rel
                 table.constraints(ConstraintDefinition.Check.class).stream()
                     .filter(check -> !SchemaChangeGuards.isGuard(check.name()))
                     .count());
-    rows.comment(relation, 0, table.comment()); if (MaterializedViews.hasQuery(catalog, table)) {
-relation.set("relkind", "m").set("relispopulated", table.contents() == TableDefinition.Contents.MATERIALIZED);
-rule(relation, MaterializedViews.query(catalog, table)); }
+    rows.comment(relation, 0, table.comment());
+    if (MaterializedViews.hasQuery(catalog, table)) {
+      relation
+          .set("relkind", "m")
+          .set("relispopulated", table.contents() == TableDefinition.Contents.MATERIALIZED);
+      rule(relation, MaterializedViews.query(catalog, table));
+    }
     for (int i = 0; i < columns.size(); i++) {
       column(relation, i + 1, columns.get(i));
     }

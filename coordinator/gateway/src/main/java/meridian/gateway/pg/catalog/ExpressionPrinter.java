@@ -196,8 +196,10 @@ final class ExpressionPrinter {
                   : Long.parseLong(number.value()) > Integer.MAX_VALUE ? "bigint" : "integer");
       case Expr.Prefix prefix -> "(" + prefix.operator() + " " + print(prefix.operand()) + ")";
       case Expr.Ambiguous both -> print(both.ofH2());
-      case Expr.Infix(_, String sign, Expr.Cast(_, Expr.Call call, _, _), _) when CallPrinter.comparesArrays(call) -> fill("(# " + sign + " #)", call.arguments().subList(1, 3));
-case Expr.Infix infix ->
+      case Expr.Infix(_, String sign, Expr.Cast(_, Expr.Call call, _, _), _)
+          when CallPrinter.comparesArrays(call) ->
+          fill("(# " + sign + " #)", call.arguments().subList(1, 3));
+      case Expr.Infix infix ->
           "(" + print(infix.left()) + " " + infix.operator() + " " + print(infix.right()) + ")";
       case Expr.Logical logical ->
           logical.operands().stream()

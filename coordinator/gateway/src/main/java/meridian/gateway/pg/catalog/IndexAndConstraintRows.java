@@ -32,7 +32,6 @@ record IndexAndConstraintRows(
     VisibleNames names,
     TableDefinition table,
     Row relation) {
-  
 
   void addAll() throws SQLException {
     if (table.indexes().size() + table.constraints().size() >= CatalogRows.OIDS_PER_DEFINITION) {
@@ -119,8 +118,17 @@ record IndexAndConstraintRows(
         (isUnique ? "CREATE UNIQUE INDEX " : "CREATE INDEX ")
             + Identifiers.quotedIfNeeded(name)
             + " ON ";
-    String method = index.computed().filter(one -> !one.hasEntries()).map(IndexExpressions::method).orElse("btree");
-String tail = " USING " + method + " (" + index.computed().map(one -> one.keyList(texts)).orElse(String.join(", ", texts))
+    String method =
+        index
+            .computed()
+            .filter(one -> !one.hasEntries())
+            .map(IndexExpressions::method)
+            .orElse("btree");
+    String tail =
+        " USING "
+            + method
+            + " ("
+            + index.computed().map(one -> one.keyList(texts)).orElse(String.join(", ", texts))
             + ")"
             + nulls(index)
             + (predicate.isPresent() ? " WHERE " : "");

@@ -88,7 +88,9 @@ public final class PgCommandParser {
     }
     String tag =
         switch (verb.text()) {
-          case "create", "alter", "drop", "refresh" -> verb.text() + (SqlTree.has(nodes, 1, "materialized") ? " materialized" : "")
+          case "create", "alter", "drop", "refresh" ->
+              verb.text()
+                  + (SqlTree.has(nodes, 1, "materialized") ? " materialized" : "")
                   + nodes.stream()
                       .filter(node -> node.isAny(OBJECTS))
                       .findFirst()

@@ -18,7 +18,8 @@ final class Lexer {
 
   private final String text;
   private final Matcher number;
-  private int position; private int tokenStart;
+  private int position;
+  private int tokenStart;
 
   Lexer(String text) {
     this.text = text;
@@ -40,7 +41,8 @@ final class Lexer {
     if (position == text.length()) {
       return Node.END;
     }
-    tokenStart = position; char first = peek(0);
+    tokenStart = position;
+    char first = peek(0);
     if (first == '\'' || first == '"') {
       return quoted();
     }
@@ -232,19 +234,30 @@ final class Lexer {
     return c >= 128 || c == '_' || Character.isLetter(c);
   }
 
-private Node national() throws SQLException {
-Node string = quoted();
-if (string.text().endsWith(" ")) { throw SqlStates.unsupported("N'...' with trailing blanks", "omit the N or the blanks"); }
-return string; }
+  private Node national() throws SQLException {
+    Node string = quoted();
+    if (string.text().endsWith(" ")) {
+      throw SqlStates.unsupported("N'...' with trailing blanks", "omit the N or the blanks");
+    }
+    return string;
+  }
 
-/// Turns each ordinary string with a backslash into an escape string.
-String withEscapeStrings() throws SQLException {
-var out = new StringBuilder(); int copied = 0;
-for (Node token = next(); token.kind() != Kind.END; token = next()) {
-if (token.kind() == Kind.STRING && "'nN".indexOf(text.charAt(tokenStart)) >= 0 && token.text().contains("\\")) {
-// Without \', a string ends at the same place under both settings.
-if ((token.text().replace("\\\\", "") + "'").contains("\\'")) { throw SqlStates.unsupported("\\' in an ordinary string", "write '', or use E'...'"); }
-out.append(text, copied, tokenStart).append(" E");
-copied = text.indexOf('\'', tokenStart); } }
-return out.append(text, copied, text.length()).toString(); }
+  /// Turns each ordinary string with a backslash into an escape string.
+  String withEscapeStrings() throws SQLException {
+    var out = new StringBuilder();
+    int copied = 0;
+    for (Node token = next(); token.kind() != Kind.END; token = next()) {
+      if (token.kind() == Kind.STRING
+          && "'nN".indexOf(text.charAt(tokenStart)) >= 0
+          && token.text().contains("\\")) {
+        // Without \', a string ends at the same place under both settings.
+        if ((token.text().replace("\\\\", "") + "'").contains("\\'")) {
+          throw SqlStates.unsupported("\\' in an ordinary string", "write '', or use E'...'");
+        }
+        out.append(text, copied, tokenStart).append(" E");
+        copied = text.indexOf('\'', tokenStart);
+      }
+    }
+    return out.append(text, copied, text.length()).toString();
+  }
 }

@@ -50,9 +50,11 @@ public final class SqlTree {
   }
 
   /// Parses a text for which `standard_conforming_strings` is off.
-public static List<List<Node>> parseWithEscapes(String text) throws SQLException { return parse(new Lexer(text).withEscapeStrings()); }
+  public static List<List<Node>> parseWithEscapes(String text) throws SQLException {
+    return parse(new Lexer(text).withEscapeStrings());
+  }
 
-private List<Node> level(String closing, int depth) throws SQLException {
+  private List<Node> level(String closing, int depth) throws SQLException {
     if (depth > DEPTH_MAX) {
       throw new SQLException(
           "brackets are nested more than " + DEPTH_MAX + " deep: simplify the statement", "54001");

@@ -146,7 +146,8 @@ information_schema.view_table_usage
     current_database() table_catalog, tn.nspname table_schema, t.relname table_name
   from pg_rewrite r join pg_class v on v.oid = ev_class join pg_namespace vn on vn.oid = v.relnamespace
     join pg_depend on classid = r.tableoid and objid = r.oid and deptype = 'n'
-    join pg_class t on t.oid = refobjid and t.relkind <> 'S' join pg_namespace tn on tn.oid = t.relnamespace
+    join pg_class t on t.oid = refobjid and t.relkind in ('r', 'v') join pg_namespace tn on tn.oid = t.relnamespace
+  where v.relkind = 'v'
 
 information_schema.table_privileges
   select 'meridian' grantor, current_user grantee, current_database() table_catalog, schemaname table_schema,

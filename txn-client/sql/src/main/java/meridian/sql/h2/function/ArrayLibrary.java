@@ -37,8 +37,15 @@ final class ArrayLibrary {
                 .limit(Math.max(in.integer(2), 0))
                 .skip(Math.max(in.integer(1), 1) - 1L));
     strict("array_length", in -> length(in.get(0), in.integer(1)));
-    strict("array_dims", in -> Stream.iterate(1, dimension -> dimension + 1).map(dimension -> length(in.get(0), dimension)).takeWhile(Optional::isPresent).map(size -> "[1:" + size.orElseThrow() + "]").reduce(String::concat));
-strict("array_lower", in -> length(in.get(0), in.integer(1)).map(any -> 1));
+    strict(
+        "array_dims",
+        in ->
+            Stream.iterate(1, dimension -> dimension + 1)
+                .map(dimension -> length(in.get(0), dimension))
+                .takeWhile(Optional::isPresent)
+                .map(size -> "[1:" + size.orElseThrow() + "]")
+                .reduce(String::concat));
+    strict("array_lower", in -> length(in.get(0), in.integer(1)).map(any -> 1));
     strict("array_compare", in -> compare(in, in.get(0), in.get(1)));
     strict("array_contains_all", in -> flattened(in.get(1)).allMatch(elements(in, 0)::contains));
     strict("array_contained", in -> flattened(in.get(0)).allMatch(elements(in, 1)::contains));

@@ -256,13 +256,24 @@ public final class DateFunctions {
     }
   }
 
-public static OffsetDateTime clockTimestamp() { return OffsetDateTime.now(ZoneOffset.UTC).truncatedTo(ChronoUnit.MICROS); }
+  public static OffsetDateTime clockTimestamp() {
+    return OffsetDateTime.now(ZoneOffset.UTC).truncatedTo(ChronoUnit.MICROS);
+  }
 
-/// Prepares a timestamp for rounding. PostgreSQL rounds a half away from the year 2000, and H2 up.
-public static Value forRounding(Value time, SessionLocal session) {
-boolean isZoned = time instanceof ValueTimestampTimeZone;
-OffsetDateTime instant = isZoned ? JSR310Utils.valueToOffsetDateTime(time, session) : JSR310Utils.valueToLocalDateTime(time, session).atOffset(ZoneOffset.UTC);
-if (instant.getNano() == 0 || instant.withOffsetSameInstant(ZoneOffset.UTC).getYear() >= 2000) { return time; }
-OffsetDateTime earlier = instant.minusNanos(1);
-return isZoned ? JSR310Utils.offsetDateTimeToValue(earlier) : JSR310Utils.localDateTimeToValue(earlier.toLocalDateTime()); }
+  /// Prepares a timestamp for rounding. PostgreSQL rounds a half away from the year 2000, and H2
+  /// up.
+  public static Value forRounding(Value time, SessionLocal session) {
+    boolean isZoned = time instanceof ValueTimestampTimeZone;
+    OffsetDateTime instant =
+        isZoned
+            ? JSR310Utils.valueToOffsetDateTime(time, session)
+            : JSR310Utils.valueToLocalDateTime(time, session).atOffset(ZoneOffset.UTC);
+    if (instant.getNano() == 0 || instant.withOffsetSameInstant(ZoneOffset.UTC).getYear() >= 2000) {
+      return time;
+    }
+    OffsetDateTime earlier = instant.minusNanos(1);
+    return isZoned
+        ? JSR310Utils.offsetDateTimeToValue(earlier)
+        : JSR310Utils.localDateTimeToValue(earlier.toLocalDateTime());
+  }
 }

@@ -1,10 +1,9 @@
 package meridian.sql.h2.function;
 
-import org.h2.value.ValueVarchar;
-
 import org.h2.message.DbException;
 import org.h2.value.Value;
 import org.h2.value.ValueReal;
+import org.h2.value.ValueVarchar;
 
 /// The conversions of floats that PostgreSQL refuses where H2 would give 0 or Infinity.
 public final class FloatConversions {
@@ -20,7 +19,8 @@ public final class FloatConversions {
 
   public static Value toReal(Value number) {
     float real = number.getFloat();
-    if ((real == 0 && (number instanceof ValueVarchar ? number.getDouble() : number.getSignum()) != 0)
+    if ((real == 0
+            && (number instanceof ValueVarchar ? number.getDouble() : number.getSignum()) != 0)
         || (Float.isInfinite(real) && Double.isFinite(number.getDouble()))) {
       throw DbException.fromUser("22003", number.getDouble() + " is out of range for type real");
     }

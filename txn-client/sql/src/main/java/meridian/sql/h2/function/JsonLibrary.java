@@ -81,8 +81,13 @@ final class JsonLibrary {
         "json_insert",
         in -> edit(in, in.has(3) && in.get(3).isTrue() ? Edit.INSERT_AFTER : Edit.INSERT_BEFORE));
     strict("json_strip_nulls", in -> value(withoutNulls(json(in))));
-    strict("json_enclose_scalar", in -> json(in) instanceof JSONObject || json(in) instanceof JSONArray ? in.get(0) : value(array(Stream.of(json(in)))));
-strict("json_pretty", in -> pretty(json(in), "\n"));
+    strict(
+        "json_enclose_scalar",
+        in ->
+            json(in) instanceof JSONObject || json(in) instanceof JSONArray
+                ? in.get(0)
+                : value(array(Stream.of(json(in)))));
+    strict("json_pretty", in -> pretty(json(in), "\n"));
     strict(
         "json_merge",
         in -> {

@@ -22,7 +22,8 @@ public final class Library {
   static {
     ArrayLibrary.register();
     IntervalLibrary.register();
-    FormatChecks.register();JsonLibrary.register();
+    FormatChecks.register();
+    JsonLibrary.register();
     NumberLibrary.register();
     TextLibrary.register();
   }

@@ -1,7 +1,5 @@
 package meridian.sql.h2.function;
 
-import meridian.sql.syntax.SqlError;
-
 import static meridian.sql.h2.function.Library.acceptingNull;
 import static meridian.sql.h2.function.Library.strict;
 
@@ -10,6 +8,7 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.Collections;
 import java.util.Locale;
+import meridian.sql.syntax.SqlError;
 import org.h2.message.DbException;
 import org.h2.value.Value;
 import org.h2.value.ValueNull;
@@ -26,8 +25,16 @@ final class NumberLibrary {
     strict("float/", in -> finite(in, in.get(0).getDouble() / divisor(in.get(1)).getDouble()));
     strict("float_to_whole", in -> FloatConversions.toWhole(in.get(0)));
     strict("float_to_real", in -> FloatConversions.toReal(in.get(0)));
-    strict("statistical_input", in -> { if (!Double.isFinite(in.get(0).getDouble())) { throw SqlError.unsupported("NaN or Infinity in a statistical aggregate", "exclude such values with WHERE"); } return in.get(0); });
-strict("cbrt", in -> Math.cbrt(in.get(0).getDouble()));
+    strict(
+        "statistical_input",
+        in -> {
+          if (!Double.isFinite(in.get(0).getDouble())) {
+            throw SqlError.unsupported(
+                "NaN or Infinity in a statistical aggregate", "exclude such values with WHERE");
+          }
+          return in.get(0);
+        });
+    strict("cbrt", in -> Math.cbrt(in.get(0).getDouble()));
     strict(
         "div", in -> in.number(0).divide(divisor(in.get(1)).getBigDecimal(), 0, RoundingMode.DOWN));
     strict("float_exp", in -> finite(in, Math.exp(in.get(0).getDouble())));
