@@ -26,6 +26,10 @@ jobs:
       - run: |
           micromamba create -y -q -p "$RUNNER_TEMP/tools" -c conda-forge kubernetes-helm=4 syft=1.44
           echo "$RUNNER_TEMP/tools/bin" >>"$GITHUB_PATH"
+      - run: |
+          sudo apt-get update
+          sudo apt-get install -y python3-build python3-setuptools python3-wheel
+          npm install --prefix txn-client/typescript
       - run: mvn -B -DskipTests package
       - run: .ci/release "$GITHUB_REF_NAME"
       - name: Start a cluster from the image

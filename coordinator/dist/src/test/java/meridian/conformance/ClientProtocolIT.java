@@ -1,0 +1,220 @@
+package meridian.conformance;
+
+import static meridian.conformance.Driver.assertFails;
+import static meridian.conformance.ScriptedGateway.DISCONNECT;
+import static meridian.conformance.ScriptedGateway.failure;
+import static meridian.conformance.ScriptedGateway.response;
+import static meridian.conformance.ScriptedGateway.success;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import meridian.conformance.Driver.Failed;
+import meridian.conformance.Driver.Handle;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Checks how the clients treat responses that a real cluster produces only rarely.
+@Timeout(900)
+class ClientProtocolIT {
+  private static final String LONG_LEASE =
+      "'lease':'l','validMillis':'900000','renewAfterMillis':'50'";
+
+  private interface Script {
+    void run(Driver driver, ScriptedGateway gateway, Handle db) throws Exception;
+  }
+
+  private static void each(Script script) {
+    Driver.each(
+        driver -> {
+          try (var gateway = new ScriptedGateway()) {
+            script.run(driver, gateway, driver.connect(gateway.addresses()));
+          }
+        });
+  }
+
+  @Test
+  void aWriteInDoubtIsRepeatedWithItsIdAndItsFirstEpoch() {
+    each(
+        (_, gateway, db) -> {
+          gateway.on("add", DISCONNECT);
+          Handle add = db.begin("add", "key", "k", "number", "1");
+          Tasks.await("a repeat", () -> gateway.values("add", "firstEpoch").contains("first"));
+          Set<String> id = gateway.values("add", "requestId");
+          gateway.on("put", success("'epoch':'second'"));
+          db.put("k", "v");
+          gateway.on(
+              "add",
+              response(502, "<html>\n"),
+              response(200, "{}\n"),
+              response(200, "{'session':'s1','value':'1"),
+              success("'value':'7'"));
+          assertEquals("7", add.result().asText());
+          assertEquals(1, id.size());
+          assertEquals(id, gateway.values("add", "requestId"));
+          assertEquals(Set.of("first"), gateway.values("add", "firstEpoch"));
+          assertEquals(Set.of("s1"), gateway.values("add", "session"));
+
+          gateway.on("delete", DISCONNECT, success("'version':'1'"));
+          db.call("delete", "key", "k");
+          assertTrue(gateway.values("delete", "firstEpoch").contains("second"));
+        });
+  }
+
+  @Test
+  void onlyAStoredFailureEndsTheDoubt() {
+    each(
+        (_, gateway, db) -> {
+          for (var refusal :
+              List.of(
+                  failure("PERMISSION_DENIED", "'retry':'never'"),
+                  failure("CONDITION_FAILED", "'retry':'restart'"),
+                  failure("OUTCOME_UNKNOWN", "'retry':'never','epoch':'second'"))) {
+            gateway.on("commit", DISCONNECT, failure("UNAVAILABLE", "'retry':'resend'"), refusal);
+            var runs = new AtomicInteger();
+            assertFails("UNKNOWN", () -> db.transact(tx -> tx.add("k", runs.incrementAndGet())));
+            assertEquals(1, runs.get());
+          }
+          gateway.on(
+              "commit", DISCONNECT, failure("LOCK_LOST", "'retry':'never','outcome':'aborted'"));
+          assertFails("LOCK_LOST", () -> db.transact(tx -> tx.put("k", "v")));
+          assertTrue(gateway.values("commit", "firstEpoch").contains("second"));
+        });
+  }
+
+  @Test
+  void aTimeoutIsAnUnknownOutcomeOnlyForAWrite() {
+    each(
+        (driver, gateway, _) ->
+            Tasks.await(
+                "a write that is sent within its timeout",
+                () -> {
+                  try {
+                    Handle db = driver.connect(gateway.addresses(), "timeout", 1);
+                    Handle put = db.begin("put", "key", "k", "value", "v");
+                    assertFails("UNAVAILABLE", () -> db.get("k"));
+                    throw assertThrows(Failed.class, put::result);
+                  } catch (Failed failed) {
+                    assertTrue(
+                        failed.reason.equals("UNKNOWN") || gateway.requests("put").isEmpty(),
+                        failed::getMessage);
+                    return failed.reason.equals("UNKNOWN");
+                  }
+                }));
+  }
+
+  @Test
+  void aWatchResumesAfterItsLastWholeLineAndLeavesASilentGateway() {
+    String line =
+        "{'token':'t%1$s','version':'%1$s','snapshot':false,'partial':false,'changes':[]}\n";
+    each(
+        (_, gateway, db) -> {
+          gateway.on(
+              "watch",
+              request -> {
+                switch (request.field("after")) {
+                  case "" -> response(200, "{'token':'t0'}\n").to(request);
+                  case "t0" -> response(200, line.formatted(1) + "{'token':'t9'").to(request);
+                  case "t1" ->
+                      request.stream(200, line.formatted(2) + "{'token':'t2','heartbeat':true}\n");
+                  default -> failure("SNAPSHOT_TOO_OLD", "'retry':'restart'").to(request);
+                }
+              });
+          Handle watch = db.open("watch", "key", "k");
+          assertEquals("1", watch.call("nextRevision").path("version").asText());
+          assertEquals("2", watch.call("nextRevision").path("version").asText());
+          assertFails("SNAPSHOT_TOO_OLD", () -> watch.call("nextRevision"));
+          assertEquals(Set.of("", "t0", "t1", "t2"), gateway.values("watch", "after"));
+          assertEquals(
+              2,
+              gateway.requests("watch").stream()
+                  .map(ScriptedGateway.Request::port)
+                  .distinct()
+                  .count());
+        });
+  }
+
+  @Test
+  void aLeaseCountsFromItsRequestAndEndsWithoutAResponse() {
+    var grant = success("'lease':'l','validMillis':'500','renewAfterMillis':'100'");
+    each(
+        (_, gateway, db) -> {
+          gateway.on("grant", grant);
+          Handle lease = db.open("lease", "ttl", 2);
+          lease.call("awaitLost");
+          assertFalse(lease.isHeld());
+
+          gateway.on("keepalive", success(LONG_LEASE));
+          gateway.on(
+              "grant",
+              request -> {
+                Thread.sleep(600);
+                grant.to(request);
+              });
+          assertFalse(db.open("lease", "ttl", 2).isHeld());
+
+          gateway.on("grant", grant);
+          Tasks.await(
+              "a renewal that extends a lease",
+              () -> {
+                Handle renewed = db.open("lease", "ttl", 2);
+                Thread.sleep(600);
+                return renewed.isHeld();
+              });
+        });
+  }
+
+  @Test
+  void aLockKeepsItsClaimAndLearnsOfItsLossFromARenewal() {
+    each(
+        (_, gateway, db) -> {
+          gateway.on("grant", success(LONG_LEASE));
+          gateway.on("keepalive", success(LONG_LEASE));
+          gateway.on(
+              "campaign",
+              DISCONNECT,
+              success("'acquired':false"),
+              success("'acquired':true,'token':'9007199254740993'"));
+          Handle lock = db.open("campaign", "key", "k", "value", "v", "ttl", 1000);
+          assertEquals("9007199254740993", lock.call("token").asText());
+          assertEquals(1, gateway.values("campaign", "claim").size());
+          assertTrue(lock.isHeld());
+          gateway.on(
+              "keepalive",
+              request -> {
+                boolean namesLock =
+                    request.body().at("/locks/0/token").asText().equals("9007199254740993");
+                (namesLock ? failure("LOCK_LOST", "'retry':'never'") : success(LONG_LEASE))
+                    .to(request);
+              });
+          lock.call("awaitLost");
+          assertFalse(lock.isHeld());
+        });
+  }
+
+  @Test
+  void unsafeAddressesAreRefused() {
+    each(
+        (driver, gateway, _) -> {
+          String local = gateway.addresses().split(",", -1)[0];
+          // This address leads to the scripted gateway too, but is not a loopback address.
+          String other = local.replace("127.0.0.1", "0.0.0.0");
+          for (String address :
+              List.of(
+                  "",
+                  "http://" + other,
+                  "meridian://" + local,
+                  "ada:secret@" + local,
+                  local + "/v1")) {
+            assertFails("INVALID_ARGUMENT", () -> driver.connect(address));
+          }
+          assertFails("INVALID_ARGUMENT", () -> driver.connect(local, "user", "ada"));
+          // The client insists on TLS, which the scripted gateway lacks.
+          assertFails("UNAVAILABLE", () -> driver.connect(other, "timeout", 1));
+        });
+  }
+}

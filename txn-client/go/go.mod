@@ -1,0 +1,3 @@
+module meridian.dev/meridian
+
+go 1.19

@@ -1,0 +1,141 @@
+package meridian
+
+import (
+	"context"
+	"errors"
+	"time"
+)
+
+// A hold lapses by itself in about this time.
+const releaseTimeout = 2 * time.Second
+
+var errTxEnded = &Error{"CLOSED", "use a transaction only within its function"}
+
+// Tx is one attempt of [Client.Transact], for one goroutine. Its reads show its own writes.
+// A write after the attempt has ended panics.
+type Tx struct {
+	Reader
+	transport     *transport
+	seen          []string
+	writes, locks []fields
+	hold          string
+	failure       error
+	ended         bool
+}
+
+// Transact runs the function as a strictly serializable transaction, which commits at most once.
+//
+// The function runs again after a conflict, so it should have no other effects. If it fails or
+// panics, nothing is written, and you get that error or panic only if its reads were valid.
+func (c *Client) Transact(ctx context.Context, function func(*Tx) error) error {
+	deadline := time.Now().Add(c.transport.config.Timeout)
+	var pauses backoff
+	for {
+		tx := &Tx{transport: c.transport, seen: []string{}, writes: []fields{}}
+		tx.Reader = tx.reader(false)
+		functionErr, endErr := tx.run(ctx, function)
+		if endErr == nil {
+			return functionErr
+		}
+		if !errors.Is(endErr, ErrConflict) || time.Now().After(deadline) {
+			return endErr
+		}
+		if !sleep(ctx, pauses.next()) {
+			return ctx.Err()
+		}
+	}
+}
+
+func (tx *Tx) run(ctx context.Context, function func(*Tx) error) (functionErr, endErr error) {
+	returned := false
+	defer func() {
+		if endErr = tx.end(ctx, returned && functionErr == nil); endErr != nil {
+			_ = recover() // a panic may result from inconsistent reads
+		}
+	}()
+	functionErr = function(tx)
+	returned = true
+	return functionErr, nil
+}
+
+// ForUpdate returns a view whose Get, GetNumber and GetRows wait in line with other transactions
+// that read the same keys for update. Its scans and counts are ordinary.
+func (tx *Tx) ForUpdate() Reader { return tx.reader(true) }
+
+// Put sets a key.
+func (tx *Tx) Put(key string, value []byte, options ...PutOption) {
+	tx.record(&tx.writes, fields{"put": putFields(key, value, options)})
+}
+
+// Delete deletes a key if it exists.
+func (tx *Tx) Delete(key string) { tx.record(&tx.writes, fields{"delete": keyFields(key)}) }
+
+// Add adds to a counter without reading it.
+func (tx *Tx) Add(key string, delta int64) {
+	tx.record(&tx.writes, fields{"add": addFields(key, delta)})
+}
+
+// DeleteRange deletes a range.
+func (tx *Tx) DeleteRange(keys Range) {
+	tx.record(&tx.writes, fields{"deleteRange": merge(keys.fields(), fields{"all": keys.All})})
+}
+
+// Require makes the commit fail with [ErrLost] unless the lock is still held.
+func (tx *Tx) Require(lock Fence) { tx.record(&tx.locks, lock.fields()) }
+
+func (tx *Tx) record(list *[]fields, entry fields) {
+	if tx.ended {
+		panic(errTxEnded)
+	}
+	*list = append(*list, entry)
+}
+
+func (tx *Tx) reader(forUpdate bool) Reader {
+	return Reader{tx.read, func(call string) fields {
+		if call == "get" {
+			return fields{"pending": tx.writes, "forUpdate": forUpdate, "hold": tx.hold}
+		}
+		return fields{"pending": tx.writes}
+	}}
+}
+
+func (tx *Tx) read(ctx context.Context, call string, request fields) (*message, error) {
+	if tx.ended {
+		return nil, errTxEnded
+	}
+	response, err := tx.transport.call(ctx, call, request)
+	if err != nil {
+		if errors.Is(err, ErrConflict) || errors.Is(err, ErrUnavailable) {
+			tx.failure = err // ends the attempt even if the function ignores it
+		}
+		return nil, err
+	}
+	tx.seen = append(tx.seen, response.Seen...)
+	if response.Hold != "" {
+		tx.hold = response.Hold
+	}
+	return response, nil
+}
+
+// end validates the reads, and with commit also applies the writes.
+func (tx *Tx) end(ctx context.Context, commit bool) (err error) {
+	tx.ended = true
+	if tx.failure != nil {
+		if tx.hold != "" {
+			tx.transport.cleanUp("release", fields{"hold": tx.hold}, releaseTimeout)
+		}
+		return tx.failure
+	}
+	request := fields{"unchanged": tx.seen, "hold": tx.hold}
+	isGuarded := commit && len(tx.locks) > 0
+	if isGuarded {
+		request["locks"] = tx.locks
+	}
+	if commit && len(tx.writes) > 0 {
+		request["writes"] = tx.writes
+		_, err = tx.transport.write(ctx, "commit", request)
+	} else if len(tx.seen) > 0 || isGuarded {
+		_, err = tx.transport.call(ctx, "commit", request)
+	}
+	return err
+}

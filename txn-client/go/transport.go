@@ -1,0 +1,177 @@
+package meridian
+
+import (
+	"context"
+	"fmt"
+	"math/rand"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	firstAttempt = 3 * time.Second
+	attemptMax   = time.Minute
+)
+
+// transport repeats requests across gateways, and applies each write at most once.
+type transport struct {
+	config    Config
+	gateways  []string
+	http      *http.Transport
+	closing   atomic.Bool
+	resources sync.Map // the open leases and streams, as keys
+
+	mutex          sync.Mutex
+	current        int
+	session, epoch string
+}
+
+func (t *transport) write(ctx context.Context, call string, body fields) (*message, error) {
+	return t.call(ctx, call, merge(body, fields{"requestId": newID()}))
+}
+
+func (t *transport) call(ctx context.Context, call string, body fields) (*message, error) {
+	return t.callWaiting(ctx, call, body, 0)
+}
+
+func (t *transport) callWaiting(ctx context.Context, call string, body fields, wait time.Duration) (*message, error) {
+	e, err := t.open(ctx, call, body, wait)
+	if err != nil {
+		return nil, err
+	}
+	e.finish()
+	return e.first, nil
+}
+
+// cleanUp ends something that would otherwise expire within the limit.
+func (t *transport) cleanUp(call string, body fields, limit time.Duration) {
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
+	defer cancel()
+	_, _ = t.call(ctx, call, body)
+}
+
+// open repeats a request until a gateway accepts it. Each attempt may take wait longer.
+func (t *transport) open(ctx context.Context, call string, body fields, wait time.Duration) (*exchange, error) {
+	left := t.config.Timeout
+	deadline := time.Now().Add(left)
+	patience := shorter(firstAttempt, left/3)
+	if end, ok := ctx.Deadline(); ok {
+		patience = shorter(patience, time.Until(end)/3)
+	}
+	_, _, firstEpoch := t.state()
+	inDoubt := false
+	untrusted := map[string]bool{}
+	var pauses backoff
+	giveUp := func(err error) (*exchange, error) {
+		if inDoubt {
+			return nil, fmt.Errorf("%w: %v", ErrUnknownOutcome, err)
+		}
+		return nil, err
+	}
+	for ctx.Err() == nil {
+		if t.closing.Load() && call != "revoke" {
+			return giveUp(&Error{"CLOSED", "the client is closed"})
+		}
+		gateway, session, _ := t.state()
+		began, limit := time.Now(), shorter(patience, left)
+		if limit < time.Millisecond {
+			limit = time.Millisecond
+		}
+		// The gateway gets less time than the attempt, so that its answer can still arrive.
+		extra := fields{"session": session, "timeout": formatDuration(limit * 4 / 5)}
+		if inDoubt {
+			extra["firstEpoch"] = firstEpoch
+		}
+		e, failed := t.send(ctx, gateway, call, merge(body, extra), limit+wait)
+		if failed == nil {
+			t.remember(e.first)
+			return e, nil
+		}
+		t.remember(&message{Epoch: failed.Epoch})
+		switch {
+		case failed.Outcome == "aborted":
+			inDoubt = false // any other refusal of a repeat says nothing about an earlier copy
+		case failed.Reason == "OUTCOME_UNKNOWN":
+			inDoubt = body["requestId"] != nil
+		case failed.Reason == "UNTRUSTED":
+			untrusted[gateway] = true
+		}
+		if failed.Retry != "resend" || len(untrusted) == len(t.gateways) {
+			return giveUp(&Error{failed.Reason, failed.Message})
+		}
+		if ctx.Err() != nil {
+			break
+		}
+		t.avoid(gateway)
+		if time.Since(began) > limit/2 {
+			patience = shorter(2*limit, attemptMax)
+		}
+		sleep(ctx, pauses.next())
+		if left = time.Until(deadline); left <= 0 {
+			return giveUp(&Error{"UNAVAILABLE", failed.Message})
+		}
+	}
+	return giveUp(ctx.Err())
+}
+
+func (t *transport) state() (gateway, session, epoch string) {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	return t.gateways[t.current], t.session, t.epoch
+}
+
+func (t *transport) remember(m *message) {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	if m.Epoch != "" {
+		t.epoch = m.Epoch
+	}
+	if len(m.Session) > len(t.session) || len(m.Session) == len(t.session) && m.Session > t.session {
+		t.session = m.Session
+	}
+}
+
+func (t *transport) avoid(gateway string) {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	if t.gateways[t.current] == gateway {
+		t.current = (t.current + 1) % len(t.gateways)
+	}
+}
+
+func (t *transport) close() {
+	t.closing.Store(true)
+	t.resources.Range(func(resource, _ any) bool {
+		resource.(interface{ Close() }).Close()
+		return true
+	})
+	t.http.CloseIdleConnections()
+}
+
+// backoff yields exponentially growing pauses with jitter.
+type backoff struct{ least time.Duration }
+
+func (b *backoff) next() time.Duration {
+	b.least = shorter(2*b.least+5*time.Millisecond, 250*time.Millisecond)
+	return b.least + time.Duration(rand.Int63n(int64(b.least)))
+}
+
+// sleep returns false if the context has ended.
+func sleep(ctx context.Context, d time.Duration) bool {
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}
+
+func shorter(a, b time.Duration) time.Duration {
+	if a < b {
+		return a
+	}
+	return b
+}

@@ -1,0 +1,102 @@
+import {
+  decodeNumber,
+  decodeRow,
+  encodeKey,
+  encodeRange,
+  type Key,
+  type Range,
+  ROW_FORMAT,
+  type Row,
+} from "./data.js";
+import { checkOptions } from "./errors.js";
+import type { Fields, ReadResponses } from "./messages.js";
+
+const PAGE_ROWS_MAX = 1000;
+
+export type Read = <C extends keyof ReadResponses>(
+  call: C,
+  request: Fields,
+) => Promise<ReadResponses[C]>;
+
+export interface ScanOptions {
+  /** The total number of rows. */
+  limit?: number;
+  reverse?: boolean;
+  keysOnly?: boolean;
+}
+
+/** The reads of a client or a transaction. */
+export class Reader {
+  readonly #begin: () => Read;
+  readonly #level: string | undefined;
+
+  /** @param begin returns the function that sends the requests of one read */
+  constructor(begin: () => Read, level?: string) {
+    this.#level = level;
+    this.#begin = begin;
+  }
+
+  /** Returns a value, or undefined if the key is absent. */
+  async get(key: Key): Promise<Buffer | undefined> {
+    return (await this.getRows(key))[0]?.value;
+  }
+
+  /** Returns a counter. An absent key counts as 0. */
+  async getNumber(key: Key): Promise<bigint> {
+    return decodeNumber(key, await this.get(key));
+  }
+
+  /** Reads up to 1,000 keys at once, and returns the row or undefined for each. */
+  async getRows(...keys: Key[]): Promise<(Row | undefined)[]> {
+    const forms = keys.map((key) => encodeKey(key));
+    const plain = forms.filter((form) => !form.tupleKey);
+    const tuples = forms.filter((form) => form.tupleKey);
+    const { rows, found } = await this.#begin()("get", {
+      ...ROW_FORMAT,
+      reads: this.#level,
+      binaryKeys: plain.map((form) => form.binaryKey),
+      tupleKeys: tuples.map((form) => ({ parts: form.tupleKey })),
+    });
+    const existing = [...plain, ...tuples].filter((_, i) => found[i]);
+    const byForm = new Map(rows.map((row, i) => [existing[i], decodeRow(row)]));
+    return forms.map((form) => byForm.get(form));
+  }
+
+  /**
+   * Iterates over a range, and fetches pages as needed. A client's scan shows one snapshot.
+   * A transaction's scan shows the writes that precede this call.
+   */
+  scan(keys: Range, options: ScanOptions = {}): AsyncGenerator<Row, void> {
+    checkOptions(options, "limit", "reverse", "keysOnly");
+    const request = { ...encodeRange(keys), ...ROW_FORMAT, ...options, reads: this.#level };
+    return scanPages(this.#begin(), request, options.limit ?? Infinity);
+  }
+
+  /** Counts the keys of a range. */
+  async count(keys: Range): Promise<number> {
+    const read = this.#begin();
+    const request: Fields = { ...encodeRange(keys), reads: this.#level };
+    let total = 0;
+    do {
+      const page = await read("count", request);
+      total += Number(page.count);
+      request.after = page.next;
+    } while (request.after);
+    return total;
+  }
+}
+
+async function* scanPages(read: Read, request: Fields, limit: number): AsyncGenerator<Row, void> {
+  for (let left = limit; left !== 0; ) {
+    const page = await read("scan", { ...request, limit: Math.min(left, PAGE_ROWS_MAX) });
+    if (request.reads === "strict" && page.next && page.rows.length < left) {
+      // Strict pages would show different states, so start again at a snapshot.
+      request.reads = "snapshot";
+      continue;
+    }
+    yield* page.rows.map(decodeRow);
+    if (!page.next) return;
+    request.after = page.next;
+    left -= page.rows.length;
+  }
+}

@@ -1,0 +1,139 @@
+/** Optimistic transactions. The gateway merges their writes into reads, and validates the reads. */
+import {
+  encodeKey,
+  encodeNumber,
+  encodePut,
+  encodeRange,
+  type Key,
+  type PutOptions,
+  type Range,
+  type Value,
+} from "./data.js";
+import { ConflictError, MeridianError, UnavailableError } from "./errors.js";
+import type { Fence } from "./lease.js";
+import type { Fields, ReadResponses } from "./messages.js";
+import { type Read, Reader } from "./reader.js";
+import { backOff, type Transport } from "./transport.js";
+
+/** A hold lapses by itself in about this time. */
+const RELEASE_MS = 2000;
+
+/** One attempt of `Client.transact`. Its reads show its own writes. */
+export class Transaction extends Reader {
+  /** Reads that wait in line with other transactions that read the same keys for update. */
+  readonly forUpdate: Pick<Reader, "get" | "getNumber" | "getRows"> = new Reader(() =>
+    this.#beginRead(true),
+  );
+  readonly #transport: Transport;
+  readonly #seen = new Set<string>();
+  readonly #writes: Fields[] = [];
+  readonly #locks: Fields[] = [];
+  #hold = "";
+  #lastReadForUpdate: Promise<unknown> = Promise.resolve();
+  #failure: MeridianError | undefined;
+  #hasEnded = false;
+
+  private constructor(transport: Transport) {
+    super(() => this.#beginRead(false));
+    this.#transport = transport;
+  }
+
+  static async run<T>(transport: Transport, body: (tx: Transaction) => T | Promise<T>): Promise<T> {
+    const deadline = performance.now() + transport.timeoutMs;
+    for (let conflicts = 0; ; conflicts++) {
+      const tx = new Transaction(transport);
+      const result = (async () => body(tx))();
+      const [{ status }] = await Promise.allSettled([result]);
+      try {
+        // An exception may result from inconsistent reads, so those are validated too.
+        await tx.#end(status === "fulfilled");
+        return result;
+      } catch (error) {
+        if (!(error instanceof ConflictError) || performance.now() > deadline) throw error;
+      }
+      await backOff(conflicts);
+    }
+  }
+
+  /** Sets a key. */
+  put(key: Key, value: Value, options?: PutOptions): void {
+    this.#write({ put: encodePut(key, value, options) });
+  }
+
+  /** Deletes a key if it exists. */
+  delete(key: Key): void {
+    this.#write({ delete: encodeKey(key) });
+  }
+
+  /** Adds to a counter without reading it. */
+  add(key: Key, delta: bigint | number): void {
+    this.#write({ add: { ...encodeKey(key), delta: encodeNumber(delta) } });
+  }
+
+  /** Deletes a range. One that has all keys needs `all`. */
+  deleteRange(keys: Range, { all = false } = {}): void {
+    this.#write({ deleteRange: { ...encodeRange(keys), all } });
+  }
+
+  /** Makes the commit fail with LostError unless the lock is still held. */
+  require(lock: Fence): void {
+    this.#checkOpen();
+    this.#locks.push({ ...encodeKey(lock.key), token: encodeNumber(lock.token) });
+  }
+
+  #checkOpen(): void {
+    if (this.#hasEnded) {
+      throw new MeridianError("CLOSED", "use a transaction only within its function");
+    }
+  }
+
+  #write(write: Fields): void {
+    this.#checkOpen();
+    this.#writes.push(write);
+  }
+
+  #beginRead(forUpdate: boolean): Read {
+    const pending = [...this.#writes];
+    return (call, request) => {
+      // Each read for update extends the hold of the previous one, so they cannot overlap.
+      const response = this.#lastReadForUpdate.then(() => {
+        const holding = call === "get" && { forUpdate, hold: this.#hold };
+        return this.#read(call, { ...request, ...holding, pending });
+      });
+      if (forUpdate) this.#lastReadForUpdate = Promise.allSettled([response]);
+      return response;
+    };
+  }
+
+  async #read<C extends keyof ReadResponses>(call: C, request: Fields): Promise<ReadResponses[C]> {
+    this.#checkOpen();
+    try {
+      const { message } = await this.#transport.call<ReadResponses[C]>(call, request);
+      this.#checkOpen(); // the commit has not validated a read that nobody awaited
+      for (const token of message.seen) this.#seen.add(token);
+      if (request.forUpdate) this.#hold = message.hold ?? this.#hold;
+      return message;
+    } catch (error) {
+      if (error instanceof ConflictError || error instanceof UnavailableError) {
+        this.#failure = error; // ends the attempt even if the function catches it
+      }
+      throw error;
+    }
+  }
+
+  /** Validates the reads, and with `commit` also applies the writes. */
+  async #end(commit: boolean): Promise<void> {
+    this.#hasEnded = true;
+    const hold = this.#hold;
+    if (this.#failure) {
+      if (hold) await this.#transport.cleanUp("release", { hold }, RELEASE_MS);
+      throw this.#failure;
+    }
+    const request = { unchanged: [...this.#seen], hold, locks: commit ? this.#locks : [] };
+    if (commit && this.#writes.length > 0) {
+      await this.#transport.write("commit", { ...request, writes: this.#writes });
+    } else if (this.#seen.size > 0 || request.locks.length > 0) {
+      await this.#transport.call("commit", request);
+    }
+  }
+}
