@@ -56,6 +56,14 @@ final class PendingWrites {
             .orElseGet(() -> written.tailMap(range.start()));
   }
 
+  /// How many stored rows a page should read to show `limit`. Without an allowance for deleted
+  /// rows, a scan with a small limit would need a request for each of them.
+  int rowsToRead(KeyRange range, int limit) {
+    return Loops.any(deleted, part -> !part.intersect(range).isEmpty())
+        ? Limits.PAGE_ROWS_MAX
+        : Math.min(limit + writtenIn(range).size(), Limits.PAGE_ROWS_MAX);
+  }
+
   /// Returns the rows of a range after the writes, in key order.
   List<ReadRow> applyTo(KeyRange range, List<ReadRow> stored) {
     Map<Key, Optional<ReadRow>> rows = new TreeMap<>();

@@ -31,9 +31,10 @@ record ScanCallHandler(Database db, CallMemoryBudget allowance) {
     ReadOptions how = from.reads(ReadCallHandler.options(request.getReads()));
     int limit = limit(request);
     var pending = new PendingWrites(request.getPendingList());
+    int rows = pending.rowsToRead(from.rest(), limit);
     ScanPage page =
         db.reading(
-            how, tx -> ScanPage.read(tx, from.rest(), limit, isReverse, request.getLifetimes()));
+            how, tx -> ScanPage.read(tx, from.rest(), rows, isReverse, request.getLifetimes()));
     var format =
         new ReadRow.Format(
             request.getBinary(),

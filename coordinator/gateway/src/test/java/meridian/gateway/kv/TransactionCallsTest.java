@@ -50,6 +50,7 @@ class TransactionCallsTest extends TwoGateways {
         values.addAll(column(page, "value"));
         seen.addAll(page.getJsonArray("seen"));
         after = page.getString("next", "");
+        assertTrue(after.isEmpty() || column(page, "value").size() == 2, "a needlessly short page");
       } while (!after.isEmpty());
       assertEquals(
           "" + values.size(),
