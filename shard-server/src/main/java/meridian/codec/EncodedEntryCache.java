@@ -15,7 +15,7 @@ final class EncodedEntryCache {
   /// MiB.
   private static final int BUCKETS = 2_048;
 
-  private static final int SIZE_KEPT_MAX = 4 * 1_024;
+  static final int SIZE_KEPT_MAX = 4 * 1_024;
 
   private final @Nullable Encoded[] buckets = new Encoded[BUCKETS];
 

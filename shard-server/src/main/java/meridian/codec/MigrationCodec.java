@@ -10,25 +10,35 @@ import meridian.commit.ParticipantMessage.CopyKeys;
 import meridian.commit.ParticipantMessage.KeysMigrated;
 import meridian.commit.ParticipantMessage.TargetReply;
 import meridian.entry.Command;
+import meridian.entry.ImportBlock;
 import meridian.model.Key;
+import meridian.model.TimedBlock;
 import meridian.model.Timestamp;
 import meridian.wire.BadMessage;
 import meridian.wire.LifetimeCodec;
 import meridian.wire.ModelCodec;
 import meridian.wire.WireReader;
 import meridian.wire.WireWriter;
+import meridian.wire.WriteBlockCodec;
 
 /// Encodes and decodes the messages between the source and the target of a migration.
 final class MigrationCodec {
   private MigrationCodec() {}
 
   static void piece(WireWriter out, Command.Import piece) {
-    out.list(1, piece.rows(), MigrationCodec::row);
+    if (piece.rows() instanceof ImportBlock block) {
+      WriteBlockCodec.migratedRows(out, 1, block.timed());
+    } else {
+      out.list(1, piece.rows(), MigrationCodec::row);
+    }
     ts(out, 2, piece.horizon());
   }
 
   static Command.Import piece(WireReader in) throws BadMessage {
-    return new Command.Import(in.list(1, MigrationCodec::row), ts(in, 2));
+    Optional<TimedBlock> block = WriteBlockCodec.migratedRows(in, 1);
+    return new Command.Import(
+        block.isPresent() ? new ImportBlock(block.get()) : in.list(1, MigrationCodec::row),
+        ts(in, 2));
   }
 
   private static void row(WireWriter out, Command.Import.Row row) {

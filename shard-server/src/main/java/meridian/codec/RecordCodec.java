@@ -101,12 +101,19 @@ public final class RecordCodec {
 
   static void entries(WireWriter out, int field, List<LogEntry> entries) {
     for (LogEntry entry : entries) {
-      out.bytesAlways(field, encode(entry));
+      if (entry.sizeBytes() > EncodedEntryCache.SIZE_KEPT_MAX) {
+        out.message(field, entry, RecordCodec::entryFields);
+      } else {
+        out.bytesAlways(field, encode(entry));
+      }
     }
   }
 
   /// Decodes an entry within a message, and caches its bytes because most entries are stored next.
   static LogEntry entry(WireReader in) throws BadMessage {
+    if (in.remaining() > EncodedEntryCache.SIZE_KEPT_MAX) {
+      return entryFields(in);
+    }
     byte[] bytes = in.rest();
     LogEntry entry = entryFields(in);
     ENTRIES.remember(entry, bytes);

@@ -116,11 +116,13 @@ public sealed interface Command {
     }
 
     public Import {
-      rows = List.copyOf(rows);
+      rows = rows instanceof ImportBlock ? rows : List.copyOf(rows);
     }
 
     public long sizeBytes() {
-      return rows.stream().mapToLong(Row::sizeBytes).sum();
+      return rows instanceof ImportBlock block
+          ? block.puts().sizeBytes() + (long) Row.OVERHEAD_BYTES * block.size()
+          : rows.stream().mapToLong(Row::sizeBytes).sum();
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Loops;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
@@ -18,6 +19,7 @@ import meridian.storage.StateStore;
 import meridian.storage.StoredChains;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
+import meridian.storage.VersionBlock;
 
 /// A state store that caches the newest versions of frequently read keys, decoded and with their
 /// checksums verified. The node's event loop reads it, and another thread flushes it.
@@ -32,6 +34,10 @@ import meridian.storage.Version;
 /// snapshot transfer must see that they are gone, or it resurrects the deleted values.
 public final class CachedStateStore implements StateStore {
   private static final int ENTRY_OVERHEAD_BYTES = 160;
+
+  /// With this many bulk rows per cached entry, rereading the entries is cheaper than a lookup per
+  /// row.
+  private static final int ROWS_PER_ENTRY = 16;
 
   /// A key of a shard.
   private record CacheKey(ShardId shard, Key key) {}
@@ -96,6 +102,7 @@ public final class CachedStateStore implements StateStore {
   public void flush(StateFlush flush) {
     flushes.incrementAndGet();
     if (!flush.tables().isComplete() || !flush.repaired().isEmpty()) {
+      invalidateBulkRows(flush);
       flush.rows().forEach(row -> newest.invalidate(new CacheKey(flush.shard(), row.key())));
     }
     boolean done = false;
@@ -104,7 +111,7 @@ public final class CachedStateStore implements StateStore {
       done = true;
     } finally {
       if (flush.erases()) {
-        newest.asMap().keySet().removeIf(place -> place.shard().equals(flush.shard()));
+        invalidateShard(flush.shard());
       }
       for (SnapshotRow row : flush.rows()) {
         if (done) {
@@ -113,10 +120,26 @@ public final class CachedStateStore implements StateStore {
           newest.invalidate(new CacheKey(flush.shard(), row.key()));
         }
       }
+      invalidateBulkRows(flush);
       flush.repaired().forEach(key -> newest.invalidate(new CacheKey(flush.shard(), key)));
       flush.substitutes().forEach(row -> newest.invalidate(new CacheKey(flush.shard(), row.key())));
       flushes.incrementAndGet();
     }
+  }
+
+  private void invalidateBulkRows(StateFlush flush) {
+    if (Loops.sum(flush.bulkRows(), block -> block.puts().size())
+        > ROWS_PER_ENTRY * newest.estimatedSize()) {
+      invalidateShard(flush.shard());
+    } else {
+      flush.bulkRows().stream()
+          .flatMap(VersionBlock::keys)
+          .forEach(key -> newest.invalidate(new CacheKey(flush.shard(), key)));
+    }
+  }
+
+  private void invalidateShard(ShardId shard) {
+    newest.asMap().keySet().removeIf(place -> place.shard().equals(shard));
   }
 
   /// Updates a key's cache entry if the flushed row has a newer version.

@@ -88,7 +88,7 @@ record PrefetchRequest(
   /// Adds the keys of additions and computed writes. Other writes do not depend on the stored
   /// value.
   private static void addUpdates(TxnPart part, List<Reading.Range> ranges) {
-    for (Write write : part.writes()) {
+    for (Write write : Write.unlessBlock(part.writes())) {
       if (write instanceof Write.Add || write instanceof Write.Computed) {
         ranges.add(Reading.Range.point(write.key()));
       }

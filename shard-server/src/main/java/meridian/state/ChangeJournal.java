@@ -106,10 +106,10 @@ public final class ChangeJournal {
             .toList());
   }
 
-  void written(Timestamp ts) {
-    fresh.versions++;
-    fresh.oldest = Timestamp.min(fresh.oldest, ts);
-    fresh.newest = Timestamp.max(fresh.newest, ts);
+  void written(Timestamp oldest, Timestamp newest, int versions) {
+    fresh.versions += versions;
+    fresh.oldest = Timestamp.min(fresh.oldest, oldest);
+    fresh.newest = Timestamp.max(fresh.newest, newest);
   }
 
   /// Marks the journal as incomplete. Called before a transfer or a repair stores versions without

@@ -143,4 +143,8 @@ final class EmptyRanges {
   private static long sizeBytes(Key key) {
     return (long) KEY_OVERHEAD_BYTES + key.size();
   }
+
+  boolean hasRanges() {
+    return !byStart.isEmpty();
+  }
 }

@@ -4,7 +4,6 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -47,11 +46,11 @@ final class MergedScan {
     }
   }
 
-  private final class InMemory extends Source {
+  private static final class InMemory extends Source {
     private final Iterator<Map.Entry<Key, List<Version>>> entries;
 
-    InMemory(NavigableMap<Key, List<Version>> table) {
-      this.entries = (reverse ? table.descendingMap() : table).entrySet().iterator();
+    InMemory(Iterator<Map.Entry<Key, List<Version>>> entries) {
+      this.entries = entries;
     }
 
     @Override
@@ -103,8 +102,8 @@ final class MergedScan {
   /// @param flushing the range's versions in the memtable that is being flushed
   void run(
       KeyRange range,
-      NavigableMap<Key, List<Version>> fresh,
-      NavigableMap<Key, List<Version>> flushing,
+      Iterator<Map.Entry<Key, List<Version>>> fresh,
+      Iterator<Map.Entry<Key, List<Version>>> flushing,
       VersionStore.PastVisitor visitor) {
     List<Source> newestFirst =
         List.of(new InMemory(fresh), new InMemory(flushing), new OnDisk(range));

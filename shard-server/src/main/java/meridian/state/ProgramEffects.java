@@ -28,7 +28,7 @@ import meridian.wire.ProgramCodec;
 /// @param hasWritten for each program, whether it has written in any shard
 public record ProgramEffects(List<Write> writes, List<ProgramEnd> ends, List<Boolean> hasWritten) {
   public ProgramEffects {
-    writes = List.copyOf(writes);
+    writes = Write.copyOf(writes);
     ends = List.copyOf(ends);
     hasWritten = List.copyOf(hasWritten);
   }

@@ -1,16 +1,20 @@
 package meridian.state;
 
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Loops;
 import meridian.model.Write;
+import meridian.model.WriteBlock;
 
 /// For each key, the largest value among the ranges that contain it. A transaction may read 100,000
 /// ranges, and a pass over all of them for each key would stall the server for minutes (rule S12).
@@ -34,14 +38,20 @@ public final class RangeMaxima<V extends Comparable<V>> {
     return covered::at;
   }
 
-  /// Returns a predicate for whether a write changes a key in any of the ranges.
-  public static Predicate<Write> writesTo(Stream<KeyRange> ranges) {
+  /// Returns a predicate for whether a part's writes change a key in any of the ranges.
+  public static Predicate<List<Write>> writesTo(Stream<KeyRange> ranges) {
     RangeMaxima<Boolean> covered = new RangeMaxima<>(false);
     ranges.forEach(range -> covered.raise(range, true));
-    return write ->
-        write instanceof Write.DeleteRange
-            ? covered.overlaps(write.keys())
-            : covered.at(write.key());
+    Predicate<Write> isCovered =
+        write ->
+            write instanceof Write.DeleteRange
+                ? covered.overlaps(write.keys())
+                : covered.at(write.key());
+    return writes ->
+        writes instanceof WriteBlock block
+            ? covered.overlaps(block.span())
+                && IntStream.range(0, block.size()).anyMatch(row -> covered.at(block.key(row)))
+            : Loops.any(writes, isCovered);
   }
 
   /// Returns whether any key of a non-empty range has a value above `least`.

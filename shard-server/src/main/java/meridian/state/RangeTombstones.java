@@ -86,7 +86,7 @@ public final class RangeTombstones {
   }
 
   /// Whether a tombstone from this timestamp or later overlaps a range.
-  boolean overlapsSince(KeyRange range, Timestamp ts) {
+  public boolean overlapsSince(KeyRange range, Timestamp ts) {
     return stream().anyMatch(one -> !one.ts().isBefore(ts) && one.range().overlaps(range));
   }
 

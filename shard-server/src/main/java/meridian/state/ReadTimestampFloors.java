@@ -113,4 +113,8 @@ public final class ReadTimestampFloors {
     points.forEach((key, ts) -> all.add(new ShardMetadata.Floor(KeyRange.point(key), ts)));
     return all;
   }
+
+  public boolean isEmpty() {
+    return points.isEmpty() && ranges.isEmpty();
+  }
 }

@@ -11,6 +11,7 @@ import meridian.entry.Ballot;
 import meridian.entry.Command;
 import meridian.entry.Decision;
 import meridian.entry.Electorate;
+import meridian.entry.ImportBlock;
 import meridian.entry.LeaderlessState;
 import meridian.entry.LogEntry;
 import meridian.model.BatchedProgram;
@@ -22,17 +23,20 @@ import meridian.model.Loops;
 import meridian.model.Observed;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.model.TimedBlock;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
+import meridian.model.WriteBlock;
 import meridian.program.Inputs;
 import meridian.storage.CorruptRecord;
 import meridian.storage.RangeTombstone;
 import meridian.storage.ShardMetadata;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
+import meridian.storage.VersionBlock;
 
 /// A shard's state as of the last applied slot. It is a function of the chosen log, and so is equal
 /// on all replicas that have applied the same slot.
@@ -180,10 +184,12 @@ public final class ShardState {
       case Command.Collect c -> collect(c);
       case Command.Remap r -> ownership = KeyOwnership.of(shard, Optional.of(r.map()));
       case Command.Import i -> {
-        versions.putAll(i.rows(), Command.Import.Row::key, this::versionOf);
-        i.rows().forEach(row -> ctsMax = Timestamp.max(ctsMax, row.ts()));
-        hasLifetimes |= i.rows().stream().anyMatch(row -> !row.lifetime().isNone());
-        i.rows().forEach(row -> extents.written(row.key()));
+        if (!(i.rows() instanceof ImportBlock block && tryInstall(block.timed()))) {
+          versions.putAll(i.rows(), Command.Import.Row::key, this::versionOf);
+          i.rows().forEach(row -> ctsMax = Timestamp.max(ctsMax, row.ts()));
+          hasLifetimes |= i.rows().stream().anyMatch(row -> !row.lifetime().isNone());
+          i.rows().forEach(row -> extents.written(row.key()));
+        }
         raiseHorizon(i.horizon());
       }
       case Command.StartChain start when chain.isEmpty() ->
@@ -282,7 +288,21 @@ public final class ShardState {
     }
   }
 
-  private void install(TxnPart part, List<Write> writes, Timestamp ts) {
+  /// Stores a block as a whole, and returns true, unless its rows need individual checks.
+  private boolean tryInstall(TimedBlock rows) {
+    var block = new VersionBlock(rows, slot);
+    if (slot <= wholeFromSlot || !versions.tryPut(block)) {
+      return false;
+    }
+    extents.written(block);
+    ctsMax = Timestamp.max(ctsMax, rows.newest());
+    return true;
+  }
+
+  private void install(TxnPart part, List<Write> all, Timestamp ts) {
+    boolean isInstalled =
+        all instanceof WriteBlock block && tryInstall(new TimedBlock(block, ts.packed()));
+    List<Write> writes = isInstalled ? List.of() : List.copyOf(all);
     versions.putAll(writes, Write::key, write -> versionOf(write, ts, part.txn()));
     for (KeyRange range : part.deletedRanges()) {
       versions.tombstones().add(new RangeTombstone(range, ts, slot));

@@ -8,6 +8,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.storage.RangeTombstone;
+import meridian.storage.VersionBlock;
 
 /// Tells background scans where to look for the values that a range deletion hides (rule X17). The
 /// *extent* of a deletion omits the keys that an earlier one has left empty. After a restart or a
@@ -49,6 +50,12 @@ public final class TombstoneExtents {
 
   void written(Key key) {
     empty.written(key);
+  }
+
+  void written(VersionBlock block) {
+    if (empty.hasRanges()) {
+      block.keys().forEach(empty::written);
+    }
   }
 
   void swept(KeyRange range, Timestamp ts) {

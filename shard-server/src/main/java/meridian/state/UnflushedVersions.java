@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +19,10 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.model.WriteBlock;
 import meridian.storage.SnapshotRow;
 import meridian.storage.Version;
+import meridian.storage.VersionBlock;
 
 /// The versions of a memtable. They live for seconds, so as objects they would survive garbage
 /// collections and prolong their pauses. They are therefore kept as bytes, and decoded on demand.
@@ -53,6 +56,9 @@ final class UnflushedVersions {
 
   private int sortedKeys;
 
+  /// Bulk data. A key in a block has no record: a later write turns the whole block into records.
+  private final DisjointBlocks<VersionBlock> blocks = new DisjointBlocks<>(VersionBlock::puts);
+
   /// A live view of a key's versions, newest first.
   private final class History extends AbstractList<Version> implements RandomAccess {
     private final int number;
@@ -72,7 +78,29 @@ final class UnflushedVersions {
     }
   }
 
+  /// Adds a block unless it may share a key with other versions, and returns whether it did.
+  boolean tryPut(VersionBlock block) {
+    return !mayHaveAnyOf(block.puts()) && blocks.tryAdd(block);
+  }
+
+  /// Returns false only if none of a block's keys has a version here.
+  boolean mayHaveAnyOf(WriteBlock puts) {
+    for (int row = 0; row < puts.size() && keys.size() > 0; row++) {
+      if (keys.find(puts.key(row).unsafeBytes()) != ByteIndex.ABSENT) {
+        return true;
+      }
+    }
+    return blocks.overlaps(puts.span());
+  }
+
   void put(Key key, Version version) {
+    if (!blocks.isEmpty()) {
+      blocks.remove(key, _ -> true).ifPresent(block -> block.forEach(this::putRecord));
+    }
+    putRecord(key, version);
+  }
+
+  private void putRecord(Key key, Version version) {
     int number = keys.add(key.unsafeBytes());
     if (number == counts.length) {
       counts = Arrays.copyOf(counts, 2 * number + 1);
@@ -108,25 +136,40 @@ final class UnflushedVersions {
   /// Returns a key's versions, newest first.
   List<Version> of(Key key) {
     int number = keys.find(key.unsafeBytes());
-    return number == ByteIndex.ABSENT ? List.of() : new History(number);
+    if (number != ByteIndex.ABSENT) {
+      return new History(number);
+    }
+    Optional<VersionBlock> block = blocks.withKey(key);
+    return block.isPresent() ? List.of(block.get().versionOf(key)) : List.of();
   }
 
-  /// Returns the versions in a range, in key order.
-  NavigableMap<Key, List<Version>> within(KeyRange range) {
+  /// Returns the versions in a range, in ascending or descending key order.
+  Iterator<Map.Entry<Key, List<Version>>> within(KeyRange range, boolean reverse) {
     for (; sortedKeys < keys.size(); sortedKeys++) {
       if (counts[sortedKeys] > 0) {
         sorted.put(key(sortedKeys), new History(sortedKeys));
       }
     }
     NavigableMap<Key, List<Version>> tail = sorted.tailMap(range.start(), true);
-    return range.end().map(end -> tail.headMap(end, false)).orElse(tail);
+    return BlockMerger.of(
+        range.end().map(end -> tail.headMap(end, false)).orElse(tail),
+        blocks,
+        range,
+        reverse,
+        List::of);
   }
 
   Stream<Key> keys() {
-    return numbers().mapToObj(this::key);
+    return Stream.concat(
+        numbers().mapToObj(this::key), blocks().stream().flatMap(VersionBlock::keys));
   }
 
-  /// Decodes all rows, in the order in which their keys were first written.
+  /// Returns the blocks in key order.
+  List<VersionBlock> blocks() {
+    return List.copyOf(blocks.overlapping(KeyRange.ALL));
+  }
+
+  /// Decodes the rows outside blocks, in the order in which their keys were first written.
   List<SnapshotRow> rows() {
     return numbers()
         .mapToObj(

@@ -11,20 +11,25 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
+import meridian.model.TimedBlock;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.model.WriteBlock;
 import meridian.storage.CorruptRecord;
 import meridian.storage.ShardMetadata;
 import meridian.storage.SnapshotRow;
+import meridian.storage.StateChunk;
 import meridian.storage.StateFlush;
 import meridian.storage.StateReader;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
+import meridian.storage.VersionBlock;
 
 /// The multi-version store of one shard: its versions and transaction outcomes as of the last
 /// applied slot. It combines the flushed data with the memtables written since. Old versions are
@@ -64,6 +69,7 @@ public final class VersionStore {
   private long flushedBytes;
 
   private BiConsumer<Key, Timestamp> observer = (key, ts) -> {};
+  private BooleanSupplier isObserved = () -> false;
 
   /// The changes between two flushes.
   private static final class Memtable {
@@ -165,15 +171,48 @@ public final class VersionStore {
   }
 
   /// Sets the listener for the key and timestamp of each version that a commit or an import adds.
-  public void observe(BiConsumer<Key, Timestamp> onVersion) {
+  ///
+  /// @param isListening while false, the listener may be skipped
+  public void observe(BiConsumer<Key, Timestamp> onVersion, BooleanSupplier isListening) {
+    isObserved = isListening;
     observer = onVersion;
   }
 
   /// Adds a version, which must not be older than any other of its key.
   public void put(Key key, Version version) {
     fresh.versions.put(key, version);
-    journal.written(version.ts());
+    journal.written(version.ts(), version.ts(), 1);
     count(key, version, 1);
+  }
+
+  /// Adds a block as a whole if its versions are known to be the newest of their keys, and returns
+  /// whether it did.
+  boolean tryPut(VersionBlock block) {
+    WriteBlock puts = block.puts();
+    TimedBlock timed = block.timed();
+    if (mayHaveEarlierSince(puts, timed.oldest()) || !fresh.versions.tryPut(block)) {
+      return false;
+    }
+    journal.written(timed.oldest(), timed.newest(), puts.size());
+    count(puts.size(), puts.sizeBytes());
+    if (isObserved.getAsBoolean()) {
+      for (int row = 0; row < puts.size(); row++) {
+        observer.accept(puts.key(row), timed.ts(row));
+      }
+    }
+    return true;
+  }
+
+  /// Returns false only if [#latestSince] is empty for all keys of a block. It reads no disk.
+  public boolean mayHaveSince(WriteBlock puts, Timestamp ts) {
+    return mayHaveEarlierSince(puts, ts) || fresh.versions.mayHaveAnyOf(puts);
+  }
+
+  /// Like [#mayHaveSince], but ignores the active memtable. The bounds of the flushed data include
+  /// the memtable that is being flushed.
+  private boolean mayHaveEarlierSince(WriteBlock puts, Timestamp ts) {
+    return tombstones.overlapsSince(puts.span(), ts)
+        || !(flushedTsMax.isBefore(ts) || isAboveFlushedKeys(puts.span().start()));
   }
 
   /// Adds the versions of all items in order, or none if a damaged version is read. It rolls back
@@ -204,9 +243,13 @@ public final class VersionStore {
 
   private void count(Key key, Version version, long times) {
     int bytes = key.size() + version.value().map(v -> v.size()).orElse(0);
-    fresh.bytes += times * (bytes + ROW_OVERHEAD_BYTES);
-    fresh.versionBytes += times * bytes;
-    writtenBytes += times * bytes;
+    count(times, times * bytes);
+  }
+
+  private void count(long rows, long bytes) {
+    fresh.bytes += bytes + rows * ROW_OVERHEAD_BYTES;
+    fresh.versionBytes += bytes;
+    writtenBytes += bytes;
   }
 
   /// Returns the newest version of a key, which may be a deletion.
@@ -312,6 +355,25 @@ public final class VersionStore {
     return new VersionCursor(this, key, ts).next();
   }
 
+  /// Returns the flushed versions of a range's first keys, up to about `bytesMax`. It stops before
+  /// any key that has unflushed changes, and returns nothing if a range tombstone is in the way.
+  ///
+  /// @throws meridian.storage.CorruptRecord if one of them is damaged
+  public List<SnapshotRow> wholeHistories(KeyRange range, long bytesMax) {
+    KeyRange settled = range;
+    for (Memtable table : List.of(fresh, flushing.orElse(fresh))) {
+      var unflushed = table.versions.within(settled, false);
+      if (unflushed.hasNext()) {
+        settled = KeyRange.of(range.start(), unflushed.next().getKey());
+      }
+    }
+    if (settled.isEmpty() || tombstones.overlapsSince(settled, Timestamp.ZERO)) {
+      return List.of();
+    }
+    StateChunk piece = flushed.piece(shard, settled, Timestamp.MAX, bytesMax);
+    return piece.isLast() ? piece.rows() : piece.rows().subList(0, piece.rows().size() - 1);
+  }
+
   /// See [StateReader#versionsSince].
   List<Version> flushedSince(Key key, Timestamp ts, int versionsMax) {
     return flushedTsMax.isBefore(ts)
@@ -370,7 +432,8 @@ public final class VersionStore {
     } else if (!range.isEmpty()) {
       // Only the active memtable can have versions at or after `ts`, because `flushedTsMax` also
       // bounds those of the memtable that is being flushed.
-      for (Map.Entry<Key, List<Version>> row : fresh.versions.within(range).entrySet()) {
+      for (var rows = fresh.versions.within(range, false); rows.hasNext(); ) {
+        Map.Entry<Key, List<Version>> row = rows.next();
         if (!visitor.visit(row.getKey(), row.getValue().getFirst())) {
           return;
         }
@@ -404,8 +467,10 @@ public final class VersionStore {
       new MergedScan(shard, flushed, reverse, at)
           .run(
               range,
-              fresh.versions.within(range),
-              flushing.map(f -> f.versions.within(range)).orElse(Collections.emptyNavigableMap()),
+              fresh.versions.within(range, reverse),
+              flushing
+                  .map(f -> f.versions.within(range, reverse))
+                  .orElse(Collections.emptyIterator()),
               visitor);
     }
   }
@@ -527,7 +592,8 @@ public final class VersionStore {
   public StateFlush flush(ShardMetadata tables) {
     List<SnapshotRow> rows = fresh.versions.rows();
     StateFlush flush =
-        new StateFlush(shard, rows, fresh.outcomes.all(), List.copyOf(fresh.forgotten), tables);
+        new StateFlush(shard, rows, fresh.outcomes.all(), List.copyOf(fresh.forgotten), tables)
+            .withBulkRows(fresh.versions.blocks());
     if (fresh.outcomesThrough.isPresent()) {
       flushedThrough = later(flushedThrough, fresh.outcomesThrough.get());
     }
@@ -537,8 +603,9 @@ public final class VersionStore {
             .filter(_ -> tables.isComplete())
             .map(
                 max ->
-                    rows.stream()
-                        .map(SnapshotRow::key)
+                    Stream.concat(
+                            rows.stream().map(SnapshotRow::key),
+                            flush.bulkRows().stream().map(block -> block.puts().getLast().key()))
                         .reduce(max, (a, b) -> a.compareTo(b) < 0 ? b : a));
     flushing = Optional.of(fresh);
     fresh = new Memtable();

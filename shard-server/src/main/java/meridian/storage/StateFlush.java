@@ -21,6 +21,7 @@ import meridian.model.TxnId;
 /// @param erases whether this flush only erases part of the shard; the metadata is erased last
 /// @param chain changes to the ledger archive, which an erasure may have too
 /// @param options how the store writes the update
+/// @param bulkRows more versions to add, of keys that are not in `rows`
 public record StateFlush(
     ShardId shard,
     List<SnapshotRow> rows,
@@ -31,7 +32,8 @@ public record StateFlush(
     List<SnapshotRow> substitutes,
     boolean erases,
     Optional<ChainFlush> chain,
-    Options options) {
+    Options options,
+    List<VersionBlock> bulkRows) {
   /// Controls how the store writes a flush.
   ///
   /// @param usesBlocks whether the store may write the layout of [Feature#STATE_BLOCKS]
@@ -50,6 +52,22 @@ public record StateFlush(
     forgotten = List.copyOf(forgotten);
     repaired = List.copyOf(repaired);
     substitutes = List.copyOf(substitutes);
+    bulkRows = List.copyOf(bulkRows);
+  }
+
+  public StateFlush withBulkRows(List<VersionBlock> blocks) {
+    return new StateFlush(
+        shard,
+        rows,
+        outcomes,
+        forgotten,
+        tables,
+        repaired,
+        substitutes,
+        erases,
+        chain,
+        options,
+        blocks);
   }
 
   public StateFlush with(ChainFlush changes) {
@@ -85,7 +103,8 @@ public record StateFlush(
         List.of(),
         true,
         Optional.empty(),
-        Options.DEFAULT);
+        Options.DEFAULT,
+        List.of());
   }
 
   /// Creates a flush that may repair damaged versions.
@@ -107,7 +126,8 @@ public record StateFlush(
         substitutes,
         false,
         Optional.empty(),
-        Options.DEFAULT);
+        Options.DEFAULT,
+        List.of());
   }
 
   /// A flush that repairs nothing.
@@ -122,6 +142,16 @@ public record StateFlush(
 
   private StateFlush copy(Optional<ChainFlush> chain, Options options) {
     return new StateFlush(
-        shard, rows, outcomes, forgotten, tables, repaired, substitutes, erases, chain, options);
+        shard,
+        rows,
+        outcomes,
+        forgotten,
+        tables,
+        repaired,
+        substitutes,
+        erases,
+        chain,
+        options,
+        bulkRows);
   }
 }

@@ -12,10 +12,13 @@ import meridian.model.BatchedProgram;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Loops;
 import meridian.model.Observed;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Write;
+import meridian.model.WriteBlock;
+import meridian.state.DisjointBlocks;
 import meridian.state.RangeMaxima;
 import meridian.storage.ShardMetadata;
 
@@ -31,6 +34,11 @@ public final class LockTable {
 
   /// The writers of each key. In a table of waiters a key may have several.
   private final NavigableMap<Key, SortedSet<TxnId>> writers = new TreeMap<>();
+
+  private record BlockLock(TxnId txn, WriteBlock puts) {}
+
+  /// The writers of bulk data, whose keys are not in `writers`.
+  private final DisjointBlocks<BlockLock> blocks = new DisjointBlocks<>(BlockLock::puts);
 
   /// The ranges that each transaction deletes (rule X12).
   private final NavigableMap<TxnId, List<KeyRange>> deleters = new TreeMap<>();
@@ -51,8 +59,11 @@ public final class LockTable {
     if (!part.deletedRanges().isEmpty()) {
       deleters.put(part.txn(), part.deletedRanges());
     }
-    for (Write write : Write.ofSingleKeys(part.writes())) {
-      writers.computeIfAbsent(write.key(), k -> new TreeSet<>()).add(part.txn());
+    if (!(part.writes() instanceof WriteBlock block
+        && blocks.tryAdd(new BlockLock(part.txn(), block)))) {
+      for (Write write : Write.ofSingleKeys(part.writes())) {
+        writers.computeIfAbsent(write.key(), k -> new TreeSet<>()).add(part.txn());
+      }
     }
     for (Observed read : part.reads()) {
       if (read.range().isPoint()) {
@@ -74,8 +85,11 @@ public final class LockTable {
       return;
     }
     bytes -= ShardMetadata.sizeBytes(part);
-    for (Write write : Write.ofSingleKeys(part.writes())) {
-      drop(writers, write.key(), txn);
+    if (!(part.writes() instanceof WriteBlock block
+        && blocks.remove(block.span().start(), lock -> lock.txn().equals(txn)).isPresent())) {
+      for (Write write : Write.ofSingleKeys(part.writes())) {
+        drop(writers, write.key(), txn);
+      }
     }
     for (Observed read : part.reads()) {
       if (read.range().isPoint()) {
@@ -133,10 +147,12 @@ public final class LockTable {
     if (isEmpty()) {
       return found;
     }
-    for (Write write : Write.ofSingleKeys(part.writes())) {
+    boolean isClear = part.writes() instanceof WriteBlock block && !mayLock(block.span());
+    for (Write write : isClear ? List.<Write>of() : Write.ofSingleKeys(part.writes())) {
       Key key = write.key();
       note(writers.get(key), key, found);
       note(pointReaders.get(key), key, found);
+      blocks.withKey(key).ifPresent(lock -> found.putIfAbsent(lock.txn(), key));
       for (Map.Entry<TxnId, RangeMaxima<Boolean>> reader : rangeReaders.entrySet()) {
         if (reader.getValue().at(key)) {
           found.putIfAbsent(reader.getKey(), key);
@@ -153,6 +169,14 @@ public final class LockTable {
     deletersOf(part, found);
     found.remove(part.txn());
     return found;
+  }
+
+  /// Returns false only if no transaction reads, or writes a single key, within a range.
+  private boolean mayLock(KeyRange range) {
+    return blocks.overlaps(range)
+        || !within(writers, range).isEmpty()
+        || !within(pointReaders, range).isEmpty()
+        || Loops.anyValue(rangeReaders, read -> read.overlaps(range));
   }
 
   private void holdersIn(KeyRange range, NavigableMap<TxnId, Key> found) {
@@ -191,6 +215,9 @@ public final class LockTable {
   }
 
   private void writersIn(KeyRange range, NavigableMap<TxnId, Key> found) {
+    for (BlockLock lock : blocks.overlapping(range)) {
+      lock.puts().firstIn(range).ifPresent(key -> found.putIfAbsent(lock.txn(), key));
+    }
     if (range.isPoint()) {
       note(writers.get(range.start()), range.start(), found);
       return;

@@ -3,13 +3,16 @@ package meridian.validation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import meridian.entry.Command;
 import meridian.entry.Decision;
+import meridian.entry.ImportBlock;
 import meridian.entry.LeaderlessState;
 import meridian.entry.LogEntry;
 import meridian.model.Key;
@@ -18,6 +21,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Write;
+import meridian.model.WriteBlock;
 import meridian.state.KeyOwnership;
 import meridian.state.ProgramEffects;
 import meridian.state.RangeTombstones;
@@ -28,6 +32,7 @@ import meridian.storage.CorruptRecord;
 import meridian.storage.RangeTombstone;
 import meridian.storage.ShardMetadata;
 import meridian.storage.Version;
+import meridian.storage.VersionBlock;
 
 /// A leader's view of its whole log: the shard state, overlaid with the effects of the unapplied
 /// entries. A new entry can be chosen only together with all earlier ones (rule P1), so a vote may
@@ -38,7 +43,7 @@ public final class LogTail {
   private final NavigableMap<TxnId, LogEntry> entries = new TreeMap<>();
 
   /// The newest unapplied version of each key.
-  private final NavigableMap<Key, Version> writes = new TreeMap<>();
+  private final UnappliedVersions writes = new UnappliedVersions();
 
   /// The range deletions in the unapplied part of the log.
   private final RangeTombstones tombstones = new RangeTombstones();
@@ -47,7 +52,7 @@ public final class LogTail {
   /// from the previous leader may have later transactions on those keys, whose effects depend on
   /// the copied values (rule H2). Only a candidate that recovers fast-path votes validates against
   /// these versions (rule B2); a leader waits until they are applied.
-  private final NavigableMap<Key, Version> copies = new TreeMap<>();
+  private final UnappliedVersions copies = new UnappliedVersions();
 
   /// Programs that were run in the unapplied part of the log, with the slot that ran them.
   private final NavigableMap<TxnId, Long> ranPrograms = new TreeMap<>();
@@ -173,17 +178,20 @@ public final class LogTail {
       case Command.OfLedger _, Command.OfLeaderless _ -> {}
       case Command.Sweep s -> {}
       case Command.Remap r -> ownership = KeyOwnership.of(shardState.shard(), Optional.of(r.map()));
-      case Command.Import i -> {
-        for (Command.Import.Row row : i.rows()) {
-          copies.merge(
-              row.key(),
-              new Version(row.ts(), entry.slot(), row.value(), row.lifetime()),
-              LogTail::newer);
-          hasLifetimes |= !row.lifetime().isNone();
-        }
-      }
+      case Command.Import i -> copy(i.rows(), entry.slot());
     }
     return Optional.empty();
+  }
+
+  private void copy(List<Command.Import.Row> rows, long slot) {
+    if (rows instanceof ImportBlock block && copies.tryPut(new VersionBlock(block.timed(), slot))) {
+      return;
+    }
+    for (Command.Import.Row row : rows) {
+      var version = new Version(row.ts(), slot, row.value(), row.lifetime());
+      copies.put(row.key(), newer(copies.get(row.key()).orElse(version), version));
+      hasLifetimes |= !row.lifetime().isNone();
+    }
   }
 
   /// Returns the newer of two versions. A migrated copy replaces only an older version, so that a
@@ -199,11 +207,16 @@ public final class LogTail {
   ///
   /// @throws CorruptRecord if the newest version of one of its keys is damaged
   public Command.Import withoutRepeats(Command.Import piece) {
+    if (piece.rows() instanceof ImportBlock block
+        && !copies.hasAnyIn(block.puts().span())
+        && !mayHaveSince(block.puts(), block.timed().oldest())) {
+      return piece;
+    }
     return new Command.Import(piece.rows().stream().filter(this::isNew).toList(), piece.horizon());
   }
 
   private boolean isNew(Command.Import.Row row) {
-    Version unapplied = copies.get(row.key());
+    Version unapplied = copies.get(row.key()).orElse(null);
     return (unapplied == null || row.ts().isAfter(unapplied.ts()))
         && latestSince(row.key(), row.ts()).isEmpty();
   }
@@ -218,6 +231,10 @@ public final class LogTail {
     ProgramEffects all = ProgramEffects.of(part, commit.inputs());
     if (part.hasPrograms()) {
       effects.put(slot, all);
+    }
+    if (all.writes() instanceof WriteBlock block
+        && writes.tryPut(VersionBlock.committed(block, ts, slot))) {
+      return;
     }
     for (Write write : all.writes()) {
       Optional<Version> before = Optional.empty();
@@ -247,9 +264,7 @@ public final class LogTail {
         ending.ifPresent(table -> table.remove(step.txn()));
       }
     } else if (entry.command() instanceof Command.Import piece) {
-      for (Command.Import.Row row : piece.rows()) {
-        copies.remove(row.key(), new Version(row.ts(), entry.slot(), row.value(), row.lifetime()));
-      }
+      copies.applied(entry.slot(), piece.rows(), Command.Import.Row::key);
     }
   }
 
@@ -264,12 +279,9 @@ public final class LogTail {
     tombstones.removeIf(tombstone -> tombstone.slot() <= slot);
     floorBytesUnapplied -= Objects.requireNonNullElse(floorBytesBySlot.remove(slot), 0L);
     part.programs().forEach(program -> ranPrograms.remove(program.txn(), slot));
-    for (Write write : part.writes()) {
-      Version pending = writes.get(write.key());
-      if (pending != null && pending.slot() <= slot) {
-        writes.remove(write.key());
-        damagedCounters.remove(write.key());
-      }
+    writes.applied(slot, part.writes(), Write::key);
+    if (!damagedCounters.isEmpty()) {
+      damagedCounters.keySet().removeIf(key -> !writes.containsKey(key));
     }
   }
 
@@ -322,8 +334,8 @@ public final class LogTail {
   /// @throws CorruptRecord if it is damaged, or is an addition to a damaged version
   public Optional<Version> latest(Key key) {
     checkCounterReadable(key);
-    Version pending = writes.get(key);
-    return masked(key, pending != null ? Optional.of(pending) : appliedOrCopied(key));
+    Optional<Version> pending = writes.get(key);
+    return masked(key, pending.isPresent() ? pending : appliedOrCopied(key));
   }
 
   private Optional<Version> masked(Key key, Optional<Version> newest) {
@@ -356,7 +368,7 @@ public final class LogTail {
 
   private Optional<Version> appliedOrCopied(Key key) {
     Optional<Version> applied = shardState.latest(key);
-    Version copy = copies.get(key);
+    Version copy = copies.get(key).orElse(null);
     return copy == null ? applied : Optional.of(newer(applied.orElse(copy), copy));
   }
 
@@ -367,10 +379,17 @@ public final class LogTail {
     if (tombstones.coversSince(key, ts)) {
       return latest(key).filter(version -> !version.ts().isBefore(ts));
     }
-    Version pending = writes.get(key);
-    return pending != null
-        ? Optional.of(pending).filter(version -> !version.ts().isBefore(ts))
+    Optional<Version> pending = writes.get(key);
+    return pending.isPresent()
+        ? pending.filter(version -> !version.ts().isBefore(ts))
         : shardState.latestSince(key, ts);
+  }
+
+  /// Returns false only if [#latestSince] is empty for all keys of a block.
+  boolean mayHaveSince(WriteBlock puts, Timestamp ts) {
+    return tombstones.overlapsSince(puts.span(), ts)
+        || writes.hasAnyIn(puts.span())
+        || shardState.versions().mayHaveSince(puts, ts);
   }
 
   private void checkCounterReadable(Key key) {
@@ -383,7 +402,7 @@ public final class LogTail {
   /// Returns the newest unapplied version of a key. For a counter, only the slot and timestamp are
   /// reliable.
   public Optional<Version> unapplied(Key key) {
-    return Optional.ofNullable(writes.get(key));
+    return writes.get(key);
   }
 
   /// Visits the newest versions in a range. Applied and unapplied versions are not merged in key
@@ -408,7 +427,10 @@ public final class LogTail {
     // End the scans of migrated copies and of applied versions at the same key, so that a step is
     // charged only for its own part of the range.
     Optional<Key> copiesEnd =
-        LockTable.within(copies, range).keySet().stream().skip(budget.keysLeft()).findFirst();
+        StreamSupport.stream(copies.within(range).spliterator(), false)
+            .skip(budget.keysLeft())
+            .findFirst()
+            .map(Map.Entry::getKey);
     KeyRange part = new KeyRange(range.start(), copiesEnd.or(range::end));
     List<Key> refused = new ArrayList<>(1);
     Optional<Key> resumeAt =
@@ -441,7 +463,7 @@ public final class LogTail {
   ///
   /// @return false if the visitor has stopped the scan
   private boolean scanUnapplied(KeyRange range, VersionStore.Visitor visitor) {
-    for (var entry : LockTable.within(writes, range).entrySet()) {
+    for (var entry : writes.within(range)) {
       checkCounterReadable(entry.getKey());
       if (!visitor.visit(entry.getKey(), entry.getValue())) {
         return false;
@@ -455,7 +477,8 @@ public final class LogTail {
   ///
   /// @return false if the visitor has stopped the scan
   private boolean scanCopies(KeyRange range, ScanBudget budget, VersionStore.Visitor visitor) {
-    for (Key key : LockTable.within(copies, range).keySet()) {
+    for (var copied : copies.within(range)) {
+      Key key = copied.getKey();
       Version newest = latest(key).orElseThrow();
       budget.visited(key, newest);
       if (!visitor.visit(key, newest)) {
@@ -469,9 +492,7 @@ public final class LogTail {
   /// outdated.
   public boolean isUnsettled(KeyRange range) {
     return locks.writesIn(range)
-        || (range.isPoint()
-            ? writes.containsKey(range.start())
-            : !LockTable.within(writes, range).isEmpty())
+        || writes.hasAnyIn(range)
         || (!tombstones.isEmpty()
             && tombstones.stream().anyMatch(tombstone -> tombstone.range().overlaps(range)));
   }

@@ -176,14 +176,12 @@ public final class SnapshotReads {
   /// Returns whether an undecided transaction writes the requested keys, and may commit at or below
   /// the read's timestamp.
   private boolean isAnyUndecided(ParticipantMessage.ReadRequest request) {
-    Predicate<Write> isRead =
+    Predicate<List<Write>> isRead =
         RangeMaxima.writesTo(request.ranges().stream().map(range -> range.keys()));
     for (ShardMetadata.Prepared prepared : shardState.prepared().values()) {
       if (!prepared.ts().isAfter(request.at())) {
-        for (Write write : prepared.part().writes()) {
-          if (isRead.test(write)) {
-            return true;
-          }
+        if (isRead.test(prepared.part().writes())) {
+          return true;
         }
       }
     }

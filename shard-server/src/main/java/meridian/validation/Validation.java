@@ -135,7 +135,7 @@ public final class Validation {
                 "program " + program.txn() + " cannot be read: " + unreadable.getMessage()));
       }
     }
-    for (Write write : part.writes()) {
+    for (Write write : Write.unlessBlock(part.writes())) {
       if (write instanceof Write.Computed && !part.hasPrograms()) {
         return Optional.of(
             AbortReason.at(AbortReason.Kind.INVALID, write.key(), "there is no program for it"));

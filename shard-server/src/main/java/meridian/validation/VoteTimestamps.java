@@ -1,8 +1,10 @@
 package meridian.validation;
 
+import java.util.List;
 import meridian.model.Timestamp;
 import meridian.model.TxnPart;
 import meridian.model.Write;
+import meridian.model.WriteBlock;
 import meridian.state.ReadTimestampFloors;
 import meridian.storage.Version;
 
@@ -22,7 +24,11 @@ public final class VoteTimestamps {
       // is needed (rule X12).
       floor = Timestamp.max(floor, tail.tsMax());
     }
-    for (Write write : part.writes()) {
+    boolean isUntouched =
+        part.writes() instanceof WriteBlock block
+            && floors.isEmpty()
+            && !tail.mayHaveSince(block, part.ts());
+    for (Write write : isUntouched ? List.<Write>of() : part.writes()) {
       floor = Timestamp.max(floor, floors.at(write.key()));
       // Skip versions older than the proposed timestamp, which cannot affect the result.
       floor =

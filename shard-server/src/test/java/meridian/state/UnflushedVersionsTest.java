@@ -54,7 +54,9 @@ class UnflushedVersionsTest {
       }
       assertEquals(model.getOrDefault(key, List.of()), packed.of(key));
       if (slot % 100 == 0) {
-        assertEquals(model, packed.within(KeyRange.ALL));
+        List<Map.Entry<Key, List<Version>>> scanned = new ArrayList<>();
+        packed.within(KeyRange.ALL, false).forEachRemaining(scanned::add);
+        assertEquals(List.copyOf(model.entrySet()), scanned);
       }
     }
     assertEquals(

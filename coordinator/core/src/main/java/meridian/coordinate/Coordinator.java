@@ -34,6 +34,7 @@ import meridian.model.ClusterEpoch;
 import meridian.model.Complaint;
 import meridian.model.Hlc;
 import meridian.model.Key;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.Outcome;
 import meridian.model.RegionId;
@@ -426,7 +427,7 @@ public final class Coordinator implements Node {
 
   private static boolean needsExpiry(ClientMessage.Request request) {
     return (request instanceof ClientMessage.Commit commit
-            && commit.writes().stream().anyMatch(Write::setsLifetime))
+            && Loops.any(Write.unlessBlock(commit.writes()), Write::setsLifetime))
         || (request instanceof ClientMessage.Execute execute
             && execute.call().program().expiresKeys())
         || (request instanceof ClientMessage.CreateProcedure create

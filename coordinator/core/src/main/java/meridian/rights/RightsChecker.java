@@ -13,6 +13,7 @@ import meridian.model.LeaseSpace;
 import meridian.model.SqlSpace;
 import meridian.model.WatchSpec;
 import meridian.model.Write;
+import meridian.model.WriteBlock;
 import meridian.program.Footprint;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
@@ -54,8 +55,7 @@ public final class RightsChecker {
       case ClientMessage.Poll m -> complaint(user, Right.READ, List.of(m.spec()), WatchSpec::range);
       case ClientMessage.Commit m ->
           complaint(user, Right.READ, m.reads(), read -> read.observed().range())
-              .or(() -> complaint(user, Right.WRITE, m.writes(), Write::keys))
-              .or(() -> LeaseRights.complaint(user, m.writes()));
+              .or(() -> complaintAboutWrites(user, m.writes()));
       case ClientMessage.Execute m -> complaint(user, m.call().footprint());
       // Transaction ids are unguessable, so a caller that has one began the transaction or was
       // given its id.
@@ -159,5 +159,13 @@ public final class RightsChecker {
             ? "that prefix stores leases; use only this user's own, which requires a write grant"
             : "an administrator can allow it";
     return "user %s may not %s %s: %s".formatted(user.name(), verb, keys, remedy);
+  }
+
+  private static Optional<String> complaintAboutWrites(User user, List<Write> writes) {
+    if (writes instanceof WriteBlock block && user.may(Right.WRITE, block.span())) {
+      return Optional.empty();
+    }
+    return complaint(user, Right.WRITE, writes, Write::keys)
+        .or(() -> LeaseRights.complaint(user, writes));
   }
 }

@@ -1,5 +1,7 @@
 package meridian.rights;
 
+import meridian.model.WriteBlock;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -147,4 +149,18 @@ class EveryRequestTest {
     assertEquals(
         Optional.empty(), RightsChecker.complaint(new User("ada", "hash", false, allTables), move));
   }
+
+@Test
+void aBlockOfPutsNeedsTheRightToEachKey() {
+  User ada = new User("ada", "hash", false, new TreeSet<>(List.of(new Grant(Right.WRITE, KEY), new Grant(Right.WRITE, Key.utf8("c")))));
+  for (String keys : List.of("a", "ac", "ab", "abc")) {
+    var block = new WriteBlock.Builder(keys.length(), keys.length());
+    for (int i = 0; i < keys.length(); i++) {
+      block.add(Key.utf8(keys).unsafeBytes(), i, 1);
+      block.add(new byte[0], 0, 0);
+    }
+    var commit = new ClientMessage.Commit(1, TXN, List.of(), block.build().orElseThrow(), Timestamp.ZERO, 1);
+    assertEquals(keys.contains("b"), RightsChecker.complaint(ada, commit).isPresent(), keys);
+  }
+}
 }

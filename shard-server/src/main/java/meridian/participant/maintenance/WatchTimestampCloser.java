@@ -96,6 +96,9 @@ public final class WatchTimestampCloser {
   }
 
   private boolean isWatched(TxnPart part) {
+    if (watched.isEmpty()) {
+      return false;
+    }
     for (Write write : part.writes()) {
       for (RangeMaxima<Boolean> keys : watched.values()) {
         if (write instanceof Write.DeleteRange || keys.at(write.key())) {

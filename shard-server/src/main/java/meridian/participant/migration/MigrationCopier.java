@@ -10,16 +10,19 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import meridian.entry.Command.Import;
+import meridian.entry.ImportBlock;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
+import meridian.model.WriteBlock;
 import meridian.state.ShardState;
 import meridian.state.VersionCursor;
 import meridian.state.VersionStore;
 import meridian.storage.CorruptRecord;
+import meridian.storage.SnapshotRow;
 import meridian.storage.Version;
 import meridian.validation.WorkLimits;
 
@@ -30,6 +33,7 @@ public final class MigrationCopier {
   private static final long CHUNK_BYTES = 1024 * 1024;
   private static final int CHUNK_KEYS = 8_192;
   private static final int KEYS_PER_SCAN = 512;
+  private static final long BULK_READ_BYTES = 64 * 1024;
 
   /// The copy restarts if its backlog of keys takes more memory than this, which happens when the
   /// target is down or slower than the clients.
@@ -66,6 +70,9 @@ public final class MigrationCopier {
   private final CopyProgressBudget progress;
   private boolean isConverging = true;
 
+  /// Whether the next keys of `unscanned` are likely to have one version each.
+  private boolean isInBulkData;
+
   public MigrationCopier(ShardState shardState, KeyRange keys) {
     this(shardState, keys, WorkLimits.DEFAULT);
   }
@@ -83,6 +90,9 @@ public final class MigrationCopier {
 
   /// Adds the writes of an applied commit to the backlog.
   public void written(TxnPart part, Timestamp ts) {
+    if (part.writes() instanceof WriteBlock block && !block.span().overlaps(passed())) {
+      return;
+    }
     for (Write write : part.writes()) {
       if (write instanceof Write.DeleteRange) {
         extent(write.keys(), ts).forEach(deleted -> changed(deleted, ts));
@@ -106,9 +116,13 @@ public final class MigrationCopier {
         : parts;
   }
 
+  /// Returns the keys behind the scan.
+  private KeyRange passed() {
+    return unscanned.isEmpty() ? keys : KeyRange.of(keys.start(), unscanned.start());
+  }
+
   private void changed(KeyRange range, Timestamp ts) {
-    KeyRange changed =
-        range.intersect(unscanned.isEmpty() ? keys : KeyRange.of(keys.start(), unscanned.start()));
+    KeyRange changed = range.intersect(passed());
     if (changed.isEmpty() || unseen.stream().anyMatch(earlier -> earlier.keys().covers(changed))) {
       return;
     }
@@ -144,7 +158,11 @@ public final class MigrationCopier {
     long bytes = 0;
     try {
       for (; taken < chunkKeys && bytes < CHUNK_BYTES && !isDone(); taken++) {
-        if (unsent.isEmpty()) {
+        if (unsent.isEmpty() && unseen.isEmpty() && isInBulkData) {
+          int before = rows.size();
+          bytes += takeBulk(rows, chunkKeys - taken);
+          taken += rows.size() - before;
+        } else if (unsent.isEmpty()) {
           scan();
 
         } else {
@@ -159,7 +177,35 @@ public final class MigrationCopier {
       scanned.clear();
     }
     isConverging = progress.spend(taken, bytes) || isDone();
-    return new Import(rows, shardState.horizon());
+    return new Import(ImportBlock.pack(rows), shardState.horizon());
+  }
+
+  /// Adds the next unscanned keys to a chunk for as long as each has one value and no history. They
+  /// need no backlog and no search. Returns the bytes read.
+  private long takeBulk(List<Import.Row> rows, int keysMax) {
+    isInBulkData = false;
+    List<SnapshotRow> stored;
+    try {
+      stored = shardState.versions().wholeHistories(unscanned, BULK_READ_BYTES);
+    } catch (CorruptRecord damaged) {
+      return 0; // The ordinary scan reports the damage if the copy needs that version.
+    }
+    long bytes = 0;
+    for (SnapshotRow next : stored.subList(0, Math.min(keysMax, stored.size()))) {
+      Version only = next.versions().getFirst();
+      isInBulkData = next.versions().size() == 1 && only.value().isPresent();
+      if (!isInBulkData) {
+        break;
+      }
+      var row = new Import.Row(next.key(), only.ts(), only.value(), only.lifetime());
+      rows.add(row);
+      bytes += row.sizeBytes();
+      progress.read(row.ts(), row.sizeBytes());
+    }
+    if (bytes > 0) {
+      unscanned = new KeyRange(rows.getLast().key().next(), unscanned.end());
+    }
+    return bytes;
   }
 
   /// Adds the next keys to the backlog. Deleted ranges are scanned first, so that they do not pile
@@ -168,6 +214,7 @@ public final class MigrationCopier {
     if (unseen.isEmpty()) {
 
       unscanned = scan(unscanned, Timestamp.ZERO);
+      isInBulkData = true;
       return;
     }
     UnsentRange first = unseen.getFirst();

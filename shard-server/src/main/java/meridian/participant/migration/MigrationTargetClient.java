@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import meridian.commit.ParticipantMessage;
 import meridian.entry.Command;
+import meridian.entry.ImportBlock;
 import meridian.model.Key;
 import meridian.model.Loops;
 import meridian.model.NodeId;
@@ -97,11 +98,17 @@ final class MigrationTargetClient {
   /// Whether a chunk shares a key with one in flight. If it overtook that one, the target would
   /// skip the key's older versions (rule H3).
   boolean overlaps(Command.Import piece) {
-    if (isIdle()) {
+    if (!Loops.any(pending, one -> mayOverlap(one.rows(), piece.rows()))) {
       return false;
     }
     Set<Key> keys = new LinkedHashSet<>(Loops.map(piece.rows(), Command.Import.Row::key));
     return Loops.any(pending, one -> Loops.any(one.rows(), row -> keys.contains(row.key())));
+  }
+
+  private static boolean mayOverlap(
+      List<Command.Import.Row> some, List<Command.Import.Row> others) {
+    return !(some instanceof ImportBlock a && others instanceof ImportBlock b)
+        || a.puts().span().overlaps(b.puts().span());
   }
 
   /// Sends a request. The end of a migration replaces all earlier requests.

@@ -366,7 +366,7 @@ public final class ReadHandler {
     return shardState.slot() >= read.slotLast
         && shardState.prepared().values().stream()
             .filter(prepared -> prepared.slot() <= slotLast || !prepared.ts().isAfter(read.begin))
-            .flatMap(prepared -> prepared.part().writes().stream())
+            .map(prepared -> prepared.part().writes())
             .noneMatch(RangeMaxima.writesTo(ranges.stream()));
   }
 

@@ -18,7 +18,7 @@ public final class CellChecksums {
   /// cell has no header fields.
   static final int PAGE_BODY_BYTES = 4_072;
 
-  private static final int CHECKSUM_BYTES = Integer.BYTES;
+  static final int CHECKSUM_BYTES = Integer.BYTES;
 
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
@@ -30,13 +30,20 @@ public final class CellChecksums {
     byte[] content = new byte[start + body.length];
     System.arraycopy(head, 0, content, CHECKSUM_BYTES, head.length);
     System.arraycopy(body, 0, content, start, body.length);
-    INT.set(content, start - CHECKSUM_BYTES, checksum(body, 0));
-    resealHead(name, content, head.length);
+    sealInPlace(name, content, head.length, body.length);
     return content;
   }
 
   public static byte[] seal(byte[] name, byte[] body) {
     return seal(name, new byte[0], body);
+  }
+
+  /// Fills in both checksums of a content whose head and body are in place.
+  static void sealInPlace(byte[] name, byte[] content, int headBytes, int bodyBytes) {
+    CRC32C crc = new CRC32C();
+    crc.update(content, bytesBeforeBody(headBytes), bodyBytes);
+    INT.set(content, CHECKSUM_BYTES + headBytes, (int) crc.getValue());
+    resealHead(name, content, headBytes);
   }
 
   /// Updates the first checksum after a change of the head.

@@ -19,6 +19,7 @@ import meridian.storage.StateStore;
 import meridian.storage.StoredChains;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
+import meridian.storage.VersionBlock;
 
 /// Stores the state of a node's shards in [Cells]. A flush is one update of the cells, with the
 /// same durability.
@@ -263,6 +264,13 @@ public final class CellStateStore implements StateStore {
 
     var versions = VersionWriter.of(writer, shard, flush.tables());
     List<SnapshotRow> rows = new ArrayList<>(flush.rows());
+    for (VersionBlock block : flush.bulkRows()) {
+      if (!BulkLoader.tryInsert(writer, shard, block)) {
+        block.forEach((key, version) -> rows.add(new SnapshotRow(key, List.of(version))));
+      } else if (flush.options().listsAllKeys()) {
+        block.keys().forEach(versions.garbage()::add);
+      }
+    }
     rows.sort(Comparator.comparing(SnapshotRow::key)); // Adjacent keys share pages.
     int changed = writeRows(flush, rows, versions, mayMerge);
     put(writer, StateCellNames.tables(shard), format.encode(flush.tables()));

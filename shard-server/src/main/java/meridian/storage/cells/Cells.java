@@ -105,6 +105,16 @@ public interface Cells extends AutoCloseable {
     /// one.
     boolean putIfAbsent(byte[] name, byte[] content);
 
+    /// Like [#putIfAbsent], with the leading bytes of a buffer that the caller may then reuse.
+    default boolean putCopyIfAbsent(byte[] name, byte[] buffer, int length) {
+      return putIfAbsent(name, Arrays.copyOf(buffer, length));
+    }
+
+    /// Returns whether the current cell has this name.
+    default boolean isAt(byte[] name) {
+      return Arrays.equals(name(), name);
+    }
+
     /// Inserts a cell whose name sorts after all others.
     void append(byte[] name, byte[] content);
 

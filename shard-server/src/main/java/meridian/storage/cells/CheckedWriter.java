@@ -44,7 +44,12 @@ final class CheckedWriter extends CheckedReader implements Cells.Writer {
 
   @Override
   public boolean putIfAbsent(byte[] name, byte[] content) {
-    if (!stored.putIfAbsent(name, content)) {
+    return putCopyIfAbsent(name, content, content.length);
+  }
+
+  @Override
+  public boolean putCopyIfAbsent(byte[] name, byte[] buffer, int length) {
+    if (!stored.putCopyIfAbsent(name, buffer, length)) {
       var _ = identify();
       return false;
     }
@@ -68,7 +73,7 @@ final class CheckedWriter extends CheckedReader implements Cells.Writer {
       return false;
     }
     boolean hasPrevious = stored.previous();
-    boolean follows = hasPrevious && Arrays.equals(stored.name(), gapStart);
+    boolean follows = hasPrevious && stored.isAt(gapStart);
     var _ = hasPrevious ? stored.next() : stored.first();
     return follows;
   }

@@ -1,12 +1,16 @@
 package meridian.storage.cells;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import meridian.base.Sha256;
 import meridian.model.Key;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
+import meridian.model.WriteBlock;
 
 /// One layer of the trie that maps keys to cell names. A key can be longer than a name, so keys are
 /// split into chunks, and each chunk but the last links to its own layer, as in a trie of ordered
@@ -28,6 +32,9 @@ final class KeyTrieLayer {
   private static final byte LINK_MARK = 1;
   private static final byte ESCAPED_ZERO = (byte) 0xff;
   private static final int HASH_BYTES = 16;
+
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   private final ShardId shard;
 
@@ -66,8 +73,17 @@ final class KeyTrieLayer {
 
   /// The name of a version; newer ones come first.
   byte[] version(Key key, Timestamp ts) {
-    byte[] name = name(key, END_MARK, Long.BYTES);
-    ByteBuffer.wrap(name).putLong(name.length - Long.BYTES, ~ts.packed());
+    return withTimestamp(name(key, END_MARK, Long.BYTES), ts);
+  }
+
+  byte[] version(WriteBlock block, int row, Timestamp ts) {
+    return withTimestamp(
+        name(block.unsafeBytes(), block.keyStart(row), block.valueStart(row), END_MARK, Long.BYTES),
+        ts);
+  }
+
+  private static byte[] withTimestamp(byte[] name, Timestamp ts) {
+    LONG.set(name, name.length - Long.BYTES, ~ts.packed());
     return name;
   }
 
@@ -158,15 +174,19 @@ final class KeyTrieLayer {
 
   /// Builds the name of a key's chunk in this layer, with `more` spare bytes after the terminator.
   private byte[] name(Key key, byte mark, int more) {
-    byte[] bytes = key.unsafeBytes();
-    int end = Math.min(bytes.length, path.length + CHUNK_BYTES);
+    return name(key.unsafeBytes(), 0, key.size(), mark, more);
+  }
+
+  private byte[] name(byte[] bytes, int keyStart, int keyEnd, byte mark, int more) {
+    int start = keyStart + path.length;
+    int end = Math.min(keyEnd, start + CHUNK_BYTES);
     int zeros = 0;
-    for (int i = path.length; i < end; i++) {
+    for (int i = start; i < end; i++) {
       zeros += bytes[i] == 0 ? 1 : 0;
     }
-    byte[] name = Arrays.copyOf(prefix, prefix.length + end - path.length + zeros + 2 + more);
+    byte[] name = Arrays.copyOf(prefix, prefix.length + end - start + zeros + 2 + more);
     int size = prefix.length;
-    for (int i = path.length; i < end; i++) {
+    for (int i = start; i < end; i++) {
       name[size++] = bytes[i];
       if (bytes[i] == 0) {
         name[size++] = ESCAPED_ZERO;

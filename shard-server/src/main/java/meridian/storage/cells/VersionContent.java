@@ -1,14 +1,19 @@
 package meridian.storage.cells;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.model.WriteBlock;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Version;
+import meridian.storage.VersionBlock;
 import meridian.wire.BadMessage;
 import meridian.wire.LifetimeCodec;
 import meridian.wire.WireReader;
@@ -20,13 +25,17 @@ final class VersionContent {
   /// [VersionPointer]s.
   static final int HEAD_BYTES = Long.BYTES + 1;
 
-  private static final int START = CellChecksums.bytesBeforeBody(HEAD_BYTES);
+  /// The offset of the body in a content without pointers.
+  static final int START = CellChecksums.bytesBeforeBody(HEAD_BYTES);
 
   private static final byte DELETION = 0;
   private static final byte VALUE = 1;
 
   /// The body is an `ExpiringValue` message.
   private static final byte EXPIRING_VALUE = 2;
+
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   private VersionContent() {}
 
@@ -41,6 +50,17 @@ final class VersionContent {
     WireWriter body = new WireWriter();
     LifetimeCodec.expiring(body, value, version.lifetime());
     return CellChecksums.seal(name, head.put(EXPIRING_VALUE).array(), body.toByteArray());
+  }
+
+  /// Encodes a row of a block at the start of `content`, and returns its length.
+  static int encode(byte[] name, VersionBlock block, int row, byte[] content) {
+    WriteBlock puts = block.puts();
+    int valueBytes = puts.end(row) - puts.valueStart(row);
+    LONG.set(content, CellChecksums.CHECKSUM_BYTES, block.slot());
+    content[CellChecksums.CHECKSUM_BYTES + Long.BYTES] = VALUE;
+    System.arraycopy(puts.unsafeBytes(), puts.valueStart(row), content, START, valueBytes);
+    CellChecksums.sealInPlace(name, content, HEAD_BYTES, valueBytes);
+    return START + valueBytes;
   }
 
   /// Returns the content of a cell that links two layers of the key trie. It has only checksums,

@@ -128,15 +128,27 @@ final class LmdbCursor implements Cells.Writer, AutoCloseable {
 
   @Override
   public void put(byte[] name, byte[] content) {
-    dbi.reserve(txn, in(name), length(content)).put(content);
+    dbi.reserve(txn, in(name), checked(content.length)).put(content);
+  }
+
+  @Override
+  public boolean isAt(byte[] name) {
+    return cursor.key().equals(in(name));
   }
 
   @Override
   public boolean putIfAbsent(byte[] name, byte[] content) {
+    return putCopyIfAbsent(name, content, content.length);
+  }
+
+  @Override
+  public boolean putCopyIfAbsent(byte[] name, byte[] buffer, int length) {
+readAhead.reset(); // The steps that verify insertions are no scan.
+
     try {
       // Insert through the cursor, which checks its current page first: a flush writes in name
       // order.
-      cursor.reserve(in(name), length(content), PutFlags.MDB_NOOVERWRITE).put(content);
+      cursor.reserve(in(name), checked(length), PutFlags.MDB_NOOVERWRITE).put(buffer, 0, length);
       return true;
     } catch (Dbi.KeyExistsException there) {
       var _ = cursor.seek(SeekOp.MDB_GET_CURRENT);
@@ -146,7 +158,7 @@ final class LmdbCursor implements Cells.Writer, AutoCloseable {
 
   @Override
   public void append(byte[] name, byte[] content) {
-    dbi.reserve(txn, in(name), length(content), PutFlags.MDB_APPEND).put(content);
+    dbi.reserve(txn, in(name), checked(content.length), PutFlags.MDB_APPEND).put(content);
   }
 
   @Override
@@ -166,13 +178,15 @@ final class LmdbCursor implements Cells.Writer, AutoCloseable {
 
   /// Rejects oversized content, which would read back as damage and make the node abandon a healthy
   /// store.
-  private static int length(byte[] content) {
-    Invariant.check(
-        content.length <= CONTENT_BYTES_MAX,
-        "a record has %s bytes, and the store takes at most %s",
-        content.length,
-        CONTENT_BYTES_MAX);
-    return content.length;
+  private static int checked(int length) {
+    if (length > CONTENT_BYTES_MAX) {
+      Invariant.check(
+          false,
+          "a record has %s bytes, and the store takes at most %s",
+          length,
+          CONTENT_BYTES_MAX);
+    }
+    return length;
   }
 
   private ByteBuffer in(byte[] name) {

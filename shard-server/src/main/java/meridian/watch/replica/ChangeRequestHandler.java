@@ -74,7 +74,7 @@ public final class ChangeRequestHandler {
         new ChangeIndex.Budget(
             indexBytesMax, memory, group.currentSettings().budgets().indexPositionsMin());
     this.hints = new ClosedTimestampRequester(group);
-    state.versions().observe(this::written);
+    state.versions().observe(this::written, () -> !subscriptions.isEmpty());
   }
 
   /// Handles a request for changes, which starts, continues or keeps alive a subscription.

@@ -10,6 +10,7 @@ import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
+import meridian.model.Write;
 import meridian.state.ShardState;
 import meridian.storage.ShardMetadata;
 
@@ -76,8 +77,7 @@ final class Subscription {
   private Timestamp resolved(ShardState state) {
     Timestamp resolved = state.closedTimestamp();
     for (ShardMetadata.Prepared undecided : state.prepared().values()) {
-      if (!undecided.ts().isAfter(resolved)
-          && undecided.part().writes().stream().anyMatch(write -> range().overlaps(write.keys()))) {
+      if (!undecided.ts().isAfter(resolved) && Write.anyIn(undecided.part().writes(), range())) {
         resolved = before(undecided.ts());
       }
     }

@@ -1,11 +1,14 @@
 package meridian.participant.migration;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import meridian.entry.Ballot;
@@ -20,6 +23,7 @@ import meridian.model.Value;
 import meridian.state.ShardState;
 import meridian.state.VersionStore;
 import meridian.storage.RacingFlush;
+import meridian.storage.RangeTombstone;
 import meridian.storage.ShardMetadata;
 import meridian.storage.StateStore;
 import meridian.storage.lmdb.WireRecordFormat;
@@ -88,5 +92,46 @@ class MigrationCopierTest {
 
   private static void apply(ShardState shardState, Command command) {
     shardState.apply(new LogEntry(shardState.slot() + 1, Ballot.ZERO, command));
+  }
+
+  /// Sequential reads copy most of a load. They must not pass over a key that needs more.
+  @Test
+  void aCopyOfBulkDataHasEveryVersionOnce() {
+    var random = new Random(1);
+    for (int round = 0; round < 6; round++) {
+      StateStore store = new MemoryDisk(new WireRecordFormat()).openState();
+      var versions = new VersionStore(SHARD, store);
+      var shardState = new ShardState(SHARD, versions, ShardMetadata.empty());
+      List<Row> expected = new ArrayList<>();
+      IntStream.range(1_000, 5_000).forEach(i -> expected.add(row("k" + i, 10, "v".repeat(300))));
+      write(shardState, expected.toArray(Row[]::new));
+      // The three changes end up on disk, in the running flush and in the active memtable.
+      for (int ts = 11; ts <= 13; ts++) {
+        String key = "k" + random.nextInt(1_000, 5_000);
+        expected.add(
+            random.nextInt(3) == 0
+                ? deletion(key, ts)
+                : row(key, ts, "w".repeat(round % 2 * 70_000)));
+        write(shardState, expected.getLast());
+        if (ts == 11) {
+          store.flush(versions.flush(shardState.tables()).inBlocks(Optional.empty()));
+          versions.flushed();
+        } else if (ts == 12) {
+          versions.flush(shardState.tables());
+        }
+      }
+      if (round == 0) {
+        versions
+            .tombstones()
+            .add(new RangeTombstone(KeyRange.prefix(Key.utf8("k4900")), new Timestamp(14), 4));
+        expected.add(deletion("k4900", 14));
+      }
+      List<Row> copied = new ArrayList<>();
+      for (var copier = new MigrationCopier(shardState, KeyRange.ALL); !copier.isDone(); ) {
+        copied.addAll(copier.next().rows());
+      }
+      expected.sort(Comparator.comparing(Row::key));
+      assertIterableEquals(expected, copied);
+    }
   }
 }

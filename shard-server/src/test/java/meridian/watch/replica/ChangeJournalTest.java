@@ -97,7 +97,8 @@ class ChangeJournalTest {
             if (WATCHED.contains(key)) {
               index.add(key, ts);
             }
-          });
+          },
+          () -> true);
     }
 
     void run() {

@@ -3,6 +3,7 @@ package meridian.model;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.List;
 
 /// Internal: a 64-bit content hash, stable across machines and releases, for transaction hashes,
 /// replica comparison and simulation traces. It guards against accidents, not against an adversary.
@@ -27,13 +28,17 @@ public final class Digest {
   }
 
   public Digest add(byte[] bytes) {
-    add(bytes.length);
-    int i = 0;
-    for (; i + Long.BYTES <= bytes.length; i += Long.BYTES) {
+    return add(bytes, 0, bytes.length);
+  }
+
+  private Digest add(byte[] bytes, int start, int end) {
+    add(end - start);
+    int i = start;
+    for (; i + Long.BYTES <= end; i += Long.BYTES) {
       add((long) WORDS.get(bytes, i));
     }
     long rest = 0;
-    for (; i < bytes.length; i++) {
+    for (; i < end; i++) {
       rest = (rest << 8) | (bytes[i] & 0xff);
     }
     return add(rest);
@@ -81,6 +86,29 @@ public final class Digest {
       case Lifetime.Ttl(long millis) -> add(-2).add(millis);
       case Lifetime.Leased(LeaseId lease) -> add(-3).add(lease.owner()).add(lease.number());
     };
+  }
+
+  /// The state before and after adding a block.
+  record Step(long before, long after) {}
+
+  /// Adds each of the writes.
+  void addAll(List<Write> writes) {
+    if (writes instanceof WriteBlock block) {
+      Step known = block.digestStep;
+      if (known != null && known.before() == state) {
+        state = known.after();
+        return;
+      }
+      long before = state;
+      for (int row = 0; row < block.size(); row++) {
+        add(1)
+            .add(block.unsafeBytes(), block.keyStart(row), block.valueStart(row))
+            .add(block.unsafeBytes(), block.valueStart(row), block.end(row));
+      }
+      block.digestStep = new Step(before, state);
+    } else {
+      writes.forEach(this::add);
+    }
   }
 
   public long value() {

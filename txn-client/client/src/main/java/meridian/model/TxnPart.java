@@ -48,7 +48,7 @@ public record TxnPart(
   public TxnPart {
     participants = List.copyOf(participants);
     reads = List.copyOf(reads);
-    writes = List.copyOf(writes);
+    writes = Write.copyOf(writes);
     programs = List.copyOf(programs);
     authors = List.copyOf(authors);
   }
@@ -183,8 +183,9 @@ public record TxnPart(
   /// Returns whether a range covers all of [#keys].
   public boolean isWithin(KeyRange range) {
     return !Loops.any(reads, read -> !range.covers(read.range()))
+        && !(writes instanceof WriteBlock block && !range.covers(block.span()))
         && !Loops.any(
-            writes,
+            Write.unlessBlock(writes),
             write ->
                 write instanceof Write.DeleteRange
                     ? !range.covers(write.keys())
@@ -213,9 +214,7 @@ public record TxnPart(
       int end = range.isPoint() ? start : range.end().map(Key::size).orElse(0);
       bytes += (long) start + Math.max(start, end) + Long.BYTES;
     }
-    return bytes
-        + Loops.sum(writes, Write::sizeBytes)
-        + Loops.sum(programs, program -> program.code().size());
+    return bytes + Write.totalBytes(writes) + Loops.sum(programs, program -> program.code().size());
   }
 
   /// Computes the hash from the content.
@@ -226,7 +225,7 @@ public record TxnPart(
     digest.add(reads.size());
     reads.forEach(read -> digest.add(read.range()).add(read.slot()));
     digest.add(writes.size());
-    writes.forEach(digest::add);
+    digest.addAll(writes);
     for (BatchedProgram program : programs) {
       digest
           .add(program.txn())

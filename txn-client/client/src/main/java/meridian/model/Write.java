@@ -39,6 +39,31 @@ public sealed interface Write {
   /// A write that the part's programs determine: they set the key, delete it or leave it unchanged.
   record Computed(Key key) implements Write {}
 
+  /// Returns an unmodifiable copy. A [WriteBlock] remains one.
+  static List<Write> copyOf(List<Write> writes) {
+    return writes instanceof WriteBlock ? writes : List.copyOf(writes);
+  }
+
+  /// Returns the sum of [#sizeBytes].
+  static long totalBytes(List<Write> writes) {
+    return writes instanceof WriteBlock block
+        ? block.sizeBytes()
+        : Loops.sum(writes, Write::sizeBytes);
+  }
+
+  /// Returns the writes, or none for a [WriteBlock]. For searches that no valid put without a
+  /// lifetime can match.
+  static List<Write> unlessBlock(List<Write> writes) {
+    return writes instanceof WriteBlock ? List.of() : writes;
+  }
+
+  /// Returns whether any of the writes changes a key of a range.
+  static boolean anyIn(List<Write> writes, KeyRange range) {
+    return writes instanceof WriteBlock block
+        ? block.firstIn(range).isPresent()
+        : Loops.any(writes, write -> range.overlaps(write.keys()));
+  }
+
   /// Whether any of the writes needs disk space. A full store still accepts deletions.
   static boolean needRoom(List<Write> writes) {
     return writes.stream()
@@ -59,7 +84,7 @@ public sealed interface Write {
 
   private static int rangeCount(List<Write> writes) {
     int count = 0;
-    while (count < writes.size() && writes.get(count) instanceof DeleteRange) {
+    while (count < unlessBlock(writes).size() && writes.get(count) instanceof DeleteRange) {
       count++;
     }
     return count;

@@ -122,7 +122,7 @@ public sealed interface ClientMessage extends Message {
       implements Request {
     public Commit {
       reads = List.copyOf(reads);
-      writes = List.copyOf(writes);
+      writes = Write.copyOf(writes);
     }
 
     /// Commits a strictly serializable transaction.

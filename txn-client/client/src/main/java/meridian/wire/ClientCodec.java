@@ -167,7 +167,7 @@ public final class ClientCodec {
     out.number(1, commit.id());
     out.message(2, commit.txn(), ModelCodec::txnId);
     out.list(3, commit.reads(), ClientCodec::shardRead);
-    out.list(4, commit.writes(), ModelCodec::write);
+    WriteBlockCodec.writes(out, 4, commit.writes());
     ModelCodec.ts(out, 5, commit.after());
     out.number(6, commit.timeoutMicros());
     ModelCodec.isolation(out, 7, commit.isolation());
@@ -179,7 +179,7 @@ public final class ClientCodec {
         in.number(1),
         in.message(2, ModelCodec::txnId),
         in.list(3, ClientCodec::shardRead),
-        in.list(4, ModelCodec::write),
+        WriteBlockCodec.writes(in, 4),
         ModelCodec.ts(in, 5),
         in.number(6),
         ModelCodec.isolation(in, 7),

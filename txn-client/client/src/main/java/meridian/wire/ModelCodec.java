@@ -184,7 +184,7 @@ public final class ModelCodec {
     node(out, 5, part.coordinator());
     shards(out, 6, part.participants());
     out.list(7, part.reads(), ModelCodec::observed);
-    out.list(8, part.writes(), ModelCodec::write);
+    WriteBlockCodec.writes(out, 8, part.writes());
     out.fixed(9, part.hash());
     isolation(out, 10, part.isolation());
     ts(out, 11, part.snapshot());
@@ -213,7 +213,7 @@ public final class ModelCodec {
     NodeId coordinator = node(in, 5);
     List<ShardId> participants = shards(in, 6);
     List<Observed> reads = in.list(7, ModelCodec::observed);
-    List<Write> writes = in.list(8, ModelCodec::write);
+    List<Write> writes = WriteBlockCodec.writes(in, 8);
     long hash = in.fixed(9);
     return new TxnPart(
         txn,

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import meridian.model.WriteBlock;
 
 /// Reads the fields of protobuf messages in field number order. An absent field yields zero, an
 /// empty value or [BadMessage], depending on the method. Fields that are not requested are skipped,
@@ -46,6 +47,8 @@ public final class WireReader {
   /// How many more list elements are accepted.
   private int elementsLeft = ELEMENTS_MAX;
 
+  private int blockRowsMin = WriteBlock.ROWS_MIN;
+
   public WireReader(byte[] bytes) {
     this(bytes, 0, bytes.length);
   }
@@ -59,6 +62,13 @@ public final class WireReader {
   /// Decodes an array that contains exactly one message.
   public static <T> T readAll(byte[] bytes, Body<T> body) throws BadMessage {
     return new WireReader(bytes).all(body);
+  }
+
+  /// Like [#readAll], but decodes as few as `rowsMin` puts into a [WriteBlock].
+  public static <T> T readWithBlocks(byte[] bytes, int rowsMin, Body<T> body) throws BadMessage {
+    WireReader in = new WireReader(bytes);
+    in.blockRowsMin = rowsMin;
+    return in.all(body);
   }
 
   /// Reads a record that this process has stored itself, however many list elements it has.
@@ -244,7 +254,45 @@ public final class WireReader {
     return Arrays.copyOfRange(bytes, position, limit);
   }
 
-  private void countElement(int field) throws BadMessage {
+  /// Returns the number of unread bytes of the current message.
+  public int remaining() {
+    return limit - position;
+  }
+
+  int blockRowsMin() {
+    return blockRowsMin;
+  }
+
+  /// Returns a reader that looks ahead without moving this one.
+  WireReader fork() {
+    WireReader ahead = new WireReader(bytes);
+    ahead.continueFrom(this);
+    return ahead;
+  }
+
+  /// Moves to the position of another reader of the same bytes.
+  void continueFrom(WireReader other) {
+    position = other.position;
+    limit = other.limit;
+    tag = other.tag;
+    asked = other.asked;
+    elementsLeft = other.elementsLeft;
+  }
+
+  /// Skips a field of bytes, and returns its length; 0 if it is absent.
+  int skipBytes(int field) throws BadMessage {
+    int length = has(field) ? takeLength(field) : 0;
+    position += length;
+    return length;
+  }
+
+  /// Reads a field of bytes into a block.
+  void copyBytes(int field, WriteBlock.Builder block) throws BadMessage {
+    int length = skipBytes(field);
+    block.add(bytes, position - length, length);
+  }
+
+  void countElement(int field) throws BadMessage {
     if (--elementsLeft < 0) {
       throw new BadMessage("more than " + ELEMENTS_MAX + " elements in one message").inField(field);
     }

@@ -122,11 +122,17 @@ public final class WireWriter {
 
   /// Writes bytes even if they are empty. Also used for an already encoded message.
   public void bytesAlways(int field, byte[] value) {
+    slice(field, value, 0, value.length);
+  }
+
+  /// Like `bytesAlways`, for a part of an array.
+  void slice(int field, byte[] source, int start, int end) {
+    int length = end - start;
     tag(field, BYTES);
-    varint(value.length);
-    reserve(value.length);
-    System.arraycopy(value, 0, bytes, size, value.length);
-    size += value.length;
+    varint(length);
+    reserve(length);
+    System.arraycopy(source, start, bytes, size, length);
+    size += length;
   }
 
   /// Writes a nested message.
@@ -198,7 +204,7 @@ public final class WireWriter {
     size = at;
   }
 
-  private void reserve(int more) {
+  void reserve(int more) {
     if (bytes.length - size < more) {
       int wanted = Math.addExact(size, more);
       bytes =

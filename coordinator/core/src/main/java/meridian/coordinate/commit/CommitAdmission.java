@@ -15,7 +15,6 @@ import meridian.model.Hlc;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
-import meridian.model.Loops;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
@@ -288,7 +287,7 @@ public final class CommitAdmission {
       return ofRanges;
     }
     Optional<Key> previous = Optional.empty();
-    for (Write write : Write.ofSingleKeys(m.writes())) {
+    for (Write write : Write.ofSingleKeys(Write.unlessBlock(m.writes()))) {
       Optional<Complaint> complaint = Complaint.about(write);
       if (complaint.isPresent()) {
         return complaint;
@@ -314,7 +313,7 @@ public final class CommitAdmission {
         return complaint;
       }
     }
-    long bytes = Loops.sum(m.writes(), Write::sizeBytes);
+    long bytes = Write.totalBytes(m.writes());
     return Limits.complaintAboutSize(m.reads().size() + (long) m.writes().size(), bytes)
         .map(Complaint::overLimit);
   }

@@ -49,7 +49,7 @@ final class LargeCommitQueue {
 
   /// The size of the writes, and of the keys that the shards validate.
   private static long bytes(ClientMessage.Commit commit) {
-    return Loops.sum(commit.writes(), Write::sizeBytes)
+    return Write.totalBytes(commit.writes())
         + Loops.sum(
             PartitionedTransaction.validated(commit),
             read -> ReadReplyLimits.bytesOf(read.observed().range()));

@@ -18,6 +18,7 @@ import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnPart;
 import meridian.model.Write;
+import meridian.model.WriteBlock;
 import meridian.txn.ClientMessage;
 
 /// A transaction's reads and writes, partitioned by shard. A shard is no participant if it has
@@ -43,6 +44,13 @@ record PartitionedTransaction(
         return new PartitionedTransaction(commit, Optional.of(read.shard()), reads, writes);
       }
       reads.computeIfAbsent(read.shard(), s -> new ArrayList<>()).add(read.observed());
+    }
+    if (commit.writes() instanceof WriteBlock block) {
+      ShardMap.Shard first = map.owner(block.span().start());
+      if (first.range().covers(block.span())) {
+        writes.put(first.id(), block);
+        return new PartitionedTransaction(commit, Optional.empty(), reads, writes);
+      }
     }
     for (Write write : commit.writes()) {
       if (write instanceof Write.DeleteRange(KeyRange range)) {

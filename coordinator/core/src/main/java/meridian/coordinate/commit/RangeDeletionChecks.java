@@ -33,7 +33,7 @@ public final class RangeDeletionChecks {
   }
 
   static Optional<Complaint> complaint(ClientMessage.Commit commit) {
-    if (!Loops.any(commit.writes(), Write.DeleteRange.class::isInstance)) {
+    if (!Loops.any(Write.unlessBlock(commit.writes()), Write.DeleteRange.class::isInstance)) {
       return Optional.empty();
     }
     List<KeyRange> ranges = Write.deletedRanges(commit.writes());

@@ -294,7 +294,7 @@ final class ReadProxy implements SnapshotReads.Host {
     return !state.prepared().isEmpty()
         && state.prepared().values().stream()
             .filter(prepared -> prepared.slot() <= read.slot || !read.isOfOneKey())
-            .flatMap(prepared -> prepared.part().writes().stream())
+            .map(prepared -> prepared.part().writes())
             .anyMatch(RangeMaxima.writesTo(read.keys()));
   }
 

@@ -36,6 +36,7 @@ public abstract class SimulatedCluster implements Observer, FaultTargets {
   private final Set<DisruptionKind> mix;
   private final ClusterProfile profile;
   private final World world;
+  private final CheckedMessageCodec codec = new CheckedMessageCodec();
 
   private final Oracles oracles;
   private final ClusterMapOracle maps = new ClusterMapOracle(this);
@@ -53,7 +54,7 @@ public abstract class SimulatedCluster implements Observer, FaultTargets {
       Trace trace) {
     this.mix = mix;
     this.profile = profile;
-    this.world = new World(seed, new CheckedMessageCodec(), this::oneWayMicros, trace);
+    this.world = new World(seed, codec, this::oneWayMicros, trace);
 
     this.oracles = new Oracles(world, plan.layout(), plan.tuning());
     this.peers = new PeerNetwork(world, this::oneWayMicros, new IdentityChecks(this));
@@ -241,5 +242,9 @@ public abstract class SimulatedCluster implements Observer, FaultTargets {
   /// additional node of a multi-node server tells its peers which server hosts it when it connects.
   public NodeId serverOf(NodeId node) {
     return node;
+  }
+
+  public CheckedMessageCodec codec() {
+    return codec;
   }
 }

@@ -227,6 +227,9 @@ public final class Simulation {
     if (options.workload().equals(SimWatcher.WORKLOAD)) {
       cluster.addWatchers();
     }
+    if (plan.isSwarm() && chance.split("tiny blocks").percent(50)) {
+      cluster.codec().useTinyBlocks();
+    }
     this.world = cluster.world();
     this.oracles = cluster.oracles();
     world.observe(handovers);
