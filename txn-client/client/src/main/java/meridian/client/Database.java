@@ -407,7 +407,7 @@ public final class Database implements AutoCloseable {
         (keys, limit, reverse) -> read(how, tx -> tx.rows(keys, limit, reverse)),
         (keys, limit, reverse, onProgress) ->
             new PagedRangeReader<>(
-                this, how, keys, limit, reverse, onProgress, (tx, entry) -> entry));
+                this, how, keys, limit, reverse, onProgress, (tx, entries) -> List.copyOf(entries)));
   }
 
   /// Internal: like [RangeScan#pages(Runnable)], but each entry includes its expiry deadline or
@@ -415,7 +415,7 @@ public final class Database implements AutoCloseable {
   public Supplier<List<EntryWithLifetime>> pagesWithLifetimes(
       KeyRange range, ReadOptions how, Runnable onProgress) {
     return new PagedRangeReader<>(
-        this, how, range, 0, false, onProgress, ReadTransaction::withLifetime);
+        this, how, range, 0, false, onProgress, ReadTransaction::withLifetimes);
   }
 
   /// Whether the only address of this connection is a learner. All reads then come from consistent

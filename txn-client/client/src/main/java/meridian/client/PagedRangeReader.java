@@ -12,7 +12,7 @@ import meridian.txn.Entry;
 final class PagedRangeReader<T> implements Supplier<List<T>> {
   private record Page<T>(List<T> rows, KeyRange rest) {}
 
-  private final BiFunction<ReadTransaction, Entry, T> rowOf;
+  private final BiFunction<ReadTransaction, List<Entry>, List<T>> rowsOf;
   private final Database database;
   private final ReadOptions how;
   private final boolean reverse;
@@ -28,8 +28,7 @@ final class PagedRangeReader<T> implements Supplier<List<T>> {
       int limit,
       boolean reverse,
       Runnable onProgress,
-      BiFunction<ReadTransaction, Entry, T> rowOf) {
-    this.rowOf = rowOf;
+      BiFunction<ReadTransaction, List<Entry>, List<T>> rowsOf) { this.rowsOf = rowsOf;
     this.database = database;
     this.how = how;
     this.reverse = reverse;
@@ -58,6 +57,6 @@ final class PagedRangeReader<T> implements Supplier<List<T>> {
 
   private Page<T> read(ReadTransaction tx, KeyRange range, int limit) {
     ReadTransaction.Page page = tx.firstPage(range, limit, reverse);
-    return new Page<>(page.rows().stream().map(row -> rowOf.apply(tx, row)).toList(), page.rest());
+    return new Page<>(rowsOf.apply(tx, page.rows()), page.rest());
   }
 }

@@ -1,5 +1,7 @@
 package meridian.client;
 
+import meridian.model.Loops;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,10 +69,10 @@ public abstract sealed class ReadTransaction permits Transaction {
     return found.map(entry -> withLifetime(entry).lifetime());
   }
 
-  EntryWithLifetime withLifetime(Entry read) {
-    return driver.query(
-        session ->
-            new EntryWithLifetime(read, attempt.lifetime(read.key()), attempt.mayLackLifetimes()));
+  EntryWithLifetime withLifetime(Entry read) { return withLifetimes(List.of(read)).getFirst(); }
+
+List<EntryWithLifetime> withLifetimes(List<Entry> entries) {
+return driver.query(session -> Loops.map(entries, read -> new EntryWithLifetime(read, attempt.lifetime(read.key()), attempt.mayLackLifetimes())));
   }
 
   /// Returns the values of the given keys in the order given, omitting absent keys. The keys are

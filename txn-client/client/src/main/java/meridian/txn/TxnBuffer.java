@@ -141,10 +141,7 @@ public final class TxnBuffer {
     if (writes.get(key) instanceof Write.Put put) {
       return put.lifetime();
     }
-    return get(key)
-        .flatMap(present -> coverage.at(key))
-        .map(known -> known.rows().get(key))
-        .map(Row::lifetime)
+    return coverage.at(key).map(known -> known.rows().get(key)).map(Row::lifetime).filter(stored -> !stored.isNone() && get(key).isPresent())
         .orElse(Lifetime.none());
   }
 
