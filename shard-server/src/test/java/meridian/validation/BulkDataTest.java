@@ -1,7 +1,5 @@
 package meridian.validation;
 
-import org.junit.jupiter.api.Tag;
-
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -49,6 +47,7 @@ import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryDisk;
 import meridian.wire.BadMessage;
 import meridian.wire.WireReader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Gives the same random log to a replica that keeps rows as objects, and to one that keeps them as
@@ -164,7 +163,9 @@ class BulkDataTest {
     }
   }
 
-  @Test @Tag("slow") void blocksAndRowsAnswerAlike() throws BadMessage {
+  @Test
+  @Tag("slow")
+  void blocksAndRowsAnswerAlike() throws BadMessage {
     int flushedBlocks = 0;
     for (long seed = 1; seed <= Long.getLong("meridian.bulk.seeds", 10); seed++) {
       random.setSeed(seed);
@@ -242,6 +243,26 @@ class BulkDataTest {
     assertEquals(message, decoded);
     assertArrayEquals(bytes, MessageCodec.encode(decoded));
     return type.cast(decoded);
+  }
+
+  /// Rule M21.
+  @Test
+  void aBlockMovesItsKeysOutOfRuns() throws BadMessage {
+    var disk = new MemoryDisk(new WireRecordFormat());
+    disk.setRunPolicy(new RunPolicy(1, 0, 600, 1, 1_000, 1, 64));
+    StateStore store = disk.openState();
+    var state = new ShardState(SHARD, new VersionStore(SHARD, store), ShardMetadata.empty());
+    List<Write> puts = Loops.map(List.of(1, 2, 3), i -> new Write.Put(key(i), value()));
+    for (List<Write> writes : List.of(puts.subList(0, 1), puts.subList(1, 2), puts.subList(1, 3))) {
+      long slot = state.slot() + 1;
+      state.apply(
+          new LogEntry(
+              slot, Ballot.ZERO, new Command.OnePhase(packed(part(writes)), new Timestamp(slot))));
+      StateFlush flush = state.versions().flush(state.tables()).inBlocks(Optional.empty());
+      store.flush(slot == 2 ? flush.inRuns() : flush);
+      state.versions().flushed();
+      assertEquals(slot == 2, disk.hasRuns());
+    }
   }
 
   /// A coordinator does not validate the rows of a block.

@@ -1,7 +1,5 @@
 package meridian.rights;
 
-import meridian.model.WriteBlock;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,6 +22,7 @@ import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.model.WatchSpec;
 import meridian.model.Write;
+import meridian.model.WriteBlock;
 import meridian.program.Procedure;
 import meridian.program.Program;
 import meridian.program.ProgramCall;
@@ -150,17 +149,25 @@ class EveryRequestTest {
         Optional.empty(), RightsChecker.complaint(new User("ada", "hash", false, allTables), move));
   }
 
-@Test
-void aBlockOfPutsNeedsTheRightToEachKey() {
-  User ada = new User("ada", "hash", false, new TreeSet<>(List.of(new Grant(Right.WRITE, KEY), new Grant(Right.WRITE, Key.utf8("c")))));
-  for (String keys : List.of("a", "ac", "ab", "abc")) {
-    var block = new WriteBlock.Builder(keys.length(), keys.length());
-    for (int i = 0; i < keys.length(); i++) {
-      block.add(Key.utf8(keys).unsafeBytes(), i, 1);
-      block.add(new byte[0], 0, 0);
+  @Test
+  void aBlockOfPutsNeedsTheRightToEachKey() {
+    User ada =
+        new User(
+            "ada",
+            "hash",
+            false,
+            new TreeSet<>(
+                List.of(new Grant(Right.WRITE, KEY), new Grant(Right.WRITE, Key.utf8("c")))));
+    for (String keys : List.of("a", "ac", "ab", "abc")) {
+      var block = new WriteBlock.Builder(keys.length(), keys.length());
+      for (int i = 0; i < keys.length(); i++) {
+        block.add(Key.utf8(keys).unsafeBytes(), i, 1);
+        block.add(new byte[0], 0, 0);
+      }
+      var commit =
+          new ClientMessage.Commit(
+              1, TXN, List.of(), block.build().orElseThrow(), Timestamp.ZERO, 1);
+      assertEquals(keys.contains("b"), RightsChecker.complaint(ada, commit).isPresent(), keys);
     }
-    var commit = new ClientMessage.Commit(1, TXN, List.of(), block.build().orElseThrow(), Timestamp.ZERO, 1);
-    assertEquals(keys.contains("b"), RightsChecker.complaint(ada, commit).isPresent(), keys);
   }
-}
 }

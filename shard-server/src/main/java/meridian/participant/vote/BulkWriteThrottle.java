@@ -38,10 +38,12 @@ public final class BulkWriteThrottle {
       return true;
     }
     long bytes =
-        part.writes().stream()
-            .filter(write -> keys.contains(write.key()))
-            .mapToLong(Write::sizeBytes)
-            .sum();
+        part.isWithin(keys)
+            ? Write.totalBytes(part.writes())
+            : part.writes().stream()
+                .filter(write -> keys.contains(write.key()))
+                .mapToLong(Write::sizeBytes)
+                .sum();
     if (bytes < LARGE_BYTES) {
       return true;
     }

@@ -143,7 +143,7 @@ final class LmdbCursor implements Cells.Writer, AutoCloseable {
 
   @Override
   public boolean putCopyIfAbsent(byte[] name, byte[] buffer, int length) {
-readAhead.reset(); // The steps that verify insertions are no scan.
+    readAhead.reset(); // The steps that verify insertions are no scan.
 
     try {
       // Insert through the cursor, which checks its current page first: a flush writes in name

@@ -1,57 +1,38 @@
 package meridian.storage.lmdb;
 
-import java.util.stream.LongStream;
-
-import org.junit.jupiter.api.io.TempDir;
-
-import meridian.state.ShardState;
-
-import meridian.runtime.CachedStateStore;
-
-import meridian.model.ShardId;
-
-import org.junit.jupiter.api.Test;
-
-import meridian.validation.LogTail;
-
-import meridian.model.NodeId;
-
-import meridian.entry.LogEntry;
-
-import meridian.storage.ShardMetadata;
-
-import meridian.model.TxnId;
-
-import meridian.entry.Ballot;
-
-import meridian.model.TxnPart;
-
-import java.util.List;
-
-import meridian.storage.cells.CellStateStore;
-
-import java.nio.file.Path;
-
-import java.util.Optional;
-
-import meridian.model.KeyRange;
-
-import meridian.state.VersionStore;
-
-import meridian.model.Key;
-
-import meridian.codec.RecordCodec;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import meridian.codec.RecordCodec;
+import meridian.entry.Ballot;
 import meridian.entry.Command;
-import meridian.model.Write;
-import meridian.model.Value;
+import meridian.entry.LogEntry;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
 import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.model.Value;
+import meridian.model.Write;
+import meridian.runtime.CachedStateStore;
+import meridian.state.ShardState;
+import meridian.state.VersionStore;
+import meridian.storage.ShardMetadata;
+import meridian.storage.cells.CellStateStore;
+import meridian.validation.LogTail;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/// Counts what a replica allocates to decode, log, apply and flush a load. Network buffers are extra.
+/// Counts what a replica allocates to decode, log, apply and flush a load. Network buffers are
+/// extra.
 class BulkLoadCostTest {
   private static final ShardId SHARD = new ShardId(1);
   private static final int ROWS = 6_000;
@@ -63,12 +44,15 @@ class BulkLoadCostTest {
     var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     LmdbCells.create(folder, 64 << 20);
     var cells = LmdbCells.open(folder, new MapLimits(64 << 20, 1L << 30));
-    try (var store = new CachedStateStore(new CellStateStore(cells, new WireRecordFormat()), 1 << 20)) {
+    try (var store =
+        new CachedStateStore(new CellStateStore(cells, new WireRecordFormat()), 1 << 20)) {
       var versions = new VersionStore(SHARD, store);
       var state = new ShardState(SHARD, versions, ShardMetadata.empty());
       var tail = new LogTail(state, true);
       long bytesPerRow = 0;
-      for (int slot = 1; slot <= BATCHES; slot++) { // Only the last counts; the others load classes.
+      for (int slot = 1;
+          slot <= BATCHES;
+          slot++) { // Only the last counts; the others load classes.
         byte[] received = batch(slot);
         long before = threads.getCurrentThreadAllocatedBytes();
         LogEntry entry = RecordCodec.decodeEntry(received);
@@ -83,16 +67,24 @@ class BulkLoadCostTest {
       }
       System.out.println(bytesPerRow + " bytes per row");
       assertTrue(bytesPerRow <= 500, bytesPerRow + " bytes");
-      assertEquals(ROWS * BATCHES, store.rows(SHARD, KeyRange.ALL, false, Integer.MAX_VALUE).stream()
-        .filter(row -> row.versions().getFirst().value().equals(Optional.of(VALUE))).count());
+      assertEquals(
+          ROWS * BATCHES,
+          store.rows(SHARD, KeyRange.ALL, false, Integer.MAX_VALUE).stream()
+              .filter(row -> row.versions().getFirst().value().equals(Optional.of(VALUE)))
+              .count());
     }
   }
 
   private static byte[] batch(long slot) {
     var ts = new Timestamp(slot);
-    List<Write> puts = LongStream.range(slot * ROWS, (slot + 1) * ROWS)
-      .<Write>mapToObj(i -> new Write.Put(Key.utf8("k" + (1_000_000_000_000_000L + i)), VALUE)).toList();
-    var part = TxnPart.of(new TxnId(ts, 1, slot, 0), SHARD, ts, ts, NodeId.NONE, List.of(SHARD), List.of(), puts);
+    List<Write> puts =
+        LongStream.range(slot * ROWS, (slot + 1) * ROWS)
+            .<Write>mapToObj(
+                i -> new Write.Put(Key.utf8("k" + (1_000_000_000_000_000L + i)), VALUE))
+            .toList();
+    var part =
+        TxnPart.of(
+            new TxnId(ts, 1, slot, 0), SHARD, ts, ts, NodeId.NONE, List.of(SHARD), List.of(), puts);
     return RecordCodec.encode(new LogEntry(slot, Ballot.ZERO, new Command.OnePhase(part, ts)));
   }
 }

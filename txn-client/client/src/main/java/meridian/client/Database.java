@@ -407,7 +407,13 @@ public final class Database implements AutoCloseable {
         (keys, limit, reverse) -> read(how, tx -> tx.rows(keys, limit, reverse)),
         (keys, limit, reverse, onProgress) ->
             new PagedRangeReader<>(
-                this, how, keys, limit, reverse, onProgress, (tx, entries) -> List.copyOf(entries)));
+                this,
+                how,
+                keys,
+                limit,
+                reverse,
+                onProgress,
+                (tx, entries) -> List.copyOf(entries)));
   }
 
   /// Internal: like [RangeScan#pages(Runnable)], but each entry includes its expiry deadline or

@@ -28,7 +28,8 @@ final class PagedRangeReader<T> implements Supplier<List<T>> {
       int limit,
       boolean reverse,
       Runnable onProgress,
-      BiFunction<ReadTransaction, List<Entry>, List<T>> rowsOf) { this.rowsOf = rowsOf;
+      BiFunction<ReadTransaction, List<Entry>, List<T>> rowsOf) {
+    this.rowsOf = rowsOf;
     this.database = database;
     this.how = how;
     this.reverse = reverse;

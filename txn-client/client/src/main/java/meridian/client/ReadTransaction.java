@@ -1,7 +1,5 @@
 package meridian.client;
 
-import meridian.model.Loops;
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +13,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Lifetime;
 import meridian.model.Limits;
+import meridian.model.Loops;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
@@ -69,10 +68,18 @@ public abstract sealed class ReadTransaction permits Transaction {
     return found.map(entry -> withLifetime(entry).lifetime());
   }
 
-  EntryWithLifetime withLifetime(Entry read) { return withLifetimes(List.of(read)).getFirst(); }
+  EntryWithLifetime withLifetime(Entry read) {
+    return withLifetimes(List.of(read)).getFirst();
+  }
 
-List<EntryWithLifetime> withLifetimes(List<Entry> entries) {
-return driver.query(session -> Loops.map(entries, read -> new EntryWithLifetime(read, attempt.lifetime(read.key()), attempt.mayLackLifetimes())));
+  List<EntryWithLifetime> withLifetimes(List<Entry> entries) {
+    return driver.query(
+        session ->
+            Loops.map(
+                entries,
+                read ->
+                    new EntryWithLifetime(
+                        read, attempt.lifetime(read.key()), attempt.mayLackLifetimes())));
   }
 
   /// Returns the values of the given keys in the order given, omitting absent keys. The keys are

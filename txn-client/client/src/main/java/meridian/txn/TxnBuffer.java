@@ -141,7 +141,11 @@ public final class TxnBuffer {
     if (writes.get(key) instanceof Write.Put put) {
       return put.lifetime();
     }
-    return coverage.at(key).map(known -> known.rows().get(key)).map(Row::lifetime).filter(stored -> !stored.isNone() && get(key).isPresent())
+    return coverage
+        .at(key)
+        .map(known -> known.rows().get(key))
+        .map(Row::lifetime)
+        .filter(stored -> !stored.isNone() && get(key).isPresent())
         .orElse(Lifetime.none());
   }
 
