@@ -26,7 +26,8 @@ public final class WriteBlock extends AbstractList<Write> implements RandomAcces
   private final KeyRange span;
 
   /// The last hash computation, which a leader would repeat after the coordinator in its process.
-  volatile Digest.@Nullable Step digestStep;
+  /// Threads may race for it, because any step that they find is immutable and correct.
+  Digest.@Nullable Step digestStep;
 
   private WriteBlock(byte[] bytes, int[] offsets) {
     this.bytes = bytes;
