@@ -109,3 +109,26 @@ select time '00:00:00.0000006' = '00:00:00.000001' as a, timestamp '2020-01-01 0
 select to_timestamp('2020 1.26', 'YYYY SS.FF1') as a, interval '1.26' second(1) as b, interval '0.0000006 s' as c
 select '90'::text::interval minute -- differs: refused with 0A000
 select pg_typeof(count(*)) as a, pg_typeof(now()) as b, pg_typeof(array[1.5]) as c, array_dims(array[[1], [2]]) from w
+create table kept(id int, f float8, c char(4) check (c like 'a___'), x text check (x like '_'), j jsonb, fi int generated always as (f::int) stored, fa int generated always as (f) stored, fr float8 generated always as (round(f)) stored, jt text generated always as (j::text) stored)
+insert into kept(id, f, c, x, j) values (1, 2.5, 'a', '😀', '{"a":[1,2]}'), (2, null, null, null, null)
+select * from kept
+alter table kept alter c type char(6) -- differs: refused with 0A000
+create materialized view kept_rows as select f::int as a, round(f) as b, j->>'a' as d, concat(c, '|') as e, x like '_' as g, c like 'a' as h, octet_length(c) as i from kept with no data
+refresh materialized view kept_rows
+select * from kept_rows
+create view rate as select 1.5 as n
+create materialized view kept_rate as select * from rate with no data
+refresh materialized view kept_rate
+create or replace view rate as select 1.2345 as n
+refresh materialized view kept_rate -- differs: refused with 0A000
+select n > 1.2 as unrounded from kept_rate
+create table node(id serial, root int)
+create table leaf(id serial, node int)
+insert into node(id, root) values (nextval('node_id_seq'), currval('node_id_seq')) returning *
+insert into leaf(node) values (currval('node_id_seq')) returning *
+insert into node(root) values (currval('node_id_seq')) -- differs: refused with 0A000
+insert into node values (default, lastval()) -- differs: refused with 0A000
+insert into node(root, id) values (currval('node_id_seq'), nextval('node_id_seq')) -- differs: refused with 0A000
+select interval '1 mon' intersect select interval '30 days' -- differs: refused with 0A000
+set timezone = 'America/New_York'
+select timestamptz '2024-03-09 17:00Z' + case id when 1 then interval '24 hours' else interval '1 day' end as t from kept

@@ -1,5 +1,9 @@
 package meridian.sql.bind;
 
+import java.util.Set;
+
+import meridian.sql.syntax.Token;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -13,7 +17,10 @@ import meridian.sql.types.Type;
 
 /// Explicit conversions.
 final class Casts {
-  private final Binder binder;
+  /// PostgreSQL's types that no value can have.
+private static final Set<String> MISSING_TYPES = Token.words("inet cidr macaddr xml point polygon varbit hstore citext int4range int8range numrange daterange tsrange tstzrange");
+
+private final Binder binder;
 
   Casts(Binder binder) {
     this.binder = binder;
@@ -44,6 +51,7 @@ final class Casts {
   }
 
   private Type named(TypeName name) {
+if (binder.isGateway() && MISSING_TYPES.contains(name.name()) && binder.environment.names().enumType(name.parts()).isEmpty()) { throw SqlError.unsupported("the type " + name.name(), "use text or jsonb"); }
     return binder
         .environment
         .names()
@@ -178,7 +186,7 @@ final class Casts {
 
     return (to.isInteger()
             ? roundedToEven(value)
-                .map(any -> binder.library("float_to_whole", Type.FLOAT8, value))
+                .map(even -> binder.isIn(Place.STATEMENT) ? binder.library("float_to_whole", Type.FLOAT8, value) : even)
                 .orElse(value)
             : value)
         .cast(type, name);
@@ -186,7 +194,8 @@ final class Casts {
 
   /// Rounds a float as PostgreSQL does, where that convention applies.
   Optional<Typed> roundedToEven(Typed value) {
-    return value.kind().isFloat() && binder.isGatewayStatement()
+    boolean isWhole = value.stored().isInteger() || value.sql().startsWith("MERIDIAN_ROUND_EVEN(");
+return value.kind().isFloat() && binder.isGateway() && (binder.isIn(Place.STATEMENT) || !isWhole)
         ? Optional.of(Typed.of(Type.FLOAT8, "MERIDIAN_ROUND_EVEN(#)", value))
         : Optional.empty();
   }
@@ -277,7 +286,8 @@ final class Casts {
     if (value.kind() == Kind.VECTOR) {
       return Typed.of(Type.TEXT, "ARRAY_TO_STRING(#, ' ')", value);
     }
-    boolean differs =
+    if (stored == Kind.JSON && binder.isGateway() && binder.isIn(Place.TABLE)) { return binder.library("json_output", Type.TEXT, value); }
+boolean differs =
         stored == Kind.BOOL
             || (stored.isNumber() && !stored.isInteger())
             || (binder.isGateway()
@@ -292,7 +302,7 @@ final class Casts {
 
   /// Restores the blanks of a CHAR(n), which H2 does not store.
   Typed padded(Typed value) {
-    return value.stored() == Kind.BPCHAR && binder.isGatewayStatement()
+    return value.stored() == Kind.BPCHAR && binder.isGateway()
         ? Typed.of(Type.TEXT, "RPAD(#, #)", value, value.type().precision())
         : value;
   }

@@ -69,7 +69,7 @@ final class Operators {
       // A gateway writes a nested object or array with blanks.
       case "->>", "#>>" ->
           listed(
-              binder.isGateway() && !binder.isIn(Place.VIEW) ? operator + "jsonb" : operator,
+              binder.isGateway() ? operator + "jsonb" : operator,
               List.of(indexable(left, right), right));
       case "->" -> listed(operator, List.of(indexable(left, right), right));
       case "OVERLAPS" -> overlaps(left, right);

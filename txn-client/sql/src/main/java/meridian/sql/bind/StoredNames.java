@@ -1,5 +1,7 @@
 package meridian.sql.bind;
 
+import java.util.function.Predicate;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -35,4 +37,7 @@ public interface StoredNames {
   String newIndex(String table, List<String> keys);
 
   Optional<EnumLabels> enumType(List<String> name);
+
+/// Whether a column's default is the next value of a sequence whose stored name passes a test.
+boolean drawsFrom(List<String> table, String column, Predicate<String> sequence);
 }

@@ -27,10 +27,8 @@ import meridian.sql.types.Type;
 
 /// Binds the expressions and the query of a schema change or a setting.
 final class UtilityBinder {
-  /// PostgreSQL's types that no column can have.
-  private static final Set<String> MISSING_TYPES =
-      Token.words(
-          "interval inet cidr macaddr xml point polygon bit varbit hstore citext int4range int8range numrange daterange tsrange tstzrange");
+  /// PostgreSQL's types that a cast accepts, but no column can have.
+private static final Set<String> MISSING_TYPES = Token.words("interval bit");
 
   /// The clauses with which CREATE TABLE AS may not run its query.
   private static final Pattern SKIPS_QUERY =
@@ -301,7 +299,8 @@ final class UtilityBinder {
     if (type.enumName().isPresent() && !value.isNull()) {
       return binder.casts.convert(value, type);
     }
-    boolean isParsed =
+    if (type.kind().isInteger()) { return binder.casts.roundedToEven(value).orElse(value); }
+boolean isParsed =
         type.kind().hasDate()
             || type.kind() == Kind.JSON
             || type.kind() == Kind.BYTEA

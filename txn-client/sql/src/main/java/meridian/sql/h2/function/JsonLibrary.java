@@ -87,7 +87,8 @@ final class JsonLibrary {
             json(in) instanceof JSONObject || json(in) instanceof JSONArray
                 ? in.get(0)
                 : value(array(Stream.of(json(in)))));
-    strict("json_pretty", in -> pretty(json(in), "\n"));
+    strict("json_output", in -> Literals.jsonb(in.text(0)));
+strict("json_pretty", in -> pretty(json(in), "\n"));
     strict(
         "json_merge",
         in -> {
