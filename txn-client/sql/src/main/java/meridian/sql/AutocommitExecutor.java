@@ -139,6 +139,10 @@ final class AutocommitExecutor {
           && isCurrent(body.attempt.orElseThrow())) {
         return body.result.get();
       }
+      if (plan.kind() == ClassifiedStatement.Kind.QUERY && plan.hasEffects()) {
+        // An advisory lock's requests have their own deadlines, so the store may have been slow.
+        throw failed;
+      }
       throw new Overrun(limit, failed);
     }
   }

@@ -27,11 +27,18 @@ class StatementDeadlineTest {
       each(other, "create table t(n int)", "insert into t values (1)");
       assertEquals("1", rows(other, QUERY));
       try (var session = new SqlSession(store.database().withTimeout(TIMEOUT))) {
-        assertEquals("1", slowQuery(session, other, "select 1"));
+        assertEquals("1", slowQuery(session, QUERY, other, "select 1"));
         SQLException outdated =
             assertThrows(
-                SQLException.class, () -> slowQuery(session, other, "insert into t values (2)"));
+                SQLException.class,
+                () -> slowQuery(session, QUERY, other, "insert into t values (2)"));
         assertEquals("54000", outdated.getSQLState(), "the driver then reads a snapshot");
+        String locking = QUERY + " where not pg_advisory_unlock(a.n)";
+        SQLException late =
+            assertThrows(
+                SQLException.class,
+                () -> slowQuery(session, locking, other, "insert into t values (3)"));
+        assertEquals("40001", late.getSQLState(), late.getMessage());
       }
     }
   }
@@ -53,9 +60,9 @@ class StatementDeadlineTest {
     }
   }
 
-  private static String slowQuery(SqlSession session, Connection other, String meanwhile)
-      throws SQLException {
-    ClassifiedStatement plan = session.plan(QUERY);
+  private static String slowQuery(
+      SqlSession session, String query, Connection other, String meanwhile) throws SQLException {
+    ClassifiedStatement plan = session.plan(query);
     return session.execute(
         plan,
         () -> {

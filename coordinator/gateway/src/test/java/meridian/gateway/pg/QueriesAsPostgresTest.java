@@ -60,7 +60,8 @@ class QueriesAsPostgresTest {
       assertEquals(
           List.of("42703", "ERROR: Column \"missing\" not found\n  Position: 32"),
           answer(ours, "select 'é';  SELECT /* x */ 1, Missing"));
-      assertEquals("0A000", answer(ours, "create table t(a text default current_user)").getFirst()); assertEquals("0A000", answer(ours, "select '::1'::inet").getFirst());
+      assertEquals("0A000", answer(ours, "create table t(a text default current_user)").getFirst());
+      assertEquals("0A000", answer(ours, "select '::1'::inet").getFirst());
     }
   }
 

@@ -38,12 +38,13 @@ final class RequestIdClient implements SelfCheckingClient {
     var duplicate =
         CompletableFuture.supplyAsync(
             () -> api.call("commit", request), Thread::startVirtualThread);
-    List<String> versions = new ArrayList<>();
+    List<Long> versions = new ArrayList<>();
     for (ClientOutcome<JsonNode> ended : List.of(api.call("commit", request), duplicate.join())) {
       if (!(ended instanceof ClientOutcome.Committed<JsonNode>(JsonNode response))) {
         return ended;
       }
-      versions.add(response.required("version").asText());
+      // A replay returns the same commit timestamp, but negated, as an intermediate version.
+      versions.add(Math.abs(Long.parseLong(response.required("version").asText())));
     }
     completed++;
     if (!versions.getFirst().equals(versions.getLast())) {

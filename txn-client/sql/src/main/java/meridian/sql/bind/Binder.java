@@ -52,7 +52,8 @@ public final class Binder {
   final QueryBinder queries = new QueryBinder(this);
   final FromBinder tables = new FromBinder(this);
 
-  final Enums enums = new Enums(this); final SequenceReads sequenceReads = new SequenceReads(this);
+  final Enums enums = new Enums(this);
+  final SequenceReads sequenceReads = new SequenceReads(this);
 
   /// H2's names of the stored tables in FROM clauses, by their offsets.
   final Map<Integer, String> storedTables = new HashMap<>();

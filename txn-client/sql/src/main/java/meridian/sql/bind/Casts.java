@@ -1,16 +1,14 @@
 package meridian.sql.bind;
 
-import java.util.Set;
-
-import meridian.sql.syntax.Token;
-
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import meridian.sql.lower.Place;
 import meridian.sql.lower.Typed;
 import meridian.sql.syntax.Literals;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
 import meridian.sql.syntax.TypeName;
 import meridian.sql.types.Kind;
 import meridian.sql.types.Type;
@@ -18,9 +16,11 @@ import meridian.sql.types.Type;
 /// Explicit conversions.
 final class Casts {
   /// PostgreSQL's types that no value can have.
-private static final Set<String> MISSING_TYPES = Token.words("inet cidr macaddr xml point polygon varbit hstore citext int4range int8range numrange daterange tsrange tstzrange");
+  private static final Set<String> MISSING_TYPES =
+      Token.words(
+          "inet cidr macaddr xml point polygon varbit hstore citext int4range int8range numrange daterange tsrange tstzrange");
 
-private final Binder binder;
+  private final Binder binder;
 
   Casts(Binder binder) {
     this.binder = binder;
@@ -51,7 +51,11 @@ private final Binder binder;
   }
 
   private Type named(TypeName name) {
-if (binder.isGateway() && MISSING_TYPES.contains(name.name()) && binder.environment.names().enumType(name.parts()).isEmpty()) { throw SqlError.unsupported("the type " + name.name(), "use text or jsonb"); }
+    if (binder.isGateway()
+        && MISSING_TYPES.contains(name.name())
+        && binder.environment.names().enumType(name.parts()).isEmpty()) {
+      throw SqlError.unsupported("the type " + name.name(), "use text or jsonb");
+    }
     return binder
         .environment
         .names()
@@ -186,7 +190,11 @@ if (binder.isGateway() && MISSING_TYPES.contains(name.name()) && binder.environm
 
     return (to.isInteger()
             ? roundedToEven(value)
-                .map(even -> binder.isIn(Place.STATEMENT) ? binder.library("float_to_whole", Type.FLOAT8, value) : even)
+                .map(
+                    even ->
+                        binder.isIn(Place.STATEMENT)
+                            ? binder.library("float_to_whole", Type.FLOAT8, value)
+                            : even)
                 .orElse(value)
             : value)
         .cast(type, name);
@@ -195,7 +203,9 @@ if (binder.isGateway() && MISSING_TYPES.contains(name.name()) && binder.environm
   /// Rounds a float as PostgreSQL does, where that convention applies.
   Optional<Typed> roundedToEven(Typed value) {
     boolean isWhole = value.stored().isInteger() || value.sql().startsWith("MERIDIAN_ROUND_EVEN(");
-return value.kind().isFloat() && binder.isGateway() && (binder.isIn(Place.STATEMENT) || !isWhole)
+    return value.kind().isFloat()
+            && binder.isGateway()
+            && (binder.isIn(Place.STATEMENT) || !isWhole)
         ? Optional.of(Typed.of(Type.FLOAT8, "MERIDIAN_ROUND_EVEN(#)", value))
         : Optional.empty();
   }
@@ -286,8 +296,10 @@ return value.kind().isFloat() && binder.isGateway() && (binder.isIn(Place.STATEM
     if (value.kind() == Kind.VECTOR) {
       return Typed.of(Type.TEXT, "ARRAY_TO_STRING(#, ' ')", value);
     }
-    if (stored == Kind.JSON && binder.isGateway() && binder.isIn(Place.TABLE)) { return binder.library("json_output", Type.TEXT, value); }
-boolean differs =
+    if (stored == Kind.JSON && binder.isGateway() && binder.isIn(Place.TABLE)) {
+      return binder.library("json_output", Type.TEXT, value);
+    }
+    boolean differs =
         stored == Kind.BOOL
             || (stored.isNumber() && !stored.isInteger())
             || (binder.isGateway()

@@ -57,7 +57,8 @@ final class ChangeBinder {
     Sql bare =
         switch (change.action()) {
           case Statement.Insert insert -> {
-            Sql rows = assignments.insert(insert, "", outer); binder.sequenceReads.check(insert, change.target().name(), table.columns());
+            Sql rows = assignments.insert(insert, "", outer);
+            binder.sequenceReads.check(insert, change.target().name(), table.columns());
             conflict = insert.conflict().map(this::conflict);
             // ON CONFLICT DO NOTHING makes H2 skip each row that the table reports as a duplicate.
             yield Sql.of(

@@ -164,9 +164,16 @@ final class Coercion {
         && values.stream().anyMatch(one -> one.kind() == Kind.BPCHAR)) {
       return withChar(values, otherwise);
     }
-    if (binder.isGatewayStatement() && type.stored() == Kind.DAYS && Intervals.wouldCarryHours(values)) {
-return new Unified(Type.INTERVAL, values.stream().map(one -> one.literal().map(Typed::string).orElse(one).as(Type.INTERVAL)).toList()); }
-List<Typed> fitting = values.stream().map(one -> fits(one, type) ? one : Typed.NULL).toList();
+    if (binder.isGatewayStatement()
+        && type.stored() == Kind.DAYS
+        && Intervals.wouldCarryHours(values)) {
+      return new Unified(
+          Type.INTERVAL,
+          values.stream()
+              .map(one -> one.literal().map(Typed::string).orElse(one).as(Type.INTERVAL))
+              .toList());
+    }
+    List<Typed> fitting = values.stream().map(one -> fits(one, type) ? one : Typed.NULL).toList();
     Unified unified = unify(fitting);
     return new Unified(
         unified.type(),

@@ -105,8 +105,15 @@ final class Intervals {
     return value.kind().isInteger() ? value.cast(Type.of(Kind.DAYS), "INTERVAL DAY(18)") : value;
   }
 
-/// Whether all values are constants, and H2's type for days would turn 24 hours of one into a day.
-static boolean wouldCarryHours(List<Typed> values) {
-return values.stream().allMatch(one -> one.isNull() || (one.kind() == Kind.INTERVAL && one.literal().isPresent()))
-&& values.stream().flatMap(one -> one.literal().stream()).map(IntervalValue::parse).anyMatch(one -> one.justified().days() != one.days()); }
+  /// Whether all values are constants, and H2's type for days would turn 24 hours of one into a
+  /// day.
+  static boolean wouldCarryHours(List<Typed> values) {
+    return values.stream()
+            .allMatch(
+                one -> one.isNull() || (one.kind() == Kind.INTERVAL && one.literal().isPresent()))
+        && values.stream()
+            .flatMap(one -> one.literal().stream())
+            .map(IntervalValue::parse)
+            .anyMatch(one -> one.justified().days() != one.days());
+  }
 }

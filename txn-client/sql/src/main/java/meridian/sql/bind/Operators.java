@@ -3,7 +3,6 @@ package meridian.sql.bind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import meridian.sql.lower.Place;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
 import meridian.sql.syntax.SqlError;

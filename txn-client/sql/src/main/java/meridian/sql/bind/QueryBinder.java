@@ -213,9 +213,12 @@ final class QueryBinder {
               ? Type.UNKNOWN
               : binder.coercion.unify(values).type();
       if (binder.isGateway() && type.isMixedInterval() && !operator.equals("UNION ALL")) {
-// H2 would compare their texts.
-throw SqlError.unsupported(operator + " of intervals that may have both months and days", "use SELECT DISTINCT over UNION ALL, or EXISTS"); }
-// The value stands for those of all operands, and is never printed.
+        // H2 would compare their texts.
+        throw SqlError.unsupported(
+            operator + " of intervals that may have both months and days",
+            "use SELECT DISTINCT over UNION ALL, or EXISTS");
+      }
+      // The value stands for those of all operands, and is never printed.
       fields.add(
           new Field(field.name(), new Source("").column("$" + fields.size(), type), field.label()));
     }

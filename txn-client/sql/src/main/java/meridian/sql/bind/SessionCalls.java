@@ -42,7 +42,8 @@ final class SessionCalls {
     return call.marked(Sql.Trait.SEQUENCE).marked(Sql.Trait.VOLATILE);
   }
 
-  Optional<Typed> call(String name, List<Typed> arguments) { binder.sequenceReads.note(name, arguments);
+  Optional<Typed> call(String name, List<Typed> arguments) {
+    binder.sequenceReads.note(name, arguments);
     return switch (name) {
       case "now", "transaction_timestamp", "statement_timestamp" ->
           Optional.of(

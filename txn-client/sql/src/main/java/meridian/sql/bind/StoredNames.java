@@ -1,9 +1,8 @@
 package meridian.sql.bind;
 
-import java.util.function.Predicate;
-
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Resolves the names of a statement, given as their dotted parts, to those under which H2 knows
 /// the objects.
@@ -38,6 +37,6 @@ public interface StoredNames {
 
   Optional<EnumLabels> enumType(List<String> name);
 
-/// Whether a column's default is the next value of a sequence whose stored name passes a test.
-boolean drawsFrom(List<String> table, String column, Predicate<String> sequence);
+  /// Whether a column's default is the next value of a sequence whose stored name passes a test.
+  boolean drawsFrom(List<String> table, String column, Predicate<String> sequence);
 }

@@ -150,9 +150,15 @@ final class TextCalls {
             && !pattern.has(Sql.Trait.VOLATILE)
             && !pattern.has(Sql.Trait.COLUMN);
     // A view keeps H2's operator if the pattern has a prefix that an index could find.
-if (binder.isGateway() && (binder.isIn(Place.TABLE) || !mayUseIndex || pattern.literal().orElse("").matches("(?s)[_%].*")) && !binder.isIn(Place.STATEMENT) && pattern.literal().orElse("").contains("_")) {
-return binder.library(ignoresCase ? "ilike" : "like", Type.BOOL, text, pattern, escape); }
-if (binder.isIn(Place.STATEMENT)
+    if (binder.isGateway()
+        && (binder.isIn(Place.TABLE)
+            || !mayUseIndex
+            || pattern.literal().orElse("").matches("(?s)[_%].*"))
+        && !binder.isIn(Place.STATEMENT)
+        && pattern.literal().orElse("").contains("_")) {
+      return binder.library(ignoresCase ? "ilike" : "like", Type.BOOL, text, pattern, escape);
+    }
+    if (binder.isIn(Place.STATEMENT)
         && (!mayUseIndex
             || pattern
                 .literal()

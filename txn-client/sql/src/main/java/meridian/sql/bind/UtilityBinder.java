@@ -28,7 +28,7 @@ import meridian.sql.types.Type;
 /// Binds the expressions and the query of a schema change or a setting.
 final class UtilityBinder {
   /// PostgreSQL's types that a cast accepts, but no column can have.
-private static final Set<String> MISSING_TYPES = Token.words("interval bit");
+  private static final Set<String> MISSING_TYPES = Token.words("interval bit");
 
   /// The clauses with which CREATE TABLE AS may not run its query.
   private static final Pattern SKIPS_QUERY =
@@ -299,8 +299,10 @@ private static final Set<String> MISSING_TYPES = Token.words("interval bit");
     if (type.enumName().isPresent() && !value.isNull()) {
       return binder.casts.convert(value, type);
     }
-    if (type.kind().isInteger()) { return binder.casts.roundedToEven(value).orElse(value); }
-boolean isParsed =
+    if (type.kind().isInteger()) {
+      return binder.casts.roundedToEven(value).orElse(value);
+    }
+    boolean isParsed =
         type.kind().hasDate()
             || type.kind() == Kind.JSON
             || type.kind() == Kind.BYTEA

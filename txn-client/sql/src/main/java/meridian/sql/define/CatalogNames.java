@@ -1,14 +1,12 @@
 package meridian.sql.define;
 
-import meridian.sql.catalog.Ddl;
-
-import java.util.function.Predicate;
-
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import meridian.sql.bind.StoredNames;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.DistinctNames;
 import meridian.sql.catalog.SearchPath;
@@ -106,8 +104,22 @@ public record CatalogNames(SearchPath path) implements StoredNames {
         .orElseThrow(() -> new SqlError("42S22", "Column \"" + name + "\" not found"));
   }
 
-@Override public boolean drawsFrom(List<String> table, String column, Predicate<String> sequence) {
-ColumnDefinition.Filling filling = path.catalog().table(relation(table)).flatMap(found -> found.columnNamed(column)).map(ColumnDefinition::filling).orElseGet(ColumnDefinition.Filling.Nothing::new);
-return path.catalog().all(Definition.Sequence.class).stream().filter(one -> sequence.test(one.name())).anyMatch(one ->
-filling instanceof ColumnDefinition.Filling.Identity identity ? identity.sequence() == one.number() : filling instanceof ColumnDefinition.Filling.Default(String sql) && sql.contains("NEXT VALUE FOR") && sql.contains(Ddl.quoted(one.name()))); }
+  @Override
+  public boolean drawsFrom(List<String> table, String column, Predicate<String> sequence) {
+    ColumnDefinition.Filling filling =
+        path.catalog()
+            .table(relation(table))
+            .flatMap(found -> found.columnNamed(column))
+            .map(ColumnDefinition::filling)
+            .orElseGet(ColumnDefinition.Filling.Nothing::new);
+    return path.catalog().all(Definition.Sequence.class).stream()
+        .filter(one -> sequence.test(one.name()))
+        .anyMatch(
+            one ->
+                filling instanceof ColumnDefinition.Filling.Identity identity
+                    ? identity.sequence() == one.number()
+                    : filling instanceof ColumnDefinition.Filling.Default(String sql)
+                        && sql.contains("NEXT VALUE FOR")
+                        && sql.contains(Ddl.quoted(one.name())));
+  }
 }

@@ -53,7 +53,8 @@ record TypeChanges(DefinitionChange change) {
       String type = CatalogNames.column(CatalogNames.table(after, table.name()), old.name()).type();
       boolean isUnsafe =
           change.profile() == Profile.GATEWAY
-              && (ColumnTypeChange.of(old.type(), type) instanceof ColumnTypeChange.Rewrite || (isPadded(old) && !type.equals(old.type())));
+              && (ColumnTypeChange.of(old.type(), type) instanceof ColumnTypeChange.Rewrite
+                  || (isPadded(old) && !type.equals(old.type())));
       for (ViewDefinition view : change.before().all(ViewDefinition.class)) {
         Optional<TableDefinition> owner = MaterializedViews.owner(change.before(), view);
         if ((isUnsafe || (owner.isPresent() && !type.equals(old.type())))
@@ -78,7 +79,9 @@ record TypeChanges(DefinitionChange change) {
     }
     for (ConstraintDefinition.Check check : table.constraints(ConstraintDefinition.Check.class)) {
       // H2 rounds a remainder to the type of its divisor, which was chosen for the old type.
-      if ((check.expression().contains("MOD(") || (isPadded(old) && check.expression().contains("RPAD("))) && reads(check.expression(), table, old)) {
+      if ((check.expression().contains("MOD(")
+              || (isPadded(old) && check.expression().contains("RPAD(")))
+          && reads(check.expression(), table, old)) {
         throw refusal(old, "the check " + ConstraintNames.shown(table, check.name()));
       }
     }
@@ -129,6 +132,8 @@ record TypeChanges(DefinitionChange change) {
                     && tokens.get(i).value().equalsIgnoreCase(name));
   }
 
-/// Whether a column is a CHAR(n), which stored expressions pad to its length.
-private static boolean isPadded(ColumnDefinition column) { return column.type().matches("CHARACTER(\\(\\d+\\))?"); }
+  /// Whether a column is a CHAR(n), which stored expressions pad to its length.
+  private static boolean isPadded(ColumnDefinition column) {
+    return column.type().matches("CHARACTER(\\(\\d+\\))?");
+  }
 }

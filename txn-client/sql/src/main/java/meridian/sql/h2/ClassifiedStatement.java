@@ -194,4 +194,9 @@ public record ClassifiedStatement(
   public boolean hasAction(Class<? extends SchemaAction> action) {
     return translation.actions().stream().anyMatch(action::isInstance);
   }
+
+  /// Whether it calls a function that locks or notifies, which cannot run on a snapshot.
+  public boolean hasEffects() {
+    return mayLockRows() && h2Sql().contains(EffectFunctions.ALIAS + "(");
+  }
 }

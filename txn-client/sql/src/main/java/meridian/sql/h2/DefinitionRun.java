@@ -1,15 +1,5 @@
 package meridian.sql.h2;
 
-import meridian.sql.syntax.SchemaAction;
-
-import org.h2.value.DataType;
-
-import org.h2.value.Value;
-
-import org.h2.table.Column;
-
-import org.h2.table.Table;
-
 import java.sql.SQLException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -26,10 +16,15 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.define.CatalogNames;
 import meridian.sql.define.DefinitionChange;
 import meridian.sql.lower.BoundKeys;
+import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.types.Type;
 import org.h2.api.ErrorCode;
 import org.h2.message.DbException;
+import org.h2.table.Column;
+import org.h2.table.Table;
+import org.h2.value.DataType;
+import org.h2.value.Value;
 
 /// Applies a [DefinitionChange] to an engine, and maintains the partial and expression indexes,
 /// which H2 does not know how to create or copy.
@@ -51,7 +46,10 @@ final class DefinitionRun {
       engine.execute(sql);
     }
     change.bound().index().ifPresent(this::create);
-if (change.bound().statement().actions().contains(new SchemaAction.Materialize(true)) && !change.bound().statement().createsSubject()) { checkRefreshedTypes(engine.table(change.bound().subject()).orElseThrow()); }
+    if (change.bound().statement().actions().contains(new SchemaAction.Materialize(true))
+        && !change.bound().statement().createsSubject()) {
+      checkRefreshedTypes(engine.table(change.bound().subject()).orElseThrow());
+    }
   }
 
   Catalog completed(Catalog extracted) {
@@ -174,13 +172,26 @@ if (change.bound().statement().actions().contains(new SchemaAction.Materialize(t
     return false;
   }
 
-/// Refuses a refresh that would round values, because a view that the query reads has been replaced.
-private void checkRefreshedTypes(KvTable table) {
-Table query = table.getSchema().getTableOrView(engine.session(), MaterializedViews.queryName(table.getName()));
-for (Column given : query.getColumns()) {
-Column column = table.getColumn(given.getColumnId());
-int type = column.getType().getValueType();
-boolean isWider = Value.getHigherOrder(type, given.getType().getValueType()) != type || (type == Value.NUMERIC && given.getType().getScale() > column.getType().getScale());
-if (isWider && !DataType.isCharacterStringType(type)) {
-throw new SqlError("0A000", "the query of materialized view %s now gives column %s the wider type %s: drop the materialized view, and create it again".formatted(table.getName(), column.getName(), given.getType().getTraceSQL())); } } }
+  /// Refuses a refresh that would round values, because a view that the query reads has been
+  /// replaced.
+  private void checkRefreshedTypes(KvTable table) {
+    Table query =
+        table
+            .getSchema()
+            .getTableOrView(engine.session(), MaterializedViews.queryName(table.getName()));
+    for (Column given : query.getColumns()) {
+      Column column = table.getColumn(given.getColumnId());
+      int type = column.getType().getValueType();
+      boolean isWider =
+          Value.getHigherOrder(type, given.getType().getValueType()) != type
+              || (type == Value.NUMERIC
+                  && given.getType().getScale() > column.getType().getScale());
+      if (isWider && !DataType.isCharacterStringType(type)) {
+        throw new SqlError(
+            "0A000",
+            "the query of materialized view %s now gives column %s the wider type %s: drop the materialized view, and create it again"
+                .formatted(table.getName(), column.getName(), given.getType().getTraceSQL()));
+      }
+    }
+  }
 }

@@ -88,7 +88,7 @@ final class JsonLibrary {
                 ? in.get(0)
                 : value(array(Stream.of(json(in)))));
     strict("json_output", in -> Literals.jsonb(in.text(0)));
-strict("json_pretty", in -> pretty(json(in), "\n"));
+    strict("json_pretty", in -> pretty(json(in), "\n"));
     strict(
         "json_merge",
         in -> {
