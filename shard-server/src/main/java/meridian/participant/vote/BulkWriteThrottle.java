@@ -1,9 +1,11 @@
 package meridian.participant.vote;
 
+import meridian.commit.ParticipantMessage.PrepareTxn;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.TxnPart;
 import meridian.model.Write;
+import meridian.participant.group.Settings;
 
 /// Slows large writes to keys that a migration is copying (rule H15). A load is cheaper than a
 /// copy, so it would otherwise outrun the split that it has caused.
@@ -21,9 +23,17 @@ public final class BulkWriteThrottle {
   /// a stalled copy delays nothing.
   private static final long DELAY_MILLIS_MAX = 1_000;
 
+  /// The longest delay on the fast path. A retry must be admitted before an elector reports its
+  /// tentative vote, which aborts the transaction (rule E5).
+  private final long fastDelayMillisMax;
+
   private KeyRange keys = KeyRange.NONE;
   private Timestamp until = Timestamp.ZERO;
   private long balanceBytes;
+
+  BulkWriteThrottle(Settings settings) {
+    this.fastDelayMillisMax = Math.min(DELAY_MILLIS_MAX, settings.orphanMicros() / 1_000 / 2);
+  }
 
   /// Notes a chunk of a copy that has not caught up.
   public void copied(KeyRange moving, long bytes, Timestamp clock) {
@@ -33,7 +43,8 @@ public final class BulkWriteThrottle {
   }
 
   /// Returns whether a part may be voted on now, and if so charges it.
-  boolean tryAdmit(TxnPart part, Timestamp clock) {
+  boolean tryAdmit(PrepareTxn request, Timestamp clock) {
+    TxnPart part = request.part();
     if (!clock.isBefore(until) || part.sizeBytes() < LARGE_BYTES) {
       return true;
     }
@@ -47,15 +58,17 @@ public final class BulkWriteThrottle {
     if (bytes < LARGE_BYTES) {
       return true;
     }
-    if (balanceBytes <= 0 && mayWait(part, clock)) {
+    if (balanceBytes <= 0 && mayWait(request, clock)) {
       return false;
     }
     balanceBytes = Math.max(balanceBytes - bytes, -BALANCE_BYTES_MAX);
     return true;
   }
 
-  private static boolean mayWait(TxnPart part, Timestamp clock) {
-    return clock.isBefore(part.ts().plusMillis(DELAY_MILLIS_MAX))
+  private boolean mayWait(PrepareTxn request, Timestamp clock) {
+    TxnPart part = request.part();
+    long delayMillis = request.fast() ? fastDelayMillisMax : DELAY_MILLIS_MAX;
+    return clock.isBefore(part.ts().plusMillis(delayMillis))
         && clock.plusMillis(DELAY_MILLIS_MAX).isBefore(part.deadline());
   }
 }

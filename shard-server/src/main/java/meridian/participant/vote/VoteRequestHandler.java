@@ -128,7 +128,7 @@ public final class VoteRequestHandler {
       busy(part, from, "its replicas do not keep up with its log", out);
     } else if (!group.hasMemoryForWrites() && Write.needRoom(part.writes())) {
       busy(part, from, "the disk of its leader does not keep up with the writes", out);
-    } else if (!leading.bulkWrites().tryAdmit(part, clock)) {
+    } else if (!leading.bulkWrites().tryAdmit(m, clock)) {
       busy(part, from, "a split or merge does not keep up with the writes", out);
     } else {
       vote(leading, m, from, clock, out);

@@ -71,7 +71,7 @@ public final class Voter {
 
   private final KeyReservations reservations;
   private final TurnQueues turns = new TurnQueues();
-  private final BulkWriteThrottle bulkWrites = new BulkWriteThrottle();
+  private final BulkWriteThrottle bulkWrites;
   private final IncrementalValidations validations;
 
   /// The waiting transactions that may be unblocked.
@@ -109,6 +109,7 @@ public final class Voter {
     this.shardState = shardState;
     this.claims =
         new LeaderlessClaims(group, this, new UnloggedVoteValidator(shardState, tail, floors));
+    this.bulkWrites = new BulkWriteThrottle(settings);
     this.sweeper = new TombstoneSweeper(group, shardState, this);
   }
 

@@ -160,6 +160,26 @@ class MigrationTest {
     assertFalse(isDelayed("h6", large), "the copy has stalled");
   }
 
+  /// H15, E5: an elector's report of its tentative vote would abort every delayed attempt.
+  @Test
+  void aDelayedFastWriteIsAdmittedBeforeItsElectorsReportIt() {
+    String large = "v".repeat(900_000);
+    IntStream.range(0, 10).forEach(i -> fixture.written("g" + i, large));
+    begin(PLANNED);
+    assertFalse(isDelayed("h1", large));
+    TxnPart part = fixture.part(fixture.txn(), List.of(), put("h2", large));
+    fixture.prepareFast(part);
+    fixture.takeOne(CoordinatorMessage.Busy.class);
+
+    // A distant coordinator's last retry before the report.
+    fixture.skip(Settings.DEFAULT.orphanMicros() - 300_000);
+    fixture.prepareFast(part);
+    fixture.skip(300_000);
+    fixture.from(PEER, new QueryOrFence(SHARD, part.txn(), part.participants(), SHARD));
+    assertEquals(Optional.empty(), fixture.refusal(part.txn()));
+    assertTrue(fixture.isPrepared(part.txn()));
+  }
+
   private boolean isDelayed(String key, String value) {
     fixture.prepare(fixture.part(fixture.txn(), List.of(), put(key, value)));
     return !fixture.take(CoordinatorMessage.Busy.class).isEmpty();
