@@ -44,6 +44,7 @@ final class LmdbCursor implements Cells.Writer, AutoCloseable {
 
   @Override
   public boolean seek(byte[] name) {
+    readAhead.searching();
     return cursor.get(in(name), GetOp.MDB_SET_RANGE);
   }
 
@@ -143,7 +144,7 @@ final class LmdbCursor implements Cells.Writer, AutoCloseable {
 
   @Override
   public boolean putCopyIfAbsent(byte[] name, byte[] buffer, int length) {
-    readAhead.reset(); // The steps that verify insertions are no scan.
+    readAhead.inserting();
 
     try {
       // Insert through the cursor, which checks its current page first: a flush writes in name

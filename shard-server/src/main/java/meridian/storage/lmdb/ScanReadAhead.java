@@ -34,6 +34,7 @@ final class ScanReadAhead {
 
   private final Loader loader;
   private int steps;
+  private int insertionsSinceSearch;
   private long left;
   private long runStart;
   private long runEnd;
@@ -51,6 +52,18 @@ final class ScanReadAhead {
   void reset() {
     steps = 0;
     runEnd = 0;
+  }
+
+  void searching() {
+    insertionsSinceSearch = 0;
+  }
+
+  /// Notes an insertion. Many without a search fill a gap, and the steps that verify them are no
+  /// scan. Overwrites search for each key, and do read the stored pages.
+  void inserting() {
+    if (++insertionsSinceSearch > STEPS_MIN) {
+      reset();
+    }
   }
 
   /// Notes that the cursor is about to leave the cell with this content.

@@ -55,6 +55,21 @@ final class ScanReadAheadTest {
   }
 
   @Test
+  void overwritesReadAheadButInsertionsIntoAGapDoNot() {
+    for (int page = 0; page < 50; page++) {
+      readAhead.inserting();
+      step(file.slice(page * PAGE, 1000));
+    }
+    assertEquals(0, requests);
+    for (int page = 0; page < 50; page++) {
+      readAhead.searching();
+      readAhead.inserting();
+      step(file.slice(page * PAGE, 1000));
+    }
+    assertTrue(loaded.get(50));
+  }
+
+  @Test
   void onlyALargeContentIsRequestedAtOnce() {
     readAhead.beforeCopy(file, 0, PAGE);
     readAhead.beforeCopy(file, PAGE, 100 * PAGE);
