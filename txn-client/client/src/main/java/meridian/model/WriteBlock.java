@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// Internal: many puts in one immutable array, so that bulk data needs no objects per row. The keys
 /// ascend strictly, keys and values are within their [Limits], and no value has a lifetime.
 ///
+/// A block always holds all writes of its part. Code that installs one relies on the absence of
+/// range deletions.
+///
 /// A block equals the list of its puts, and any code may treat it as one. Since [#get] copies a
 /// row, code that runs for every commit uses the block's other methods, or those of [Write].
 public final class WriteBlock extends AbstractList<Write> implements RandomAccess {
