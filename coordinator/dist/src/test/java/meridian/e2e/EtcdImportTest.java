@@ -208,6 +208,25 @@ class EtcdImportTest {
   }
 
   @Test
+  void aLateDeletionPreventsACutoverUnlessItsLeaseHasEnded() throws Exception {
+    long lease = etcd.grant(600);
+    etcd.put(List.of("b", "c"), "up", lease);
+    etcd.put(List.of("a", "d"), "1", 0);
+    assertExit(0, start());
+
+    rewindTo("CONVERTING_LEASES");
+    etcd.call("kv/deleterange", EtcdProcess.prefix("b"));
+    assertExit(2, start("--cutover"), "a deletion of b");
+    etcd.call("lease/revoke", Map.of("ID", lease));
+    assertExit(0, start("--cutover"));
+    assertEquals("absent", value("b"));
+
+    rewindTo("CONVERTING_LEASES");
+    etcd.call("kv/deleterange", EtcdProcess.prefix("d"));
+    assertExit(2, start("--cutover"), "a deletion of d");
+  }
+
+  @Test
   void aCompactionMattersOnlyIfThePrefixHasChanged() throws Exception {
     etcd.put("p/a", "1");
     follow("--prefix=p/").close();

@@ -10,6 +10,7 @@ import meridian.backup.Ticker;
 import meridian.backup.etcd.ImportState.Phase;
 import meridian.backup.etcd.source.CompactedException;
 import meridian.backup.etcd.source.EtcdClient;
+import meridian.backup.etcd.source.EtcdEntry;
 import meridian.backup.etcd.source.EtcdScan;
 import meridian.exit.ExitCode;
 import meridian.model.Key;
@@ -300,7 +301,7 @@ public final class EtcdImport {
     return totals;
   }
 
-  /// Describes a change in etcd after the imported revision. Deletions of leased keys do not count,
+  /// Describes a change in etcd after the imported revision. The end of a lease does not count,
   /// since leases keep expiring after their holders have stopped.
   private Optional<String> laterChange(Comparison.Totals imported) {
     long revision = target.state().revision();
@@ -308,20 +309,40 @@ public final class EtcdImport {
     if (current == revision) {
       return Optional.empty();
     }
-    long permanent = 0;
-    EtcdScan scan = etcd.scan(keys, current);
+    long remaining = 0;
+    EtcdScan scan = etcd.scanKeys(keys, current);
     for (var entry = scan.next(); entry.isPresent(); entry = scan.next()) {
       if (entry.get().revision() > revision) {
         return Optional.of(
             "etcd has a write of %s after revision %d".formatted(entry.get().key(), revision));
       }
-      if (!entry.get().isLeased() && ImportScope.complaintAbout(entry.get().row()).isEmpty()) {
-        permanent++;
+      remaining++;
+    }
+    return remaining == imported.keys() + imported.skipped()
+        ? Optional.empty()
+        : deletedKey(revision, current)
+            .map(key -> "etcd has a deletion of %s after revision %d".formatted(key, revision));
+  }
+
+  /// Finds an imported key that was deleted, other than with its lease, between two revisions
+  /// without puts.
+  private Optional<Key> deletedKey(long from, long to) {
+    EtcdScan before = etcd.scan(keys, from);
+    EtcdScan after = etcd.scanKeys(keys, to);
+    Optional<EtcdEntry> kept = after.next();
+    long endedLease = 0; // saves a call for each further key of that lease
+    for (var next = before.next(); next.isPresent(); next = before.next()) {
+      EtcdEntry entry = next.get();
+      if (kept.isPresent() && kept.get().key().equals(entry.key())) {
+        kept = after.next();
+      } else if (entry.isLeased()
+          && (entry.lease() == endedLease || etcd.remaining(entry.lease()).isEmpty())) {
+        endedLease = entry.lease();
+      } else if (ImportScope.complaintAbout(entry.row()).isEmpty()) {
+        return Optional.of(entry.key());
       }
     }
-    return permanent == imported.keys() - imported.leased()
-        ? Optional.empty()
-        : Optional.of("etcd has a deletion after revision " + revision);
+    return Optional.empty();
   }
 
   private Summary finish(Comparison.Totals totals) {
