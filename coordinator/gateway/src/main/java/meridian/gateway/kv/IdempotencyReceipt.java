@@ -129,11 +129,10 @@ record IdempotencyReceipt(Key key, ByteString requestHash, Optional<ClusterEpoch
   }
 
   /// Like [#tryProgram], for steps that return nothing.
-  Optional<WriteCallResult> tryUpdate(
-      Database db, List<Step> work, Map<String, Value> arguments, Message type) {
+  Optional<WriteCallResult> tryUpdate(Database db, List<Step> work, Message type) {
     Message stored =
         type.toBuilder().setField(MessageFields.field(type, "version"), SHARED_COMMIT).build();
-    return tryProgram(db, work, arguments, Syntax.value(Value.wrap(stored.toByteArray())))
+    return tryProgram(db, work, Syntax.value(Value.wrap(stored.toByteArray())))
         .map(result -> new WriteCallResult(type, result));
   }
 
@@ -142,8 +141,7 @@ record IdempotencyReceipt(Key key, ByteString requestHash, Optional<ClusterEpoch
   ///
   /// @param response computes the encoded response after the steps
   /// @return empty if nothing was written, in which case the caller must fall back to [#execute]
-  Optional<Result<Returned>> tryProgram(
-      Database db, List<Step> work, Map<String, Value> arguments, Datum response) {
+  Optional<Result<Returned>> tryProgram(Database db, List<Step> work, Datum response) {
     if (firstEpoch.isPresent()) {
       return Optional.empty(); // a program cannot check the epoch
     }
@@ -156,7 +154,7 @@ record IdempotencyReceipt(Key key, ByteString requestHash, Optional<ClusterEpoch
             Syntax.value(Value.wrap(requestHash.concat(SUCCEEDED).toByteArray())).join(response)));
     steps.add(Syntax.expire(key, LIFETIME));
     try {
-      return Optional.of(db.execute(new Program(Program.VERSION, steps), arguments));
+      return Optional.of(db.execute(new Program(Program.VERSION, steps), Map.of()));
     } catch (UnknownOutcomeException unknown) {
       throw unknownOutcome();
     } catch (PermanentException noEffect) {

@@ -79,12 +79,11 @@ record IdempotentAdd(Database db, Mutation.Add add, IdempotencyReceipt receipt) 
   }
 
   WriteCallResult execute() {
-
     var steps = new ArrayList<>(add.program().steps());
     steps.add(let(SUM, Syntax.get(add.key())));
     steps.addAll(ENCODING);
     return receipt
-        .tryProgram(db, steps, Map.of(), name(RESPONSE))
+        .tryProgram(db, steps, name(RESPONSE))
         .map(result -> new WriteCallResult(response(result.value()), result))
         .orElseGet(this::transact);
   }

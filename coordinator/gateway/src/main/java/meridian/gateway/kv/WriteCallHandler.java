@@ -65,7 +65,8 @@ record WriteCallHandler(Database db, String user) {
             receipt ->
                 commit
                     .asProgram()
-                    .flatMap(steps -> receipt.tryUpdate(db, steps, Map.of(), response))
+                    .filter(_ -> mayShareVersion(request))
+                    .flatMap(steps -> receipt.tryUpdate(db, steps, response))
                     .orElseGet(() -> receipt.execute(db, response, work)))
         .or(
             () ->
@@ -74,6 +75,12 @@ record WriteCallHandler(Database db, String user) {
                     .map(batch -> new WriteCallResult(response, db.execute(batch))))
         .orElseGet(() -> transact(work))
         .complete(db);
+  }
+
+  /// Whether a commit with an id may get an intermediate [Version]. Callers of release 0.3.0, which
+  /// lacks `writes`, rely on an exact version that a repeat returns too.
+  private static boolean mayShareVersion(Message request) {
+    return request instanceof CommitRequest commit && commit.getWritesCount() > 0;
   }
 
   Message add(AddRequest request) {
@@ -127,43 +134,21 @@ record WriteCallHandler(Database db, String user) {
 
   /// Runs a program, at most once if the request has an id.
   ///
-  /// @param source supplies the program. It may fail for a repeated request, whose procedure may
-  ///   have been removed
+  /// @param source supplies the program. It is not called for a repeated request, whose procedure
+  ///   may have been removed
   private Message execute(
       Message request, Supplier<ProgramCall> source, Function<Returned, Message> respond) {
     return IdempotencyReceipt.of(user, request)
         .map(
             receipt ->
-                tryOnServers(receipt, source)
-                    .orElseGet(
-                        () ->
-                            receipt.execute(
-                                db,
-                                ProgramResponse.getDefaultInstance(),
-                                tx ->
-                                    respond.apply(
-                                        LocalPrograms.run(
-                                            tx, source.get(), Mutation::checkWritable)))))
+                receipt.execute(
+                    db,
+                    ProgramResponse.getDefaultInstance(),
+                    tx ->
+                        respond.apply(
+                            LocalPrograms.run(tx, source.get(), Mutation::checkWritable))))
         .orElseGet(() -> execute(source.get(), respond))
         .complete(db);
-  }
-
-  /// Runs a program together with its receipt on the servers, where it queues instead of
-  /// conflicting. That excludes a program that returns values, because it could not encode them for
-  /// the receipt.
-  private Optional<WriteCallResult> tryOnServers(
-      IdempotencyReceipt receipt, Supplier<ProgramCall> source) {
-    ProgramCall call;
-    try {
-      call = source.get();
-      call.footprint().writes().forEach(Mutation::checkWritable);
-    } catch (CallFailure | PermanentException refused) {
-      return Optional.empty(); // the transaction reports this, unless it finds a receipt
-    }
-    return call.mayStray() || !call.program().returnedNames().isEmpty()
-        ? Optional.empty()
-        : receipt.tryUpdate(
-            db, call.program().steps(), call.arguments(), ProgramResponse.getDefaultInstance());
   }
 
   /// Runs a program, normally on the servers. If its keys depend on the values that it reads, it

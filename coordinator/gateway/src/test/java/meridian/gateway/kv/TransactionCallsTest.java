@@ -130,22 +130,17 @@ class TransactionCallsTest extends TwoGateways {
         var threads = Executors.newFixedThreadPool(4)) {
       Callable<Boolean> update =
           () -> {
-            Map.of(
-                    "commit",
-                    "{'add': [{'key': '0hot', 'delta': 1}]",
-                    "run",
-                    "{'program': 'add k 1', 'arguments': {'k': '0hot'}")
-                .forEach(
-                    (call, fields) -> {
-                      String body = fields + ", 'requestId': '" + UUID.randomUUID() + "'";
-                      String version = own.client.ok(call, body + "}").getString("version");
-                      JsonObject repeat = api.ok(call, body + ", 'firstEpoch': '" + epoch + "'}");
-                      assertEquals("-" + version.replace("-", ""), repeat.getString("version"));
-                      assertEquals(epoch, repeat.getString("epoch"));
-                    });
+            String body =
+                "{'writes': [{'add': {'key': '0hot', 'delta': 1}}], 'requestId': '"
+                    + UUID.randomUUID()
+                    + "'";
+            String version = own.client.ok("commit", body + "}").getString("version");
+            JsonObject repeat = api.ok("commit", body + ", 'firstEpoch': '" + epoch + "'}");
+            assertEquals("-" + version.replace("-", ""), repeat.getString("version"));
+            assertEquals(epoch, repeat.getString("epoch"));
             return true;
           };
-      for (var done : threads.invokeAll(Collections.nCopies(8, update))) {
+      for (var done : threads.invokeAll(Collections.nCopies(16, update))) {
         done.get();
       }
     }
@@ -212,5 +207,21 @@ class TransactionCallsTest extends TwoGateways {
           .findFirst()
           .orElseThrow();
     }
+  }
+
+  @Test
+  void aRepeatOfAReleasedRequestReturnsTheVersionOfItsRow() {
+    Map.of(
+            "commit",
+            "{'add': [{'key': '0same', 'delta': 1}], 'requestId': 'same-commit'}",
+            "run",
+            "{'program': 'add k 1', 'arguments': {'k': '0same'}, 'requestId': 'same-run'}")
+        .forEach(
+            (call, body) -> {
+              String version = api.ok(call, body).getString("version");
+              assertEquals(version, other.ok(call, body).getString("version"));
+              assertEquals(
+                  List.of(version), column(api.ok("get", "{'keys': ['0same']}"), "version"));
+            });
   }
 }
