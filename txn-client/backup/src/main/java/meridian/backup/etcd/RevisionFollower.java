@@ -22,10 +22,6 @@ final class RevisionFollower {
   private static final Duration TICK = Duration.ofMillis(500);
   private static final long REPORT_NANOS = 5_000_000_000L;
 
-  /// Beyond this lag in revisions, several share a transaction. Commits are sequential, so a busy
-  /// etcd would otherwise outrun them.
-  private static final long LAG_MAX = 1_000;
-
   /// The pause between scans of an idle prefix, as a multiple of a scan's duration.
   private static final int SCAN_PAUSE_FACTOR = 100;
 
@@ -35,6 +31,7 @@ final class RevisionFollower {
   private final boolean skipsBad;
   private final PrintWriter err;
   private final PendingWrites writes = new PendingWrites();
+  private final Backlog backlog = new Backlog();
 
   /// The last revision that was received completely.
   private long received;
@@ -117,7 +114,7 @@ final class RevisionFollower {
   private void complete(long revision) {
     received = revision;
     isWithinRevision = false;
-    if (etcdRevision - revision <= LAG_MAX || writes.isFullBatch()) {
+    if (!backlog.isLate(revision) || writes.isFullBatch()) {
       commit();
     }
     tick();
@@ -171,6 +168,7 @@ final class RevisionFollower {
     target.confirm();
     etcdRevision = etcd.revision(keys); // also detects a dead connection
     long now = System.nanoTime();
+    backlog.observe(etcdRevision, now);
     nextTickNanos = now + TICK.toNanos();
     String status =
         "following etcd: applied revision %d of %d"
