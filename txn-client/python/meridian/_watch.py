@@ -58,12 +58,12 @@ class _Stream:
         self._closed = threading.Event()
         self._reading = threading.Lock()
         self._open()
-        transport.on_close.add(self.close)
+        transport.resources[id(self)] = self
 
     def close(self) -> None:
         """Ends the iteration. Any thread may call it."""
         self._closed.set()
-        self._transport.on_close.discard(self.close)
+        self._transport.resources.pop(id(self), None)
         if self._reading.acquire(blocking=False):
             if not self._is_broken:
                 self._exchange.close()

@@ -9,7 +9,7 @@ import {
   type Range,
   type Value,
 } from "./data.js";
-import { ConflictError, MeridianError, UnavailableError } from "./errors.js";
+import { ConflictError, invalid, MeridianError, UnavailableError } from "./errors.js";
 import type { Fence } from "./lease.js";
 import type { Fields, ReadResponses } from "./messages.js";
 import { type Read, Reader } from "./reader.js";
@@ -31,6 +31,7 @@ export class Transaction extends Reader {
   #hold = "";
   #lastReadForUpdate: Promise<unknown> = Promise.resolve();
   #failure: MeridianError | undefined;
+  #runningReads = 0;
   #hasEnded = false;
 
   private constructor(transport: Transport) {
@@ -101,7 +102,8 @@ export class Transaction extends Reader {
         return this.#read(call, { ...request, ...holding, pending });
       });
       if (forUpdate) this.#lastReadForUpdate = Promise.allSettled([response]);
-      return response;
+      this.#runningReads++;
+      return response.finally(() => this.#runningReads--);
     };
   }
 
@@ -124,6 +126,10 @@ export class Transaction extends Reader {
   /** Validates the reads, and with `commit` also applies the writes. */
   async #end(commit: boolean): Promise<void> {
     this.#hasEnded = true;
+    if (commit && this.#runningReads > 0) {
+      // The writes that follow such a read would be missing from the commit.
+      this.#failure ??= invalid("the function returned before one of its reads: await them all");
+    }
     const hold = this.#hold;
     if (this.#failure) {
       if (hold) await this.#transport.cleanUp("release", { hold }, RELEASE_MS);

@@ -10,11 +10,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import meridian.conformance.Driver.Failed;
 import meridian.conformance.Driver.Handle;
+import meridian.launch.ChildProcess;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -216,5 +219,87 @@ class ClientProtocolIT {
           // The client insists on TLS, which the scripted gateway lacks.
           assertFails("UNAVAILABLE", () -> driver.connect(other, "timeout", 1));
         });
+  }
+
+  @Test
+  void aMissingAwaitDoesNotCommitHalfOfATransaction() throws Exception {
+    try (var gateway = new ScriptedGateway()) {
+      gateway.on("commit", success("'version':'1'"));
+      run(
+          Language.TYPESCRIPT,
+          "main.mjs",
+          gateway,
+          """
+    import assert from "node:assert";
+    import { Client } from "meridian-client";
+    const db = await Client.connect(process.env.GATEWAYS);
+    await assert.rejects(db.transact((tx) => {
+      tx.add("alice", -1);
+      tx.getNumber("bob").then((balance) => tx.put("bob", balance + 1n), () => {});
+    }), /await them all/);
+    await db.close();
+    """);
+      assertEquals(List.of(), gateway.requests("commit"));
+    }
+  }
+
+  @Test
+  void aForkedChildNeitherHoldsNorEndsALease() throws Exception {
+    try (var gateway = new ScriptedGateway()) {
+      List.of("grant", "keepalive", "revoke")
+          .forEach(call -> gateway.on(call, success(LONG_LEASE)));
+      run(
+          Language.PYTHON,
+          "main.py",
+          gateway,
+          """
+    import meridian, os
+    db = meridian.Client(os.environ["GATEWAYS"])
+    lease = db.lease()
+    if os.fork() == 0:
+        held = lease.held
+        db.close()
+        os._exit(held)
+    assert os.wait()[1] == 0 and lease.held
+    """);
+      assertEquals(List.of(), gateway.requests("revoke"));
+    }
+  }
+
+  @Test
+  void anAbandonedWatchClosesItsConnection() throws Exception {
+    try (var gateway = new ScriptedGateway()) {
+      gateway.on("watch", request -> request.stream(200, "{'token':'t0'}\n"));
+      run(
+          Language.PYTHON,
+          "main.py",
+          gateway,
+          """
+    import gc, meridian, os
+    db = meridian.Client(os.environ["GATEWAYS"])
+    before = len(os.listdir("/dev/fd"))
+    for _ in range(10):
+        db.watch("k")
+    gc.collect()
+    assert len(os.listdir("/dev/fd")) <= before
+    """);
+    }
+  }
+
+  /// Runs a program that must succeed, for behavior that only one language has.
+  private static void run(Language language, String file, ScriptedGateway gateway, String code)
+      throws Exception {
+    Installation installation =
+        Installation.all().stream()
+            .filter(one -> one.language() == language)
+            .findFirst()
+            .orElseThrow();
+    Path folder = Files.createTempDirectory(installation.folder(), "program");
+    Files.writeString(folder.resolve(file), code);
+    ProcessBuilder command = installation.command(folder.getFileName().toString());
+    command.environment().put("GATEWAYS", gateway.addresses());
+    try (var child = ChildProcess.start(command, folder.resolve("log"))) {
+      assertEquals(0, child.process().waitFor(), child::logTail);
+    }
   }
 }
