@@ -57,7 +57,7 @@ record NonBlockingCallHandler(
 
   private Future<Message> get(GetRequest request) {
     List<Key> keys = ReadCallHandler.keys(request);
-    ReadOptions how = ReadCallHandler.options(request.getReads());
+    ReadOptions how = ReadCallHandler.options(db, request.getReads());
     var reads = new ReadCallHandler(db, allowance);
     Future<List<Optional<Entry>>> found =
         loop.fromCallback(done -> session.getAll(keys, how, done));

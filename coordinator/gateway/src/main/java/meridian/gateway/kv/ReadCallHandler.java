@@ -20,10 +20,13 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Loops;
+import meridian.model.Timestamp;
 import meridian.txn.ParkedTurns;
 
 /// Implements the Get call.
 record ReadCallHandler(Database db, CallMemoryBudget allowance) {
+  private static final long CLOCK_SKEW_MILLIS = 1_000;
+
   GetResponse get(GetRequest request) {
     List<Key> keys = keys(request);
     var pending = new PendingWrites(request.getPendingList());
@@ -35,7 +38,7 @@ record ReadCallHandler(Database db, CallMemoryBudget allowance) {
         response(
             request,
             keys,
-            db.reading(options(request.getReads()), tx -> read(tx, keys, request)),
+            db.reading(options(db, request.getReads()), tx -> read(tx, keys, request)),
             pending);
     if (hold.isPresent()) {
       db.stateless().extend(hold.get().turns());
@@ -128,13 +131,21 @@ record ReadCallHandler(Database db, CallMemoryBudget allowance) {
     return keys;
   }
 
-  static ReadOptions options(String text) {
+  /// A snapshot with every acknowledged write, as for a backup. Its first read waits until its
+  /// timestamp has passed. A learner promises no freshness.
+  private static ReadOptions freshSnapshot(Database db) {
+    return db.isOnLearner()
+        ? ReadOptions.stale(Duration.ZERO)
+        : ReadOptions.at(Timestamp.max(db.now().plusMillis(CLOCK_SKEW_MILLIS), db.seen()));
+  }
+
+  static ReadOptions options(Database db, String text) {
     String[] words = text.toLowerCase(Locale.ROOT).split(" ", 2);
     return switch (words.length == 1 ? words[0] : words[0] + " _") {
       case "", "strict" -> ReadOptions.STRICT;
       case "now" -> ReadOptions.NOW;
       case "session" -> ReadOptions.SESSION;
-      case "snapshot" -> ReadOptions.stale(Duration.ZERO);
+      case "snapshot" -> freshSnapshot(db);
       case "nearest" -> ReadOptions.NEAREST;
       case "stale _" -> ReadOptions.stale(MessageFields.duration("reads", words[1]));
       case "max-staleness _" -> ReadOptions.maxStaleness(MessageFields.duration("reads", words[1]));

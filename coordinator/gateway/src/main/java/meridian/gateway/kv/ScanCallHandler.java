@@ -28,7 +28,7 @@ record ScanCallHandler(Database db, CallMemoryBudget allowance) {
   ScanResponse scan(ScanRequest request) {
     boolean isReverse = request.getReverse();
     PageToken from = start(request, isReverse);
-    ReadOptions how = from.reads(ReadCallHandler.options(request.getReads()));
+    ReadOptions how = from.reads(ReadCallHandler.options(db, request.getReads()));
     int limit = limit(request);
     var pending = new PendingWrites(request.getPendingList());
     int rows = pending.rowsToRead(from.rest(), limit);
@@ -60,7 +60,7 @@ record ScanCallHandler(Database db, CallMemoryBudget allowance) {
 
   CountResponse count(CountRequest request) {
     PageToken from = start(request, false);
-    ReadOptions how = from.reads(ReadCallHandler.options(request.getReads()));
+    ReadOptions how = from.reads(ReadCallHandler.options(db, request.getReads()));
     var pending = new PendingWrites(request.getPendingList());
     CountResponse.Builder response =
         how.reads() == TxnOptions.Reads.SNAPSHOT

@@ -224,4 +224,28 @@ class TransactionCallsTest extends TwoGateways {
                   List.of(version), column(api.ok("get", "{'keys': ['0same']}"), "version"));
             });
   }
+
+  @Test
+  void aCountThatRunsOutOfTimeContinuesInItsSnapshot() {
+    var batch = new Batch();
+    IntStream.range(0, 1_100).forEach(i -> batch.put(Key.utf8("c/" + i), Value.EMPTY));
+    db.batch(batch);
+    assertEquals(
+        List.of(""), column(api.ok("get", "{'keys': ['c/1'], 'reads': 'snapshot'}"), "value"));
+    // The wait for the snapshot takes half of this timeout. On a busy machine it may take all.
+    String count = "{'prefix': 'c/', 'reads': 'snapshot', ";
+    JsonObject first =
+        Stream.generate(() -> api.post("count", count + "'timeout': '2s'}"))
+            .filter(response -> response.statusCode() != 503)
+            .map(response -> new JsonObject(response.body()))
+            .findFirst()
+            .orElseThrow();
+    assertEquals("1000", first.getString("count"));
+    api.ok("deleterange", "{'prefix': 'c/'}");
+    assertEquals(
+        "100",
+        other
+            .ok("count", count + "'after': '" + first.getString("next") + "'}")
+            .getString("count"));
+  }
 }

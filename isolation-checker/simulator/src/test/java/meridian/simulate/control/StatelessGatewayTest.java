@@ -13,9 +13,13 @@ import dev.meridian.v1.HeldLock;
 import dev.meridian.v1.KeepAliveRequest;
 import dev.meridian.v1.LeaderRequest;
 import dev.meridian.v1.LeaderResponse;
+import dev.meridian.v1.PutRequest;
 import dev.meridian.v1.ReleaseRequest;
+import dev.meridian.v1.ScanRequest;
+import dev.meridian.v1.ScanResponse;
 import dev.meridian.v1.WriteResponse;
 import java.util.List;
+import meridian.client.Tokens;
 import meridian.gateway.kv.SimulatedGateway;
 import meridian.model.NodeId;
 import meridian.shard.Tuning;
@@ -118,5 +122,15 @@ class StatelessGatewayTest {
 
     two.call(ReleaseRequest.newBuilder().setHold(waiter.join().getHold()), EmptyResponse.class);
     assertTrue(one.call(get.setTimeout("300ms"), GetResponse.class).hasHold());
+  }
+
+  @Test
+  void aSnapshotHasAWriteWhoseTimestampIsAheadOfTheGateway() {
+    String ahead = one.client().call(operator, db -> Tokens.format(db.now().plusMillis(900)));
+    one.call(
+        PutRequest.newBuilder().setKey("fresh").setValue("1").setSession(ahead),
+        WriteResponse.class);
+    var scan = ScanRequest.newBuilder().setPrefix("fresh").setReads("snapshot");
+    assertEquals(1, two.call(scan, ScanResponse.class).getRowsCount());
   }
 }
