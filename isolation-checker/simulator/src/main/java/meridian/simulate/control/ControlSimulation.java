@@ -61,6 +61,9 @@ public final class ControlSimulation {
             ControlPlan.draw(chance, leaderless),
             printer.map(Trace::to).orElseGet(Trace::silent));
 
+    if (new SeededRandom(seed).split("tiny blocks").percent(50)) {
+      cluster.codec().useTinyBlocks();
+    }
     leaderless.ifPresent(_ -> cluster.world().observe(new LeaderlessCounts(cluster)));
     boolean storesPolicies = leaderless.isPresent() && seed % 2 == 0;
     try {
