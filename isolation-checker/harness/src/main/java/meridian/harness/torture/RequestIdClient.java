@@ -38,13 +38,12 @@ final class RequestIdClient implements SelfCheckingClient {
     var duplicate =
         CompletableFuture.supplyAsync(
             () -> api.call("commit", request), Thread::startVirtualThread);
-    List<Long> versions = new ArrayList<>();
+    List<String> versions = new ArrayList<>();
     for (ClientOutcome<JsonNode> ended : List.of(api.call("commit", request), duplicate.join())) {
       if (!(ended instanceof ClientOutcome.Committed<JsonNode>(JsonNode response))) {
         return ended;
       }
-      // A replay returns the same commit timestamp, but negated, as an intermediate version.
-      versions.add(Math.abs(Long.parseLong(response.required("version").asText())));
+      versions.add(response.required("version").asText());
     }
     completed++;
     if (!versions.getFirst().equals(versions.getLast())) {
