@@ -3,6 +3,7 @@ package meridian
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 )
 
@@ -11,11 +12,14 @@ const releaseTimeout = 2 * time.Second
 
 var errTxEnded = &Error{"CLOSED", "use a transaction only within its function"}
 
-// Tx is one attempt of [Client.Transact], for one goroutine. Its reads show its own writes.
-// A write after the attempt has ended panics.
+// Tx is one attempt of [Client.Transact]. Its reads show its own writes. Goroutines may share it,
+// if the function waits for them. A write after the attempt has ended panics.
 type Tx struct {
 	Reader
-	transport     *transport
+	transport *transport
+
+	mutex         sync.Mutex
+	runningReads  int
 	seen          []string
 	writes, locks []fields
 	hold          string
@@ -84,6 +88,8 @@ func (tx *Tx) DeleteRange(keys Range) {
 func (tx *Tx) Require(lock Fence) { tx.record(&tx.locks, lock.fields()) }
 
 func (tx *Tx) record(list *[]fields, entry fields) {
+	tx.mutex.Lock()
+	defer tx.mutex.Unlock()
 	if tx.ended {
 		panic(errTxEnded)
 	}
@@ -92,6 +98,8 @@ func (tx *Tx) record(list *[]fields, entry fields) {
 
 func (tx *Tx) reader(forUpdate bool) Reader {
 	return Reader{tx.read, func(call string) fields {
+		tx.mutex.Lock()
+		defer tx.mutex.Unlock()
 		if call == "get" {
 			return fields{"pending": tx.writes, "forUpdate": forUpdate, "hold": tx.hold}
 		}
@@ -100,10 +108,16 @@ func (tx *Tx) reader(forUpdate bool) Reader {
 }
 
 func (tx *Tx) read(ctx context.Context, call string, request fields) (*message, error) {
-	if tx.ended {
+	if !tx.beginRead() {
 		return nil, errTxEnded
 	}
 	response, err := tx.transport.call(ctx, call, request)
+	tx.mutex.Lock()
+	defer tx.mutex.Unlock()
+	tx.runningReads--
+	if tx.ended {
+		return nil, errTxEnded
+	}
 	if err != nil {
 		if errors.Is(err, ErrConflict) || errors.Is(err, ErrUnavailable) {
 			tx.failure = err // ends the attempt even if the function ignores it
@@ -111,15 +125,28 @@ func (tx *Tx) read(ctx context.Context, call string, request fields) (*message, 
 		return nil, err
 	}
 	tx.seen = append(tx.seen, response.Seen...)
-	if response.Hold != "" {
+	if request["forUpdate"] == true && response.Hold != "" {
 		tx.hold = response.Hold
 	}
 	return response, nil
 }
 
+func (tx *Tx) beginRead() bool {
+	tx.mutex.Lock()
+	defer tx.mutex.Unlock()
+	tx.runningReads++
+	return !tx.ended
+}
+
 // end validates the reads, and with commit also applies the writes.
 func (tx *Tx) end(ctx context.Context, commit bool) (err error) {
+	tx.mutex.Lock()
 	tx.ended = true
+	if commit && tx.runningReads > 0 && tx.failure == nil {
+		// The writes that follow such a read would be missing from the commit.
+		tx.failure = invalid("the function returned before one of its reads: wait for them all")
+	}
+	tx.mutex.Unlock()
 	if tx.failure != nil {
 		if tx.hold != "" {
 			tx.transport.cleanUp("release", fields{"hold": tx.hold}, releaseTimeout)

@@ -1,5 +1,6 @@
 """Streams that resume at another gateway."""
 
+import os
 import threading
 from base64 import b64decode
 from contextlib import suppress
@@ -85,6 +86,7 @@ class _Stream:
         self._exchange = self._transport.open(self._call, request, cancel=self._closed)
         self._unread = [self._exchange.first]
         self._is_broken = False
+        self._process = os.getpid()
 
     def _receive(self) -> Json:
         with self._reading:
@@ -101,7 +103,9 @@ class _Stream:
         raise StopIteration
 
     def _read(self) -> Json:
-        if self._is_broken:
+        # On a connection shared through a fork, each process would miss what the other reads.
+        # The first message is kept, because it has the token from which to resume.
+        if self._is_broken or (self._process != os.getpid() and not self._unread):
             self._open()
         try:
             message = (

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import meridian.conformance.Driver.Failed;
 import meridian.conformance.Driver.Handle;
@@ -244,6 +245,110 @@ class ClientProtocolIT {
   }
 
   @Test
+  void goroutinesLoseNoWritesAndCannotOutliveTheirTransaction() throws Exception {
+    try (var gateway = new ScriptedGateway()) {
+      announceReads(gateway);
+      run(
+          Language.GO,
+          "main.go",
+          gateway,
+          """
+    package main
+    import ("context"; "fmt"; "os"; "strings"; "meridian.dev/meridian")
+    func main() {
+      ctx := context.Background()
+      db, err := meridian.Connect(ctx, os.Getenv("GATEWAYS"), meridian.Config{})
+      if err != nil { panic(err) }
+      err = db.Transact(ctx, func(tx *meridian.Tx) error {
+        done := make(chan bool)
+        for i := 0; i < 8; i++ {
+          go func() { for j := 0; j < 2000; j++ { tx.Add("k", 1) }; done <- true }()
+        }
+        for i := 0; i < 8; i++ { <-done }
+        return nil
+      })
+      if err != nil { panic(err) }
+      err = db.Transact(ctx, func(tx *meridian.Tx) error {
+        tx.Add("alice", -1)
+        go tx.Get(ctx, "bob")
+        _, err := db.Leader(ctx, "k")
+        return err
+      })
+      if !strings.Contains(fmt.Sprint(err), "wait for them all") { panic(fmt.Sprint(err)) }
+    }
+    """);
+      assertEquals(1, gateway.values("commit", "requestId").size());
+      assertEquals(16_000, gateway.requests("commit").getFirst().body().path("writes").size());
+    }
+  }
+
+  @Test
+  void pythonRefusesWritesThatItWouldLoseOrMisread() throws Exception {
+    try (var gateway = new ScriptedGateway()) {
+      announceReads(gateway);
+      run(
+          Language.PYTHON,
+          "main.py",
+          gateway,
+          """
+    import ctypes, meridian, os, threading, unittest
+    db = meridian.Client(os.environ["GATEWAYS"])
+    fails = unittest.TestCase().assertRaisesRegex
+    def transfer(tx):
+        tx.add("alice", -1)
+        fails(TypeError, "convert it", tx.put, "k", ctypes.c_int64(1))
+        if os.fork() == 0:
+            fails(meridian.MeridianError, "its process", tx.add, "bob", 1)
+            os._exit(0)
+        assert os.wait()[1] == 0
+        threading.Thread(target=tx.get, args=["bob"], daemon=True).start()
+        db.leader("k")
+    fails(meridian.MeridianError, "wait for them all", db.transact, transfer)
+    """);
+      assertEquals(List.of(), gateway.requests("commit"));
+    }
+  }
+
+  /// Leaves `get` unanswered, and answers `leader` once a `get` has arrived.
+  private static void announceReads(ScriptedGateway gateway) {
+    var reading = new CountDownLatch(1);
+    gateway.on("commit", success("'version':'1'"));
+    gateway.on("get", _ -> reading.countDown());
+    gateway.on(
+        "leader",
+        request -> {
+          reading.await();
+          success("'epoch':'first'").to(request);
+        });
+  }
+
+  @Test
+  void aForkedChildResumesAWatchOnItsOwnConnection() throws Exception {
+    try (var gateway = new ScriptedGateway()) {
+      gateway.on(
+          "watch",
+          request ->
+              request.stream(
+                  200,
+                  "{'token':'t0'}\n"
+                      + "{'token':'t1','version':'%s','snapshot':false,'partial':false,'changes':[]}\n"
+                          .formatted(request.field("after").isEmpty() ? 1 : 2)));
+      run(
+          Language.PYTHON,
+          "main.py",
+          gateway,
+          """
+    import meridian, os
+    watch = meridian.Client(os.environ["GATEWAYS"]).watch("k")
+    if os.fork() == 0:
+        os._exit(next(watch).version != 2)
+    assert os.wait()[1] == 0 and next(watch).version == 1
+    """);
+      assertEquals(Set.of("", "t0"), gateway.values("watch", "after"));
+    }
+  }
+
+  @Test
   void aForkedChildNeitherHoldsNorEndsALease() throws Exception {
     try (var gateway = new ScriptedGateway()) {
       List.of("grant", "keepalive", "revoke")
@@ -296,7 +401,7 @@ class ClientProtocolIT {
             .orElseThrow();
     Path folder = Files.createTempDirectory(installation.folder(), "program");
     Files.writeString(folder.resolve(file), code);
-    ProcessBuilder command = installation.command(folder.getFileName().toString());
+    ProcessBuilder command = installation.buildAndRun(folder.getFileName().toString());
     command.environment().put("GATEWAYS", gateway.addresses());
     try (var child = ChildProcess.start(command, folder.resolve("log"))) {
       assertEquals(0, child.process().waitFor(), child::logTail);

@@ -84,6 +84,11 @@ record Installation(Language language, Path folder) {
     return shell("exec " + language.runCommand.formatted(program));
   }
 
+  /// The command that runs a program that was added after the installation.
+  ProcessBuilder buildAndRun(String program) {
+    return language == Language.GO ? shell("exec go run ./" + program) : command(program);
+  }
+
   private ProcessBuilder shell(String script) {
     var builder = new ProcessBuilder("sh", "-ec", script).directory(folder.toFile());
     Map<String, String> environment = builder.environment();
