@@ -87,7 +87,10 @@ record Fingerprint(long high, long low) {
           "meridian.participant.maintenance.WatchTimestampCloser",
           "meridian.watch.coordinator.Watches",
           "meridian.state.VersionStore.observer",
+          "meridian.state.VersionStore.isObserved",
           "meridian.state.VersionStore.journal",
+          // A constant accessor.
+          "meridian.state.DisjointBlocks.blockOf",
           // Used only for diagnostics.
           "meridian.coordinate.read.IdleDetector",
           "meridian.coordinate.commit.ContentionStats",

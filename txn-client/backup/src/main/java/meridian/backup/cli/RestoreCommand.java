@@ -337,24 +337,22 @@ public final class RestoreCommand implements Callable<Integer> {
       try (Database database = connection.open(err)) {
         var chosen =
             new MetadataRestore(database.metadata(), rows.stream().filter(this::isChosen).toList());
-        var epoch = EpochCheck.begin(database);
         if (!skipsKeys) {
+          var epoch = EpochCheck.begin(database);
           var run = new RestoreRun(database, backup, mapping, err);
           long keys =
               selected.isPresent()
                   ? run.runBesideWriters()
                   : run.run(() -> split(backup, mapping, err));
           epoch.confirm();
+          if (selected.isEmpty()
+              && mapping.apply(backup.keys()).overlaps(SqlKeyLayout.definitions())) {
+            CatalogFence.raiseOverCopy(database);
+          }
           out.printf(Locale.ROOT, "%s is restored: %,d keys written%n", what, keys);
         }
+        // Last, because restored users end an anonymous connection.
         chosen.run(out);
-        // Last, because a restore cannot be resumed once the fence has changed its keys.
-        if (!skipsKeys
-            && selected.isEmpty()
-            && mapping.apply(backup.keys()).overlaps(SqlKeyLayout.definitions())) {
-          CatalogFence.raiseOverCopy(database);
-        }
-        epoch.confirm();
       }
     }
     List<MetadataRow> left = rows.stream().filter(row -> !isChosen(row)).toList();
