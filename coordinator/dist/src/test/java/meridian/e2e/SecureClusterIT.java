@@ -80,6 +80,7 @@ class SecureClusterIT {
     replaceDisk();
     page("sizing").skip("simulate --large", "LargeSimulationTest runs that profile");
     page("rebuild").skip("offline unfence", "RecoveryIT runs it");
+    page("etcd-import").skip("--from-etcd", "it needs an etcd; EtcdImportTest runs it");
     revoke(page("certificates"));
     pages.values().forEach(Page::assertCovered);
   }
