@@ -80,7 +80,8 @@ class SecureClusterIT {
     replaceDisk();
     page("sizing").skip("simulate --large", "LargeSimulationTest runs that profile");
     page("rebuild").skip("offline unfence", "RecoveryIT runs it");
-    page("etcd-import").skip("--from-etcd", "it needs an etcd; EtcdImportTest runs it");
+    page("etcd-import").skip("--prefix", "it needs an etcd; EtcdImportTest runs it");
+    page("etcd-import").skip("--from-etcd", "it only names the command");
     revoke(page("certificates"));
     pages.values().forEach(Page::assertCovered);
   }
