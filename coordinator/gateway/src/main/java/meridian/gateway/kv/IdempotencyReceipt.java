@@ -168,7 +168,7 @@ record IdempotencyReceipt(Key key, ByteString requestHash, Optional<ClusterEpoch
   private static CallFailure unknownOutcome() {
     return new CallFailure(
             FailureReason.OUTCOME_UNKNOWN,
-            "the request may or may not have taken effect: send it again with the same requestId")
+            "the request may or may not have taken effect: send it again with the same requestId, and with firstEpoch set to the epoch of a response from before the first attempt")
         .resendable();
   }
 
