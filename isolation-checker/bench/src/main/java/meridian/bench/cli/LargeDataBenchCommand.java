@@ -113,7 +113,8 @@ final class LargeDataBenchCommand extends SuiteCommand {
         new LargeDataBench.Setup(
             megabytes, valueBytes, heapMebibytes, splitMebibytes, evictEvery, clients, period);
     try (Progress progress = Progress.inLines(spec.commandLine().getErr())) {
-      print(List.of(new LargeDataBench(setup, progress).run(data)));
+      var bench = new LargeDataBench(setup, progress);
+try { bench.run(data); } finally { if (!bench.figures().isEmpty()) { print(List.of(bench.figures())); } }
       return ExitCode.OK;
     }
   }

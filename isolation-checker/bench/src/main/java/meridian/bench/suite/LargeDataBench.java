@@ -1,5 +1,7 @@
 package meridian.bench.suite;
 
+import java.util.Collections;
+
 import io.vertx.core.json.JsonArray;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -65,7 +67,10 @@ public final class LargeDataBench {
     this.rows = Math.ceilDiv(setup.megabytes * 1_000_000L, KEY_BYTES + setup.valueBytes);
   }
 
-  public Map<String, Double> run(Path data)
+  /// The figures so far. A run can take hours, so a late failure must not lose them.
+public Map<String, Double> figures() { return Collections.unmodifiableMap(figures); }
+
+public void run(Path data)
       throws BenchmarkException, IOException, InterruptedException {
     List<String> command = EvictingServer.command(setup.heapMebibytes, setup.evictEvery);
     try (ServerProcesses server =
@@ -81,8 +86,7 @@ public final class LargeDataBench {
       }
       restart(server);
     }
-    return figures;
-  }
+    }
 
   private static Database connect(ServerProcesses server) {
     return Meridian.connect(
