@@ -10,6 +10,7 @@ import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.node.Effects;
+import meridian.node.Now;
 import meridian.participant.group.Group;
 import meridian.participant.group.ProtectedTimestamps;
 import meridian.participant.group.Settings;
@@ -23,12 +24,15 @@ final class ReplicaGroup implements Group {
   private final ShardReplica here;
   private final ClusterLayoutView layout;
   private final WriteBuffer buffer;
+  private final ScanPermit scanPermit;
 
   /// Creates the view of one replica's group.
   ///
   /// @param here the owning shard replica. Its Paxos replica is created after the participant, and
   ///   so is accessed lazily
-  ReplicaGroup(ShardReplica here, ClusterLayoutView layout, WriteBuffer buffer) {
+  ReplicaGroup(
+      ShardReplica here, ClusterLayoutView layout, WriteBuffer buffer, ScanPermit scanPermit) {
+    this.scanPermit = scanPermit;
     this.buffer = buffer;
     this.here = here;
     this.layout = layout;
@@ -110,6 +114,11 @@ final class ReplicaGroup implements Group {
   @Override
   public boolean hasMemoryForEntries() {
     return !here.isFull();
+  }
+
+  @Override
+  public boolean tryScan(Now now) {
+    return scanPermit.tryAcquire(here.id(), now);
   }
 
   @Override

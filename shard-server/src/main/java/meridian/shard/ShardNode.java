@@ -72,6 +72,7 @@ public final class ShardNode implements Node {
   private final WriteBuffer buffer;
   private final IndexMemory indexMemory;
   private final BackgroundScans scans = new BackgroundScans();
+  private final ScanPermit scanPermit = new ScanPermit();
   private final ChainArchives chains;
   private final LeaderGathering gathering;
 
@@ -172,6 +173,7 @@ public final class ShardNode implements Node {
             layout,
             tuning,
             buffer,
+            scanPermit,
             indexMemory,
             log,
             archive,
@@ -433,9 +435,13 @@ public final class ShardNode implements Node {
     // (rule K3).
     long leadMillis = Math.max(0, -layout.closing().closedLagMillis());
     layout.idleShards().tick(replicas.values(), tuning.timing(), now, out);
+    scanPermit.beginTick(now).flatMap(this::replica).ifPresent(tickScheduler::markActive);
     for (ShardReplica replica :
         tickScheduler.takeDueForTick(
-            replicas.values(), roundMicrosMax, now, one -> one.tickIfIdle(now, out))) {
+            replicas.values(),
+            roundMicrosMax,
+            now,
+            one -> !scanPermit.isHeldBy(one.id()) && one.tickIfIdle(now, out))) {
       replica.tick(now, out);
       clusterClock.recordClosedTimestamp(
           replica.shardState().closedTimestamp().minusMillis(leadMillis));
@@ -461,7 +467,10 @@ public final class ShardNode implements Node {
   /// part of their intervals.
   @Override
   public long tickIntervalMicrosMax(Now now) {
-    return layout.idleShards().areAllIdle(now) && scans.isEmpty() && ledger.isEmpty()
+    return layout.idleShards().areAllIdle(now)
+            && scans.isEmpty()
+            && ledger.isEmpty()
+            && scanPermit.isUnused()
         ? Math.min(
             tuning.timing().heartbeatMicros() / IDLE_TICKS_PER_HEARTBEAT,
             layout.closing().closeMicros() / IDLE_TICKS_PER_CLOSE)

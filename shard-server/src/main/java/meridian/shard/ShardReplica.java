@@ -91,6 +91,7 @@ public final class ShardReplica implements StateMachine {
       ClusterLayoutView layout,
       Tuning tuning,
       WriteBuffer buffer,
+      ScanPermit scanPermit,
       IndexMemory indexMemory,
       RecoveredLog recovered,
       LogArchive archive,
@@ -109,7 +110,7 @@ public final class ShardReplica implements StateMachine {
     this.chains = chains;
     this.state = state;
     this.random = random;
-    this.group = new ReplicaGroup(this, layout, buffer);
+    this.group = new ReplicaGroup(this, layout, buffer, scanPermit);
     long chunkBytes = SnapshotSender.pieceBytes(tuning.flushBytes());
     this.receiver = new SnapshotReceiver(owned.id(), state, chunkBytes, this::nearest);
     this.sender = new SnapshotSender(owned.id(), state, chunkBytes);
@@ -362,8 +363,11 @@ public final class ShardReplica implements StateMachine {
     receiver.tick(replica.leader().isPresent() ? Long.MAX_VALUE : replica.applied(), now, out);
     flusher.flushIfDue(now, out);
     synchronizer.runOrRepair(() -> changes.tick(now, out), now, out);
-    repairer.scrub(now, out);
     mover.tick(participant.electorate(), now, out);
+  }
+
+  StateRepairer repairer() {
+    return repairer;
   }
 
   /// Takes one step of a scan for watches, and returns whether more remains.

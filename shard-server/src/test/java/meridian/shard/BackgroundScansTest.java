@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import meridian.commit.CoordinatorMessage.ChangesReply;
 import meridian.commit.ParticipantMessage.ChangesRequest;
 import meridian.model.ChangeCursor;
@@ -27,7 +28,7 @@ import meridian.state.VersionStore;
 import meridian.storage.Version;
 import org.junit.jupiter.api.Test;
 
-/// Watches and expiry on a node with many replicas, most of them idle.
+/// Long scans on a node with many replicas, most of them idle.
 class BackgroundScansTest {
   private static final int SHARDS = 24;
   private static final long TICK_MICROS = 50_000;
@@ -116,6 +117,30 @@ class BackgroundScansTest {
     assertTrue(exists(key));
     fixture.run(14 * TICK_MICROS, A);
     assertFalse(exists(key));
+  }
+
+  @Test
+  void leadersTakeTurnsAtLongScansAndPauseBetweenThem() {
+    for (int shard = 1; shard <= SHARDS; shard++) {
+      store(shard, 2_100);
+    }
+    for (int shard = 1; shard <= SHARDS; shard++) {
+      var range = KeyRange.of(key(shard, "0"), key(shard, "a"));
+      fixture.vote(A, new Write.DeleteRange(range), List.of(new ShardId(shard)), A);
+    }
+    long before = shardsWithSwept("1");
+    fixture.run(10 * TICK_MICROS, A);
+    assertEquals(5, shardsWithSwept("1") - before);
+    fixture.run(4 * SHARDS * TICK_MICROS, A);
+    assertEquals(SHARDS, shardsWithSwept("999"));
+  }
+
+  private long shardsWithSwept(String name) {
+    return IntStream.rangeClosed(1, SHARDS)
+        .filter(
+            shard ->
+                versions(shard).latestStored(key(shard, name)).flatMap(Version::value).isEmpty())
+        .count();
   }
 
   private void allowIdleness() {

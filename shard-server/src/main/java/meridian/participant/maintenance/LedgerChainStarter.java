@@ -67,7 +67,10 @@ public final class LedgerChainStarter implements LeaderTask {
   public void tick(Timestamp clock, Now now, Effects out) {
     startIfEnabled(out);
     Optional<Key> from = shardState.chain().flatMap(ChainRecorder::baseFrom);
-    if (from.isPresent() && now.monotonicMicros() >= dueMicros && mayLogPage()) {
+    if (from.isPresent()
+        && now.monotonicMicros() >= dueMicros
+        && mayLogPage()
+        && group.tryScan(now)) {
       dueMicros = now.monotonicMicros() + STEP_MICROS;
       slotLogged = voter.append(page(from.get()), out);
     }

@@ -11,6 +11,7 @@ import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.node.Effects;
 import meridian.node.Now;
+import meridian.participant.group.Group;
 import meridian.participant.vote.Voter;
 import meridian.state.ShardState;
 import meridian.state.VersionStore;
@@ -27,7 +28,7 @@ final class MigrationCleanup {
   private static final long BYTES_PER_STEP = 1024 * 1024;
 
   private final ShardState shardState;
-  private final StepPacer pacer = new StepPacer();
+
   private KeyRange rest;
   private long dueMicros;
   private long slotLogged;
@@ -49,21 +50,21 @@ final class MigrationCleanup {
   /// Logs the deletion of the next batch of keys, once the previous batch is applied.
   ///
   /// @throws meridian.storage.CorruptRecord if a scanned version is damaged
-  void tick(Voter voter, Now now, Effects out) {
-    if (rest.isEmpty()
-        || !pacer.isDue(now)
-        || shardState.slot() < slotLogged
-        || now.monotonicMicros() < dueMicros) {
+  void tick(Group group, Voter voter, Now now, Effects out) {
+    if (rest.isEmpty() || shardState.slot() < slotLogged || now.monotonicMicros() < dueMicros) {
+
       return;
     }
-    dueMicros = now.monotonicMicros() + STEP_MICROS;
+
     // Wait for undecided transactions on the migrated keys. A rebuilt shard may have lost their
     // decisions together with the migration (rule N11).
     if (shardState.prepared().values().stream()
-        .anyMatch(p -> shardState.ownership().touchesMigratedKeys(p.part()))) {
+            .anyMatch(p -> shardState.ownership().touchesMigratedKeys(p.part()))
+        || !group.tryScan(now)) {
       return;
     }
-    pacer.stepped(now);
+    dueMicros = now.monotonicMicros() + STEP_MICROS;
+
     Step step = new Step();
     shardState.scan(rest, false, step);
     rest = rest.intersect(step.rest);

@@ -16,6 +16,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnPart;
 import meridian.node.Effects;
 import meridian.node.Now;
+import meridian.node.StepPacer;
 import meridian.participant.group.Group;
 import meridian.participant.vote.Voter;
 import meridian.state.ShardState;
@@ -53,7 +54,7 @@ final class MigrationSource {
   private final Voter voter;
   private final RandomGenerator random;
   private final MigrationTargetClient targetClient;
-  private final StepPacer pacer = new StepPacer();
+  private final StepPacer pacer = new StepPacer(0);
   private Optional<MigrationCopier> copier = Optional.empty();
 
   /// The next chunk, while it waits for one in flight that has some of its keys.

@@ -145,7 +145,7 @@ public final class Resharding implements LeaderTask {
     } else if (shardState.ownership().migrations().stage() > 0) {
       source.tick(shardState.map().orElseThrow(), isInDoubt(), clock, now, out);
       if (group.hasMemoryForEntries()) {
-        cleanups.forEach(some -> some.tick(voter, now, out));
+        cleanups.forEach(some -> some.tick(group, voter, now, out));
       }
     }
   }

@@ -149,6 +149,9 @@ public final class TombstoneSweeper implements LeaderTask {
     if (tombstones.isEmpty() || now.monotonicMicros() < dueMicros || !maySweep()) {
       return;
     }
+    if (tombstones.stream().anyMatch(one -> !one.unswept().isEmpty()) && !group.tryScan(now)) {
+      return;
+    }
     dueMicros = now.monotonicMicros() + STEP_MICROS;
     var budget =
         new ScanBudget(Math.min(KEYS_PER_STEP, group.currentSettings().budgets().scanKeysMax()));

@@ -166,11 +166,13 @@ public final class StateRepairer {
     }
   }
 
+  public boolean isScrubDue(Now now) {
+    return now.monotonicMicros() >= scrubAtMicros;
+  }
+
   /// Reads the next keys or outcomes, and requests a repair if one is damaged.
   public void scrub(Now now, Effects out) {
-    if (now.monotonicMicros() < scrubAtMicros) {
-      return;
-    }
+
     if (scrubFrom.equals(SCRUB_START)) {
       passLastKey = lastKey();
       passBegun = Timestamp.ofMicros(now.wallMicros());

@@ -114,7 +114,13 @@ final class LargeDataBenchCommand extends SuiteCommand {
             megabytes, valueBytes, heapMebibytes, splitMebibytes, evictEvery, clients, period);
     try (Progress progress = Progress.inLines(spec.commandLine().getErr())) {
       var bench = new LargeDataBench(setup, progress);
-try { bench.run(data); } finally { if (!bench.figures().isEmpty()) { print(List.of(bench.figures())); } }
+      try {
+        bench.run(data);
+      } finally {
+        if (!bench.figures().isEmpty()) {
+          print(List.of(bench.figures()));
+        }
+      }
       return ExitCode.OK;
     }
   }

@@ -1,11 +1,10 @@
 package meridian.bench.suite;
 
-import java.util.Collections;
-
 import io.vertx.core.json.JsonArray;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,10 +67,11 @@ public final class LargeDataBench {
   }
 
   /// The figures so far. A run can take hours, so a late failure must not lose them.
-public Map<String, Double> figures() { return Collections.unmodifiableMap(figures); }
+  public Map<String, Double> figures() {
+    return Collections.unmodifiableMap(figures);
+  }
 
-public void run(Path data)
-      throws BenchmarkException, IOException, InterruptedException {
+  public void run(Path data) throws BenchmarkException, IOException, InterruptedException {
     List<String> command = EvictingServer.command(setup.heapMebibytes, setup.evictEvery);
     try (ServerProcesses server =
         ServerProcesses.start(command, new ClusterSize(1, 1), ClusterVariant.DEFAULT, data)) {
@@ -86,7 +86,7 @@ public void run(Path data)
       }
       restart(server);
     }
-    }
+  }
 
   private static Database connect(ServerProcesses server) {
     return Meridian.connect(
