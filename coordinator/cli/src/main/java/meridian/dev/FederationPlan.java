@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import meridian.config.FederationSection;
+import meridian.federation.membership.Configuration;
 import meridian.ledger.format.PublicKey;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -51,8 +52,8 @@ public record FederationPlan(
     int port = firstPort.orElseGet(() -> freePorts(members));
     var text =
         new StringBuilder(
-            "cluster: %s\nshards: %s\nfederation:\n  procedures: %s\n  members:\n"
-                .formatted(CLUSTER, shardsYaml, agreed));
+            "cluster: %s\nshards: %s\nfederation:\n  rules: %s\n  procedures: %s\n  members:\n"
+                .formatted(CLUSTER, shardsYaml, Configuration.RULES_LATEST, agreed));
     var nodes = new StringBuilder("nodes:\n");
     for (int i = 0; i < members; i++) {
       var server =

@@ -40,7 +40,6 @@ public final class FederationSection {
 
   static final String KEY = "federation";
 
-  private static final int RULES_VERSION = 1;
   private static final String KEY_PREFIX = "ed25519:";
 
   private final ConfigSection top;
@@ -120,6 +119,12 @@ public final class FederationSection {
     }
     List<Procedure> procedures =
         section.subsections("procedures").stream().flatMap(one -> procedure(one).stream()).toList();
+    // The default never changes: it is part of the hash that identifies an existing federation.
+    int rules =
+        section
+            .number("rules", Configuration.RULES_FIRST, Configuration.RULES_LATEST)
+            .map(Long::intValue)
+            .orElse(Configuration.RULES_FIRST);
     String archive = section.text("archive", "whole");
     if (!List.of("whole", "dispersed").contains(archive)) {
       section.addError("archive", "expected whole or dispersed");
@@ -133,7 +138,7 @@ public final class FederationSection {
             new Configuration(
                 cluster,
                 0,
-                RULES_VERSION,
+                rules,
                 members,
                 List.of(),
                 procedures,

@@ -72,6 +72,14 @@ class FederationSectionTest {
   }
 
   @Test
+  void aFileWithoutRulesKeepsTheReleasedOnes() throws Exception {
+    assertEquals(1, read(cluster(), "").federation().orElseThrow().first().rulesVersion());
+    String later = cluster().replace("archive: whole", "rules: 2");
+    assertEquals(2, read(later, "").federation().orElseThrow().first().rulesVersion());
+    refuses(cluster().replace("archive: whole", "rules: 3"), "", "expected 1 to 2");
+  }
+
+  @Test
   void readsTheServersOwnMember() throws Exception {
     FederatedConfig config = read(cluster(), "").federation().orElseThrow();
     assertEquals(List.of(Key.utf8("a/")), config.member().writable());

@@ -40,6 +40,7 @@ final class ConfigurationDiff {
       facts.add(title + " has text " + digest(procedure.source()));
       describeRights(title, procedure.writable(), facts);
     }
+    facts.add("rules " + configuration.rulesVersion());
     facts.add("archive " + (configuration.dispersed() ? "dispersed" : "whole"));
     return facts;
   }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.config.FederationSection;
 import meridian.exit.ExitCode;
+import meridian.federation.membership.Configuration;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.net.HostPort;
@@ -132,7 +133,9 @@ final class InitCommand extends FederationSubcommand {
     if (isTable()) {
       spec.commandLine()
           .getOut()
-          .printf("federation:%n  members:%n    - %s%nnodes:%n  - %s%n", memberEntry, nodeEntry)
+          .printf(
+              "federation:%n  rules: %s%n  members:%n    - %s%nnodes:%n  - %s%n",
+              Configuration.RULES_LATEST, memberEntry, nodeEntry)
           .flush();
     } else {
       format.print(

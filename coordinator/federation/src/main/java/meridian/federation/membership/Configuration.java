@@ -37,6 +37,12 @@ public record Configuration(
   public static final int MEMBERS_MIN = 4;
   public static final int MEMBERS_MAX = 16;
   public static final int BYTES_MAX = 1024 * 1024;
+
+  /// The validation rules of release 0.3.0, which apply unless the members agree on later ones.
+  public static final int RULES_FIRST = 1;
+
+  public static final int RULES_LATEST = 2;
+
   private static final int SHARDS_MAX = 4_096;
 
   public Configuration {
@@ -127,6 +133,11 @@ public record Configuration(
   public Configuration successor(List<Member> nextMembers) {
     return new Configuration(
         cluster, number + 1, rulesVersion, nextMembers, learners, procedures, splits, dispersed);
+  }
+
+  public Configuration withRules(int version) {
+    return new Configuration(
+        cluster, number, version, members, learners, procedures, splits, dispersed);
   }
 
   /// Returns a cryptographically weak key, if any; the configuration must then be rejected. This

@@ -85,10 +85,13 @@ public final class ConfigurationProposals {
         next.splits().equals(current.splits()),
         "the shards of a federation cannot change: keep those of the first cluster file");
     CodecSupport.require(
-        next.rulesVersion() == current.rulesVersion(),
-        "these servers support only version "
-            + current.rulesVersion()
-            + " of the validation rules");
+        next.rulesVersion() >= current.rulesVersion(),
+        "the validation rules cannot return to an earlier version: set federation.rules to "
+            + current.rulesVersion());
+    CodecSupport.require(
+        next.rulesVersion() <= Configuration.RULES_LATEST,
+        "this release has the validation rules up to version %d: upgrade all servers first"
+            .formatted(Configuration.RULES_LATEST));
     CodecSupport.require(
         usesTls(next) == usesTls(current),
         "a federation cannot turn TLS on or off: start a new one from a backup");

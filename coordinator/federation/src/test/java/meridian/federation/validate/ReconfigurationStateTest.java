@@ -72,6 +72,17 @@ class ReconfigurationStateTest {
   }
 
   @Test
+  void aQuorumRaisesTheRulesToAKnownVersionForGood() {
+    Configuration same = CONFIGURATION.successor(CONFIGURATION.members());
+    assertFalse(admits(approval(1, same.withRules(Configuration.RULES_LATEST + 1))));
+    approve(same.withRules(2), 1, 2);
+    assertEquals(1, current().rulesVersion());
+    approve(same.withRules(2), 3);
+    assertEquals(2, current().rulesVersion());
+    assertFalse(admits(approval(1, current().successor(current().members()).withRules(1))));
+  }
+
+  @Test
   void anApprovalNeedsItsMembersKey() {
     chain.assertRejected(Approval.sign(DOMAIN, replacement, 1, chain.time, signer(1)));
     chain.assertRejected(approval(5, replacement));
