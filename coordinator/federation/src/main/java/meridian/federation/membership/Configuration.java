@@ -135,6 +135,11 @@ public record Configuration(
         cluster, number + 1, rulesVersion, nextMembers, learners, procedures, splits, dispersed);
   }
 
+  /// Whether the limits on locks follow one schedule in all shards (rules Z8, Z9).
+  public boolean schedulesLocks() {
+    return rulesVersion > RULES_FIRST;
+  }
+
   public Configuration withRules(int version) {
     return new Configuration(
         cluster, number, version, members, learners, procedures, splits, dispersed);

@@ -8,6 +8,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import meridian.federation.entry.MemberTxnIds;
+import meridian.federation.membership.CodecSupport;
+import meridian.federation.membership.Configuration;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
 import meridian.model.Key;
@@ -19,12 +21,16 @@ import meridian.model.TxnPart;
 import meridian.storage.ShardMetadata;
 
 /// Tracks the duration and size of each member's locks. A member that has held keys too long is
-/// temporarily barred from locking them, so that it cannot starve the others (rules Z6, Z7).
+/// temporarily barred from locking them, so that it cannot starve the others (rules Z6 to Z9).
 public final class LockFairnessTracker {
   private static final long SLOW_MILLIS = 1_000;
   private static final long COOLING_MILLIS_MAX = 10_000;
   private static final int BARRED_RANGES_MAX = 256;
   private static final int BARRED_BYTES_MAX = 64 * 1024;
+
+  /// Precedes the encoding if there are claims or debts. Without them, it is that of release 0.3.0,
+  /// whose servers must name the same hash in a state transfer (rule D3).
+  private static final int SCHEDULED_FORMAT = -1;
 
   /// The keys that one transaction locks, or that its member is temporarily barred from locking.
   ///
@@ -60,6 +66,8 @@ public final class LockFairnessTracker {
 
   private final Map<Integer, Long> heapBytesByMember = new TreeMap<>();
   private StarvationDetector starvation = new StarvationDetector();
+  private final List<KeyClaim> claims = new ArrayList<>();
+  private ObstructionAccounts obstructions = new ObstructionAccounts();
 
   LockFairnessTracker copy() {
     var copy = new LockFairnessTracker();
@@ -68,6 +76,8 @@ public final class LockFairnessTracker {
     copy.bytesByMember.putAll(bytesByMember);
     copy.heapBytesByMember.putAll(heapBytesByMember);
     copy.starvation = starvation.copy();
+    copy.claims.addAll(claims);
+    copy.obstructions = obstructions.copy();
     return copy;
   }
 
@@ -109,15 +119,26 @@ public final class LockFairnessTracker {
   }
 
   /// Records a NO for a locked key.
-  void refused(TxnPart part, TxnId holder, Key key, Timestamp time) {
-    if (starvation.refused(part, MemberTxnIds.memberOf(holder), key, time)) {
+  void refused(TxnPart part, TxnId holder, Key key, Timestamp time, Configuration configuration) {
+    int waiter = MemberTxnIds.memberOf(part.txn());
+    int owner = MemberTxnIds.memberOf(holder);
+    Hold hold = held.get(holder);
+    if (configuration.schedulesLocks() && waiter != owner && hold != null) {
+      obstructions.obstructed(owner, hold.time, time, configuration);
+    }
+    if (starvation.refused(part, owner, key, time)) {
       List<KeyRange> wanted =
           Stream.concat(Stream.of(KeyRange.point(key)), part.keys())
               .filter(keys -> !keys.isEmpty())
               .limit(BARRED_RANGES_MAX)
               .toList();
-      cooling.add(
-          new Hold(holder, time.plusMillis(StarvationDetector.BAR_MILLIS), 0, 0, firstOf(wanted)));
+      if (configuration.schedulesLocks()) {
+        claims.add(new KeyClaim(waiter, owner, time, firstOf(wanted)));
+      } else {
+        cooling.add(
+            new Hold(
+                holder, time.plusMillis(StarvationDetector.BAR_MILLIS), 0, 0, firstOf(wanted)));
+      }
     }
   }
 
@@ -132,12 +153,24 @@ public final class LockFairnessTracker {
   }
 
   /// Records that a part has received a YES vote.
-  void accepted(TxnPart part) {
-    starvation.accepted(part);
+  void accepted(TxnPart part, Configuration configuration) {
+    if (!configuration.schedulesLocks()) {
+      starvation.served(part);
+    }
+  }
+
+  /// Records a commit. Under rule Z9 only that ends a wait: a holder that alternates between two
+  /// shards lets each of them vote YES, but never both.
+  void committed(TxnPart part, Configuration configuration) {
+    if (configuration.schedulesLocks()) {
+      starvation.served(part);
+    }
   }
 
   void expire(Timestamp time) {
     starvation.expire(time);
+    obstructions.expire(time);
+    claims.removeIf(claim -> claim.hasExpired(time));
     cooling.removeIf(hold -> !hold.time.isAfter(time));
   }
 
@@ -156,6 +189,20 @@ public final class LockFairnessTracker {
         .filter(hold -> hold.member() == member)
         .flatMap(hold -> hold.keys.stream())
         .toList();
+  }
+
+  /// The keys that a member must leave to others in the current turn. A restricted member's claims
+  /// do not count, or it could add them to its obstructions.
+  Stream<KeyRange> claimedKeys(int member, Timestamp time, Configuration configuration) {
+    return claims.stream()
+        .filter(claim -> claim.holder() == member && claim.isInForce(time, configuration))
+        .filter(claim -> !isRestricted(claim.waiter(), time, configuration))
+        .flatMap(claim -> claim.keys().stream());
+  }
+
+  /// Whether a member may take locks only in the common window (rule Z8).
+  public boolean isRestricted(int member, Timestamp time, Configuration configuration) {
+    return obstructions.isRestricted(member, time, configuration);
   }
 
   /// The transactions that have been undecided for over a second, in the order of their votes.
@@ -182,13 +229,25 @@ public final class LockFairnessTracker {
 
   static LockFairnessTracker read(Decoder in) {
     var history = new LockFairnessTracker();
-    in.list(Integer.MAX_VALUE, Hold::read).forEach(history::add);
+    int holds = in.i32();
+    if (holds == SCHEDULED_FORMAT) {
+      history.claims.addAll(in.list(Integer.MAX_VALUE, KeyClaim::read));
+      history.obstructions = ObstructionAccounts.read(in);
+      holds = in.i32();
+    }
+    CodecSupport.require(holds >= 0, "unknown format of a shard's locks");
+    for (int left = holds; left > 0; left--) {
+      history.add(Hold.read(in));
+    }
     history.cooling.addAll(in.list(Integer.MAX_VALUE, Hold::read));
     history.starvation = StarvationDetector.read(in);
     return history;
   }
 
   void write(Encoder out) {
+    if (!claims.isEmpty() || !obstructions.isEmpty()) {
+      obstructions.write(out.i32(SCHEDULED_FORMAT).list(claims, KeyClaim::write));
+    }
     out.list(List.copyOf(held.values()), Hold::write).list(cooling, Hold::write);
     starvation.write(out);
   }

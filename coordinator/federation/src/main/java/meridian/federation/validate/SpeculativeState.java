@@ -144,7 +144,9 @@ final class SpeculativeState {
           // Find the conflict again: the leader chooses the key in the abort reason, so it is
           // untrusted.
           LockConflictFinder.oldest(tail.locks(), part)
-              .ifPresent(lock -> locks.refused(part, lock.getKey(), lock.getValue(), time));
+              .ifPresent(
+                  lock ->
+                      locks.refused(part, lock.getKey(), lock.getValue(), time, configuration()));
         }
         yield receipt(request, Hash.ZERO, no);
       }
@@ -153,7 +155,7 @@ final class SpeculativeState {
 
   private Optional<Receipt> accept(Request.Vote request, Decision.Commit yes) {
     TxnPart part = request.part();
-    locks.accepted(part);
+    locks.accepted(part, configuration());
     if (part.isOnlyParticipant()) {
       log(new Command.OnePhase(part, yes.ts(), yes.inputs()));
       markEnded(part.txn());
@@ -184,6 +186,7 @@ final class SpeculativeState {
   }
 
   private void committed(TxnPart part, Timestamp ts) {
+    locks.committed(part, configuration());
     part.reads().forEach(read -> reads.raise(read.range(), ts));
     for (BatchedProgram program : part.programs()) {
       if (program.participants().contains(state.shard())) {
@@ -345,6 +348,10 @@ final class SpeculativeState {
 
   SubmissionVerifier admission() {
     return admission;
+  }
+
+  Configuration configuration() {
+    return admission.committee().configuration();
   }
 
   Retention retention() {

@@ -67,7 +67,7 @@ final class StarvationDetector {
     return isStarved;
   }
 
-  void accepted(TxnPart part) {
+  void served(TxnPart part) {
     waits.removeIf(wait -> wait.isContinuedBy(part));
   }
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import meridian.entry.Decision;
 import meridian.federation.entry.MemberTxnIds;
 import meridian.model.AbortReason;
@@ -149,7 +150,7 @@ final class VoteEvaluator {
     int member = MemberTxnIds.memberOf(part.txn());
     return isExemptFromShares()
         ? Optional.empty()
-        : exceededShare(member).or(() -> coolingOff(member));
+        : exceededShare(member).or(() -> restriction(member)).or(() -> coolingOff(member));
   }
 
   private boolean isExemptFromShares() {
@@ -192,7 +193,11 @@ final class VoteEvaluator {
   /// reported as a lock conflict, since after an overload error coordinators would refuse writes to
   /// the whole shard.
   private Optional<AbortReason> coolingOff(int member) {
-    List<KeyRange> barred = tip.locks().barredKeys(member, tip.time());
+    List<KeyRange> barred =
+        Stream.concat(
+                tip.locks().barredKeys(member, tip.time()).stream(),
+                tip.locks().claimedKeys(member, tip.time(), tip.configuration()))
+            .toList();
     if (barred.isEmpty()) {
       return Optional.empty();
     }
@@ -208,6 +213,23 @@ final class VoteEvaluator {
                     AbortReason.Kind.LOCK_CONFLICT,
                     keys.start(),
                     "the member has recently locked this key for over a second: retry later"));
+  }
+
+  /// Refuses a restricted member's part outside the common window (rule Z8).
+  private Optional<AbortReason> restriction(int member) {
+    if (ObstructionAccounts.isInWindow(tip.time())
+        || !tip.locks().isRestricted(member, tip.time(), tip.configuration())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        AbortReason.at(
+            AbortReason.Kind.LOCK_CONFLICT,
+            part.keys().map(KeyRange::start).findFirst().orElse(Key.EMPTY),
+            "the member's slow locks have obstructed others, so %s accepts its transactions of several shards for only %d ms in every %d ms: retry later"
+                .formatted(
+                    part.shard(),
+                    ObstructionAccounts.WINDOW_MILLIS,
+                    ObstructionAccounts.PERIOD_MILLIS)));
   }
 
   private Optional<AbortReason> scanReads() {
