@@ -8,6 +8,7 @@ import java.util.Optional;
 /// @param federation the hash of the first configuration
 /// @param configuration the number of the newest configuration
 /// @param trouble why the server is unhealthy
+/// @param warnings what needs attention although the server may be healthy
 public record FederationStatus(
     String cluster,
     String federation,
@@ -15,7 +16,8 @@ public record FederationStatus(
     String node,
     Optional<String> trouble,
     List<Server> servers,
-    List<Shard> shards) {
+    List<Shard> shards,
+    List<String> warnings) {
   /// A server of the federation, as the reporting server sees it.
   ///
   /// @param state `self`, `connected`, or the reason why there is no connection

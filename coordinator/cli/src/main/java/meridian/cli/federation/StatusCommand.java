@@ -35,6 +35,7 @@ final class StatusCommand extends FederationSubcommand {
       }
       format.print(
           Routes.FEDERATION.answer().writer().apply(status), FederationTables.shards(status), spec);
+      status.warnings().forEach(warning -> note("warning: " + warning));
       return status
           .trouble()
           .map(why -> fail(ExitCode.FAILED, status.node() + " is unhealthy: " + why))

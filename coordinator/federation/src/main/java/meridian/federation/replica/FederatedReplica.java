@@ -271,6 +271,11 @@ public final class FederatedReplica {
     return running.validator().applied().governance();
   }
 
+  /// Returns the validator's state as of the last applied block.
+  public ValidatorState validatorState() {
+    return running.validator().applied();
+  }
+
   /// Starts repairing a corrupt record that a read has found, unless a recovery is in progress.
   public void damaged(CorruptRecord damage) {
     if (!isRecovering()) {

@@ -210,6 +210,15 @@ public final class LockFairnessTracker {
     return slow(time).map(Hold::txn).toList();
   }
 
+  /// Returns the age of a member's oldest lock, or 0 if none is over a second old.
+  public long slowLockMillis(int member, Timestamp time) {
+    return slow(time)
+        .filter(hold -> hold.member() == member)
+        .mapToLong(hold -> time.millis() - hold.time.millis())
+        .findFirst()
+        .orElse(0);
+  }
+
   private Stream<Hold> slow(Timestamp time) {
     return held.values().stream().takeWhile(hold -> isSlow(hold, time));
   }

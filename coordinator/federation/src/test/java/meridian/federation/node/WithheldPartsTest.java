@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import meridian.federation.entry.MemberTxnIds;
 import meridian.federation.entry.Request;
@@ -33,6 +35,7 @@ class WithheldPartsTest {
 
   private record Target(int member, ShardId shard) {}
 
+  private final Set<String> restricted = new TreeSet<>();
   private SimulatedFederation federation;
 
   @Test
@@ -42,6 +45,7 @@ class WithheldPartsTest {
     double healthy = commitsPerSecond(2, "a", "z");
     withhold(new Target(4, S1), new Target(4, S2));
     assertAtLeast(healthy / 3, commitsPerSecond(90, "a", "z"));
+    assertEquals(Set.of("org4"), restricted);
   }
 
   @Test
@@ -51,6 +55,7 @@ class WithheldPartsTest {
     double healthy = commitsPerSecond(2, "a");
     withhold(new Target(6, S1), new Target(7, S1));
     assertAtLeast(healthy / 3, commitsPerSecond(90, "a"));
+    assertEquals(Set.of("org6", "org7"), restricted);
   }
 
   @Test
@@ -83,6 +88,9 @@ class WithheldPartsTest {
         commits++;
       }
       federation.run(PAUSE_MILLIS);
+      MemberLocks.allOf(federation.node(1)).stream()
+          .filter(locks -> !locks.restrictedIn().isEmpty())
+          .forEach(locks -> restricted.add(locks.member()));
     }
     return 1_000.0 * commits / (double) (federation.now().millis() - start);
   }

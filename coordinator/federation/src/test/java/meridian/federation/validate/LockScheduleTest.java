@@ -47,6 +47,8 @@ class LockScheduleTest {
     assertFalse(mayLock(4, "a1"));
     assertTrue(mayLock(2, "a1"));
     assertInstanceOf(Decision.Commit.class, one.vote(increment(one.id(4), "a1")));
+    assertEquals(6_000, one.follower.applied().locks().slowLockMillis(4, one.time));
+    assertEquals(0, one.follower.applied().locks().slowLockMillis(1, one.time));
     at(18_999);
     assertFalse(mayLock(4, "a1"));
     at(19_000);

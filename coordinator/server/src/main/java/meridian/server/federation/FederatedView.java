@@ -10,6 +10,7 @@ import meridian.federation.block.Evidence;
 import meridian.federation.membership.Configuration;
 import meridian.federation.node.ConfigurationLookup;
 import meridian.federation.node.FederatedNode;
+import meridian.federation.node.MemberLocks;
 import meridian.federation.node.ServerHealth;
 import meridian.federation.replica.FederatedReplica;
 import meridian.model.NodeId;
@@ -26,6 +27,7 @@ public record FederatedView(
     Optional<ConfigurationLookup> lookup,
     List<FederationStatus.Shard> shards,
     List<Evidence> evidence,
+    List<MemberLocks> locks,
     Optional<String> trouble,
     long archiveBacklog,
     Map<NodeId, Long> wrongShares,
@@ -41,6 +43,7 @@ public record FederatedView(
         node.lookup(),
         agreements.stream().map(FederatedView::shard).toList(),
         node.evidence(),
+        MemberLocks.allOf(node),
         ServerHealth.findProblem(node, now),
         node.replicas().stream().mapToLong(one -> one.archive().backlog()).sum(),
         node.replicas().stream()

@@ -18,6 +18,7 @@ import meridian.config.NodeConfig;
 import meridian.federation.block.EvidenceFile;
 import meridian.federation.membership.Member;
 import meridian.federation.membership.Server;
+import meridian.federation.node.MemberLocks;
 import meridian.model.ErrorReason;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -166,7 +167,18 @@ public final class FederationRoutes {
         node.server().self().toString(),
         trouble(),
         servers,
-        view.shards());
+        view.shards(),
+        warnings(view));
+  }
+
+  private static List<String> warnings(FederatedView view) {
+    List<String> warnings = new ArrayList<>();
+    view.locks().forEach(locks -> locks.warning().ifPresent(warnings::add));
+    if (!view.configuration().schedulesLocks()) {
+      warnings.add(
+          "one member's locks can stop the others' transactions: once all servers are upgraded, approve a cluster file with `rules: 2`");
+    }
+    return warnings;
   }
 
   public List<FederationStatus.Evidence> evidence() {
@@ -199,6 +211,14 @@ public final class FederationRoutes {
               (peer, count) ->
                   scrape.add(MetricCatalog.FEDERATION_WRONG_SHARES, count, peer.toString()));
       view.shards().forEach(shard -> addShard(scrape, shard));
+      for (MemberLocks locks : view.locks()) {
+        scrape.add(
+            MetricCatalog.FEDERATION_SLOW_LOCK,
+            (double) locks.slowLockMillis() / 1_000,
+            locks.member());
+        scrape.add(
+            MetricCatalog.FEDERATION_RESTRICTED, locks.restrictedIn().size(), locks.member());
+      }
       // Add only other organizations' servers: the telemetry already reports those of this
       // organization.
       node.peers().stream()

@@ -339,6 +339,18 @@ public final class MetricCatalog {
           "View number within the current configuration");
   public static final Metric FEDERATION_EVIDENCE =
       add("meridian_federation_evidence", Metric.Type.GAUGE, "", "Stored proofs of equivocation");
+  public static final Metric FEDERATION_SLOW_LOCK =
+      add(
+          "meridian_federation_slow_lock_seconds",
+          Metric.Type.GAUGE,
+          "member",
+          "Age of the member's oldest lock, if over a second");
+  public static final Metric FEDERATION_RESTRICTED =
+      add(
+          "meridian_federation_restricted_shards",
+          Metric.Type.GAUGE,
+          "member",
+          "Shards that restrict the member for obstructing others");
   public static final Metric FEDERATION_REJECTED =
       add(
           "meridian_federation_rejected_total",
