@@ -131,7 +131,7 @@ final class FederatedOperator {
   }
 
   private void approve(FederatedCoveragePoint kind, List<Member> members, Runnable then) {
-    Configuration proposal = approved.successor(members);
+    Configuration proposal = approved.successor(members).withRules(Configuration.RULES_LATEST);
     List<ConfigurationChange> approvals =
         approved.members().stream()
             .map(Member::number)

@@ -68,11 +68,14 @@ record FederatedPlan(
       boolean isFaulty = faulty.contains(new NodeId(number));
       members.add(member(number, !isFaulty && chance.percent(8) ? 2 : 1, hasFastPath, isFaulty));
     }
+    // Some runs start with the released rules, and upgrade with their first approved change.
+    int rules = seed % 7 == 0 ? Configuration.RULES_FIRST : Configuration.RULES_LATEST;
     long far = chance.pick(List.of(1_000L, 5_000L, 20_000L, 40_000L, 100_000L));
     return new FederatedPlan(
         seed,
         isSwarm,
-        configuration(members, chance.percent(80) ? List.of("m") : List.of("i", "r")),
+        configuration(members, chance.percent(80) ? List.of("m") : List.of("i", "r"))
+            .withRules(rules),
         faulty,
         attacks,
         (from, to) ->
@@ -103,7 +106,7 @@ record FederatedPlan(
     return new Configuration(
         "simulated",
         0,
-        1,
+        Configuration.RULES_LATEST,
         members,
         List.of(),
         List.of(new Procedure("pay", Value.utf8(SharedKeys.PAY), SharedKeys.ACCOUNTS)),

@@ -108,12 +108,17 @@ public final class FederatedSimulation {
     phases.workingSince(world.nowMicros());
     workAmidFaults();
     awaitRecovery();
-    // End this attack first, since it can starve multi-key transactions such as the final reads.
-    cluster.attacks().remove(AttackKind.ROGUE_COORDINATOR);
-    await(this::unfinished);
+    if (!plan.first().schedulesLocks()) {
+      // Under the released rules, this attack can starve the last reads.
+      cluster.attacks().remove(AttackKind.ROGUE_COORDINATOR);
+    }
+    await(clients::waiting);
+    await(outcomes.heldLocks());
     phases.finish(List.of(workload, new PaymentWorkload("auditor")));
     await(
         () -> unless(phases.phase() == WorkloadPhases.Phase.OVER, "the last reads do not commit"));
+    // The final checks need a moment without locks.
+    cluster.attacks().remove(AttackKind.ROGUE_COORDINATOR);
     await(() -> unfinished().or(this::laggingReplica));
     check();
     if (!plan.isSwarm()
