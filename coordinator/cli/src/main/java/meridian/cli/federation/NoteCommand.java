@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     name = "note",
     description = {
       "Records a file's SHA-256 hash in the ledger of a federation.",
-      "It returns once f + 1 members have stored the hash: two of four. The file is not sent."
+      "It returns once a quorum has stored the hash: three of four. The file is not sent."
     },
     footer = "  meridian ledger note contract.pdf --at 127.0.0.1:7101 --tls acme/admin")
 public final class NoteCommand extends FederationSubcommand {

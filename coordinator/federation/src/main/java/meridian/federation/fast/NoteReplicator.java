@@ -21,9 +21,9 @@ import meridian.model.NodeId;
 import meridian.storage.records.BufferedRecords;
 import meridian.storage.records.RecordTable;
 
-/// Replicates notes, which are file hashes to be recorded in the chain. A note is accepted once f +
-/// 1 replicas have stored it: one of them is honest, and resubmits it until the chain contains it
-/// (rule Y5).
+/// Replicates notes, which are file hashes to be recorded in the chain. A note is accepted once a
+/// quorum has stored it. Even if f holders are faulty and f more lose their disks, one resubmits it
+/// until the chain contains it (rule Y5).
 public final class NoteReplicator {
   private static final int STORED_PER_REPLICA_MAX = 64;
   private static final int OFFERS_MAX = 1_024;
@@ -85,7 +85,7 @@ public final class NoteReplicator {
         offers.getOrDefault(note, Collections.emptySortedSet()).stream()
             .filter(committee::contains)
             .count();
-    return holders >= committee.weakQuorum() || isLogged(note);
+    return holders >= committee.quorum() || isLogged(note);
   }
 
   /// Returns the stored file hashes that the chain does not contain yet.

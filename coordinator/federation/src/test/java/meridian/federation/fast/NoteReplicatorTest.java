@@ -19,11 +19,11 @@ class NoteReplicatorTest {
   private final ScriptedShard shard = new ScriptedShard();
 
   @Test
-  void aNoteIsAcceptedOnceTwoReplicasHaveStoredIt() {
+  void aNoteIsAcceptedOnceAQuorumHasStoredIt() {
     shard.pass(0);
     assertEquals(Optional.empty(), shard.replica().submit(NOTE, shard.now()));
     shard.pass(0);
-    IntStream.of(4, 4, 5).forEach(from -> shard.receive(from, new NoteStored(NOTE.hash())));
+    IntStream.of(3, 4, 4, 5).forEach(from -> shard.receive(from, new NoteStored(NOTE.hash())));
     assertFalse(notes().isAccepted(NOTE.hash()));
     shard.receive(1, new NoteStored(NOTE.hash()));
     assertTrue(notes().isAccepted(NOTE.hash()));

@@ -15,8 +15,8 @@ import meridian.model.ShardId;
 import meridian.node.Now;
 import meridian.server.federation.FederatedServer;
 
-/// Submits a note, the hash of a file, to shard 0 of a federation. Waits until f + 1 replicas have
-/// synced it, so that faulty members cannot suppress it (rule Y5).
+/// Submits a note, the hash of a file, to shard 0 of a federation. Waits until a quorum has synced
+/// it, so that faulty members cannot suppress it (rule Y5).
 final class NoteRoute {
   private static final long WAIT_SECONDS = 5;
 
