@@ -344,6 +344,7 @@ class FederationTest {
             .getJsonObject(0)
             .getString("key");
     contains('"' + key + '"', nodes.getFirst());
+    contains("kind", at(federation, FIRST, 0, "federation tables --format csv --at"));
     contains("takes 2 members", at(federation, FIRST, 0, "federation depose s0 --at"));
     contains(
         "no shard s9",

@@ -111,7 +111,7 @@ public final class FederationSection {
       ConfigSection section, String cluster, List<Key> splits) {
     List<Member> members =
         section.subsections("members").stream()
-            .flatMap(one -> member(one, prefixes(one)).stream())
+            .flatMap(one -> member(one, rights(one)).stream())
             .toList();
     if (!section.subsections("learners").isEmpty()) {
       section.addError(
@@ -211,6 +211,10 @@ public final class FederationSection {
     } catch (CertificateException malformed) {
       return List.of();
     }
+  }
+
+  private static List<Key> rights(ConfigSection member) {
+    return Stream.concat(prefixes(member).stream(), SqlRights.read(member).stream()).toList();
   }
 
   private static List<Key> prefixes(ConfigSection section) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.cert.Authority;
+import meridian.federation.validate.WriteRights;
 import meridian.ledger.format.Ed25519Signer;
 import meridian.ledger.format.Hash;
 import meridian.ledger.format.PublicKey;
@@ -19,6 +20,7 @@ import meridian.model.Key;
 import meridian.net.HostPort;
 import meridian.server.ClusterJoin;
 import meridian.server.federation.FederatedDataDirectory;
+import meridian.sql.catalog.SqlKeyLayout;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +79,33 @@ class FederationSectionTest {
     String later = cluster().replace("archive: whole", "rules: 2");
     assertEquals(2, read(later, "").federation().orElseThrow().first().rulesVersion());
     refuses(cluster().replace("archive: whole", "rules: 3"), "", "expected 1 to 2");
+  }
+
+  @Test
+  void aTableRightCoversNoOtherTableAndNoDefinition() throws Exception {
+    String file = cluster().replace("write: [a/]", "tables: [1], sequences: [2]");
+    var rights = new WriteRights(read(file, "").federation().orElseThrow().first());
+    for (Key key :
+        List.of(
+            SqlKeyLayout.index(1, 1),
+            SqlKeyLayout.index(1, 300),
+            SqlKeyLayout.statistics(1),
+            SqlKeyLayout.counter(2))) {
+      assertEquals(Optional.empty(), rights.refusal(1, key));
+    }
+    for (Key key :
+        List.of(
+            SqlKeyLayout.index(2, 1),
+            SqlKeyLayout.index(256, 1),
+            SqlKeyLayout.index(0, 1),
+            SqlKeyLayout.stamp(0),
+            SqlKeyLayout.stamp(1),
+            SqlKeyLayout.statistics(10),
+            SqlKeyLayout.counter(1))) {
+      assertTrue(rights.refusal(1, key).isPresent(), key::toString);
+    }
+    refuses(cluster().replace("write: [a/]", "tables: [account]"), "", "federation tables");
+    refuses(cluster().replace("write: [a/]", "tables: [0]"), "", "federation tables");
   }
 
   @Test

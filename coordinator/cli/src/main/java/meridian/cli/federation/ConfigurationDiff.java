@@ -11,6 +11,7 @@ import meridian.ledger.format.Hash;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.net.HostPort;
+import meridian.sql.catalog.SqlKeyLayout;
 
 /// Describes what a proposed configuration changes, for the operator who approves it.
 final class ConfigurationDiff {
@@ -65,10 +66,16 @@ final class ConfigurationDiff {
   }
 
   private static void describeRights(String title, List<Key> writable, Set<String> facts) {
-    writable.forEach(
-        prefix ->
-            facts.add(
-                title + " writes " + (prefix.equals(Key.EMPTY) ? "all keys" : "prefix " + prefix)));
+    writable.forEach(prefix -> facts.add(title + " writes " + keysUnder(prefix)));
+  }
+
+  private static String keysUnder(Key prefix) {
+    if (prefix.equals(Key.EMPTY)) {
+      return "all keys";
+    }
+    return "prefix "
+        + prefix
+        + SqlKeyLayout.tableOf(prefix).map(table -> " of table " + table).orElse("");
   }
 
   private static String digest(Value bytes) {

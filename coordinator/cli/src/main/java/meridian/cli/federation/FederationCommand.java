@@ -15,6 +15,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       InitCommand.class,
       StatusCommand.class,
+      TablesCommand.class,
       ApproveCommand.class,
       RekeyCommand.class,
       DeposeCommand.class,

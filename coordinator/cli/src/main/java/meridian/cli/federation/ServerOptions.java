@@ -1,6 +1,11 @@
 package meridian.cli.federation;
 
+import java.nio.file.Path;
 import meridian.admin.client.AdminClient;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.client.Options;
+import meridian.tls.TlsFiles;
 import picocli.CommandLine.Option;
 
 /// The options for connecting to a server of the operator's organization.
@@ -21,5 +26,10 @@ final class ServerOptions {
 
   AdminClient client() {
     return AdminClient.of(at, tls);
+  }
+
+  /// Connects as a client, which needs the server's client address.
+  Database database() {
+    return Meridian.connect(at, Options.defaults().withTls(TlsFiles.parse(tls, Path.of(""))));
   }
 }
