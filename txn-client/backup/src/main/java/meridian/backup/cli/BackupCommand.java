@@ -196,6 +196,12 @@ public final class BackupCommand implements Callable<Integer> {
             ? Optional.of(base(storage.folder(since.get()), keys, err))
             : Optional.empty();
     try (Database database = connection.open(err)) {
+      if (follows || every.isPresent()) {
+        FederationChecks.refuse(
+            database,
+            "continuous backup",
+            "omit --follow and --every, and take backups with --since");
+      }
       folder.storage().requireExclusiveWrites();
       var effort =
           new BackupRun.WriteSettings(

@@ -138,6 +138,11 @@ public final class RestoreCommand implements Callable<Integer> {
   private boolean skipsKeys;
 
   @Option(
+      names = "--no-expiry",
+      description = "Make expiring keys permanent, as a federation requires.")
+  private boolean dropsExpiry;
+
+  @Option(
       names = "--check",
       description =
           "Only verify the whole chain or, with --at, the files for that time; needs no cluster.")
@@ -205,6 +210,7 @@ public final class RestoreCommand implements Callable<Integer> {
     refuseTogether("--prefix", "--with", "--check");
     refuseTogether("--as", "--under");
     refuseTogether("--shards", "--table", "--prefix", "--no-keys", "--check", "--list");
+    refuseTogether("--no-expiry", "--table", "--no-keys", "--check", "--list");
     if (shards < 1) {
       throw new BackupException(ExitCode.USAGE, "--shards must be at least 1");
     }
@@ -335,11 +341,22 @@ public final class RestoreCommand implements Callable<Integer> {
       out.printf("%s is intact%n", what);
     } else {
       try (Database database = connection.open(err)) {
+        if (rows.stream().anyMatch(this::isChosen)) {
+          FederationChecks.refuse(database, "--with", "restore only the keys");
+        }
+        if (shards > 1) {
+          FederationChecks.refuse(database, "--shards", "omit it, since the shards cannot change");
+        }
         var chosen =
             new MetadataRestore(database.metadata(), rows.stream().filter(this::isChosen).toList());
         if (!skipsKeys) {
           var epoch = EpochCheck.begin(database);
           var run = new RestoreRun(database, backup, mapping, err);
+          if (dropsExpiry) {
+            run.dropExpiry();
+          } else {
+            FederationChecks.refuseExpiringKeys(database, backup, mapping, err);
+          }
           long keys =
               selected.isPresent()
                   ? run.runBesideWriters()

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import meridian.backup.KeyMapping;
 import meridian.backup.Row;
 import meridian.backup.RowIterator;
@@ -22,12 +23,15 @@ final class RestoreLanes implements Closeable {
   private record Lane(RowIterator rows, KeyRange keys) {}
 
   private final Backup backup;
+  private final UnaryOperator<RowIterator> selection;
   private final KeyMapping mapping;
   private final Deque<KeyRange> unopened = new ArrayDeque<>();
   private final Deque<Lane> open = new ArrayDeque<>();
 
-  RestoreLanes(Backup backup, KeyMapping mapping) {
+  /// @param selection turns the backup's rows into those to restore, without changing their keys
+  RestoreLanes(Backup backup, UnaryOperator<RowIterator> selection, KeyMapping mapping) {
     this.backup = backup;
+    this.selection = selection;
     this.mapping = mapping;
     Key start = mapping.from();
     for (KeyRange gap :
@@ -42,7 +46,8 @@ final class RestoreLanes implements Closeable {
   Optional<Row> next() throws IOException {
     while (!unopened.isEmpty()) {
       KeyRange keys = unopened.remove();
-      open.add(new Lane(mapping.apply(backup.rows(keys.start())), mapping.apply(keys)));
+      RowIterator rows = selection.apply(backup.rows(keys.start()));
+      open.add(new Lane(mapping.apply(rows), mapping.apply(keys)));
     }
     while (!open.isEmpty()) {
       Optional<Row> row = open.getFirst().rows().next();

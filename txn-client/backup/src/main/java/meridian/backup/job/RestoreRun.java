@@ -9,10 +9,12 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import meridian.backup.BackupException;
 import meridian.backup.BatchWriter;
 import meridian.backup.ClusterRowScanner;
 import meridian.backup.KeyMapping;
+import meridian.backup.PermanentRows;
 import meridian.backup.ProgressReporter;
 import meridian.backup.ReadThrottle;
 import meridian.backup.RequestRetrier;
@@ -56,6 +58,7 @@ public final class RestoreRun {
   private final KeyMapping mapping;
   private final KeyRange target;
   private final PrintWriter err;
+  private UnaryOperator<RowIterator> selection = UnaryOperator.identity();
 
   public RestoreRun(Database database, Backup backup, KeyMapping mapping, PrintWriter err) {
     this(database, Io.threaded(database), backup, mapping, err);
@@ -68,6 +71,11 @@ public final class RestoreRun {
     this.mapping = mapping;
     this.err = err;
     this.target = mapping.apply(backup.keys());
+  }
+
+  /// Makes this run restore the backup's [PermanentRows].
+  public void dropExpiry() {
+    selection = rows -> new PermanentRows(rows, backup.timestamp());
   }
 
   /// @return how many rows were written
@@ -161,7 +169,7 @@ public final class RestoreRun {
   }
 
   private void putAll(BatchWriter writer, Consumer<Row> put) throws IOException {
-    try (var lanes = new RestoreLanes(backup, mapping)) {
+    try (var lanes = new RestoreLanes(backup, selection, mapping)) {
       for (var row = lanes.next(); row.isPresent(); row = lanes.next()) {
         put.accept(row.get());
         if (writer.isBetweenBatches()) {
@@ -240,6 +248,6 @@ public final class RestoreRun {
   /// Returns the differences between the cluster and the backup.
   private RowDiff changes(ProgressReporter progress) throws IOException {
     RowIterator there = io.reader().apply(target, progress);
-    return new RowDiff(there, mapping.apply(backup.rows(mapping.from())));
+    return new RowDiff(there, mapping.apply(selection.apply(backup.rows(mapping.from()))));
   }
 }

@@ -107,8 +107,11 @@ public record PeerAuthenticator(
           .checkClientTrusted(chain, "UNKNOWN");
       return ours.membership()
           .complaintAboutNode(chain[0], peer.region().name(), peer.id().number());
-    } catch (CertificateException | SSLPeerUnverifiedException | RuntimeException untrusted) {
+    } catch (CertificateException | SSLPeerUnverifiedException untrusted) {
       return Optional.of("has expired, or is not from the authority of its organization");
+    } catch (RuntimeException failure) {
+      // For example, the connection has closed meanwhile.
+      return Optional.of("could not be checked: " + failure.getClass().getSimpleName());
     }
   }
 
