@@ -80,6 +80,11 @@ final class ApproveCommand extends FederationSubcommand {
     try {
       Configuration proposal = ConfigurationProposals.propose(approved, highestMember, wanted);
       ConfigurationProposals.check(approved, proposal);
+      ConfigurationProposals.excessiveMoves(approved, proposal)
+          .ifPresent(
+              why -> {
+                throw new InvalidChain(why);
+              });
       CodecSupport.require(
           Encoder.encode(proposal::write).length <= PROPOSAL_BYTES_MAX,
           "a proposal must fit in 190 KiB: shorten or remove procedures");

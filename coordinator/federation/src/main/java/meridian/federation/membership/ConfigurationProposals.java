@@ -103,6 +103,34 @@ public final class ConfigurationProposals {
     }
   }
 
+  /// Returns why a valid proposal would halt commits: a moved server is unreachable until it
+  /// restarts, and its shards need a quorum to switch configurations. Servers check this before
+  /// they submit an approval; it does not affect which blocks are valid.
+  public static Optional<String> excessiveMoves(Configuration current, Configuration proposal) {
+    List<String> moved =
+        current.members().stream()
+            .filter(
+                before ->
+                    proposal
+                        .member(before.number())
+                        .filter(after -> !peerAddresses(after).equals(peerAddresses(before)))
+                        .isPresent())
+            .map(Member::name)
+            .toList();
+    int tolerated = Math.min(current.faultsMax(), proposal.faultsMax());
+    return moved.size() <= tolerated
+        ? Optional.empty()
+        : Optional.of(
+            "the change moves the servers of %s, but only %d of the members may be unreachable: approve the moves one at a time"
+                .formatted(moved, tolerated));
+  }
+
+  private static List<String> peerAddresses(Member member) {
+    return member.servers().stream()
+        .map(server -> server.host() + ":" + server.peerPort())
+        .toList();
+  }
+
   private static void checkContinuity(Member before, Member after) {
     boolean isSame = before.name().equals(after.name());
     CodecSupport.require(

@@ -82,6 +82,11 @@ final class ApprovalRoutes {
                         .orElse("the approval lacks the signature of a voting member"));
               }
               refuseUsedKeys(approval.proposal(), committee.configuration(), node);
+              ConfigurationProposals.excessiveMoves(committee.configuration(), approval.proposal())
+                  .ifPresent(
+                      why -> {
+                        throw new IllegalArgumentException(why);
+                      });
               if (!replica
                   .governance()
                   .accepts(
