@@ -125,6 +125,7 @@ public final class FederationSection {
             .number("rules", Configuration.RULES_FIRST, Configuration.RULES_LATEST)
             .map(Long::intValue)
             .orElse(Configuration.RULES_FIRST);
+    long partBytes = section.bytes("max-transaction-size", Configuration.PART_BYTES_DEFAULT);
     String archive = section.text("archive", "whole");
     if (!List.of("whole", "dispersed").contains(archive)) {
       section.addError("archive", "expected whole or dispersed");
@@ -143,7 +144,8 @@ public final class FederationSection {
                 List.of(),
                 procedures,
                 splits,
-                archive.equals("dispersed")))
+                archive.equals("dispersed"),
+                Math.clamp(partBytes, 0, Integer.MAX_VALUE)))
         : Optional.empty();
   }
 

@@ -109,6 +109,14 @@ class FederationSectionTest {
   }
 
   @Test
+  void readsTheLimitOnTransactions() throws Exception {
+    String file = cluster().replace("archive: whole", "rules: 2\n  max-transaction-size: 2MiB");
+    assertEquals(2 << 20, read(file, "").federation().orElseThrow().first().partBytesMax());
+    refuses(file.replace("2MiB", "4098MiB"), "", "from 1MiB to 12MiB");
+    refuses(file.replace("rules: 2", "rules: 1"), "", "requires `rules: 2`");
+  }
+
+  @Test
   void readsTheServersOwnMember() throws Exception {
     FederatedConfig config = read(cluster(), "").federation().orElseThrow();
     assertEquals(List.of(Key.utf8("a/")), config.member().writable());

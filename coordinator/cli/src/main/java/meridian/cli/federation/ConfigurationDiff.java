@@ -4,6 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import meridian.config.ConfigSection;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
 import meridian.federation.membership.Server;
@@ -42,6 +43,7 @@ final class ConfigurationDiff {
       describeRights(title, procedure.writable(), facts);
     }
     facts.add("rules " + configuration.rulesVersion());
+    facts.add("max-transaction-size " + ConfigSection.formatBytes(configuration.partBytesMax()));
     facts.add("archive " + (configuration.dispersed() ? "dispersed" : "whole"));
     return facts;
   }

@@ -25,6 +25,7 @@ import meridian.model.ShardId;
 /// @param splits the shard boundaries in ascending order; shard 1 ends at the first, shard 2 at the
 ///   second, and so on
 /// @param dispersed whether replicas keep only erasure-coded shares of old blocks
+/// @param partBytesMax the agreed limit on a transaction's size in one shard
 public record Configuration(
     String cluster,
     int number,
@@ -33,7 +34,13 @@ public record Configuration(
     List<Member> learners,
     List<Procedure> procedures,
     List<Key> splits,
-    boolean dispersed) {
+    boolean dispersed,
+    int partBytesMax) {
+  public static final int PART_BYTES_DEFAULT = 12 * 1024 * 1024;
+
+  /// A lower limit would not help a slow link, since small transactions form blocks of this size.
+  public static final int PART_BYTES_MIN = 1024 * 1024;
+
   public static final int MEMBERS_MIN = 4;
   public static final int MEMBERS_MAX = 16;
   public static final int BYTES_MAX = 1024 * 1024;
@@ -64,6 +71,12 @@ public record Configuration(
       CodecSupport.require(
           !member.servers().isEmpty(), "member " + member.name() + " needs a server");
     }
+    CodecSupport.require(
+        partBytesMax >= PART_BYTES_MIN && partBytesMax <= PART_BYTES_DEFAULT,
+        "max-transaction-size must be from 1MiB to 12MiB");
+    CodecSupport.require(
+        partBytesMax == PART_BYTES_DEFAULT || rulesVersion > RULES_FIRST,
+        "max-transaction-size requires `rules: 2`");
     List<Member> all = Stream.concat(members.stream(), learners.stream()).toList();
     requireDistinct("name", all.stream().map(Member::name));
     requireDistinct("member number", all.stream().map(Member::number));
@@ -77,6 +90,28 @@ public record Configuration(
           previous.compareTo(split) < 0, "the split keys must be in ascending order");
       previous = split;
     }
+  }
+
+  /// Creates a configuration with the default limit on transactions.
+  public Configuration(
+      String cluster,
+      int number,
+      int rulesVersion,
+      List<Member> members,
+      List<Member> learners,
+      List<Procedure> procedures,
+      List<Key> splits,
+      boolean dispersed) {
+    this(
+        cluster,
+        number,
+        rulesVersion,
+        members,
+        learners,
+        procedures,
+        splits,
+        dispersed,
+        PART_BYTES_DEFAULT);
   }
 
   /// The number of faulty members that the federation tolerates, f.
@@ -132,7 +167,15 @@ public record Configuration(
   /// Returns the next configuration, with `nextMembers` and otherwise the same settings.
   public Configuration successor(List<Member> nextMembers) {
     return new Configuration(
-        cluster, number + 1, rulesVersion, nextMembers, learners, procedures, splits, dispersed);
+        cluster,
+        number + 1,
+        rulesVersion,
+        nextMembers,
+        learners,
+        procedures,
+        splits,
+        dispersed,
+        partBytesMax);
   }
 
   /// Whether the limits on locks follow one schedule in all shards (rules Z8, Z9).
@@ -142,7 +185,7 @@ public record Configuration(
 
   public Configuration withRules(int version) {
     return new Configuration(
-        cluster, number, version, members, learners, procedures, splits, dispersed);
+        cluster, number, version, members, learners, procedures, splits, dispersed, partBytesMax);
   }
 
   /// Returns a cryptographically weak key, if any; the configuration must then be rejected. This
@@ -186,6 +229,10 @@ public record Configuration(
         .list(procedures, Procedure::write)
         .list(splits, (key, to) -> to.key(key))
         .flag(dispersed);
+    // The default is omitted, so that the configurations of release 0.3.0 keep their hashes.
+    if (partBytesMax != PART_BYTES_DEFAULT) {
+      fields.i32(partBytesMax);
+    }
     byte[] bytes = fields.toBytes();
     CodecSupport.require(
         bytes.length <= BYTES_MAX, "a configuration with its procedures must fit in 1 MiB");
@@ -201,7 +248,8 @@ public record Configuration(
         in.list(Member.NUMBER_MAX, Member::read),
         in.list(Limits.PROCEDURES_MAX, Procedure::read),
         in.list(SHARDS_MAX, Decoder::key),
-        in.flag());
+        in.flag(),
+        in.hasMore() ? in.count(PART_BYTES_DEFAULT - 1) : PART_BYTES_DEFAULT);
   }
 
   private static Stream<PublicKey> keysOf(Member member) {

@@ -56,7 +56,8 @@ public final class ConfigurationProposals {
         proposal.learners().stream().map(numbering).toList(),
         proposal.procedures(),
         proposal.splits(),
-        proposal.dispersed());
+        proposal.dispersed(),
+        proposal.partBytesMax());
   }
 
   private static Member withCurrentKeys(Configuration current, Member member) {
@@ -92,6 +93,11 @@ public final class ConfigurationProposals {
         next.rulesVersion() <= Configuration.RULES_LATEST,
         "this release has the validation rules up to version %d: upgrade all servers first"
             .formatted(Configuration.RULES_LATEST));
+    // A server of release 0.3.0 could not even decode a block with such an approval.
+    CodecSupport.require(
+        next.partBytesMax() == Configuration.PART_BYTES_DEFAULT
+            || current.rulesVersion() > Configuration.RULES_FIRST,
+        "max-transaction-size requires `rules: 2` to be in force: approve that first");
     CodecSupport.require(
         usesTls(next) == usesTls(current),
         "a federation cannot turn TLS on or off: start a new one from a backup");

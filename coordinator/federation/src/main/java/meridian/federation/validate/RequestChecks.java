@@ -33,7 +33,7 @@ import meridian.wire.ProgramCodec;
 /// another's ids, writing outside its prefixes, or omitting some of a program's shards or keys so
 /// that only part of the program takes effect (rules J2, J3, J4).
 final class RequestChecks {
-  private static final long PART_BYTES_MAX = 12L * 1024 * 1024;
+
   private static final long CODE_BYTES_MAX = 2L * 1024 * 1024;
 
   /// The limit on program steps in a batch. No sequencer forms a longer batch.
@@ -43,10 +43,12 @@ final class RequestChecks {
   private final ShardId shard;
   private final KeyRange owned;
   private final WriteRights rights;
+  private final int partBytesMax;
 
   RequestChecks(Configuration configuration, ShardId shard) {
     this.splits = configuration.splits();
     this.shard = shard;
+    this.partBytesMax = configuration.partBytesMax();
     this.owned = configuration.range(shard);
     this.rights = new WriteRights(configuration);
   }
@@ -89,10 +91,11 @@ final class RequestChecks {
     if (!part.shard().equals(shard)) {
       return invalid("the part is for another shard");
     }
-    if (ShardMetadata.sizeBytes(part) > PART_BYTES_MAX) {
+    // A client cannot split a batch of programs, whose code has its own limit.
+    int bytesMax = part.hasPrograms() ? Configuration.PART_BYTES_DEFAULT : partBytesMax;
+    if (ShardMetadata.sizeBytes(part) > bytesMax) {
       return invalid(
-          "the transaction takes more than %d bytes in %s: split it"
-              .formatted(PART_BYTES_MAX, shard));
+          "the transaction takes more than %d bytes in %s: split it".formatted(bytesMax, shard));
     }
     return complaintAboutReads(part)
         .or(() -> complaintAboutWrites(part))
