@@ -1,6 +1,7 @@
 package meridian.cli;
 
 import java.io.IOException;
+import meridian.config.BadConfig;
 import meridian.config.NodeConfig;
 import meridian.exit.ExitCode;
 import meridian.server.FederatedProcess;
@@ -32,7 +33,7 @@ final class NodeLauncher {
         new NodeRunner(config, out).run();
       }
       return ExitCode.OK;
-    } catch (IOException | StoreUnusable failure) {
+    } catch (BadConfig | IOException | StoreUnusable failure) {
       return ProcessFailure.report(failure, spec.commandLine().getErr());
     }
   }

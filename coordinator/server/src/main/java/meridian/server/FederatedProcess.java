@@ -3,12 +3,15 @@ package meridian.server;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import meridian.config.BadConfig;
 import meridian.config.FederatedConfig;
 import meridian.config.GatewayConfig;
 import meridian.config.NodeConfig;
 import meridian.exit.ExitCode;
+import meridian.federation.membership.Configuration;
 import meridian.net.HostPort;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.ProcessHalter;
@@ -25,14 +28,16 @@ import meridian.server.http.HttpApi;
 public record FederatedProcess(NodeConfig config, PrintWriter out) {
   /// Runs until a signal ends the process.
   ///
+  /// @throws BadConfig if the heap is too small
   /// @throws IOException if a port is taken
   /// @throws meridian.storage.StoreUnusable if the data directory cannot be used
-  public void run() throws IOException, InterruptedException {
+  public void run() throws BadConfig, IOException, InterruptedException {
     Logging.toStandardError(config.telemetry());
     Vertx vertx = NodeServer.vertx(2, ConnectionBudget.filesMax());
     Wan wan = new Wan();
     config.delays().ifPresent(wan::emulate);
     try (FederatedServer node = FederatedServer.start(vertx, config, wan, NodeDriver.HALT)) {
+      refuseSmallHeap(node);
       Optional<HttpApi> health = new FederationRoutes(vertx, node).serve();
       config
           .clockFault()
@@ -45,6 +50,22 @@ public record FederatedProcess(NodeConfig config, PrintWriter out) {
     } finally {
       vertx.close();
     }
+  }
+
+  /// Only a warning is due under the released rules, so that an upgraded server starts, and on
+  /// loopback, where one operator runs all members.
+  private void refuseSmallHeap(FederatedServer node) throws BadConfig {
+    Optional<String> refusal = heapEstimate(node).refusal(Runtime.getRuntime().maxMemory());
+    if (refusal.isPresent()
+        && node.access().view().configuration().rulesVersion() > Configuration.RULES_FIRST
+        && !config.federation().orElseThrow().peerListen().isLoopback()) {
+      throw new BadConfig(List.of(refusal.get()));
+    }
+  }
+
+  private static HeapEstimate heapEstimate(FederatedServer node) {
+    return new HeapEstimate(
+        node.access().view().configuration().faultsMax(), node.identity().shards().size());
   }
 
   private GatewaySupervisor startGateway(GatewayConfig.Child child, FederatedServer node) {
@@ -72,8 +93,7 @@ public record FederatedProcess(NodeConfig config, PrintWriter out) {
                 "meridian: health at %s://%s/healthz%n",
                 config.tls().health() ? "https" : "http",
                 new HostPort(config.health().orElseThrow().host(), api.port())));
-    new HeapEstimate(
-            node.access().view().configuration().faultsMax(), node.identity().shards().size())
+    heapEstimate(node)
         .warning(Runtime.getRuntime().maxMemory())
         .ifPresent(warning -> out.println("meridian: warning: " + warning));
     out.flush();

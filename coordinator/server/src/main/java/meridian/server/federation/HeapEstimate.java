@@ -11,12 +11,22 @@ public record HeapEstimate(int faultyMembers, int shards) {
 
   /// Returns a warning if the heap is smaller than the estimate.
   public Optional<String> warning(long heapBytes) {
-    long neededMib = BASE_MIB + 2L * shards + faultyMembers * (MEMBER_MIB + shards);
+    long neededMib = neededMib();
     if (heapBytes / MIB >= neededMib) {
       return Optional.empty();
     }
     return Optional.of(
         "faulty members could exhaust this heap of %d MiB: set MERIDIAN_JAVA_HEAP to at least %dm"
             .formatted(heapBytes / MIB, neededMib));
+  }
+
+  /// Like [#warning], but tolerates the survivor space, which some collectors omit from the heap
+  /// size that they report. Otherwise the suggested setting itself would be refused.
+  public Optional<String> refusal(long heapBytes) {
+    return warning(heapBytes).filter(_ -> heapBytes / MIB < neededMib() * 7 / 8);
+  }
+
+  private long neededMib() {
+    return BASE_MIB + 2L * shards + faultyMembers * (MEMBER_MIB + shards);
   }
 }
