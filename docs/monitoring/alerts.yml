@@ -165,3 +165,38 @@ groups:
         annotations:
           summary: The backup service fails to take, verify or prune backups
           runbook_url: docs/operate/alerts.md#meridianbackuptaskfailing
+      - alert: MeridianFederationEvidence
+        expr: meridian_federation_evidence > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A server of the federation has signed conflicting blocks
+          runbook_url: docs/operate/alerts.md#meridianfederationevidence
+      - alert: MeridianFederationMemberRestricted
+        expr: max_over_time(meridian_federation_restricted_shards[2m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A member's locks keep obstructing the others
+          runbook_url: docs/operate/alerts.md#meridianfederationmemberrestricted
+      - alert: MeridianFederationSlowLocks
+        expr: avg_over_time(meridian_federation_slow_lock_seconds[5m]) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A member's transactions stay undecided for seconds
+          runbook_url: docs/operate/alerts.md#meridianfederationslowlocks
+      - alert: MeridianFederationViewChanges
+        expr: changes(meridian_federation_view[10m]) > 5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A federated shard keeps changing its leader
+          runbook_url: docs/operate/alerts.md#meridianfederationviewchanges
+      - alert: MeridianFederationWrongShares
+        expr: increase(meridian_federation_wrong_shares_total[1h]) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A peer sends wrong shares of the archive
+          runbook_url: docs/operate/alerts.md#meridianfederationwrongshares
