@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import meridian.federation.entry.MemberTxnIds;
 import meridian.federation.entry.Request;
 import meridian.federation.replica.FederatedReplica;
+import meridian.federation.testbed.SlowLink;
 import meridian.model.AbortReason;
 import meridian.model.Key;
 import meridian.model.NodeId;

@@ -22,6 +22,7 @@ import meridian.federation.membership.TestFederation;
 import meridian.federation.testbed.FederatedDisk;
 import meridian.federation.testbed.FederatedWire;
 import meridian.federation.testbed.SimulatedPeerPorts;
+import meridian.federation.testbed.SlowLink;
 import meridian.ledger.format.Signer;
 import meridian.model.Key;
 import meridian.model.Message;

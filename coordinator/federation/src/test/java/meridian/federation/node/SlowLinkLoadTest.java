@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
 import meridian.federation.membership.TestFederation;
+import meridian.federation.testbed.SlowLink;
 import meridian.model.*;
 import meridian.model.Key;
 import meridian.model.Message;

@@ -13,6 +13,7 @@ import meridian.federation.entry.Rekey;
 import meridian.federation.membership.TestFederation;
 import meridian.federation.replica.FederatedReplica;
 import meridian.federation.replica.ReplicaMessage;
+import meridian.federation.testbed.SlowLink;
 import meridian.ledger.format.Encoder;
 import meridian.model.NodeId;
 import meridian.model.ShardId;

@@ -38,10 +38,13 @@ final class AgreementMessageLoss implements SimNetwork.Tampering {
       List.of(PrePrepare.class, AgreementMessage.Prepare.class, AgreementMessage.Commit.class);
 
   private final World world;
+  private final SimNetwork.Tampering links;
   private final SeededRandom chance;
   private final List<Loss> active = new ArrayList<>();
 
-  AgreementMessageLoss(World world) {
+  /// @param links delays the messages that are not dropped
+  AgreementMessageLoss(World world, SimNetwork.Tampering links) {
+    this.links = links;
     this.world = world;
     this.chance = world.chance("lost phases");
     world.network().tamper(this);
@@ -59,6 +62,6 @@ final class AgreementMessageLoss implements SimNetwork.Tampering {
     return message instanceof Envelope envelope
             && Loops.any(active, loss -> loss.covers(to, envelope))
         ? List.of()
-        : List.of(0L);
+        : links.delays(from, to, message);
   }
 }

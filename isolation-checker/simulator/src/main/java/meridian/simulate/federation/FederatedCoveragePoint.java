@@ -30,7 +30,9 @@ public enum FederatedCoveragePoint {
   GARBAGE_COLLECTIONS,
   RIGHTS_CHANGES,
   KEY_CHANGES,
-  MEMBER_CHANGES;
+  MEMBER_CHANGES,
+  MEMBER_CHANGES_ON_SLOW_LINKS,
+  CONGESTED_ENVELOPES;
 
   private final String label = name().toLowerCase(Locale.ROOT).replace('_', ' ');
 

@@ -45,7 +45,7 @@ final class FederatedFaults {
     this.chance = world.chance("federated faults");
     this.servers = cluster.servers();
     this.victim = chance.pick(cluster.honest());
-    this.losses = new AgreementMessageLoss(world);
+    this.losses = new AgreementMessageLoss(world, new LimitedBandwidth(cluster));
     this.nemesis = new Nemesis(world, _ -> corruptState());
     List<NodeId> everyone = Stream.concat(servers.stream(), clients.stream()).toList();
     List<List<NodeId>> sites =

@@ -50,7 +50,7 @@ final class FederatedOperator {
       FederatedMachine site =
           plan.toleratesLoss() ? victim : cluster.site(plan.faulty().iterator().next());
       world.at(chance.between(world.nowMicros(), endMicros), () -> replaceDisk(site));
-    } else if (chance.percent(15)) {
+    } else if (chance.percent(plan.bytesPerSecond().isPresent() ? 60 : 15)) {
       world.at(chance.between(world.nowMicros(), endMicros), this::changeMembers);
       return;
     }
@@ -127,7 +127,13 @@ final class FederatedOperator {
           .machine()
           .boot();
     }
-    approve(FederatedCoveragePoint.MEMBER_CHANGES, members, () -> {});
+    approve(
+        FederatedCoveragePoint.MEMBER_CHANGES,
+        members,
+        () ->
+            plan.bytesPerSecond()
+                .ifPresent(
+                    _ -> cluster.count(FederatedCoveragePoint.MEMBER_CHANGES_ON_SLOW_LINKS)));
   }
 
   private void approve(FederatedCoveragePoint kind, List<Member> members, Runnable then) {

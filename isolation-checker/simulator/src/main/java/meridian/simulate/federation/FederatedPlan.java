@@ -3,6 +3,7 @@ package meridian.simulate.federation;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -30,15 +31,19 @@ import meridian.simulate.kernel.SimNetwork;
 ///
 /// @param faulty the servers of the Byzantine members
 /// @param delays the network delays between the members' first servers
+/// @param bytesPerSecond the bandwidth of each link between members, from the first fault until the
+///   run ends
 record FederatedPlan(
     long seed,
     boolean isSwarm,
     Configuration first,
     Set<NodeId> faulty,
     Set<AttackKind> attacks,
-    SimNetwork.Delays delays) {
+    SimNetwork.Delays delays,
+    OptionalLong bytesPerSecond) {
   static final int MACHINE_STRIDE = 100;
   private static final long LOCAL_MICROS = 100;
+  private static final List<Long> BANDWIDTHS = List.of(64_000L, 250_000L, 1_000_000L);
 
   /// The prefixes of the workloads' keys.
   private static final List<Key> HONEST_PREFIXES =
@@ -80,7 +85,8 @@ record FederatedPlan(
         attacks,
         (from, to) ->
             new SeededRandom(seed ^ (1L << from.number()) ^ (1L << to.number()))
-                .between(far / 4, far));
+                .between(far / 4, far),
+        chance.percent(30) ? OptionalLong.of(chance.pick(BANDWIDTHS)) : OptionalLong.empty());
   }
 
   /// Returns a plan with only honest members, in which member `i + 1` leads shard `i`. Shard 1 has
@@ -99,7 +105,8 @@ record FederatedPlan(
         configuration(members, splits),
         new TreeSet<>(),
         EnumSet.noneOf(AttackKind.class),
-        delays);
+        delays,
+        OptionalLong.empty());
   }
 
   private static Configuration configuration(List<Member> members, List<String> splits) {

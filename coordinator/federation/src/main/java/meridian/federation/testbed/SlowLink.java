@@ -1,8 +1,9 @@
-package meridian.federation.node;
+package meridian.federation.testbed;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import meridian.federation.node.LinkRouter;
 
 /// One direction of a slow link between peer ports. Each of its two connections keeps the order of
 /// its envelopes, and drops those that exceed the backlog.
