@@ -129,6 +129,9 @@ final class BlockTree {
   /// Returns the blocks after the applied one through `last`, if all are available locally and
   /// extend the applied chain.
   Optional<List<Block>> branch(Header last) {
+    if (last.equals(tip().header())) { // This common case needs no hashes.
+      return Optional.of(speculative.stream().map(Link::block).toList());
+    }
     List<Header> headers = knownSuffix(last);
     Hash root = headers.isEmpty() ? last.hash() : headers.getFirst().parent();
     return root.equals(applied.header().hash())

@@ -47,7 +47,7 @@ public final class FastVoteCollector {
   /// Requests fast votes, but only if the leader is in another region. In the leader's region they
   /// save too little time to justify their signatures.
   public void requestFastVotes(List<SignedRequest> requests, NodeId leader) {
-    if (regionOf(leader).equals(regionOf(host.self()))) {
+    if (requests.isEmpty() || regionOf(leader).equals(regionOf(host.self()))) {
       return;
     }
     for (SignedRequest request : requests) {
