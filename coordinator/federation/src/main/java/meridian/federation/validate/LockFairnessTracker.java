@@ -126,6 +126,7 @@ public final class LockFairnessTracker {
     if (configuration.schedulesLocks() && waiter != owner && hold != null) {
       obstructions.obstructed(owner, hold.time, time, configuration);
     }
+    claims.replaceAll(claim -> claim.isBetween(waiter, owner) ? claim.usedAt(time) : claim);
     if (starvation.refused(part, owner, key, time)) {
       List<KeyRange> wanted =
           Stream.concat(Stream.of(KeyRange.point(key)), part.keys())
@@ -133,7 +134,7 @@ public final class LockFairnessTracker {
               .limit(BARRED_RANGES_MAX)
               .toList();
       if (configuration.schedulesLocks()) {
-        claims.add(new KeyClaim(waiter, owner, time, firstOf(wanted)));
+        claims.add(new KeyClaim(waiter, owner, time, time, firstOf(wanted)));
       } else {
         cooling.add(
             new Hold(
@@ -153,7 +154,8 @@ public final class LockFairnessTracker {
   }
 
   /// Records that a part has received a YES vote.
-  void accepted(TxnPart part, Configuration configuration) {
+  void accepted(TxnPart part, Timestamp time, Configuration configuration) {
+    claims.replaceAll(claim -> claim.isUsedBy(part) ? claim.usedAt(time) : claim);
     if (!configuration.schedulesLocks()) {
       starvation.served(part);
     }
@@ -195,9 +197,17 @@ public final class LockFairnessTracker {
   /// do not count, or it could add them to its obstructions.
   Stream<KeyRange> claimedKeys(int member, Timestamp time, Configuration configuration) {
     return claims.stream()
-        .filter(claim -> claim.holder() == member && claim.isInForce(time, configuration))
+        .filter(claim -> claim.holder() == member && claim.isInForce(time))
         .filter(claim -> !isRestricted(claim.waiter(), time, configuration))
         .flatMap(claim -> claim.keys().stream());
+  }
+
+  /// Returns the members that claim keys because of this member's locks (rule Z9).
+  public List<Integer> claimantsAgainst(int member, Timestamp time) {
+    return claims.stream()
+        .filter(claim -> claim.holder() == member && claim.isInUse(time))
+        .map(KeyClaim::waiter)
+        .toList();
   }
 
   /// Whether a member may take locks only in the common window (rule Z8).

@@ -155,7 +155,7 @@ final class SpeculativeState {
 
   private Optional<Receipt> accept(Request.Vote request, Decision.Commit yes) {
     TxnPart part = request.part();
-    locks.accepted(part, configuration());
+    locks.accepted(part, time, configuration());
     if (part.isOnlyParticipant()) {
       log(new Command.OnePhase(part, yes.ts(), yes.inputs()));
       markEnded(part.txn());

@@ -4,17 +4,20 @@ import static meridian.federation.validate.TestParts.BOTH;
 import static meridian.federation.validate.TestParts.S1;
 import static meridian.federation.validate.TestParts.S2;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import meridian.federation.entry.MemberTxnIds;
 import meridian.federation.entry.Request;
 import meridian.federation.membership.TestFederation;
 import meridian.federation.replica.FederatedReplica;
+import meridian.federation.testbed.FederatedDisk;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.Observed;
@@ -36,6 +39,7 @@ class WithheldPartsTest {
   private record Target(int member, ShardId shard) {}
 
   private final Set<String> restricted = new TreeSet<>();
+  private final Set<String> warnings = new TreeSet<>();
   private SimulatedFederation federation;
 
   @Test
@@ -65,6 +69,49 @@ class WithheldPartsTest {
     double healthy = commitsPerSecond(2, "a", "z");
     lockBriefly(new Target(4, S1), new Target(4, S2));
     assertAtLeast(healthy / 3, commitsPerSecond(64, "a", "z"));
+    assertEquals(
+        Set.of("org4 must take turns with [org1], because its locks have starved them"), warnings);
+  }
+
+  @Test
+  @Tag("slow")
+  void aRestrictionSurvivesARestartAStateTransferAndAViewChange() {
+    start(4);
+    withhold(new Target(4, S1), new Target(4, S1));
+    commitsPerSecond(7, "a");
+    assertEquals(Set.of("org4"), restricted);
+
+    federation.machine(3).crash();
+    var disk = (FederatedDisk) federation.machine(3).disk().stores();
+    federation.machine(3).boot();
+    federation.run(500); // The restart flushes the state.
+    federation.machine(3).crash();
+    disk.state().corruptTables(S1, new SplittableRandom(1));
+    federation.machine(3).boot();
+    assertFalse(replica(new Target(3, S1)).isAvailable());
+    federation.run(3_000);
+    federation.machine(1).crash();
+    federation.machine(1).boot();
+    federation.machine(2).crash(); // It leads s1, whose blocks now need both recovered replicas.
+    federation.run(4_000);
+
+    federation.put(1, "1", "a");
+    for (int server : List.of(1, 3, 4)) {
+      assertEquals(
+          List.of(S1), MemberLocks.allOf(federation.node(server)).getLast().restrictedIn());
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aLeadersFailureRestrictsNoHonestMember() {
+    start(4);
+    federation.machine(3).crash(); // It leads s2.
+    TxnId txn = lock(new Target(4, S1));
+    submit(new Target(4, S2), new Request.Cancel(txn, BOTH));
+    assertTrue(commitsPerSecond(5, "a") > 0);
+    assertFalse(warnings.isEmpty());
+    assertEquals(Set.of(), restricted);
   }
 
   private void start(int members) {
@@ -74,6 +121,7 @@ class WithheldPartsTest {
   }
 
   private static void assertAtLeast(double least, double rate) {
+    System.out.println(rate + " commits per second, of at least " + least);
     assertTrue(least > 0 && rate >= least, rate + " commits per second, expected " + least);
   }
 
@@ -88,6 +136,8 @@ class WithheldPartsTest {
         commits++;
       }
       federation.run(PAUSE_MILLIS);
+      MemberLocks.allOf(federation.node(1))
+          .forEach(locks -> locks.warning().ifPresent(warnings::add));
       MemberLocks.allOf(federation.node(1)).stream()
           .filter(locks -> !locks.restrictedIn().isEmpty())
           .forEach(locks -> restricted.add(locks.member()));

@@ -34,9 +34,11 @@ import meridian.model.TxnPart;
 import meridian.model.Write;
 import org.junit.jupiter.api.Test;
 
-/// Member 4 locks the key `a`, which member 1 wants. Time 0 begins a window, and a turn of member
-/// 1.
+/// Member 4 locks the key `a`, which member 1 wants. Time 0 begins a window. Member 1 has the first
+/// and the fourth turn.
 class LockScheduleTest {
+  private static final long ORIGIN_MILLIS = TestParts.START_MILLIS + 120_000;
+
   private final TestChain one = new TestChain(S1);
   private final TestChain two = new TestChain(S2);
 
@@ -105,6 +107,7 @@ class LockScheduleTest {
     approveRules();
     obstruct(1, 6);
     at(12_000);
+    assertFalse(mayLock(1, "a"));
     ValidatorState read =
         Decoder.decode(Encoder.encode(one.follower.applied()::write), ValidatorState::read);
     Configuration rules = read.head().configuration();
@@ -127,9 +130,50 @@ class LockScheduleTest {
     at(4_000);
     assertTrue(mayLock(4, "a"));
     at(12_000);
+    assertTrue(mayLock(1, "a"));
     assertFalse(mayLock(4, "a"));
     at(13_100);
     assertTrue(mayLock(4, "a"));
+  }
+
+  @Test
+  void aClaimThatItsWaiterDoesNotUseBarsNobody() {
+    approveRules();
+    refuseOnce();
+    at(1_100);
+    refuseOnce();
+    at(12_000);
+    assertTrue(mayLock(4, "a"));
+    refuseOnce();
+    assertFalse(mayLock(4, "a"));
+  }
+
+  @Test
+  void twoClaimantsLeaveAMemberAThirdOfTheTurns() {
+    int free = 0;
+    for (long turn = 0; turn < 3_000; turn++) {
+      Timestamp time = one.time.plusMillis(turn * KeyClaim.TURN_MILLIS);
+      if (IntStream.of(2, 4)
+          .noneMatch(waiter -> new KeyClaim(waiter, 3, time, time, List.of()).isInForce(time))) {
+        free++;
+      }
+    }
+    assertEquals(1_000, free, 60);
+  }
+
+  @Test
+  void aLockFromBeforeTheNewRulesIsChargedAndReleased() {
+    at(0);
+    TxnPart held = locking(4, "a");
+    one.vote(held);
+    approveRules();
+    for (long second = 1; second <= 6; second++) {
+      at(1_000 * second);
+      assertFalse(mayLock(1, "a"));
+    }
+    abort(held.txn());
+    assertTrue(mayLock(1, "a"));
+    assertFalse(mayLock(4, "a1"));
   }
 
   @Test
@@ -143,25 +187,27 @@ class LockScheduleTest {
   }
 
   private void approveRules() {
+    var directory = new TestChain(ShardId.DIRECTORY);
     Configuration next = CONFIGURATION.successor(CONFIGURATION.members()).withRules(2);
     Submission[] approvals =
         IntStream.of(1, 2, 3)
             .mapToObj(
                 member ->
                     Approval.sign(
-                        DOMAIN, next, member, one.time, TestFederation.memberSigner(member)))
+                        DOMAIN, next, member, directory.time, TestFederation.memberSigner(member)))
             .toArray(Submission[]::new);
-    one.commit(
-        ProvenConfiguration.in(new TestChain(ShardId.DIRECTORY).commit(approvals)).orElseThrow());
+    one.commit(ProvenConfiguration.in(directory.commit(approvals)).orElseThrow());
+    at(0);
   }
 
   private void at(long millis) {
-    one.time = Timestamp.ofMillis(TestParts.START_MILLIS + millis);
+    one.time = Timestamp.ofMillis(ORIGIN_MILLIS + millis);
     two.time = one.time;
     one.commit();
   }
 
   private void obstruct(int waiter, int seconds) {
+    at(0);
     one.vote(locking(4, "a"));
     for (long second = 1; second <= seconds; second++) {
       at(1_000 * second);
