@@ -156,6 +156,8 @@ public final class ChangesCommand implements Callable<Integer> {
         "--rotate must be at least 1, and requires --to and --feed");
     Optional<WatchToken> start = after.map(ChangesCommand::position);
     try (Database database = connection.open(err)) {
+      FederationChecks.refuse(
+          database, "change capture", "use export, or read the keys periodically");
       Optional<ChangeFeed> feed = feedName.map(name -> feed(database, name));
       KeyRange keys = keys(feed, err);
       Optional<WatchToken> first =

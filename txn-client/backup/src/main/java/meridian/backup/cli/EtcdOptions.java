@@ -115,6 +115,8 @@ final class EtcdOptions {
     try (var etcd = new EtcdClient(endpoints(), err)) {
       setLogin(etcd);
       try (Database database = cluster.get()) {
+        FederationChecks.refuse(
+            database, "--from-etcd", "import the JSON output of etcdctl with --from");
         var run = new EtcdImport(etcd, new ImportTarget(database, scope), replaces, skipsBad, err);
         if (follows) {
           err.println("another run has finished the import, at revision " + run.follow());

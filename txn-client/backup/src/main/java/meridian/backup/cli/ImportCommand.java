@@ -26,6 +26,7 @@ import meridian.backup.text.RowParser;
 import meridian.backup.text.TextFormat;
 import meridian.client.Database;
 import meridian.exit.ExitCode;
+import meridian.model.Key;
 import meridian.terminal.FormatOption;
 import meridian.terminal.OutputFormat;
 import picocli.CommandLine.Command;
@@ -88,6 +89,9 @@ public final class ImportCommand extends ImportExportCommand {
   private Optional<Integer> headerLine = Optional.empty();
 
   @Mixin private EtcdOptions etcd = new EtcdOptions();
+
+  /// The first key with a deadline that the check of the input has found.
+  private Optional<Key> expiring = Optional.empty();
 
   private interface Input {
     RowParser open() throws IOException;
@@ -205,13 +209,18 @@ public final class ImportCommand extends ImportExportCommand {
 
   private void check(Input input, PrintWriter err) throws IOException {
     try (RowParser rows = input.open()) {
-      new ImportRun(rows, bad == BadRows.skip, err).run("checked", row -> {});
+      new ImportRun(rows, bad == BadRows.skip, err)
+          .run("checked", row -> expiring = expiring.or(() -> row.deadline().map(_ -> row.key())));
     }
   }
 
   private void load(Input input, PrintWriter err) throws IOException {
     try (RowParser rows = input.open();
         Database database = open()) {
+      expiring.ifPresent(
+          key ->
+              FederationChecks.refuse(
+                  database, "the expiry of the key " + key, "remove the deadlines from the input"));
       var epoch = EpochCheck.begin(database);
       var writer = new BatchWriter(database);
       try {
