@@ -22,6 +22,9 @@ public final class LegacyErrorMessages {
   private static final Pattern DENIAL =
       Pattern.compile("user (\\S+) may not (\\w+) \\[?0x((?:\\p{XDigit}{2})+)");
 
+  private static final Pattern MEMBER_DENIAL =
+      Pattern.compile("key 0x((?:\\p{XDigit}{2})+)[^:]*: (\\S+) may not write");
+
   private static final List<Rule> RULES =
       List.of(
           invalid("the directory has not confirmed the change", ErrorReason.OUTCOME_UNKNOWN),
@@ -62,6 +65,15 @@ public final class LegacyErrorMessages {
         ? Optional.of(
             new Denial(
                 found.group(1), found.group(2), Key.wrap(HexFormat.of().parseHex(found.group(3)))))
+        : Optional.empty();
+  }
+
+  /// Like [#denial], for the rights of a federation's member.
+  public static Optional<Denial> memberDenial(String message) {
+    Matcher found = MEMBER_DENIAL.matcher(message);
+    return found.find()
+        ? Optional.of(
+            new Denial(found.group(2), "write", Key.wrap(HexFormat.of().parseHex(found.group(1)))))
         : Optional.empty();
   }
 }

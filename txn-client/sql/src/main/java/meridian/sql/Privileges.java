@@ -178,4 +178,20 @@ final class Privileges {
             + user
             + " may not change definitions: an administrator can GRANT ALL ON SCHEMA main";
   }
+
+  /// Returns the error message for a federation's member that may not write a key.
+  static String memberRefusal(String member, Key key, Catalog catalog) {
+    for (Definition.Named one : catalog.all(Definition.Named.class)) {
+      boolean isSequence = key.equals(SqlKeyLayout.counter(one.number()));
+      boolean isTable =
+          SqlKeyLayout.tableOf(key).equals(Optional.of(one.number()))
+              || key.startsWith(SqlKeyLayout.notesOf(one.number()));
+      if (isSequence || isTable) {
+        return "%s may not write %s: a quorum can add %d to its `%s` in the cluster file"
+            .formatted(member, one.name(), one.number(), isTable ? "tables" : "sequences");
+      }
+    }
+    return member
+        + " may not change definitions or other shared SQL data: a quorum can give it `write: [sql]` in the cluster file";
+  }
 }

@@ -76,6 +76,12 @@ public final class SqlErrorTranslator {
     return error.errorReason() == ErrorReason.PERMISSION_DENIED
         ? LegacyErrorMessages.denial(message)
             .map(denied -> Privileges.refusal(denied.user(), denied.verb(), denied.key(), catalog))
+            .or(
+                () ->
+                    LegacyErrorMessages.memberDenial(message)
+                        .map(
+                            denied ->
+                                Privileges.memberRefusal(denied.user(), denied.key(), catalog)))
             .orElse(message)
         : message;
   }
