@@ -18,6 +18,17 @@ public record FederationStatus(
     List<Server> servers,
     List<Shard> shards,
     List<String> warnings) {
+  public FederationStatus(
+      String cluster,
+      String federation,
+      int configuration,
+      String node,
+      Optional<String> trouble,
+      List<Server> servers,
+      List<Shard> shards) {
+    this(cluster, federation, configuration, node, trouble, servers, shards, List.of());
+  }
+
   /// A server of the federation, as the reporting server sees it.
   ///
   /// @param state `self`, `connected`, or the reason why there is no connection

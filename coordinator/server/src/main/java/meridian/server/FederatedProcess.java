@@ -11,7 +11,6 @@ import meridian.config.FederatedConfig;
 import meridian.config.GatewayConfig;
 import meridian.config.NodeConfig;
 import meridian.exit.ExitCode;
-import meridian.federation.membership.Configuration;
 import meridian.net.HostPort;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.ProcessHalter;
@@ -52,13 +51,9 @@ public record FederatedProcess(NodeConfig config, PrintWriter out) {
     }
   }
 
-  /// Only a warning is due under the released rules, so that an upgraded server starts, and on
-  /// loopback, where one operator runs all members.
-  private void refuseSmallHeap(FederatedServer node) throws BadConfig {
-    Optional<String> refusal = heapEstimate(node).refusal(Runtime.getRuntime().maxMemory());
-    if (refusal.isPresent()
-        && node.access().view().configuration().rulesVersion() > Configuration.RULES_FIRST
-        && !config.federation().orElseThrow().peerListen().isLoopback()) {
+  private static void refuseSmallHeap(FederatedServer node) throws BadConfig {
+    Optional<String> refusal = HeapEstimate.refusal(node.access().view().configuration(), node);
+    if (refusal.isPresent()) {
       throw new BadConfig(List.of(refusal.get()));
     }
   }

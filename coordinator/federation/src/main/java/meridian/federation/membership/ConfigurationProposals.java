@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import meridian.ledger.format.InvalidChain;
@@ -124,11 +125,38 @@ public final class ConfigurationProposals {
             .map(Member::name)
             .toList();
     int tolerated = Math.min(current.faultsMax(), proposal.faultsMax());
-    return moved.size() <= tolerated
+    // A newcomer has no state yet, and a departing member may be down already.
+    boolean changesMembers = !numbers(current).equals(numbers(proposal));
+    return moved.size() + (changesMembers ? 1 : 0) <= tolerated
         ? Optional.empty()
         : Optional.of(
-            "the change moves the servers of %s, but only %d of the members may be unreachable: approve the moves one at a time"
-                .formatted(moved, tolerated));
+            "the change moves the servers of %s%s, but only %d of the members may be unreachable: approve the changes one at a time"
+                .formatted(moved, changesMembers ? " and changes the members" : "", tolerated));
+  }
+
+  /// Returns why a proposal of later rules must wait. Servers without them reject every block with
+  /// its approvals, so shard 0 would keep changing views. A quorum suffices, or a faulty member
+  /// could veto the rules.
+  ///
+  /// @param rulesOf the latest version of the rules that a server is known to have
+  public static Optional<String> prematureRules(
+      Configuration current, Configuration proposal, ToIntFunction<NodeId> rulesOf) {
+    int version = proposal.rulesVersion();
+    List<String> behind =
+        current.members().stream()
+            .filter(member -> ids(member).stream().anyMatch(id -> rulesOf.applyAsInt(id) < version))
+            .map(Member::name)
+            .toList();
+    return version == current.rulesVersion()
+            || current.members().size() - behind.size() >= current.quorum()
+        ? Optional.empty()
+        : Optional.of(
+            "servers of %s are unreachable, or lack version %d of the rules: upgrade and start them first"
+                .formatted(behind, version));
+  }
+
+  private static List<Integer> numbers(Configuration configuration) {
+    return configuration.members().stream().map(Member::number).sorted().toList();
   }
 
   private static List<String> peerAddresses(Member member) {

@@ -418,6 +418,11 @@ public final class FederatedServer implements AutoCloseable {
     return peerPort.status();
   }
 
+  /// See [PeerPort#rules].
+  public Map<NodeId, Integer> rules() {
+    return peerPort.rules();
+  }
+
   public Telemetry telemetry() {
     return telemetry;
   }

@@ -1,6 +1,8 @@
 package meridian.server.federation;
 
 import java.util.Optional;
+import meridian.federation.membership.Configuration;
+import meridian.net.HostPort;
 
 /// Estimates the heap that a server needs when all faulty members fill their memory budgets, which
 /// exist to keep them from exhausting it (rule J8).
@@ -20,10 +22,24 @@ public record HeapEstimate(int faultyMembers, int shards) {
             .formatted(heapBytes / MIB, neededMib));
   }
 
-  /// Like [#warning], but tolerates the survivor space, which some collectors omit from the heap
-  /// size that they report. Otherwise the suggested setting itself would be refused.
-  public Optional<String> refusal(long heapBytes) {
-    return warning(heapBytes).filter(_ -> heapBytes / MIB < neededMib() * 7 / 8);
+  /// Returns why a server may not start with this heap. Under the released rules it only gets a
+  /// warning, so that an upgraded server starts. So it does on loopback, where one operator runs
+  /// all members.
+  Optional<String> refusal(int rulesVersion, HostPort peerListen, long heapBytes) {
+    // Some collectors omit a survivor space from the size that they report.
+    boolean isTooSmall = heapBytes / MIB < neededMib() * 7 / 8;
+    return isTooSmall && rulesVersion > Configuration.RULES_FIRST && !peerListen.isLoopback()
+        ? warning(heapBytes)
+        : Optional.empty();
+  }
+
+  /// Returns why this process could not start the server under a configuration.
+  public static Optional<String> refusal(Configuration configuration, FederatedServer server) {
+    return new HeapEstimate(configuration.faultsMax(), server.identity().shards().size())
+        .refusal(
+            configuration.rulesVersion(),
+            server.config().federation().orElseThrow().peerListen(),
+            Runtime.getRuntime().maxMemory());
   }
 
   private long neededMib() {

@@ -4,6 +4,7 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import meridian.admin.AdminException;
@@ -22,20 +23,25 @@ import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
 import meridian.ledger.format.InvalidChain;
 import meridian.model.ErrorReason;
+import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.node.Now;
 import meridian.server.federation.FederatedNodeHandle;
+import meridian.server.federation.FederatedServer;
+import meridian.server.federation.HeapEstimate;
 
 /// Lists and submits members' approvals of a federation's next configuration. It needs a quorum of
 /// them, so that no member can change the federation alone (rule D5).
 final class ApprovalRoutes {
   private static final long WAIT_SECONDS = 8;
 
+  private final FederatedServer server;
   private final FederatedNodeHandle access;
 
-  ApprovalRoutes(FederatedNodeHandle access) {
-    this.access = access;
+  ApprovalRoutes(FederatedServer server) {
+    this.server = server;
+    this.access = server.access();
   }
 
   Future<FederationApprovals> list() {
@@ -70,7 +76,7 @@ final class ApprovalRoutes {
   }
 
   /// Validates an approval, and returns false if this server cannot check it now.
-  private static boolean check(Approval approval, FederatedNode node, Now now) {
+  private boolean check(Approval approval, FederatedNode node, Now now) {
     directory(node)
         .filter(replica -> !isSettled(approval, replica.governance()))
         .ifPresent(
@@ -82,7 +88,7 @@ final class ApprovalRoutes {
                         .orElse("the approval lacks the signature of a voting member"));
               }
               refuseUsedKeys(approval.proposal(), committee.configuration(), node);
-              ConfigurationProposals.excessiveMoves(committee.configuration(), approval.proposal())
+              outage(committee.configuration(), approval.proposal())
                   .ifPresent(
                       why -> {
                         throw new IllegalArgumentException(why);
@@ -96,6 +102,20 @@ final class ApprovalRoutes {
               }
             });
     return directory(node).isPresent();
+  }
+
+  /// Returns how a valid proposal would stop a shard, or this server at its next start.
+  private Optional<String> outage(Configuration current, Configuration proposal) {
+    Map<NodeId, Integer> rules = server.rules();
+    return ConfigurationProposals.excessiveMoves(current, proposal)
+        .or(
+            () ->
+                ConfigurationProposals.prematureRules(
+                    current, proposal, id -> rules.getOrDefault(id, Configuration.RULES_FIRST)))
+        .or(
+            () ->
+                HeapEstimate.refusal(proposal, server)
+                    .map(why -> "this server could not restart with the change: " + why));
   }
 
   /// Rejects a proposal that readmits a server with a key that it had in an earlier configuration.

@@ -16,6 +16,7 @@ import meridian.admin.HealthReport;
 import meridian.admin.Routes;
 import meridian.config.NodeConfig;
 import meridian.federation.block.EvidenceFile;
+import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
 import meridian.federation.membership.Server;
 import meridian.federation.node.MemberLocks;
@@ -27,6 +28,7 @@ import meridian.runtime.Cluster;
 import meridian.runtime.DiskStatus;
 import meridian.server.federation.FederatedServer;
 import meridian.server.federation.FederatedView;
+import meridian.server.federation.HeapEstimate;
 import meridian.server.telemetry.MetricCatalog;
 import meridian.server.telemetry.Scrape;
 import meridian.tls.Certificates;
@@ -91,7 +93,7 @@ public final class FederationRoutes {
         Routes.FEDERATION_DEPOSE, (_, request) -> node.depose(new ShardId(request.shard())));
     handlers.async(
         Routes.FEDERATION_NOTE, (_, request) -> new NoteRoute(node).submit(request.sha256()));
-    var approvals = new ApprovalRoutes(node.access());
+    var approvals = new ApprovalRoutes(node);
     handlers.async(Routes.FEDERATION_APPROVALS, (_, _) -> approvals.list());
     handlers.async(Routes.FEDERATION_APPROVE, (_, request) -> approvals.submit(request.approval()));
     new FederatedLedgerRoutes(node).register(handlers);
@@ -171,13 +173,22 @@ public final class FederationRoutes {
         warnings(view));
   }
 
-  private static List<String> warnings(FederatedView view) {
+  private List<String> warnings(FederatedView view) {
     List<String> warnings = new ArrayList<>();
     view.locks().forEach(locks -> locks.warning().ifPresent(warnings::add));
     if (!view.configuration().schedulesLocks()) {
       warnings.add(
           "one member's locks can stop the others' transactions: once all servers are upgraded, approve a cluster file with `rules: 2`");
     }
+    node.rules()
+        .forEach(
+            (server, version) -> {
+              if (version < Configuration.RULES_LATEST) {
+                warnings.add(server + " has only version " + version + " of the rules: upgrade it");
+              }
+            });
+    HeapEstimate.refusal(view.configuration(), node)
+        .ifPresent(why -> warnings.add("this server cannot restart: " + why));
     return warnings;
   }
 
@@ -194,7 +205,7 @@ public final class FederationRoutes {
         .toList();
   }
 
-  private String metrics() {
+  public String metrics() {
     FederatedView view = node.access().view();
     try (Scrape scrape = new Scrape()) {
       view.coordinator()

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Optional;
+import meridian.net.HostPort;
 import org.junit.jupiter.api.Test;
 
 class HeapEstimateTest {
@@ -18,8 +19,13 @@ class HeapEstimateTest {
 
   @Test
   void onlyAClearlySmallerHeapIsRefused() {
-    var estimate = new HeapEstimate(1, 4);
-    assertTrue(estimate.refusal(895L << 20).orElseThrow().endsWith("at least 1024m"));
-    assertEquals(Optional.empty(), estimate.refusal(896L << 20));
+    assertTrue(refusal(2, "0.0.0.0", 895).orElseThrow().endsWith("at least 1024m"));
+    assertEquals(Optional.empty(), refusal(2, "0.0.0.0", 896));
+    assertEquals(Optional.empty(), refusal(1, "0.0.0.0", 256));
+    assertEquals(Optional.empty(), refusal(2, "127.0.0.1", 256));
+  }
+
+  private static Optional<String> refusal(int rules, String host, long heapMib) {
+    return new HeapEstimate(1, 4).refusal(rules, new HostPort(host, 1), heapMib << 20);
   }
 }

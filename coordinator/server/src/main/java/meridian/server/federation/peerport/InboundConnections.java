@@ -4,7 +4,6 @@ import io.netty.handler.ssl.SslHandler;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -33,8 +32,7 @@ import meridian.server.federation.peerport.Connection.Kind;
 /// Accepts connections, and keeps the newest one of each authenticated peer and
 /// [PeerConnectionKind].
 final class InboundConnections {
-  private static final SecureRandom RANDOM = new SecureRandom();
-  private static final int CHALLENGE_BYTES = 32;
+
   static final int HANDSHAKES_MAX = 256;
   private static final int REASON_CHARS_MAX = 500;
 
@@ -119,7 +117,7 @@ final class InboundConnections {
   }
 
   private final class Session {
-    private final byte[] challenge = new byte[CHALLENGE_BYTES];
+    private final byte[] challenge = Challenge.create();
     private final String host;
     private final Connection connection;
     private Optional<Peer> peer = Optional.empty();
@@ -129,7 +127,7 @@ final class InboundConnections {
     private boolean hasReplied;
 
     Session(NetSocket socket, Optional<SSLContext> tls) {
-      RANDOM.nextBytes(challenge);
+
       host = String.valueOf(socket.remoteAddress().hostAddress());
       connection = new Connection(socket, this::receive, _ -> forget());
       tls.ifPresentOrElse(this::startTls, this::sendChallenge);

@@ -1,6 +1,7 @@
 package meridian.server.federation.peerport;
 
 import io.vertx.core.net.NetClient;
+import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 import meridian.federation.node.LinkRouter;
 import meridian.runtime.Meter;
@@ -41,6 +42,10 @@ final class Link {
   /// Returns the status of the main connection. Thread-safe.
   PeerStatus status() {
     return main.status();
+  }
+
+  OptionalInt rules() {
+    return main.rules();
   }
 
   void tick() {

@@ -7,6 +7,7 @@ import io.vertx.core.net.NetSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -44,6 +45,7 @@ final class OutboundConnection {
   private int failures;
   private int ticksLeft;
   private volatile PeerStatus status;
+  private volatile OptionalInt rules = OptionalInt.empty();
 
   /// @param whenSettled receives a `System.nanoTime` such that every envelope sent earlier has
   ///   arrived or is lost
@@ -74,6 +76,11 @@ final class OutboundConnection {
   /// Returns the connection's status. Thread-safe.
   PeerStatus status() {
     return status;
+  }
+
+  /// Returns the version in the current connection's [Challenge]. Thread-safe.
+  OptionalInt rules() {
+    return rules;
   }
 
   void tick() {
@@ -132,6 +139,7 @@ final class OutboundConnection {
     Connection open = connection.orElseThrow();
     if (kind == Kind.CHALLENGE && !hasGreeted) {
       hasGreeted = true;
+      rules = OptionalInt.of(Challenge.rulesIn(content));
       if (lane == PeerConnectionKind.LOOKUP) {
         open.acceptEnvelopes(REPLY_BYTES_MAX);
       }
@@ -172,6 +180,7 @@ final class OutboundConnection {
   private void lost(String why) {
     connection = Optional.empty();
     hasGreeted = false;
+    rules = OptionalInt.empty();
     whenSettled.accept(System.nanoTime());
     failures = Math.min(failures + 1, RETRY_TICKS_MAX);
     ticksLeft = failures;

@@ -8,11 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import meridian.federation.entry.Rekey;
+import meridian.federation.membership.Configuration;
 import meridian.federation.node.EnvelopeCodec;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -185,6 +187,15 @@ public final class PeerPort implements Outbox {
   /// Returns the status of the connection to each peer. Thread-safe.
   public List<PeerStatus> status() {
     return outbound.values().stream().map(Link::status).toList();
+  }
+
+  /// Returns the latest version of the validation rules that this server and each connected peer
+  /// have. Thread-safe.
+  public SortedMap<NodeId, Integer> rules() {
+    SortedMap<NodeId, Integer> rules = new TreeMap<>();
+    rules.put(authenticator.self(), Configuration.RULES_LATEST);
+    outbound.forEach((peer, link) -> link.rules().ifPresent(version -> rules.put(peer, version)));
+    return rules;
   }
 
   public Future<Void> close() {

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.net.NetSocket;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -151,6 +153,33 @@ class PeerPortTest {
     onLoop().onSuccess(_ -> listener.setPeers(List.of(rekeyed)));
     await(caller, status -> status.trouble().contains("lacks the key"));
     connectBesideTooManyHandshakes(genuine);
+  }
+
+  @Test
+  void aChallengeNamesTheListenersRules() throws Exception {
+    listen(Optional.empty());
+    PeerPort caller = call(Hash.ZERO, signer(2), Optional.empty());
+    await(caller, PeerStatus::connected);
+    assertEquals(Configuration.RULES_LATEST, caller.rules().get(LISTENER));
+    assertEquals(Configuration.RULES_FIRST, Challenge.rulesIn(new byte[32]));
+  }
+
+  @Test
+  void aFailedCheckDoesNotCallACertificateExpired() throws Exception {
+    var own =
+        new PeerAuthenticator(
+            Hash.ZERO, LISTENER, signer(1), certify(1, LISTENER), Optional.empty());
+    var closed =
+        (NetSocket)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {NetSocket.class},
+                (_, _, _) -> {
+                  throw new IllegalStateException();
+                });
+    assertEquals(
+        Optional.of("the certificate of n2 could not be checked: IllegalStateException"),
+        own.refusal(peer(2, false), closed));
   }
 
   @Test
