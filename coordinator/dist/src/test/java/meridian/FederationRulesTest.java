@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A federation with the released rules approves the later ones, rights per table and a size limit.
-@Tag("slow")
+@Tag("extended")
 class FederationRulesTest {
   private static final Duration PATIENCE = Duration.ofSeconds(50);
   private static final NodeId FIRST = new NodeId(1);
