@@ -20,6 +20,7 @@ import meridian.tls.TlsFiles;
 /// @param health the address for probes and metrics
 /// @param slowStatementMicros the duration from which a statement is logged
 /// @param isReadCommitted the default of the setting `meridian.read_committed`
+/// @param hasPostgresConventions whether `meridian.conventions` is `postgres` by default
 public record GatewayConfig(
     Optional<HostPort> postgres,
     Optional<HostPort> http,
@@ -28,7 +29,7 @@ public record GatewayConfig(
     int connections,
     Optional<HostPort> health,
     long slowStatementMicros,
-    boolean isReadCommitted) {
+    boolean isReadCommitted, boolean hasPostgresConventions) { public static final String CONVENTIONS = "postgres-conventions";
   public static final String READ_COMMITTED = "read-committed";
   public static final String HEALTH = "health";
   public static final String CHILD_HEALTH = "gateway-health";
@@ -51,7 +52,7 @@ public record GatewayConfig(
           CHILD_HEAP,
           CHILD_HEALTH,
           SLOW_STATEMENT,
-          READ_COMMITTED);
+          READ_COMMITTED, CONVENTIONS);
   private static final List<String> STANDALONE_KEYS =
       List.of(
           POSTGRES,
@@ -61,7 +62,7 @@ public record GatewayConfig(
           TlsConfig.FILES,
           HEALTH,
           SLOW_STATEMENT,
-          READ_COMMITTED,
+          READ_COMMITTED, CONVENTIONS,
           "connect",
           "region",
           "insecure");
@@ -82,12 +83,12 @@ public record GatewayConfig(
         CONNECTIONS_DEFAULT,
         Optional.empty(),
         SLOW_MICROS_DEFAULT,
-        false);
+        false, false);
   }
 
-  public GatewayConfig withReadCommitted(boolean on) {
+  public GatewayConfig withSqlDefaults(boolean readCommitted, boolean postgresConventions) {
     return new GatewayConfig(
-        postgres, http, tls, origins, connections, health, slowStatementMicros, on);
+        postgres, http, tls, origins, connections, health, slowStatementMicros, readCommitted, postgresConventions);
   }
 
   /// A gateway that a node runs as its child process.
@@ -174,7 +175,7 @@ public record GatewayConfig(
         (int) top.number(CONNECTIONS, CONNECTIONS_DEFAULT, 1, CONNECTIONS_MAX),
         top.address(healthKey),
         top.micros(SLOW_STATEMENT, SLOW_MICROS_DEFAULT),
-        top.flag(READ_COMMITTED, false));
+        top.flag(READ_COMMITTED, false), top.flag(CONVENTIONS, false));
   }
 
   public static Optional<String> complaintAboutOrigin(String origin) {

@@ -40,7 +40,7 @@ public final class PgServer implements AutoCloseable {
       Optional<Supplier<SSLContext>> tls,
       int connections,
       ClusterLink link,
-      boolean isReadCommitted) {}
+      boolean isReadCommitted, boolean hasPostgresConventions) {}
 
   /// The state that all connections of a server share.
   ///

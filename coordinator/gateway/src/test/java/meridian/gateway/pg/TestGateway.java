@@ -57,7 +57,7 @@ public final class TestGateway implements AutoCloseable {
                 tls,
                 connections,
                 ClusterLink.start(List.of(), Optional.empty(), new GatewayActivity(Long.MAX_VALUE)),
-                false),
+                false, false),
             callers,
             heap,
             budget,

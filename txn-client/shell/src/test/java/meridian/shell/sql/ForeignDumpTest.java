@@ -157,7 +157,7 @@ class ForeignDumpTest {
   @Test
   void unsupportedFeaturesAreNamed() throws IOException {
     sql.run("create table t(a text)");
-    assertRefused(POSTGRES + "CREATE DOMAIN public.year AS integer;", "line 2: DOMAIN is not");
+    assertRefused(POSTGRES + "CREATE POLICY own ON public.t;", "line 2: POLICY is not");
     assertRefused(
         POSTGRES + "CREATE FUNCTION f() AS $_$ a; $$ b; $_$;", "FUNCTION is not supported");
     assertRefused(

@@ -38,9 +38,7 @@ final class Arithmetic {
         && (left.kind() != right.kind() || kind == Kind.FLOAT8)
         && !operator.equals("%")) {
       // H2 would compute with a REAL's decimal text, or keep only seven digits.
-      if (binder.followsPostgres()
-          || left.stored() == Kind.FLOAT4
-          || right.stored() == Kind.FLOAT4) {
+      if (binder.followsPostgres() || left.stored() == Kind.FLOAT4 || right.stored() == Kind.FLOAT4 || (!CommonType.ofNumbers(left.type(), right.type()).stored().isFloat() && binder.overrides(Convention.DECIMAL_FLOATS))) {
         left = asDouble(left);
         right = asDouble(right);
       }
@@ -59,7 +57,7 @@ final class Arithmetic {
     }
     Typed result =
         operator.equals("/") ? quotient(left, right, common) : operation(operator, left, right);
-    return common.stored().isFloat() && binder.isGatewayStatement()
+    return common.stored().isFloat() && binder.overridesFor(Convention.FLOAT_RANGE, left, right)
         ? binder.library("float" + operator, result.type(), left, right)
         : result;
   }
@@ -157,14 +155,15 @@ final class Arithmetic {
     if (hasPlaces) {
       return Optional.of(scaled(name, value, number(given.getLast(), Type.INT4)));
     }
-    boolean isExact = binder.isGatewayStatement();
+    boolean isDecimal = given.stream().anyMatch(one -> one.kind() == Kind.NUMERIC);
+boolean isExact = name.matches(isDecimal ? "exp|pow.*|sqrt|ln|log.*" : "exp|pow.*") && binder.overrides(isDecimal ? Convention.FLOAT_POWERS : Convention.FLOAT_RANGE);
     List<Typed> arguments =
         given.stream()
             .map(
                 one ->
                     number(
                         one,
-                        isExact && given.stream().anyMatch(other -> other.kind() == Kind.NUMERIC)
+                        isExact && isDecimal
                             ? Type.NUMERIC
                             : Type.FLOAT8))
             .toList();
@@ -174,10 +173,7 @@ final class Arithmetic {
         switch (name) {
           case "abs" -> plain.as(value.type());
           case "round", "trunc", "truncate", "ceil", "ceiling", "floor", "sign" ->
-              binder
-                  .casts
-                  .roundedToEven(value)
-                  .filter(any -> name.equals("round"))
+              Optional.of(value).filter(any -> name.equals("round")).flatMap(binder.casts::roundedToEven)
                   .orElse(plain.as(plain.type().as(kind.isFloat() ? Kind.FLOAT8 : Kind.NUMERIC)));
           default -> {
             if (isExact && kind == Kind.NUMERIC) {
@@ -195,7 +191,8 @@ final class Arithmetic {
   /// needs. That also keeps H2 from dropping the call from a stored definition, whose column may be
   /// widened.
   private Typed scaled(String name, Typed value, Typed places) {
-    int digits = Constants.integer(places).orElse(0);
+    if (value.kind().isFloat() && binder.overrides(Convention.DECIMAL_PLACES)) { throw Operators.undefined(name, List.of(value, places)); }
+int digits = Constants.integer(places).orElse(0);
     Typed wide = value;
     if (digits > 0 && digits < 50) {
       if (value.stored().isExact()) {
@@ -203,11 +200,13 @@ final class Arithmetic {
             value.type().scale() > digits
                 ? value
                 : operation("+", value, Constants.number("0." + "0".repeat(digits + 1)));
-      } else if (value.kind() == Kind.NUMERIC && !binder.isIn(Place.TABLE)) {
+      } else if (value.kind() == Kind.NUMERIC && (!binder.isIn(Place.TABLE) || binder.hasPostgresConventions())) {
         wide = value.cast(WIDE);
       }
     }
     Typed rounded = binder.calls.ofH2(name, List.of(wide, places));
-    return rounded.as(rounded.type().as(value.kind().max(Kind.NUMERIC)));
+    if (Constants.integer(places).isEmpty() && binder.overrides(Convention.DECIMAL_PLACES)) {
+return rounded.cast(Type.NUMERIC); // H2 would keep the decimal places of the operand
+} return rounded.as(rounded.type().as(value.kind().max(Kind.NUMERIC)));
   }
 }

@@ -17,7 +17,10 @@ final class Comparisons {
   static final Set<String> OPERATORS =
       Set.of("=", "<>", "<", "<=", ">", ">=", "IS DISTINCT FROM", "IS NOT DISTINCT FROM");
 
-  private final Binder binder;
+  /// Keeps H2 from converting a constant while it prepares a statement.
+private static final String NOT_FOLDED = "CASE WHEN CURRENT_DATE IS NOT NULL THEN # END";
+
+private final Binder binder;
 
   Comparisons(Binder binder) {
     this.binder = binder;
@@ -40,7 +43,7 @@ final class Comparisons {
   /// Returns a value that H2 finds equal to another exactly if PostgreSQL does. H2 compares JSON as
   /// text.
   Typed equalityKey(Typed value) {
-    if (value.kind() == Kind.JSON && !binder.isIn(Place.TABLE)) {
+    if (value.kind() == Kind.JSON && (!binder.isIn(Place.TABLE) || binder.overrides(Convention.JSON_COMPARISON))) {
       return Typed.of(Type.BYTEA, "MERIDIAN_JSON_KEY(#)", value);
     }
     return value.type().isMixedInterval()
@@ -52,10 +55,10 @@ final class Comparisons {
     if (Enums.occurIn(value.type())) {
       return Enums.rank(value);
     }
-    if (value.kind() != Kind.JSON) {
+    if (Networks.occurIn(value.type())) { return binder.networks.sortKey(value); } if (value.kind() != Kind.JSON) {
       return equalityKey(value);
     }
-    return binder.followsPostgres() ? Typed.of(Type.BYTEA, "MERIDIAN_JSON_ORDER(#)", value) : value;
+    return binder.overrides(Convention.JSON_COMPARISON) ? Typed.of(Type.BYTEA, "MERIDIAN_JSON_ORDER(#)", value) : value;
   }
 
   /// Converts values so that H2 compares them with each other correctly.
@@ -74,8 +77,8 @@ final class Comparisons {
           .toList();
     }
     binder.coercion.expectAlike(values);
-    Type common = comparedAs(values.stream().map(Typed::type).toList());
-    return values.stream().map(value -> comparable(value, common, isEquality)).toList();
+    List<Type> types = values.stream().map(Typed::type).toList(); Type common = comparedAs(types);
+return values.stream().map(value -> comparable(binder.paddedStrings.comparable(value, types), common, isEquality)).toList();
   }
 
   Type comparedAs(List<Type> types) {
@@ -86,8 +89,7 @@ final class Comparisons {
                 (a, b) ->
                     CommonType.of(a, b).orElse(a.kind().isText() || a.kind().isInteger() ? b : a));
     boolean isDouble =
-        common.kind().isFloat()
-            && binder.followsPostgres()
+        common.kind().isFloat() && (common.kind() == Kind.FLOAT4 && types.stream().anyMatch(type -> type.kind() == Kind.NUMERIC) ? binder.overrides(Convention.DECIMAL_FLOATS) : binder.followsPostgres())
             && types.stream().anyMatch(type -> type.kind().isExact());
     // PostgreSQL resolves a list to one type, but has operators for a REAL and a DOUBLE PRECISION.
     return isDouble ? (types.size() > 2 ? Type.of(common.kind()) : Type.FLOAT8) : common;
@@ -100,7 +102,10 @@ final class Comparisons {
         && value.literal().filter(text -> !Constants.isNumber(text)).isPresent()) {
       return value; // as in H2, this is an error only if there is a value to compare it with
     }
-    boolean keepsIndex = value.isColumn() && value.kind().isInteger() && common.kind().isFloat();
+    if (common.kind() == Kind.TIMESTAMPTZ && value.kind().hasDate() && value.kind() != common.kind() && !binder.isIn(Place.STATEMENT)) {
+binder.dependsOnSession("a comparison of a local time with a TIMESTAMPTZ");
+if (value.sql().isConstant() && binder.overrides(Convention.LOCAL_CONSTANTS)) { return value.wrapped(NOT_FOLDED); } }
+boolean keepsIndex = value.isColumn() && value.kind().isInteger() && common.kind().isFloat();
     Typed converted =
         keepsIndex
             ? value
@@ -128,7 +133,12 @@ final class Comparisons {
               .mapToObj(i -> compare(operator, left.members().get(i), right.members().get(i)))
               .toList());
     }
-    List<Typed> both = comparable(List.of(left, right), isEquality(operator));
+    // In these two cases, H2 would store the key of a constant, from which no dump can restore it.
+if ((left.kind().isNetwork() || right.kind().isNetwork()) && !isEquality(operator)) { return binder.networks.compare(operator, left, right); }
+if (binder.isIn(Place.TABLE) && left.kind() == Kind.JSON && operator.matches("=|<>") && binder.overrides(Convention.JSON_COMPARISON)) {
+Typed equal = Typed.of(Type.BOOL, "MERIDIAN_JSON_EQUAL(#, #)", left, binder.coercion.implicit(right, Type.JSON));
+return operator.equals("=") ? equal : not(equal); }
+List<Typed> both = comparable(List.of(left, right), isEquality(operator));
     Typed a = both.getFirst();
     Typed b = both.getLast();
     if (a.type().isArray()
@@ -172,7 +182,7 @@ final class Comparisons {
               .wrapped(
                   fields.getFirst().has(Sql.Trait.STABLE)
                       ? "#"
-                      : "CASE WHEN CURRENT_DATE IS NOT NULL THEN # END"));
+                      : NOT_FOLDED));
       items.set(0, Typed.row(List.of(), fields));
     } else if (sought.isColumn()) {
       // H2 would fail to convert such a constant for an index lookup.

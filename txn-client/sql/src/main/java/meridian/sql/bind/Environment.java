@@ -20,6 +20,12 @@ public interface Environment {
 
   Profile profile();
 
+/// Whether the session has given up every [Convention].
+boolean hasPostgresConventions();
+
+/// Returns H2's text for an expression, with its constants computed.
+String simplified(String expression);
+
   StoredNames names();
 
   /// What the functions that describe the session return; empty to leave them to H2.

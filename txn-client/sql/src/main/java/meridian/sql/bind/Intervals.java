@@ -105,15 +105,10 @@ final class Intervals {
     return value.kind().isInteger() ? value.cast(Type.of(Kind.DAYS), "INTERVAL DAY(18)") : value;
   }
 
-  /// Whether all values are constants, and H2's type for days would turn 24 hours of one into a
-  /// day.
-  static boolean wouldCarryHours(List<Typed> values) {
-    return values.stream()
-            .allMatch(
-                one -> one.isNull() || (one.kind() == Kind.INTERVAL && one.literal().isPresent()))
-        && values.stream()
-            .flatMap(one -> one.literal().stream())
-            .map(IntervalValue::parse)
-            .anyMatch(one -> one.justified().days() != one.days());
-  }
+  /// Whether H2's type for days may move time between the hours and the days of an interval.
+static boolean mayCarryHours(Typed value) {
+return value.kind() == Kind.INTERVAL && value.literal().map(IntervalValue::parse).map(one -> one.justified().days() != one.days()).orElse(value.stored() == Kind.HOURS && !value.sql().isConstant()); }
+
+/// Gives the library a constant as its text, in which days and hours are apart.
+static Typed exact(Typed value) { return value.kind() == Kind.INTERVAL ? value.literal().map(text -> Typed.string(text).as(Type.INTERVAL)).orElse(value) : value; }
 }

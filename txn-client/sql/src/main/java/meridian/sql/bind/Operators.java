@@ -1,5 +1,7 @@
 package meridian.sql.bind;
 
+import meridian.sql.lower.Place;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +54,7 @@ final class Operators {
     List<Typed> both = List.of(left, right);
     return switch (operator) {
       case "+", "-", "*", "/", "%" -> {
-        if (left.kind() == Kind.JSON) {
+        if (left.kind().isNetwork() || right.kind().isNetwork()) { throw SqlError.unsupported("arithmetic on a network address", "compute it in the application"); } if (left.kind() == Kind.JSON) {
           yield listed(operator, both);
         }
         yield DateArithmetic.applies(left) || DateArithmetic.applies(right)
@@ -148,7 +150,7 @@ final class Operators {
 
   /// For a position, JSONB takes a scalar for an array of one element.
   private Typed indexable(Typed json, Typed key) {
-    return binder.isGatewayStatement() && json.kind() == Kind.JSON && key.kind().isInteger()
+    return json.kind() == Kind.JSON && key.kind().isInteger() && (binder.isIn(Place.STATEMENT) || Constants.integer(key).orElse(0) <= 0) && binder.overrides(Convention.JSON_SCALARS)
         ? binder.library("json_enclose_scalar", Type.JSON, json)
         : json;
   }

@@ -212,7 +212,7 @@ final class QueryBinder {
           values.stream().allMatch(Typed::isUnknown)
               ? Type.UNKNOWN
               : binder.coercion.unify(values).type();
-      if (binder.isGateway() && type.isMixedInterval() && !operator.equals("UNION ALL")) {
+      binder.paddedStrings.checkCombined(operator, values); if (type.isMixedInterval() && !operator.equals("UNION ALL")) {
         // H2 would compare their texts.
         throw SqlError.unsupported(
             operator + " of intervals that may have both months and days",

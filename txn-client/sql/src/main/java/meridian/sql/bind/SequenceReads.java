@@ -1,5 +1,7 @@
 package meridian.sql.bind;
 
+import java.util.Set;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -22,12 +24,15 @@ final class SequenceReads {
   /// One test for each call so far: whether it may read the sequence with a stored name.
   private final List<Predicate<String>> calls = new ArrayList<>();
 
-  SequenceReads(Binder binder) {
+  /// The stored names of the sequences in calls of `nextval`.
+private final List<String> advanced = new ArrayList<>();
+
+SequenceReads(Binder binder) {
     this.binder = binder;
   }
 
   void note(String function, List<Typed> arguments) {
-    if (binder.isGateway() && (function.equals("currval") || function.equals("lastval"))) {
+    if (binder.isGateway() && Set.of("currval", "lastval", "nextval").contains(function)) {
       Optional<String> name =
           arguments.stream()
               .findFirst()
@@ -35,7 +40,7 @@ final class SequenceReads {
               .map(
                   text ->
                       binder.environment.names().relation(Identifiers.parts(text, Profile.JDBC)));
-      calls.add(sequence -> name.map(sequence::equalsIgnoreCase).orElse(true));
+      if (function.equals("nextval")) { name.ifPresent(advanced::add); } else { calls.add(sequence -> name.map(sequence::equalsIgnoreCase).orElse(true)); }
     }
   }
 
@@ -51,7 +56,10 @@ final class SequenceReads {
             : insert.columns().stream()
                 .map(one -> one.parts().getLast().toLowerCase(Locale.ROOT))
                 .toList();
-    for (String column : all) {
+    if (!listed.equals(all.stream().filter(listed::contains).toList()) && calls.stream().anyMatch(call -> advanced.stream().anyMatch(call))) {
+throw SqlError.unsupported("currval or lastval beside nextval in this INSERT", "list the columns in the table's order"); }
+boolean hasQuery = insert.source().filter(rows -> !(rows instanceof Query.Values)).isPresent();
+for (String column : all) {
       int position = listed.indexOf(column);
       boolean isDefault =
           position < 0
@@ -61,7 +69,7 @@ final class SequenceReads {
                           row ->
                               position < row.size() && row.get(position) instanceof Expr.Default));
       List<String> computedEarlier = isDefault ? listed : listed.subList(0, position);
-      boolean isLate =
+      boolean isLate = (isDefault && hasQuery) ||
           computedEarlier.stream().anyMatch(other -> all.indexOf(other) > all.indexOf(column));
       if (isLate
           && calls.stream()

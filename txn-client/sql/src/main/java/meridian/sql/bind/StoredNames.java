@@ -1,5 +1,7 @@
 package meridian.sql.bind;
 
+import meridian.sql.syntax.TypeName;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -39,4 +41,13 @@ public interface StoredNames {
 
   /// Whether a column's default is the next value of a sequence whose stored name passes a test.
   boolean drawsFrom(List<String> table, String column, Predicate<String> sequence);
+
+/// A domain's stored name, its base type as written, and its default in H2's syntax.
+record Domain(String name, String source, Optional<String> initial) {
+TypeName base() { return TypeName.builtIn(source); } }
+
+Optional<Domain> domain(List<String> name);
+
+/// Whether a relation is a view that can give other rows each time that it is read.
+boolean isVolatileView(List<String> name);
 }

@@ -1,5 +1,7 @@
 package meridian.sql.bind;
 
+import java.util.regex.Pattern;
+
 import java.util.List;
 import java.util.Optional;
 import meridian.sql.lower.H2Text;
@@ -12,7 +14,10 @@ import meridian.sql.types.Type;
 
 /// The functions on strings that need more than a signature, and LIKE.
 final class TextCalls {
-  private final Binder binder;
+  /// The syntax that the frozen regular expressions of tables read differently.
+private static final Pattern RARE_REGEX = Pattern.compile("\\\\v|\\[([.=]).\\1]|\\[:[<>]|\\(\\?\\w*m");
+
+private final Binder binder;
   private final String name;
   private final List<Typed> arguments;
   private final Typed first;
@@ -28,11 +33,11 @@ final class TextCalls {
 
   Optional<Typed> bind() {
     boolean isStatement = binder.isIn(Place.STATEMENT);
-    int count = arguments.size();
+    int count = arguments.size(); if (name.startsWith("concat") || name.equals("array_to_string")) { binder.dependsOnSession(name); }
     return Optional.ofNullable(
         switch (name) {
           case "~~", "~~*" -> count > 1 ? like(name.endsWith("*")) : null;
-          case "regexp_like", "regexp_replace", "regexp_substr" -> versioned();
+          case "regexp_like", "regexp_replace", "regexp_substr" -> versioned(binder.isIn(Place.TABLE) && dependsOnRegexRules() && binder.overrides(Convention.REGULAR_EXPRESSIONS));
           case "concat" ->
               Typed.of(Type.TEXT, count == 1 ? "CONCAT(#, '')" : "CONCAT(#)", outputs());
           case "concat_ws" ->
@@ -48,9 +53,9 @@ final class TextCalls {
                       first);
           case "format" -> binder.library(name, Type.TEXT, outputs());
           case "quote_ident" ->
-              isStatement && binder.isGateway() ? binder.library(name, Type.TEXT, outputs()) : null;
+              binder.overrides(Convention.QUOTED_NAMES) ? binder.library(name, Type.TEXT, outputs()) : null;
           case "array_to_string" ->
-              (isStatement || binder.followsPostgres()) && first.type().isArray() && count > 1
+              first.type().isArray() && count > 1 && (isStatement || binder.followsPostgres() || (!first.type().element().stored().isText() && binder.overrides(Convention.TEXT_FORMS)))
                   ? binder.library(name, Type.TEXT, arguments)
                   : null;
           case "octet_length", "bit_length" ->
@@ -85,10 +90,15 @@ final class TextCalls {
   }
 
   /// Calls a function that has a frozen variant for the definitions of tables.
-  Typed versioned() {
-    return binder.calls.ofH2(
-        (binder.isIn(Place.TABLE) ? "meridian_stored_" : "") + name, arguments);
-  }
+  ///
+/// @param isExact whether a table gets the function of queries instead
+Typed versioned(boolean isExact) {
+Typed call = binder.calls.ofH2((binder.isIn(Place.TABLE) ? "meridian_stored_" : "") + name, arguments);
+return isExact && binder.isIn(Place.TABLE) ? binder.library(name, call.type(), arguments) : call; }
+
+private boolean dependsOnRegexRules() {
+String pattern = arguments.stream().skip(1).findFirst().flatMap(Typed::literal).orElse("(?m)");
+return RARE_REGEX.matcher(pattern).find() || (pattern.contains("|") && !name.endsWith("like")) || arguments.stream().skip(name.endsWith("replace") ? 3 : 2).anyMatch(option -> !option.literal().orElse("n").matches("[gic]*")); }
 
   private Typed trim(String function) {
     if (first.kind() == Kind.BYTEA && binder.isGateway()) {
@@ -110,7 +120,7 @@ final class TextCalls {
     if (isPositive && name.equals("left")) {
       return Typed.of(Type.TEXT, "SUBSTR(#, 1, #)", text, length);
     }
-    if (!binder.isIn(Place.TABLE)) {
+    if (!binder.isIn(Place.TABLE) || binder.overridesFor(Convention.CODE_UNITS, text)) {
       return Typed.of(Type.TEXT, Calls.template("meridian_" + name, 2), text, length);
     }
     return Typed.of(
@@ -145,21 +155,11 @@ final class TextCalls {
     // and it would evaluate a subquery while it plans.
     boolean mayUseIndex =
         text.isColumn()
-            && !ignoresCase
+            && !ignoresCase && (binder.isIn(Place.STATEMENT) || (binder.isIn(Place.VIEW) && pattern.literal().isPresent()))
             && !pattern.has(Sql.Trait.SUBQUERY)
             && !pattern.has(Sql.Trait.VOLATILE)
             && !pattern.has(Sql.Trait.COLUMN);
-    // A view keeps H2's operator if the pattern has a prefix that an index could find.
-    if (binder.isGateway()
-        && (binder.isIn(Place.TABLE)
-            || !mayUseIndex
-            || pattern.literal().orElse("").matches("(?s)[_%].*"))
-        && !binder.isIn(Place.STATEMENT)
-        && pattern.literal().orElse("").contains("_")) {
-      return binder.library(ignoresCase ? "ilike" : "like", Type.BOOL, text, pattern, escape);
-    }
-    if (binder.isIn(Place.STATEMENT)
-        && (!mayUseIndex
+    if ((binder.isIn(Place.STATEMENT) || (pattern.literal().orElse("_").contains("_") && binder.overrides(Convention.CODE_UNITS))) && (!mayUseIndex
             || pattern
                 .literal()
                 .map(known -> known.contains("_"))

@@ -1,5 +1,7 @@
 package meridian.sql.bind;
 
+import java.util.stream.Stream;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +36,9 @@ final class UtilityBinder {
   private static final Pattern SKIPS_QUERY =
       Pattern.compile("(?i)\\b(IF NOT EXISTS|WITH NO DATA)\\b");
 
-  private final Binder binder;
+  private static final Pattern REQUIRES_VALUE = Pattern.compile("(?i)\\b(NOT NULL|PRIMARY KEY)\\b");
+
+private final Binder binder;
   private final Statement.Utility statement;
   private final Scope scope = Scope.outermost().repeated();
   private final StoredNames names;
@@ -69,15 +73,14 @@ final class UtilityBinder {
         && names.enumType(type.parts()).isEmpty()) {
       throw SqlError.unsupported("a column of type " + type.name(), "use text or jsonb");
     }
-    return new BoundDefinition.Declared(column, binder.casts.resolve(type));
+    return new BoundDefinition.Declared(column, binder.casts.resolve(type), binder.domains.find(type));
   }
 
   Sql bind() {
     if (!statement.subject().isEmpty()
         && statement.parts().stream()
             .anyMatch(
-                part -> part instanceof Statement.Stored || part instanceof Statement.Evaluated)) {
-      addColumns();
+                part -> part instanceof Statement.Stored || part instanceof Statement.Evaluated || part instanceof Statement.ColumnType)) { addColumns();
     }
     // The action renames an index or a sequence, and changes the letter case of a name.
     boolean renamesOther =
@@ -91,8 +94,9 @@ final class UtilityBinder {
         renamesOther
             ? Sql.empty()
             : Sql.join(" ", statement.parts().stream().map(this::part).toList());
-    binder.definition =
-        Optional.of(new BoundDefinition(statement, subject, declared, result, queryText, index));
+    Optional<BoundDefinition.Domain> domain = statement.actions().stream().filter(SchemaAction.CreateDomain.class::isInstance).findFirst().map(action -> binder.domains.define((SchemaAction.CreateDomain) action));
+List<String> warnings = Stream.concat(statement.warnings().stream(), binder.kept.stream().map(Convention::warning)).toList();
+binder.definition = Optional.of(new BoundDefinition(statement, subject, declared, result, queryText, index, domain, warnings));
     return sql;
   }
 
@@ -109,9 +113,9 @@ final class UtilityBinder {
   }
 
   private String type(Statement.ColumnType column) {
-    TypeName written = column.type();
+    TypeName written = binder.domains.base(column.type());
     Type type = binder.casts.resolve(written);
-    if (type.enumName().isPresent() || (type.isArray() && written.name().equals("text"))) {
+    if (type.isCheckedText() || (type.isArray() && written.name().equals("text"))) {
       return type.sql();
     }
     return switch (written.name()) {
@@ -121,7 +125,30 @@ final class UtilityBinder {
     };
   }
 
-  private Sql index(Statement.Index written) {
+  /// Returns the clause that applies a domain or a network type where the statement gives the column no value.
+private Sql impliedClause(Statement.ColumnType column) {
+Optional<String> name = Optional.of(column.column());
+if (statement.parts().stream().anyMatch(part -> (part instanceof Statement.Stored stored && stored.column().equals(name)) || part instanceof Statement.Evaluated)) { return Sql.empty(); }
+if (!column.isNew()) {
+return Scope.find(scope.columns, column.column()).map(Field::value).flatMap(old -> declaration(name).filter(one -> one.type().enumName().isEmpty()).map(any -> converted(old, name)).filter(next -> !next.equals(old))).map(next -> Sql.of(" USING #", next)).orElse(Sql.empty()); }
+Optional<StoredNames.Domain> domain = binder.domains.find(column.type());
+Optional<String> initial = domain.flatMap(StoredNames.Domain::initial);
+if (initial.isPresent()) { return Sql.of(" DEFAULT (#)", forExistingRows(Typed.of(Type.OTHER, "#", initial.get()), name)); }
+return !statement.createsSubject() && !hasWords(REQUIRES_VALUE) && domain.filter(binder.domains::refusesNull).isPresent() ? Sql.of(" NOT NULL") : Sql.empty(); }
+
+private boolean hasWords(Pattern words) { return statement.parts().stream().anyMatch(part -> part instanceof Statement.Words(String text) && words.matcher(text).find()); }
+
+private Optional<BoundDefinition.Declared> declaration(Optional<String> column) { return declared.stream().filter(one -> column.equals(Optional.of(one.written().column()))).findFirst(); }
+
+/// Converts a value to a column's new type, where H2 does not know the old or the new one.
+private Typed converted(Typed value, Optional<String> column) {
+return forExistingRows(declaration(column).map(BoundDefinition.Declared::type).map(type -> type.isCheckedText() ? binder.casts.convert(value, type) : value.kind() == Kind.INET ? binder.casts.text(value) : value).orElse(value), column); }
+
+/// Checks the value that ALTER TABLE gives to a column of a domain. The table checks only those of later statements.
+private Typed forExistingRows(Typed value, Optional<String> column) {
+return declaration(column).filter(any -> !statement.createsSubject()).flatMap(BoundDefinition.Declared::domain).map(domain -> binder.domains.checked(value, domain)).orElse(value); }
+
+private Sql index(Statement.Index written) {
     Statement.IndexKeys keys = written.keys();
     // Through JDBC, H2 names a plain index of the default schema.
     Optional<String> name =
@@ -191,24 +218,15 @@ final class UtilityBinder {
     return switch (part) {
       case Statement.Words(String text) -> new Sql.Text(text);
       case Statement.ObjectName name -> new Sql.Text(Token.quoted(name(name)));
-      case Statement.ColumnType column -> new Sql.Text(type(column));
+      case Statement.ColumnType column -> Sql.of("##", type(column), impliedClause(column));
       case Statement.Index written -> index(written);
       case Statement.Stored stored -> {
         binder.lowering.setPlace(Place.TABLE);
-        yield Sql.of("(#)", stored(stored));
+        binder.isGenerating = stored.isGenerated(); yield Sql.of("(#)", forExistingRows(stored(stored), stored.column()));
       }
       case Statement.Evaluated(Expr value, Optional<String> column) -> {
         binder.lowering.setPlace(Place.STATEMENT);
-        Typed bound = binder.expressions.bind(value, scope);
-        yield declared.stream()
-            .filter(
-                one ->
-                    column.equals(Optional.of(one.written().column()))
-                        && one.type().enumName().isPresent())
-            .findFirst()
-            .map(one -> binder.casts.convert(bound, one.type()))
-            .orElse(bound)
-            .sql();
+        yield converted(binder.expressions.bind(value, scope), column).sql();
       }
       case Statement.Body body -> {
         try {
@@ -230,12 +248,7 @@ final class UtilityBinder {
   private Sql body(Statement.Body body) {
     binder.lowering.setPlace(body.isView() ? Place.VIEW : Place.STATEMENT);
     BoundQuery query = binder.queries.typed(body.query(), Scope.outermost());
-    if (binder.lowering.operators().stream().anyMatch(one -> one.rows() instanceof Operator.Step)
-        && statement.parts().stream()
-            .anyMatch(
-                part ->
-                    part instanceof Statement.Words(String text)
-                        && SKIPS_QUERY.matcher(text).find())) {
+    if (binder.lowering.operators().stream().anyMatch(one -> one.rows() instanceof Operator.Step) && hasWords(SKIPS_QUERY)) {
       // The change would run even if no table received its rows.
       throw SqlError.unsupported(
           "a change within WITH under IF NOT EXISTS or WITH NO DATA",
@@ -246,9 +259,9 @@ final class UtilityBinder {
           "a column for an interval that may have both months and days",
           "extract its fields, or cast it to TEXT");
     }
-    if (declared.stream().anyMatch(one -> one.type().enumName().isPresent())) {
+    if (declared.stream().anyMatch(one -> one.type().isCheckedText() || one.domain().isPresent())) {
       throw SqlError.unsupported(
-          "an enum in the column list of CREATE TABLE AS", "cast in the query");
+          "an enum, a domain or a network type in the column list of CREATE TABLE AS", "cast in the query");
     }
     result = query.fields().stream().map(Field::type).toList();
     List<String> labels = Field.distinctNames(Field.names(query.fields()));
@@ -256,7 +269,7 @@ final class UtilityBinder {
         .map(
             (i, field) -> {
               Typed value = binder.casts.unpadded(field.value());
-              Type column = result.get(i);
+              Type column = result.get(i); if (body.isView() && !value.equals(field.value())) { throw PaddedStrings.refusal("a view's column whose values have different lengths"); }
               boolean hidesFraction =
                   binder.isGateway()
                       && column.kind() == Kind.NUMERIC
@@ -296,18 +309,6 @@ final class UtilityBinder {
             .flatMap(name -> Scope.find(scope.columns, name))
             .map(Field::type)
             .orElse(Type.UNKNOWN);
-    if (type.enumName().isPresent() && !value.isNull()) {
-      return binder.casts.convert(value, type);
-    }
-    if (type.kind().isInteger()) {
-      return binder.casts.roundedToEven(value).orElse(value);
-    }
-    boolean isParsed =
-        type.kind().hasDate()
-            || type.kind() == Kind.JSON
-            || type.kind() == Kind.BYTEA
-            || type.kind() == Kind.BOOL
-            || type.isArray();
-    return isParsed && !value.isNull() ? binder.coercion.implicit(value, type) : value;
-  }
+    if (value.has(Sql.Trait.VOLATILE) || value.has(Sql.Trait.STABLE)) { binder.dependsOnSession("a function"); }
+return binder.coercion.stored(value, type); }
 }

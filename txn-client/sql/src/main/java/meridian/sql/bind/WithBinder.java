@@ -54,7 +54,8 @@ final class WithBinder {
           });
     }
     for (Query.Named named : queries) {
-      try {
+      try { if (binder.hasPostgresConventions() && scope.query(named.name()).isPresent() && !scope.hasQueryExactly(named.name())) {
+throw SqlError.unsupported("a WITH query whose name differs from another only in letter case", "rename " + named.name()); }
         scope.queries.put(
             named.name(),
             named.body() instanceof Statement.Read(Query query)

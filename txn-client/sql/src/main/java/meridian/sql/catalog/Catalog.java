@@ -1,5 +1,7 @@
 package meridian.sql.catalog;
 
+import java.util.Locale;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -90,7 +92,7 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
   public <T extends Definition.Auxiliary> Optional<T> find(Class<T> kind, String name) {
     for (Definition one :
         definitions.values()) { // avoids a stream: this runs for each value of an enum
-      if (kind.isInstance(one) && kind.cast(one).name().equalsIgnoreCase(name)) {
+      if (kind.isInstance(one) && areSameName(kind.cast(one).name(), name)) {
         return Optional.of(kind.cast(one));
       }
     }
@@ -101,7 +103,12 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
     return find(Definition.EnumType.class, name);
   }
 
-  /// Returns the exact name of a schema, if it exists.
+  public Optional<Definition.UserType> userType(String name) { return find(Definition.UserType.class, name); }
+
+/// By itself, `equalsIgnoreCase` would let a type with a dotless i in its name hide `bigint`.
+private static boolean areSameName(String one, String other) { return one.equalsIgnoreCase(other) && one.toLowerCase(Locale.ROOT).equals(other.toLowerCase(Locale.ROOT)); }
+
+/// Returns the exact name of a schema, if it exists.
   public Optional<String> schema(String name) {
     return QualifiedName.isDefault(name)
         ? Optional.of(QualifiedName.DEFAULT_SCHEMA)
@@ -291,7 +298,7 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
   private List<Long> referencedTables(Definition definition) {
     return switch (definition) {
       case TableDefinition table -> table.parents();
-      case Definition.EnumType type ->
+      case Definition.UserType type ->
           all(TableDefinition.class).stream()
               .filter(type::isUsedBy)
               .map(TableDefinition::number)

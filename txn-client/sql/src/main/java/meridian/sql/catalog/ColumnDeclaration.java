@@ -1,15 +1,17 @@
 package meridian.sql.catalog;
 
+import meridian.sql.types.Kind;
+
 import java.util.List;
 import java.util.Optional;
 
 /// What the user has declared about a column, beyond what H2 keeps.
 ///
 /// @param type the type as written through a gateway, such as `varchar` or `bigserial`; `[]` if a
-///   query gives an array of enums; otherwise empty
-/// @param enumType the stored name of the enum to which its values, or their elements, belong
+///   query gives an array of enums; for a domain, its base type; always `inet` or `cidr` for these; otherwise empty
+/// @param userType the stored name of the enum or domain to which its values, or their elements, belong
 /// @param ownedSequences the numbers of the sequences that are dropped with it (OWNED BY)
-public record ColumnDeclaration(String type, Optional<String> enumType, List<Long> ownedSequences) {
+public record ColumnDeclaration(String type, Optional<String> userType, List<Long> ownedSequences) {
   public static final ColumnDeclaration NONE =
       new ColumnDeclaration("", Optional.empty(), List.of());
 
@@ -18,14 +20,17 @@ public record ColumnDeclaration(String type, Optional<String> enumType, List<Lon
   }
 
   public boolean isSerial() {
-    return enumType.isEmpty() && type.matches("(small|big)?serial[248]?");
+    return userType.isEmpty() && type.matches("(small|big)?serial[248]?");
   }
 
-  public ColumnDeclaration typed(String written, Optional<String> enumName) {
-    return new ColumnDeclaration(written, enumName, ownedSequences);
+  public ColumnDeclaration typed(String written, Optional<String> name) {
+    return new ColumnDeclaration(written, name, ownedSequences);
   }
 
   public ColumnDeclaration owning(List<Long> sequences) {
-    return new ColumnDeclaration(type, enumType, sequences);
+    return new ColumnDeclaration(type, userType, sequences);
   }
+
+/// The type of its values, or their elements, if they are network addresses.
+public Optional<Kind> network() { return switch (type) { case "inet", "inet[]" -> Optional.of(Kind.INET); case "cidr", "cidr[]" -> Optional.of(Kind.CIDR); default -> Optional.empty(); }; }
 }

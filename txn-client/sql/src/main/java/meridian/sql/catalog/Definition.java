@@ -1,5 +1,7 @@
 package meridian.sql.catalog;
 
+import java.util.Optional;
+
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -86,29 +88,45 @@ public sealed interface Definition {
   /// The record of a CREATE EXTENSION. Its functions are built in.
   record Extension(long number, String name, String schema) implements Auxiliary {}
 
-  /// An enum, with its labels in sort order. Rows and indexes store the labels as text.
-  record EnumType(long number, String name, List<String> labels) implements Auxiliary {
-    private static final Pattern CALL =
-        Pattern.compile("MERIDIAN_ENUM\\w*\\((U&)?('(?:[^']|'')*+')");
+/// An enum, with its labels in sort order. Rows and indexes store the labels as text.
+record EnumType(long number, String name, List<String> labels) implements UserType {
+public EnumType { labels = List.copyOf(labels); }
 
-    private static final Pattern ESCAPE =
+@Override public UserType identified(long otherNumber, String otherName) { return new EnumType(otherNumber, otherName, labels); } }
+
+/// A domain. Its columns have its base type, and a copy of its default.
+///
+/// @param type the base type, in the form of [ColumnDefinition#type]
+/// @param source the base type as written
+record Domain(long number, String name, String type, String source, boolean isNullable, Optional<IndexExpressions.Term> initial, List<Check> checks) implements UserType {
+/// A check, whose SQL reads the value as `?1`.
+public record Check(String name, IndexExpressions.Term condition) {}
+
+@Override public UserType identified(long otherNumber, String otherName) { return new Domain(otherNumber, otherName, type, source, isNullable, initial, checks); } }
+
+/// An enum or a domain. They share one namespace.
+sealed interface UserType extends Auxiliary {
+    Pattern CALL =
+        Pattern.compile("MERIDIAN_(?:ENUM\\w*|DOMAIN)\\((U&)?('(?:[^']|'')*+')");
+
+    Pattern ESCAPE =
         Pattern.compile("\\\\(?:\\\\|(\\+\\p{XDigit}{6}|\\p{XDigit}{4}))");
 
-    public EnumType {
-      labels = List.copyOf(labels);
-    }
+    
 
-    static boolean isAnyUsedIn(String storedSql) {
-      return storedSql.contains("MERIDIAN_ENUM") && CALL.matcher(storedSql).find();
+    UserType identified(long otherNumber, String otherName);
+
+static boolean isAnyUsedIn(String storedSql) {
+      return storedSql.contains("MERIDIAN_") && CALL.matcher(storedSql).find();
     }
 
     /// Whether stored SQL names this type.
-    public boolean isUsedIn(String storedSql) {
+    default boolean isUsedIn(String storedSql) {
       return CALL.matcher(storedSql)
           .results()
           .anyMatch(
               call ->
-                  Ddl.literal(name)
+                  Ddl.literal(name())
                       .equals(call.group(1) == null ? call.group(2) : unescaped(call.group(2))));
     }
 
@@ -123,11 +141,11 @@ public sealed interface Definition {
                           : Character.toString(Integer.parseInt(escape.group(1), 16))));
     }
 
-    public boolean isTypeOf(ColumnDeclaration column) {
-      return column.enumType().filter(name::equalsIgnoreCase).isPresent();
+    default boolean isTypeOf(ColumnDeclaration column) {
+      return column.userType().filter(name()::equalsIgnoreCase).isPresent();
     }
 
-    public boolean isUsedBy(TableDefinition table) {
+    default boolean isUsedBy(TableDefinition table) {
       return table.columns().stream().anyMatch(column -> isTypeOf(column.declared()))
           || table.expressions().anyMatch(this::isUsedIn);
     }

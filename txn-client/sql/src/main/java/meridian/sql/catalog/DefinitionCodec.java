@@ -33,7 +33,7 @@ final class DefinitionCodec {
   private static final int DROPPED = 4;
   private static final int SCHEMA = 5;
   private static final int ENUM = 6;
-  private static final int EXTENSION = 7;
+  private static final int EXTENSION = 7; private static final int DOMAIN = 8;
 
   private static final int NOTHING = 0;
   private static final int DEFAULT = 1;
@@ -65,7 +65,10 @@ final class DefinitionCodec {
         writeAll(out, type.labels(), out::text);
       }
 
-      case TableDefinition table -> write(out, table, needsLastFormat);
+      case Definition.Domain domain -> { out.text("type " + domain.name()).integer(DOMAIN).text(domain.name()).text(domain.type()).text(domain.source()).bool(domain.isNullable());
+domain.initial().ifPresentOrElse(term -> write(out, term), out::nullValue);
+writeAll(out, domain.checks(), check -> write(out.text(check.name()), check.condition())); }
+case TableDefinition table -> write(out, table, needsLastFormat);
       case ViewDefinition view -> {
         out.text(view.name()).integer(VIEW);
         writeAll(out, view.columns(), out::text);
@@ -122,15 +125,17 @@ final class DefinitionCodec {
   private static void write(TupleWriter out, IndexExpressions index) {
     for (List<IndexExpressions.Term> terms :
         List.of(index.keys(), index.predicate().stream().toList())) {
-      writeAll(out, terms, term -> out.text(term.sql()).text(term.source()));
+      writeAll(out, terms, term -> write(out, term));
     }
     out.text(index.method());
     writeAll(out, index.classes(), out::text);
   }
 
-  private static void write(TupleWriter out, ColumnDeclaration column) {
+  private static void write(TupleWriter out, IndexExpressions.Term term) { out.text(term.sql()).text(term.source()); }
+
+private static void write(TupleWriter out, ColumnDeclaration column) {
     out.text(column.type());
-    column.enumType().ifPresentOrElse(out::text, out::nullValue);
+    column.userType().ifPresentOrElse(out::text, out::nullValue);
     writeAll(out, column.ownedSequences(), out::integer);
   }
 
@@ -192,7 +197,7 @@ final class DefinitionCodec {
           case TABLE -> table(in, number, name, format > 1);
           case SCHEMA -> new Definition.Schema(number, in.text());
           case ENUM -> new Definition.EnumType(number, in.text(), readAll(in, in::text));
-          case EXTENSION -> new Definition.Extension(number, in.text(), in.text());
+          case DOMAIN -> new Definition.Domain(number, in.text(), in.text(), in.text(), in.bool(), in.skipIfNull() ? Optional.empty() : Optional.of(term(in)), readAll(in, () -> new Definition.Domain.Check(in.text(), term(in)))); case EXTENSION -> new Definition.Extension(number, in.text(), in.text());
           case VIEW ->
               new ViewDefinition(
                   number,
@@ -232,8 +237,10 @@ final class DefinitionCodec {
         : definition;
   }
 
-  private static IndexExpressions expressions(TupleReader in) {
-    Supplier<IndexExpressions.Term> term = () -> new IndexExpressions.Term(in.text(), in.text());
+  private static IndexExpressions.Term term(TupleReader in) { return new IndexExpressions.Term(in.text(), in.text()); }
+
+private static IndexExpressions expressions(TupleReader in) {
+    Supplier<IndexExpressions.Term> term = () -> term(in);
     return new IndexExpressions(
         readAll(in, term),
         readAll(in, term).stream().findFirst(),

@@ -131,40 +131,40 @@ public final class RestoredTable {
     return target.nextVersion(prepared.withRelations(all, prepared.numberLast()));
   }
 
-  private List<Definition.EnumType> enums() {
-    return source.all(Definition.EnumType.class).stream()
+  private List<Definition.UserType> types() {
+    return source.all(Definition.UserType.class).stream()
         .filter(type -> type.isUsedBy(table))
         .toList();
   }
 
-  /// Returns an enum of the table that exists in `target`, but lacks some of its labels or orders
-  /// them differently.
-  public Optional<Definition.EnumType> conflictingEnum(Catalog target) {
-    return enums().stream()
+  /// An enum must have the saved labels in their order, and a domain must be the same.
+private static boolean accepts(Definition.UserType live, Definition.UserType saved) {
+return live instanceof Definition.EnumType now && saved instanceof Definition.EnumType then ? now.labels().stream().filter(then.labels()::contains).toList().equals(then.labels()) : live.identified(saved.number(), saved.name()).equals(saved); }
+
+/// Returns a type of the table that exists in `target`, but may not fit its rows.
+  public Optional<Definition.UserType> conflictingType(Catalog target) {
+    return types().stream()
         .filter(
             saved ->
                 target
-                    .enumType(saved.name())
+                    .userType(saved.name())
                     .filter(
                         live ->
-                            !live.labels().stream()
-                                .filter(saved.labels()::contains)
-                                .toList()
-                                .equals(saved.labels()))
+                            !accepts(live, saved))
                     .isPresent())
         .findFirst();
   }
 
-  /// Adds the schemas and enums that the table needs and a catalog lacks.
+  /// Adds the schemas and types that the table needs and a catalog lacks.
   private Catalog withDependencies(Catalog target) {
     Catalog next = target;
     var names = new ArrayList<>(List.of(name));
     sequences.stream().filter(one -> !isIdentity(one)).forEach(one -> names.add(one.name()));
-    for (Definition.EnumType type : enums()) {
+    for (Definition.UserType type : types()) {
       names.add(type.name());
-      if (next.enumType(type.name()).isEmpty()) {
+      if (next.userType(type.name()).isEmpty()) {
         next =
-            next.with(new Definition.EnumType(next.numberLast() + 1, type.name(), type.labels()));
+            next.with(type.identified(next.numberLast() + 1, type.name()));
       }
     }
     for (String stored : names) {

@@ -25,7 +25,10 @@ public record SearchPath(Catalog catalog, List<String> schemas, LetterCase lette
     return new SearchPath(other, schemas, letterCase);
   }
 
-  public List<String> existing() {
+  /// Whether the session has `meridian.conventions = postgres`, which alone requires exact names.
+public boolean hasPostgresConventions() { return letterCase == LetterCase.REQUIRED; }
+
+public List<String> existing() {
     return schemas.stream().flatMap(name -> catalog.schema(name).stream()).distinct().toList();
   }
 
@@ -63,13 +66,13 @@ public record SearchPath(Catalog catalog, List<String> schemas, LetterCase lette
   }
 
   private String unused(String stored) {
-    return catalog.hasRelation(stored) || catalog.enumType(stored).isPresent()
+    return catalog.hasRelation(stored) || catalog.userType(stored).isPresent()
         ? unused(stored + " ")
         : stored;
   }
 
-  public Optional<Definition.EnumType> enumType(List<String> name) {
-    return candidates(name).stream().flatMap(one -> catalog.enumType(one).stream()).findFirst();
+  public Optional<Definition.UserType> userType(List<String> name) {
+    return candidates(name).stream().flatMap(one -> catalog.userType(one).stream()).findFirst();
   }
 
   /// Returns the stored name for a new object, unless its schema does not exist.

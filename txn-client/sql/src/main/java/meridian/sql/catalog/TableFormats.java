@@ -17,7 +17,9 @@ public final class TableFormats {
 """
 STARTS_WITH REVERSE INITCAP SPLIT_PART STRPOS MD5 ENCODE MAKE_DATE CLOCK_TIMESTAMP JSON_TYPEOF
 JSON_ARRAY_LENGTH MERIDIAN_CALL MERIDIAN_BYTEA MERIDIAN_SUBSTRING MERIDIAN_IN_ZONE MERIDIAN_LOCAL_TIME
-MERIDIAN_JSON_GET MERIDIAN_JSON_TEXT MERIDIAN_JSON_CONCAT MERIDIAN_JSON_CONTAINS MERIDIAN_ROUND_EVEN"""
+MERIDIAN_JSON_GET MERIDIAN_JSON_TEXT MERIDIAN_JSON_CONCAT MERIDIAN_JSON_CONTAINS MERIDIAN_ROUND_EVEN
+MERIDIAN_JSON_EQUAL MERIDIAN_JSON_KEY MERIDIAN_JSON_ORDER MERIDIAN_LEFT MERIDIAN_RIGHT MERIDIAN_SECONDS
+MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_DOMAIN"""
               .split("\\s+"));
 
   private static final Pattern CALL_OR_QUOTED =
@@ -59,8 +61,8 @@ MERIDIAN_JSON_GET MERIDIAN_JSON_TEXT MERIDIAN_JSON_CONCAT MERIDIAN_JSON_CONTAINS
 
   private static boolean needsSecond(TableDefinition table) {
     for (ColumnDefinition column : table.columns()) {
-      if (column.isArray()
-          || column.declared().enumType().isPresent()
+      if (column.isArray() || column.declared().network().isPresent()
+          || column.declared().userType().isPresent()
           || (column.type().startsWith("DECFLOAT")
               && Loops.any(table.indexes(), index -> index.places().contains(column.place())))) {
         return true;
@@ -70,7 +72,7 @@ MERIDIAN_JSON_GET MERIDIAN_JSON_TEXT MERIDIAN_JSON_CONCAT MERIDIAN_JSON_CONTAINS
         || table.isMaterializedView()
         || table
             .expressions()
-            .anyMatch(sql -> Definition.EnumType.isAnyUsedIn(sql) || callsAddedFunction(sql));
+            .anyMatch(sql -> Definition.UserType.isAnyUsedIn(sql) || callsAddedFunction(sql));
   }
 
   private static boolean callsAddedFunction(String sql) {

@@ -1,5 +1,11 @@
 package meridian.sql.define;
 
+import meridian.sql.bind.BoundDefinition;
+
+import meridian.sql.catalog.IndexExpressions;
+
+import meridian.sql.catalog.Definition.UserType;
+
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,7 +31,7 @@ import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 
-/// Creates, alters and drops schemas, extensions and enums.
+/// Creates, alters and drops schemas, extensions, enums and domains.
 record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
   /// The extensions whose UUID functions are built in, and those that only widen index methods.
   private static final List<String> EXTENSIONS =
@@ -33,10 +39,10 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
 
   private static final int LABEL_BYTES_MAX = 63;
 
-  /// The names that an enum must not hide, because dumps and clients write them without a schema.
+  /// The names that a type must not hide, because dumps and clients write them without a schema.
   private static final Pattern BUILT_IN_TYPES =
       Pattern.compile(
-          "(?i)bool(ean)?|(small|big)?(int|serial)[248]?|integer|numeric|decimal|decfloat|real|double|float[48]?|(var|bp)?char(acter)?|text|name|oid|reg(class|type|proc|namespace)|identity|bytea|binary|date|time(stamp)?(tz)?|interval|uuid|jsonb?");
+          "(?i)bool(ean)?|(small|big)?(int|serial)[248]?|integer|numeric|decimal|decfloat|real|double|float[48]?|(var|bp)?char(acter)?|text|name|oid|reg(class|type|proc|namespace)|identity|bytea|binary|date|time(stamp)?(tz)?|interval|uuid|inet|cidr|jsonb?");
 
   Catalog apply(SchemaAction.OnAuxiliary action) {
     long number = catalog.numberLast() + 1;
@@ -48,11 +54,11 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
           catalog.with(
               checked(
                   number, freeTypeName(change.names().created(create.type())), create.labels()));
-      case SchemaAction.AddLabel add -> addLabel(change.names().requireEnum(add.type()), add);
+      case SchemaAction.CreateDomain create -> catalog.with(domain(number, create)); case SchemaAction.AddLabel add -> addLabel(change.names().requireEnum(add.type()), add);
       case SchemaAction.RenameLabel rename ->
           renameLabel(change.names().requireEnum(rename.type()), rename.from(), rename.to());
       case SchemaAction.RenameType rename ->
-          renameType(change.names().requireEnum(rename.type()), rename.to());
+          renameType(change.names().requireType(rename.type()), rename.to());
       case SchemaAction.DropAuxiliary drop -> drop(drop);
     };
   }
@@ -99,7 +105,7 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
   private static List<String> content(Catalog catalog, String schema) {
     return Stream.concat(
             catalog.all(Definition.Named.class).stream().map(Definition.Named::name),
-            catalog.all(EnumType.class).stream().map(EnumType::name))
+            catalog.all(UserType.class).stream().map(UserType::name))
         .filter(name -> catalog.qualified(name).schema().equals(schema))
         .toList();
   }
@@ -127,7 +133,7 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
   }
 
   private String freeTypeName(String name) {
-    if (catalog.enumType(name).isPresent()
+    if (catalog.userType(name).isPresent()
         || BUILT_IN_TYPES.matcher(catalog.qualified(name).name()).matches()) {
       throw exists("42710", "type", name);
     }
@@ -149,7 +155,16 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
     return new EnumType(number, name, labels);
   }
 
-  private static int position(EnumType type, String label) {
+  private Definition.Domain domain(long number, SchemaAction.CreateDomain create) {
+BoundDefinition.Domain bound = change.bound().domain().orElseThrow();
+var names = new HashSet<String>(); var checks = new ArrayList<Definition.Domain.Check>();
+for (SchemaAction.DomainCheck check : create.checks()) {
+String name = check.name().or(() -> Stream.iterate(0, i -> i + 1).map(i -> create.name().getLast() + "_check" + (i == 0 ? "" : i)).filter(one -> !names.contains(one)).findFirst()).orElseThrow();
+if (!names.add(name)) { throw exists("42710", "constraint", name); }
+checks.add(new Definition.Domain.Check(name, new IndexExpressions.Term(bound.checks().get(checks.size()), check.condition().source()))); }
+return new Definition.Domain(number, freeTypeName(change.names().created(create.name())), bound.type(), create.source().replace("pg_catalog.", "").replace("\"", ""), create.isNullable(), create.initial().map(term -> new IndexExpressions.Term(bound.initial().orElseThrow(), term.source())), checks); }
+
+private static int position(EnumType type, String label) {
     if (!type.labels().contains(label)) {
       throw new SqlError("22023", '"' + label + "\" is not an existing enum label");
     }
@@ -202,7 +217,7 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
     return next;
   }
 
-  private Catalog renameType(EnumType type, List<String> written) {
+  private Catalog renameType(UserType type, List<String> written) {
     String name = freeTypeName(change.names().sibling(type.name(), written));
     refuseUse(
         catalog,
@@ -213,7 +228,7 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
         column -> type.isTypeOf(column) ? column.typed(column.type(), Optional.of(name)) : column;
     Catalog next =
         catalog
-            .with(new EnumType(type.number(), name, type.labels()))
+            .with(type.identified(type.number(), name))
             .mapTables(
                 table ->
                     table
@@ -235,7 +250,7 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
     return next;
   }
 
-  static boolean uses(ViewDefinition view, EnumType type) {
+  static boolean uses(ViewDefinition view, UserType type) {
     return type.isUsedIn(view.query()) || view.declared().stream().anyMatch(type::isTypeOf);
   }
 
@@ -262,7 +277,7 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
     }
     Optional<Long> number =
         drop.kind() == SchemaAction.ObjectKind.TYPE
-            ? change.names().path().enumType(drop.name()).map(this::unused)
+            ? change.names().path().userType(drop.name()).map(this::unused)
             : catalog.find(Definition.Extension.class, name).map(Definition::number);
     return number
         .map(found -> catalog.without(List.of(found)))
@@ -277,8 +292,8 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
                             + "\" does not exist")));
   }
 
-  /// Returns the number of an enum, which nothing may use.
-  private long unused(EnumType type) {
+  /// Returns the number of a type, which nothing may use.
+  private long unused(UserType type) {
     refuseUse(
         catalog,
         "a column or an expression of type " + type.name(),
@@ -293,7 +308,7 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
       numbers.add(
           unused(
               catalog
-                  .enumType(name)
+                  .userType(name)
                   .filter(any -> cascades)
                   .orElseThrow(
                       () ->

@@ -26,7 +26,7 @@ public final class IndexTexts {
             column.size() > 1
                 ? Optional.of(Identifiers.quotedIfNeeded(column.getLast()))
                 : Optional.empty(),
-        type -> path.enumType(type).map(found -> written(path.catalog().qualified(found.name()))));
+        type -> path.userType(type).map(found -> written(path.catalog().qualified(found.name()))));
   }
 
   static IndexExpressions.Term withColumnRenamed(

@@ -81,7 +81,7 @@ final class Prerequisites {
       case SchemaAction.OnAuxiliary other -> Stream.empty();
       case SchemaAction.OnSequence other -> Stream.empty();
       case SchemaAction.RenameColumn other -> Stream.empty();
-      case SchemaAction.DropTable other -> Stream.empty();
+      case SchemaAction.Expect other -> Stream.empty(); case SchemaAction.DropTable other -> Stream.empty();
       case SchemaAction.SetSearchPath other -> Stream.empty();
     };
   }
@@ -143,7 +143,7 @@ final class Prerequisites {
 
   private Stream<String> dropDependents(SchemaAction.DropAuxiliary drop) {
     if (drop.kind() == ObjectKind.TYPE) {
-      return names.path().enumType(drop.name()).stream().flatMap(type -> dropViews(type));
+      return names.path().userType(drop.name()).stream().flatMap(type -> dropViews(type));
     }
     if (drop.kind() != ObjectKind.SCHEMA) {
       return Stream.empty();
@@ -158,7 +158,7 @@ final class Prerequisites {
             .filter(one -> isInside.test(one.name()))
             .toList();
     var statements = new ArrayList<String>();
-    catalog.all(Definition.EnumType.class).stream()
+    catalog.all(Definition.UserType.class).stream()
         .filter(type -> isInside.test(type.name()))
         .flatMap(this::dropViews)
         .forEach(statements::add);
@@ -180,7 +180,7 @@ final class Prerequisites {
   }
 
   /// Drops the views that use an enum. Its columns hold data, so the user must drop those.
-  private Stream<String> dropViews(Definition.EnumType type) {
+  private Stream<String> dropViews(Definition.UserType type) {
     return catalog.all(ViewDefinition.class).stream()
         .filter(view -> AuxiliaryEdits.uses(view, type))
         .map(Prerequisites::dropView);

@@ -27,7 +27,7 @@ record RelationEdits(DefinitionChange change) {
             .map(
                 type ->
                     ColumnDeclaration.NONE.typed(
-                        type.isArray() && type.enumName().isPresent() ? "[]" : "", type.enumName()))
+                        type.hasAddresses() ? type.toString() : type.isArray() && type.enumName().isPresent() ? "[]" : "", type.enumName()))
             .toList();
     if (!result.isEmpty()
         && catalog.named(change.subject()).orElse(null) instanceof ViewDefinition view) {
@@ -51,19 +51,20 @@ record RelationEdits(DefinitionChange change) {
           change.before().table(change.subject()).flatMap(old -> old.columnNamed(name)).isPresent();
       if (existed != one.written().isNew()) { // otherwise IF EXISTS or IF NOT EXISTS has skipped it
         ColumnDefinition column = CatalogNames.column(table, name);
-        if (existed && !column.declared().enumType().equals(one.type().enumName())) {
-          checkEnumChange(table, column, one);
-        }
+        ColumnDeclaration next = column.declared().typed(typeText(column, one), one.userType());
+if (existed && !column.declared().userType().equals(next.userType())) { checkEnumChange(table, column, one); }
+if (existed && !column.declared().network().equals(next.network())) { refuseUse(table, column, ""); }
         table =
             table.with(
-                column.with(column.declared().typed(typeText(column, one), one.type().enumName())));
-      }
-    }
-    return table;
-  }
+                column.with(next)); } } table.columns().forEach(this::checkDomainDefault); return table; }
+
+/// A column gets its domain's default only when it is added, so without one it would be filled with NULL.
+private void checkDomainDefault(ColumnDefinition column) {
+if (column.filling() instanceof ColumnDefinition.Filling.Nothing && column.declared().userType().flatMap(change.before()::userType).orElse(null) instanceof Definition.Domain domain && domain.initial().isPresent()) {
+throw SqlError.unsupported("leaving column %s to the default of domain %s".formatted(column.name(), domain.name()), "use SET DEFAULT " + domain.initial().get().source()); } }
 
   private String typeText(ColumnDefinition column, BoundDefinition.Declared declared) {
-    if (column.declared().isSerial()
+    if (declared.type().hasAddresses()) { return declared.type().toString(); } if (declared.domain().isPresent()) { return declared.domain().get().source(); } if (column.declared().isSerial()
         && column.filling() instanceof ColumnDefinition.Filling.Identity) {
       return switch (column.type()) {
         case "SMALLINT" -> "smallserial";
@@ -87,7 +88,10 @@ record RelationEdits(DefinitionChange change) {
           "column \"%1$s\" cannot be cast automatically to type %2$s: add USING %1$s::text::%2$s"
               .formatted(column.name(), next.type()));
     }
-    long number = CatalogNames.table(change.before(), table.name()).number();
+    refuseUse(table, column, "MERIDIAN_ENUM"); }
+
+/// Refuses if a view reads a column, or an expression of its table that contains `call`.
+private void refuseUse(TableDefinition table, ColumnDefinition column, String call) { long number = CatalogNames.table(change.before(), table.name()).number();
     String name = Ddl.quoted(column.name());
     AuxiliaryEdits.refuseUse(
         change.before(),
@@ -96,7 +100,7 @@ record RelationEdits(DefinitionChange change) {
             other.number() == number
                 && other
                     .expressions()
-                    .anyMatch(sql -> sql.contains(name) && sql.contains("MERIDIAN_ENUM")),
+                    .anyMatch(sql -> sql.contains(name) && sql.contains(call)),
         view -> view.tables().contains(number) && view.query().contains(name));
   }
 

@@ -34,10 +34,7 @@ record TargetCheck(DefinitionChange change, Consumer<String> warnings) {
     if (action instanceof SchemaAction.DropTable(List<String> name)) {
       String stored = change.names().relation(name);
       if (change.before().named(stored).filter(ViewDefinition.class::isInstance).isPresent()) {
-        if (followsPostgres()) {
-          throw new SqlError(
-              "42809", Ddl.quoted(name.getLast()) + " is not a table: use DROP VIEW");
-        }
+        
         warnings.accept("DROP TABLE applies to the view " + Ddl.quoted(name.getLast()));
       }
       checkTable(stored, TargetCheck::checkCase);
@@ -69,7 +66,7 @@ record TargetCheck(DefinitionChange change, Consumer<String> warnings) {
 
   private void checkType(List<String> name) {
     SearchPath path = change.names().path();
-    path.enumType(name)
+    path.userType(name)
         .filter(type -> !path.candidates(name).contains(type.name()))
         .ifPresent(type -> checkCase(String.join(".", name), type.name()));
   }
@@ -92,15 +89,13 @@ record TargetCheck(DefinitionChange change, Consumer<String> warnings) {
 
   /// JDBC keeps the case of unquoted names, which a gateway folds, so those must match in any case.
   private static boolean isFromGateway(ColumnDefinition column) {
-    return !column.declared().type().isEmpty() || column.declared().enumType().isPresent();
+    return !column.declared().type().isEmpty() || column.declared().userType().isPresent();
   }
 
-  private boolean followsPostgres() {
-    return change.names().path().letterCase() == SearchPath.LetterCase.REQUIRED;
-  }
+  
 
   private void tolerateCase(String written, String existing) {
-    if (followsPostgres()) {
+    if (change.names().path().hasPostgresConventions()) {
       checkCase(written, existing);
     } else if (!written.equals(existing)) {
       warnings.accept(

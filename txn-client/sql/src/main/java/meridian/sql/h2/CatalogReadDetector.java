@@ -35,7 +35,7 @@ final class CatalogReadDetector {
             .toList();
     unvisited.removeAll(named);
     return text.contains("INFORMATION_SCHEMA")
-        || text.contains("ENUM_RANGE")
+        || text.contains("ENUM_RANGE") || text.contains("MERIDIAN_DOMAIN")
         || NEXT_VALUE.matcher(text).find()
         || named.stream()
             .anyMatch(

@@ -76,7 +76,7 @@ public final class Engine implements AutoCloseable {
   private final EngineOperators operators = new EngineOperators(this);
   private H2Environment environment =
       new H2Environment(h2.session(), Profile.JDBC, Optional.empty(), this::searchPath);
-  private final DdlBatching steps = new DdlBatching();
+  private final DeclaredTypes declaredTypes = new DeclaredTypes(this); private final DdlBatching steps = new DdlBatching();
   private final DdlScanLimiter existingRows = new DdlScanLimiter();
   private Catalog catalog = Catalog.EMPTY;
   private long numberLast;
@@ -228,7 +228,9 @@ public final class Engine implements AutoCloseable {
     }
   }
 
-  EngineOperators operators() {
+  DeclaredTypes declaredTypes() { return declaredTypes; }
+
+EngineOperators operators() {
     return operators;
   }
 
@@ -271,7 +273,7 @@ public final class Engine implements AutoCloseable {
   public void install(Catalog definitions) throws SQLException {
     setRun(Optional.empty());
     var lastValues = new LastSequenceValues(this);
-    sequences.clear();
+    sequences.clear(); declaredTypes.clear();
     if (definitions.isOfOtherEpoch(catalog)) {
       sequences.discardReserved();
     }
@@ -484,7 +486,7 @@ public final class Engine implements AutoCloseable {
         var keys = new KeyConstraintDropHandler(this, schema.orElseThrow());
         if (definition.isEmpty()) {
           BoundDefinition bound = plan.translation().definition().orElseThrow();
-          warnings.addAll(bound.statement().warnings());
+          warnings.addAll(bound.warnings());
           definition = Optional.of(new DefinitionRun(this, bound));
           definition.get().prepare(keys, warnings::add);
         }

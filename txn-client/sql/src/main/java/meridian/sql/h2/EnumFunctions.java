@@ -38,18 +38,7 @@ public final class EnumFunctions {
     return type(h2, type).labels().toArray(String[]::new);
   }
 
-  /// Checks the enum columns of a row that is about to be written.
-  static void checkRow(KvTable table, Row row, Catalog catalog) {
-    List<ColumnDefinition> columns = catalog.table(table.layout().number()).orElseThrow().columns();
-    for (int i = 0; i < columns.size(); i++) {
-      Optional<String> type = columns.get(i).declared().enumType();
-      if (type.isPresent()) {
-        check(type(catalog, type.get()), row.getValue(i));
-      }
-    }
-  }
-
-  private static void check(Definition.EnumType type, Value value) {
+  static void check(Definition.EnumType type, Value value) {
     if (value instanceof ValueArray array) {
       Stream.of(array.getList()).forEach(element -> check(type, element));
     } else if (value.getValueType() != Value.NULL) {
@@ -67,13 +56,7 @@ public final class EnumFunctions {
   }
 
   private static Definition.EnumType type(Connection h2, String name) {
-    var session = (SessionLocal) ((JdbcConnection) h2).getSession();
-    return type(
-        ((KvSchema) session.getDatabase().getSchema(Engine.SCHEMA)).engine().catalog(), name);
-  }
-
-  private static Definition.EnumType type(Catalog catalog, String name) {
-    return catalog
+    return DeclaredTypes.engine(h2).catalog()
         .enumType(name)
         .orElseThrow(() -> DbException.fromUser("42704", "type \"" + name + "\" does not exist"));
   }

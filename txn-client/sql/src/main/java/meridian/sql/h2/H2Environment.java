@@ -1,5 +1,7 @@
 package meridian.sql.h2;
 
+import org.h2.util.HasSQL;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -100,7 +102,7 @@ public class H2Environment implements Environment {
                   Kind meaning = ViewColumns.hasFraction(column) ? Kind.NUMERIC : type.kind();
                   return new Column(
                       column.getName(),
-                      stored.flatMap(one -> enumOf(one, column, type)).orElse(type.as(meaning)),
+                      stored.flatMap(one -> declaredType(one, column, type)).orElse(type.as(meaning)),
                       column.getVisible(),
                       column.isNullable(),
                       key.contains(column));
@@ -108,7 +110,7 @@ public class H2Environment implements Environment {
             .toList());
   }
 
-  private static Optional<Type> enumOf(
+  private Optional<Type> declaredType(
       Definition.Named relation, org.h2.table.Column column, Type held) {
     if (!(held.isArray() ? held.element() : held).kind().isText()) {
       return Optional.empty();
@@ -119,11 +121,12 @@ public class H2Environment implements Environment {
             : relation instanceof ViewDefinition view
                 ? view.declared().stream().skip(column.getColumnId()).findFirst()
                 : Optional.empty();
-    return declared
-        .flatMap(ColumnDeclaration::enumType)
-        .map(Type::ofEnum)
-        .map(type -> held.isArray() ? type.array() : type);
-  }
+    if (held.equals(Type.TEXT) && hasPostgresConventions() && declared.filter(one -> one.type().contains("var")).isPresent()) { return Optional.of(Type.VARCHAR); }
+return declared.flatMap(one -> one.network().map(Type::of).or(() -> one.userType().filter(name -> path.get().catalog().enumType(name).isPresent()).map(Type::ofEnum))).map(type -> held.isArray() ? type.array() : type); }
+
+@Override public boolean hasPostgresConventions() { return path.get().hasPostgresConventions() && !isSystemCatalog(); }
+
+@Override public String simplified(String expression) { return FunctionAliases.inView(compile("SELECT " + expression).getExpressions().getFirst().getSQL(HasSQL.DEFAULT_SQL_FLAGS)); }
 
   @Override
   public List<Type.Member> describe(String query) {
@@ -137,8 +140,7 @@ public class H2Environment implements Environment {
   }
 
   private List<Type.Member> prepare(String sql) {
-    try {
-      var query = (Query) h2.prepare(sql);
+    Query query = compile(sql);
       return IntStream.range(0, query.getColumnCount())
           .mapToObj(
               i ->
@@ -146,7 +148,9 @@ public class H2Environment implements Environment {
                       query.getExpressions().get(i).getAlias(h2, i),
                       H2Types.of(query.getExpressions().get(i).getType())))
           .toList();
-    } catch (DbException refused) {
+    }
+
+private Query compile(String sql) { try { return (Query) h2.prepare(sql); } catch (DbException refused) {
       String state = refused.getSQLException().getSQLState();
       // A syntax error would quote text that the user has not written.
       throw new SqlError(

@@ -291,30 +291,26 @@ final class KvTable extends TableBase {
 
   @Override
   public void convertInsertRow(SessionLocal session, Row row, @Nullable Boolean overridingSystem) {
-    TextCoercion.convert(getColumns(), row, session, engine.hasPostgresDefaults());
+    TextCoercion.convert(getColumns(), row, session, engine.hasPostgresDefaults()); engine.declaredTypes().prepare(this, row);
     engine.sequences().supply(getColumns(), row);
     super.convertInsertRow(session, row, overridingSystem);
     TextCoercion.convertGuards(getColumns(), row, session);
-    checkLabels(row);
+    checkDeclaredTypes(row);
   }
 
   @Override
   public void convertUpdateRow(SessionLocal session, Row row, boolean fromTrigger) {
-    TextCoercion.convert(getColumns(), row, session, engine.hasPostgresDefaults());
+    TextCoercion.convert(getColumns(), row, session, engine.hasPostgresDefaults()); engine.declaredTypes().prepare(this, row);
     super.convertUpdateRow(session, row, fromTrigger);
     TextCoercion.convertGuards(getColumns(), row, session);
-    checkLabels(row);
+    checkDeclaredTypes(row);
   }
 
-  private void checkLabels(Row row) {
-    // The catalog does not describe the tables during a schema change, whose casts check the
-    // labels.
-    if (!engine.isDefining()) {
-      EnumFunctions.checkRow(this, row, engine.catalog());
-    }
-  }
+  
 
-  @Override
+  void checkDeclaredTypes(Row row) { engine.declaredTypes().check(this, row); }
+
+@Override
   public void fire(SessionLocal session, int type, boolean beforeAction) {
     if (!beforeAction) {
       engine.writes().finish();

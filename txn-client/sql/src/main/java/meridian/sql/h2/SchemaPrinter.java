@@ -99,9 +99,9 @@ public final class SchemaPrinter {
     };
   }
 
-  /// Returns the statements that recreate all schemas, extensions and enums.
+  /// Returns the statements that recreate all schemas, extensions and types.
   public List<String> createAuxiliaries() {
-    return Stream.of(Definition.Schema.class, Definition.Extension.class, Definition.EnumType.class)
+    return Stream.of(Definition.Schema.class, Definition.Extension.class, Definition.UserType.class)
         .flatMap(kind -> catalog.all(kind).stream())
         .map(one -> create(one))
         .toList();
@@ -113,7 +113,7 @@ public final class SchemaPrinter {
       case Definition.Extension extension ->
           "CREATE EXTENSION IF NOT EXISTS %s SCHEMA %s"
               .formatted(name(extension.name()), name(extension.schema()));
-      case Definition.EnumType type ->
+      case Definition.Domain domain -> "CREATE DOMAIN " + name(domain.name()) + " AS " + domain.source() + domain.initial().map(term -> " DEFAULT " + term.source()).orElse("") + (domain.isNullable() ? "" : " NOT NULL") + domain.checks().stream().map(check -> " CONSTRAINT %s CHECK (%s)".formatted(name(check.name()), check.condition().source())).collect(Collectors.joining()); case Definition.EnumType type ->
           "CREATE TYPE %s AS ENUM (%s)"
               .formatted(
                   name(type.name()),
@@ -154,9 +154,9 @@ public final class SchemaPrinter {
       ColumnDeclaration declared = view.declared().get(i);
       columns.add(
           declared
-              .enumType()
+              .userType()
               .map(type -> column + "::" + name(type) + declared.type())
-              .orElse(column));
+              .orElse(declared.network().isPresent() ? column + "::" + declared.type() : column));
     }
     return "SELECT %s FROM (%s) %s(%s)"
         .formatted(columns, query, name(view.name()), names(view.columns()));
@@ -314,9 +314,9 @@ public final class SchemaPrinter {
         + " "
         + column
             .declared()
-            .enumType()
+            .userType()
             .map(type -> name(type) + (column.isArray() ? "[]" : ""))
-            .orElse(column.type())
+            .orElse(column.declared().network().isPresent() ? column.declared().type() : column.type())
         + filling
         + column
             .onUpdate()

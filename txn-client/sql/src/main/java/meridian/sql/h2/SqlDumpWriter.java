@@ -89,17 +89,17 @@ public final class SqlDumpWriter {
 
   /// Writes one table with its rows and indexes.
   public void one(TableDefinition table) throws SQLException {
-    List<Definition.EnumType> enums =
-        catalog.all(Definition.EnumType.class).stream()
+    List<Definition.UserType> types =
+        catalog.all(Definition.UserType.class).stream()
             .filter(type -> type.isUsedBy(table))
             .toList();
-    Stream.concat(Stream.of(table.name()), enums.stream().map(Definition.EnumType::name))
+    Stream.concat(Stream.of(table.name()), types.stream().map(Definition.UserType::name))
         .flatMap(
             name ->
                 catalog.find(Definition.Schema.class, catalog.qualified(name).schema()).stream())
         .distinct()
         .forEach(schema -> statement(SchemaPrinter.create(schema)));
-    enums.forEach(type -> statement(SchemaPrinter.create(type)));
+    types.forEach(type -> statement(SchemaPrinter.create(type)));
     createTable(table);
     rows(table);
     text.createIndexes(table).forEach(this::statement);

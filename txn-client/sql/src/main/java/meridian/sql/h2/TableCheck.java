@@ -151,7 +151,7 @@ public final class TableCheck {
         problems.add(new Problem(table.getName(), name + " lies under the key of another"));
       }
       try {
-        EnumFunctions.checkRow(table, row, catalog);
+        table.checkDeclaredTypes(row);
       } catch (DbException unknown) {
         problems.add(new Problem(table.getName(), name + " has a label that its enum lacks"));
         continue;

@@ -107,7 +107,7 @@ final class DefinitionParser {
       materializedView(verb);
       return;
     }
-    String word = in.takeAny("TABLE", "VIEW", "INDEX", "SEQUENCE", "SCHEMA", "TYPE", "EXTENSION");
+    String word = in.takeAny("TABLE", "VIEW", "INDEX", "SEQUENCE", "SCHEMA", "TYPE", "EXTENSION", "DOMAIN");
     if (word.isEmpty()) {
       return;
     }
@@ -116,8 +116,8 @@ final class DefinitionParser {
       out.omitAny("CONCURRENTLY");
     }
     out.condition();
-    if (kind == ObjectKind.SCHEMA || kind == ObjectKind.TYPE || kind == ObjectKind.EXTENSION) {
-      new AuxiliaryParser(in, out).statement(verb, kind);
+    if (kind == ObjectKind.SCHEMA || kind == ObjectKind.TYPE || kind == ObjectKind.DOMAIN || kind == ObjectKind.EXTENSION) {
+      new AuxiliaryParser(in, queries.expressions(), out).statement(verb, kind);
     } else if (verb.equals("DROP")) {
       drop(kind);
     } else if (verb.equals("ALTER")) {
@@ -170,13 +170,13 @@ final class DefinitionParser {
     }
   }
 
-  private void alter(ObjectKind kind) {
-    out.subject(false);
+  private void alter(ObjectKind kind) { List<String> name = out.subject(false);
+// As in PostgreSQL, ALTER TABLE applies to every kind of relation.
+if (kind != ObjectKind.TABLE) { out.act(new SchemaAction.Expect(kind, name, kind == ObjectKind.MATERIALIZED_VIEW || !in.isJdbc())); }
     if (kind == ObjectKind.INDEX || kind == ObjectKind.SEQUENCE) {
       out.withoutH2();
     }
-    if (kind == ObjectKind.TABLE) {
-      new TableParser(in, queries.expressions(), out).alter();
+    if (kind == ObjectKind.TABLE || kind == ObjectKind.MATERIALIZED_VIEW) { new TableParser(in, queries.expressions(), out).alter();
       return;
     }
     if (out.commonAction(kind)) {
@@ -242,7 +242,7 @@ final class DefinitionParser {
             () ->
                 out.name(
                     kind == ObjectKind.INDEX ? Statement.Role.INDEX : Statement.Role.RELATION));
-    if (kind == ObjectKind.TABLE) {
+    names.forEach(name -> out.act(new SchemaAction.Expect(kind, name, false))); if (kind == ObjectKind.TABLE) {
       names.forEach(name -> out.act(new SchemaAction.DropTable(name)));
     }
     // H2 takes a list only of tables, and CASCADE only for tables and views.
@@ -258,9 +258,8 @@ final class DefinitionParser {
 
   private void comment() {
     UnsupportedFeatures.checkObject("COMMENT ON", in);
-    if (materializedViewAsTable() || !in.takeAny("TABLE", "VIEW").isEmpty()) {
-      out.name(Statement.Role.RELATION);
-    } else if (in.take("COLUMN")) {
+    String relation = materializedViewAsTable() ? "MATERIALIZED_VIEW" : in.takeAny("TABLE", "VIEW");
+if (!relation.isEmpty()) { ObjectKind kind = ObjectKind.valueOf(relation); out.act(new SchemaAction.Expect(kind, out.name(Statement.Role.RELATION), kind == ObjectKind.MATERIALIZED_VIEW)); } else if (in.take("COLUMN")) {
       out.add(
           () -> {
             var table = new ArrayList<String>();
@@ -274,7 +273,7 @@ final class DefinitionParser {
     } else if (!in.isJdbc()) {
       out.warn(
           "COMMENT ON "
-              + in.expectAny("EXTENSION", "SCHEMA", "TYPE", "INDEX", "SEQUENCE", "CONSTRAINT")
+              + in.expectAny("EXTENSION", "SCHEMA", "TYPE", "DOMAIN", "INDEX", "SEQUENCE", "CONSTRAINT")
               + " has no effect: only tables, views and columns keep comments");
       out.withoutH2();
       in.qualifiedName();
@@ -298,7 +297,7 @@ final class DefinitionParser {
   private void materializedView(String verb) {
     out.condition();
     switch (verb) {
-      case "ALTER" -> alter(ObjectKind.TABLE);
+      case "ALTER" -> alter(ObjectKind.MATERIALIZED_VIEW);
       case "DROP" ->
           in.list(() -> out.name(Statement.Role.RELATION))
               .forEach(name -> out.act(new SchemaAction.DropMaterialized(name)));

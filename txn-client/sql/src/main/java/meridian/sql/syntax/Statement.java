@@ -82,7 +82,7 @@ public sealed interface Statement {
   record Words(String text) implements Part {}
 
   /// A check, or the default or generated value of a column.
-  record Stored(Expr value, Optional<String> column) implements Part {}
+  record Stored(Expr value, Optional<String> column, boolean isGenerated) implements Part {}
 
   /// An expression that only this statement evaluates, such as that of USING.
   record Evaluated(Expr value, Optional<String> column) implements Part {}

@@ -290,12 +290,11 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
             return new Statement.Words(options.sql.isEmpty() ? "" : "(" + options.sql + ")");
           });
     } else if (!clause.endsWith("NULL")) {
-      stored(Optional.of(column));
-      out.omitAny("STORED");
+      out.add(() -> new Statement.Stored(expressions.expression(), Optional.of(column), clause.endsWith("AS"))); out.omitAny("STORED");
     }
   }
 
   private void stored(Optional<String> column) {
-    out.add(() -> new Statement.Stored(expressions.expression(), column));
+    out.add(() -> new Statement.Stored(expressions.expression(), column, false));
   }
 }

@@ -10,7 +10,7 @@ final class UnsupportedFeatures {
       Token.words(
           """
       FUNCTION PROCEDURE ROUTINE LANGUAGE RULE POLICY PUBLICATION SUBSCRIPTION TABLESPACE COLLATION
-      STATISTICS SERVER OPERATOR CAST TRIGGER DATABASE DOMAIN AGGREGATE SYSTEM
+      STATISTICS SERVER OPERATOR CAST TRIGGER DATABASE AGGREGATE SYSTEM
       """);
   private static final Set<String> SEARCH_TYPES = Token.words("tsvector tsquery regconfig");
   private static final Set<String> SEARCH_FUNCTIONS =

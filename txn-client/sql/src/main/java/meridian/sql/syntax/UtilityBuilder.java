@@ -38,7 +38,7 @@ final class UtilityBuilder {
   }
 
   /// Reads the name of the relation that the statement creates or alters.
-  void subject(boolean isNew) {
+  List<String> subject(boolean isNew) {
     createsSubject = isNew;
     // Through JDBC, a table may be named ONLY.
     omit(
@@ -47,7 +47,7 @@ final class UtilityBuilder {
             in.take("ONLY");
           }
         });
-    subject = name(Statement.Role.SUBJECT);
+    subject = name(Statement.Role.SUBJECT); return subject;
   }
 
   List<String> name(Statement.Role role) {

@@ -36,6 +36,8 @@ public enum Kind {
   JSON("JSON"),
   /// A user-defined enum, held as its label.
   ENUM("VARCHAR"),
+/// This and the next kind are held as the text of a [NetworkAddress].
+INET("VARCHAR"), CIDR("VARCHAR"),
   OID("BIGINT"),
   REGCLASS("BIGINT"),
   REGTYPE("BIGINT"),
@@ -85,7 +87,9 @@ public enum Kind {
     return isBetween(TIME, TIMETZ);
   }
 
-  public boolean isOid() {
+  public boolean isNetwork() { return isBetween(INET, CIDR); }
+
+public boolean isOid() {
     return isBetween(OID, REGNAMESPACE);
   }
 

@@ -33,7 +33,10 @@ public record Type(
   public static final Type TIMESTAMPTZ = of(Kind.TIMESTAMPTZ);
   public static final Type INTERVAL = of(Kind.INTERVAL);
   public static final Type JSON = of(Kind.JSON);
-  public static final Type OTHER = of(Kind.OTHER);
+  public static final Type OTHER = of(Kind.OTHER); public static final Type INET = of(Kind.INET);
+
+/// A VARCHAR without a length. It differs from TEXT only in a comparison with a CHAR.
+public static final Type VARCHAR = scalar(Kind.TEXT, Kind.TEXT, -1);
 
   /// A named type: a field of a row, or a column of a result.
   public record Member(String name, Type type) {}
@@ -47,7 +50,7 @@ public record Type(
           scalar(kind, Kind.INT8, 19);
       case NUMERIC, DECFLOAT -> scalar(Kind.NUMERIC, Kind.DECFLOAT, DIGITS_MAX);
       case MONTHS, DAYS, HOURS -> scalar(Kind.INTERVAL, kind, 0);
-      case CHAR, NAME, BPCHAR, INTERVAL -> scalar(kind, Kind.TEXT, 0);
+      case CHAR, NAME, BPCHAR, INTERVAL, INET, CIDR -> scalar(kind, Kind.TEXT, 0);
       default -> scalar(kind, kind, 0);
     };
   }
@@ -91,7 +94,13 @@ public record Type(
         : kind == Kind.ENUM ? Optional.of(members.getFirst().name) : Optional.empty();
   }
 
-  public Type array() {
+  /// Whether this is `inet` or `cidr`, or an array of one.
+public boolean hasAddresses() { return isArray() ? element().hasAddresses() : kind.isNetwork(); }
+
+/// Whether H2 holds its values, or their elements, as texts that only Meridian can validate.
+public boolean isCheckedText() { return hasAddresses() || enumName().isPresent(); }
+
+public Type array() {
     return new Type(Kind.ARRAY, Kind.ARRAY, 0, 0, sql + " ARRAY", List.of(new Member("", this)));
   }
 
@@ -132,7 +141,7 @@ public record Type(
   public String postgresName() {
     return switch (kind) {
       case BOOL, INT2, INT4, INT8, FLOAT4, FLOAT8 -> kind.sql.toLowerCase(Locale.ROOT);
-      case TEXT -> precision > 0 ? "character varying" : "text";
+      case TEXT -> precision != 0 ? "character varying" : "text";
       case BPCHAR -> "character";
       case CHAR -> "\"char\"";
       case TIME, TIMESTAMP -> this + " without time zone";

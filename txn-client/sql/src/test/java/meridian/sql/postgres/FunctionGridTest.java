@@ -70,7 +70,7 @@ class FunctionGridTest {
       String manual =
           Files.readString(Path.of("../../docs/sql/differences.md"))
               + Files.readString(Path.of("../../docs/sql/jdbc-results.md"))
-              + Files.readString(Path.of("../../docs/sql/wrong-results.md"));
+              + Files.readString(Path.of("../../docs/sql/conventions.md"));
       grid.listed.forEach(one -> assertTrue(manual.contains(one.quotation()), one.quotation()));
       for (Connection connection : List.of(ours, theirs)) {
         Local.each(connection, "set time zone 'America/New_York'");

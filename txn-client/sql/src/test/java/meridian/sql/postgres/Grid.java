@@ -21,7 +21,7 @@ import meridian.sql.Local;
 final class Grid {
   /// Expressions with a documented difference from PostgreSQL.
   ///
-  /// @param quotation the text in docs/sql/differences.md, jdbc-results.md or wrong-results.md that
+  /// @param quotation the text in docs/sql/differences.md, jdbc-results.md or conventions.md that
   ///   documents it
   record Listed(String quotation, Pattern calls) {}
 

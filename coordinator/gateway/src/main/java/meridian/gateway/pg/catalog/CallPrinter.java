@@ -1,5 +1,7 @@
 package meridian.gateway.pg.catalog;
 
+import meridian.sql.bind.Convention;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -48,7 +50,7 @@ record CallPrinter(ExpressionPrinter expressions, QueryPrinter queries) {
     }
     if (call.name().equals("meridian_enum_range")
         && arguments.getFirst() instanceof Expr.Literal type) {
-      return "enum_range(NULL::" + expressions.enumType(type.token().value()) + ")";
+      return "enum_range(NULL::" + expressions.userType(type.token().value()) + ")";
     }
     if (arguments.size() < 2) {
       return listed(call.name(), arguments);
@@ -61,7 +63,9 @@ record CallPrinter(ExpressionPrinter expressions, QueryPrinter queries) {
           constant.equals("to_json") && last instanceof Expr.Row labels
               ? json(arguments.get(1), labels)
               : listed(constant, arguments.subList(1, arguments.size()));
-      case "meridian_enum", "meridian_enum_rank" -> expressions.enumCast(call, isArray(last));
+      // PostgreSQL has no equivalent of Oracle's formats, so it must refuse the call.
+case "to_char", "to_date", "to_timestamp" -> listed(expressions.isInTable() && !(last instanceof Expr.Literal format && Convention.isCommonFormat(format.token().value())) ? "meridian_stored_" + call.name() : call.name(), arguments);
+case "meridian_domain", "meridian_enum", "meridian_enum_rank" -> expressions.userCast(call, isArray(last));
       case "extract" -> extract(field(constant), expressions.print(last));
       case "date_trunc" ->
           "date_trunc('"
@@ -163,11 +167,6 @@ record CallPrinter(ExpressionPrinter expressions, QueryPrinter queries) {
         || (value instanceof Expr.Cast cast && cast.type().dimensions() > 0);
   }
 
-  /// Whether a call orders two arrays. The binder compares its result with 0.
-  static boolean comparesArrays(Expr.Call call) {
-    return call.name().equals("meridian_call")
-        && call.arguments().size() == 3
-        && call.arguments().getFirst() instanceof Expr.Literal name
-        && name.token().value().equals("array_compare");
-  }
+  /// Whether a call is that of a library function whose name matches a pattern.
+static boolean isLibraryCall(Expr.Call call, String names) { return call.name().equals("meridian_call") && !call.arguments().isEmpty() && call.arguments().getFirst() instanceof Expr.Literal name && name.token().value().matches(names); }
 }

@@ -57,7 +57,7 @@ final class CatalogContents {
   private CatalogContents(Key key, SqlSession session) throws SQLException {
     this.key = key;
     collected.add("pg_database").set("datname", key.database);
-    new CatalogRows(collected, key.names).addAll(session);
+    new CatalogRows(collected, key.names, session).addAll();
   }
 
   VisibleNames names() {

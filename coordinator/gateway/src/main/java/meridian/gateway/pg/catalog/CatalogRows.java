@@ -1,5 +1,12 @@
 package meridian.gateway.pg.catalog;
 
+import meridian.sql.catalog.SearchPath;
+
+import meridian.sql.h2.H2Environment;
+
+import meridian.sql.bind.Environment;
+import meridian.sql.syntax.Profile;
+
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
@@ -42,7 +49,12 @@ final class CatalogRows {
   private final Catalog catalog;
   private final Map<Long, Row> types = new HashMap<>();
 
-  CatalogRows(RowCollector rows, VisibleNames names) {
+  private final SessionLocal engine;
+private final Environment environment;
+
+/// @param session one with the same definitions, which supplies the types of views and expressions
+CatalogRows(RowCollector rows, VisibleNames names, SqlSession session) { this.engine = (SessionLocal) ((JdbcConnection) session.h2()).getSession();
+this.environment = new H2Environment(engine, Profile.JDBC, Optional.empty(), () -> new SearchPath(names.catalog(), SearchPath.DEFAULT));
     this.rows = rows;
     this.names = names;
     this.catalog = names.catalog();
@@ -58,16 +70,16 @@ final class CatalogRows {
         .filter(found -> oid(found) == oid);
   }
 
-  /// @param session one with the same definitions, which supplies the types of views
-  void addAll(SqlSession session) throws SQLException {
-    var engine = (SessionLocal) ((JdbcConnection) session.h2()).getSession();
+  Environment environment() { return environment; }
+
+void addAll() throws SQLException {
     catalog
         .all(Definition.Schema.class)
         .forEach(
             schema ->
                 rows.add("pg_namespace").set("oid", oid(schema)).set("nspname", schema.name()));
     extensions();
-    catalog.all(Definition.EnumType.class).forEach(this::enumType);
+    catalog.all(Definition.EnumType.class).forEach(this::enumType); catalog.all(Definition.Domain.class).forEach(this::domain);
     rows.of("pg_type").forEach(type -> types.put(type.oid(), type));
     catalog.all(Definition.Sequence.class).forEach(this::sequence);
     Set<Long> parents =
@@ -82,7 +94,7 @@ final class CatalogRows {
     }
     catalog.all(ViewDefinition.class).stream()
         .filter(view -> MaterializedViews.owner(catalog, view).isEmpty())
-        .forEach(view -> view(view, engine));
+        .forEach(this::view);
   }
 
   private void extensions() {
@@ -145,7 +157,23 @@ final class CatalogRows {
     }
   }
 
-  private Row relation(Definition.Named definition, String kind, int columns) {
+  private void domain(Definition.Domain domain) {
+Row base = rows.find("pg_type", "oid", Types.oid(domain.type(), domain.source()));
+Row type = type(domain, domain.name(), base.text("typcategory"), "domain").set("typtype", "d").set("typbasetype", base.oid()).set("typtypmod", Types.modifier(domain.type(), domain.source())).set("typnotnull", !domain.isNullable());
+List.of("typlen", "typbyval", "typalign", "typstorage", "typcollation", "typoutput", "typsend").forEach(property -> type.set(property, base.get(property)));
+rows.dependency(type, 'n', "pg_namespace", type.number("typnamespace"));
+var printer = new ExpressionPrinter(names);
+domain.initial().map(printer::term).ifPresent(text -> type.set("typdefault", text).set("typdefaultbin", text));
+long oid = type.oid();
+for (Definition.Domain.Check check : domain.checks()) {
+String condition = printer.term(check.condition());
+Row row = rows.add("pg_constraint").set("oid", ++oid).set("conname", check.name()).set("connamespace", type.get("typnamespace")).set("contype", "c").set("contypid", type.oid()).set("convalidated", true).set("connoinherit", false).set("conbin", condition).definedAs(List.of("CHECK (" + condition + ")", "CHECK (" + ExpressionPrinter.bare(condition) + ")"));
+rows.dependency(row, 'a', "pg_type", type.oid()); } }
+
+/// Returns the base type of a domain, and any other type unchanged.
+int baseType(long oid) { long base = Objects.requireNonNull(types.get(oid)).number("typbasetype"); return (int) (base == 0 ? oid : base); }
+
+private Row relation(Definition.Named definition, String kind, int columns) {
     QualifiedName name = catalog.qualified(definition.name());
     Row row = rows.relation(oid(definition), schema(name.schema()), name.name(), kind, columns);
     rows.dependency(row, 'n', "pg_namespace", row.number("relnamespace"));
@@ -186,12 +214,12 @@ final class CatalogRows {
         rows.add("pg_rewrite")
             .set("oid", relation.oid())
             .set("ev_class", relation.oid())
-            .definedAs(List.of(" " + printer.view(view) + ";"));
+            .definedAs(List.of(" " + printer.view(view, environment) + ";"));
     rows.dependency(rule, 'i', "pg_class", relation.oid());
     printer.addDependencies(rows, rule);
   }
 
-  private void view(ViewDefinition view, SessionLocal engine) {
+  private void view(ViewDefinition view) {
     Row relation = relation(view, "v", view.columns().size());
     rows.comment(relation, 0, view.comment());
     rule(relation, view);
@@ -231,7 +259,7 @@ final class CatalogRows {
       rule(relation, MaterializedViews.query(catalog, table));
     }
     for (int i = 0; i < columns.size(); i++) {
-      column(relation, i + 1, columns.get(i));
+      column(relation, i + 1, table, columns.get(i));
     }
     new IndexAndConstraintRows(rows, this, names, table, relation).addAll();
     return relation;
@@ -245,11 +273,11 @@ final class CatalogRows {
   }
 
   Row attribute(Row relation, int number, String name, String h2Type, ColumnDeclaration declared) {
-    Optional<Long> enumOid = declared.enumType().flatMap(catalog::enumType).map(CatalogRows::oid);
-    enumOid.ifPresent(
+    Optional<Long> userOid = declared.userType().flatMap(catalog::userType).map(CatalogRows::oid);
+    userOid.ifPresent(
         oid -> rows.dependency(relation, 'n', "pg_type", oid).set("objsubid", number));
     long type =
-        enumOid
+        userOid
             .map(oid -> h2Type.contains(" ARRAY") ? oid + 1 : oid)
             .orElseGet(() -> (long) Types.oid(h2Type, declared.type()));
     return rows.attribute(
@@ -257,10 +285,10 @@ final class CatalogRows {
         number,
         name,
         Objects.requireNonNull(types.get(type)),
-        Types.modifier(h2Type, declared.type()));
+        userOid.isPresent() ? -1 : Types.modifier(h2Type, declared.type()));
   }
 
-  private void column(Row table, int number, ColumnDefinition column) {
+  private void column(Row table, int number, TableDefinition owner, ColumnDefinition column) {
     Row attribute =
         attribute(table, number, column.name(), column.type(), column.declared())
             .set("attnotnull", !column.isNullable());
@@ -275,7 +303,7 @@ final class CatalogRows {
               Optional.of(printer.asDefault(expression, column));
           case Filling.Generated(String expression) -> {
             attribute.set("attgenerated", "s");
-            yield Optional.of(printer.stored(expression));
+            yield Optional.of(printer.generated(expression, owner, column, environment));
           }
           case Filling.Identity(long sequence, boolean isAlways) -> {
             boolean isSerial = column.declared().isSerial() && !isAlways;

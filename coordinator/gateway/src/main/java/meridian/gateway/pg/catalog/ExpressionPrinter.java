@@ -1,5 +1,7 @@
 package meridian.gateway.pg.catalog;
 
+import meridian.sql.bind.Environment;
+
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,6 +43,9 @@ final class ExpressionPrinter {
   /// Whether the text is the user's, and so already has PostgreSQL's meaning.
   private final boolean isSource;
 
+/// Present while a view, a check or a generated column is printed.
+private Optional<KeptResults> kept = Optional.empty();
+
   ExpressionPrinter(VisibleNames names) {
     this(names, false);
   }
@@ -50,14 +55,27 @@ final class ExpressionPrinter {
     this.isSource = isSource;
   }
 
-  String stored(String sql) {
+  String check(String sql, TableDefinition table, Environment environment) { return inTable(sql, table, environment).map(this::print).orElse(sql); }
+
+String generated(String sql, TableDefinition table, ColumnDefinition column, Environment environment) {
+return inTable(sql, table, environment).map(value -> kept.orElseThrow().converted(value, column.type()).orElseGet(() -> print(value))).orElse(sql); }
+
+private Optional<Expr> inTable(String sql, TableDefinition table, Environment environment) {
+if (!(query("SELECT " + sql + " FROM " + Ddl.quoted(table.name()), Profile.JDBC).orElse(null) instanceof Query.Select select)) { return Optional.empty(); }
+kept = Optional.of(new KeptResults(this, select, environment, true));
+return Optional.of(select.items().getFirst().value()); }
+
+/// Whether the text is a table's, in which some functions have frozen variants.
+boolean isInTable() { return !isSource && kept.map(KeptResults::isInTable).orElse(true); }
+
+private String stored(String sql) {
     return expression(sql, Profile.JDBC).map(this::print).orElse(sql);
   }
 
-  String view(ViewDefinition view) {
+  String view(ViewDefinition view, Environment environment) {
     try {
       return query(view.query(), Profile.JDBC)
-          .map(query -> queries.print(query, view.columns()))
+          .map(query -> { kept = Optional.of(new KeptResults(this, query, environment, false)); return queries.print(query, view.columns()); })
           .orElse(view.query());
     } catch (SqlError unprintable) {
       return view.query();
@@ -84,8 +102,7 @@ final class ExpressionPrinter {
     String type =
         column
             .declared()
-            .enumType()
-            .map(this::enumType)
+            .userType().filter(name -> catalog().enumType(name).isPresent()).map(this::userType)
             .orElseGet(() -> Types.literalName(column.type(), column.declared().type()));
     return expression(sql, Profile.JDBC)
         .map(
@@ -154,7 +171,7 @@ final class ExpressionPrinter {
             rows.dependency(
                 object,
                 'n',
-                one instanceof Definition.EnumType ? "pg_type" : "pg_class",
+                one instanceof Definition.UserType ? "pg_type" : "pg_class",
                 CatalogRows.oid(one)));
   }
 
@@ -177,8 +194,7 @@ final class ExpressionPrinter {
   }
 
   /// Returns an operand that needs no further parentheses.
-  String print(Expr expression) {
-    return switch (expression) {
+  String print(Expr expression) { return switch (kept.map(results -> results.rewritten(expression)).orElse(expression)) {
       case Expr.Literal literal -> literal(literal.token());
       case Expr.Parameter parameter -> "$" + parameter.number();
       case Expr.Name name ->
@@ -197,7 +213,7 @@ final class ExpressionPrinter {
       case Expr.Prefix prefix -> "(" + prefix.operator() + " " + print(prefix.operand()) + ")";
       case Expr.Ambiguous both -> print(both.ofH2());
       case Expr.Infix(_, String sign, Expr.Cast(_, Expr.Call call, _, _), _)
-          when CallPrinter.comparesArrays(call) ->
+          when CallPrinter.isLibraryCall(call, "(array|inet)_compare") && call.arguments().size() == 3 ->
           fill("(# " + sign + " #)", call.arguments().subList(1, 3));
       case Expr.Infix infix ->
           "(" + print(infix.left()) + " " + infix.operator() + " " + print(infix.right()) + ")";
@@ -265,18 +281,18 @@ final class ExpressionPrinter {
     return names.relation(stored);
   }
 
-  String enumType(String stored) {
-    names.catalog().enumType(stored).ifPresent(used::add);
-    return names.enumType(stored);
+  String userType(String stored) {
+    names.catalog().userType(stored).ifPresent(used::add);
+    return names.userType(stored);
   }
 
   /// @param call one whose arguments are the name of an enum and a value
-  String enumCast(Expr.Call call, boolean isArray) {
+  String userCast(Expr.Call call, boolean isArray) {
     return call.arguments().getFirst() instanceof Expr.Literal type
         ? "("
             + print(call.arguments().getLast())
             + ")::"
-            + enumType(type.token().value())
+            + userType(type.token().value())
             + (isArray ? "[]" : "")
         : call.name() + "(" + list(call.arguments()) + ")";
   }
@@ -367,9 +383,10 @@ final class ExpressionPrinter {
       // The cast only gives H2 the representation.
       return call.arguments().size() == 1
           ? print(call)
-          : enumCast(call, cast.type().dimensions() > 0);
+          : userCast(call, cast.type().dimensions() > 0);
     }
-    // H2 parses JSON only from bytes.
+    if (cast.operand() instanceof Expr.Call call && (call.name().equals("meridian_domain") || CallPrinter.isLibraryCall(call, "inet(_order|_at)?|cidr|network|interval_(plus|times|divided|length)"))) { return print(call); }
+// H2 parses JSON only from bytes.
     Expr value =
         type.equals("jsonb")
                 && cast.operand() instanceof Expr.Cast inner
@@ -387,12 +404,12 @@ final class ExpressionPrinter {
     if (!isSource) {
       return Types.format(PgType.of(Types.oid(h2Type)).orElseThrow(), Types.modifier(h2Type));
     }
-    List<Definition.EnumType> enums =
-        names.catalog().all(Definition.EnumType.class).stream()
+    List<Definition.UserType> types =
+        names.catalog().all(Definition.UserType.class).stream()
             .filter(
                 one -> names.catalog().qualified(one.name()).name().equalsIgnoreCase(type.name()))
             .toList();
-    return enums.size() == 1 ? enumType(enums.getFirst().name()) : h2Type.toLowerCase(Locale.ROOT);
+    return types.size() == 1 ? userType(types.getFirst().name()) : h2Type.toLowerCase(Locale.ROOT);
   }
 
   private String extension(Expr.Extension extension) {

@@ -190,12 +190,12 @@ record IndexAndConstraintRows(
     String family =
         attribute.number("attndims") > 0
             ? "array"
-            : PgType.of((int) attribute.number("atttypid"))
+            : PgType.of(relations.baseType(attribute.number("atttypid")))
                 .map(
                     type ->
                         switch (type) {
                           case VARCHAR -> "text";
-                          case JSON -> "jsonb";
+                          case JSON -> "jsonb"; case CIDR -> "inet";
                           default -> type.typeName();
                         })
                 .orElse("enum");
@@ -221,7 +221,7 @@ record IndexAndConstraintRows(
             .map(ColumnDefinition::place)
             .toList();
     var printer = new ExpressionPrinter(names);
-    String condition = printer.stored(check.expression());
+    String condition = printer.check(check.expression(), table, relations.environment());
     define(
             row,
             "c",

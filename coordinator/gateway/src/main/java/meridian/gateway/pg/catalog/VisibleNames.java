@@ -27,8 +27,8 @@ record VisibleNames(Catalog catalog, List<String> path) {
     return shown(stored, catalog::hasRelation);
   }
 
-  String enumType(String stored) {
-    return shown(stored, name -> catalog.enumType(name).isPresent());
+  String userType(String stored) {
+    return shown(stored, name -> catalog.userType(name).isPresent());
   }
 
   String qualified(String stored) {

@@ -17,7 +17,7 @@ public final class PgCommandParser {
   static final Set<String> DATA_STATEMENTS =
       SqlTree.words("select with values table ( insert update delete merge");
   private static final Set<String> OBJECTS =
-      SqlTree.words("table index view sequence schema type extension");
+      SqlTree.words("table index view sequence schema type domain extension");
 
   private PgCommandParser() {}
 

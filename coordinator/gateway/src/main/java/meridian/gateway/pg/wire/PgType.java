@@ -22,7 +22,7 @@ public enum PgType {
   OID(26, 1028, "oid", 4),
   OIDVECTOR(30, 1013, "oidvector", -1),
   JSON(114, 199, "json", -1),
-  FLOAT4(700, 1021, "real", 4),
+  CIDR(650, 651, "cidr", -1), INET(869, 1041, "inet", -1), FLOAT4(700, 1021, "real", 4),
   FLOAT8(701, 1022, "double precision", 8),
   BPCHAR(1042, 1014, "character", -1),
   VARCHAR(1043, 1015, "character varying", -1),

@@ -60,15 +60,16 @@ information_schema.views
 information_schema.columns
   select current_database() table_catalog, n.nspname table_schema, relname table_name, attname column_name,
     attnum ordinal_position, attnum dtd_identifier, case when attgenerated = '' then adbin end column_default,
-    case when attnotnull then 'NO' else 'YES' end is_nullable,
-    case typcategory when 'A' then 'ARRAY' when 'E' then 'USER-DEFINED' else format_type(atttypid, null) end data_type,
-    _pg_char_max_length(atttypid, atttypmod) character_maximum_length,
-    case when typname in ('text', 'varchar', 'bpchar') then least(4::bigint * (nullif(atttypmod, -1) - 4), 1073741824) end
+    case when attnotnull or d.typnotnull then 'NO' else 'YES' end is_nullable,
+    case t.typcategory when 'A' then 'ARRAY' when 'E' then 'USER-DEFINED' else format_type(t.oid, null) end data_type,
+    _pg_char_max_length(t.oid, coalesce(d.typtypmod, atttypmod)) character_maximum_length,
+    case when t.typname in ('text', 'varchar', 'bpchar') then least(4::bigint * (nullif(coalesce(d.typtypmod, atttypmod), -1) - 4), 1073741824) end
       character_octet_length,
-    _pg_numeric_precision(atttypid, atttypmod) numeric_precision, _pg_numeric_scale(atttypid, atttypmod) numeric_scale,
-    _pg_numeric_precision_radix(atttypid, atttypmod) numeric_precision_radix,
-    _pg_datetime_precision(atttypid, atttypmod) datetime_precision,
-    current_database() udt_catalog, tn.nspname udt_schema, typname udt_name, 'NO' is_self_referencing,
+    _pg_numeric_precision(t.oid, coalesce(d.typtypmod, atttypmod)) numeric_precision, _pg_numeric_scale(t.oid, coalesce(d.typtypmod, atttypmod)) numeric_scale,
+    _pg_numeric_precision_radix(t.oid, coalesce(d.typtypmod, atttypmod)) numeric_precision_radix,
+    _pg_datetime_precision(t.oid, coalesce(d.typtypmod, atttypmod)) datetime_precision,
+    case when d.oid is not null then current_database() end domain_catalog, dn.nspname domain_schema, d.typname domain_name,
+    current_database() udt_catalog, tn.nspname udt_schema, t.typname udt_name, 'NO' is_self_referencing,
     case attidentity when '' then 'NO' else 'YES' end is_identity,
     case attidentity when 'a' then 'ALWAYS' when 'd' then 'BY DEFAULT' end identity_generation,
     seqstart identity_start, seqincrement identity_increment, seqmax identity_maximum, seqmin identity_minimum,
@@ -76,11 +77,26 @@ information_schema.columns
     case when attgenerated <> '' then adbin end generation_expression,
     case relkind when 'r' then 'YES' else 'NO' end is_updatable
   from pg_class c join pg_namespace n on n.oid = relnamespace join pg_attribute on attrelid = c.oid
-    left join pg_type t on t.oid = atttypid left join pg_namespace tn on tn.oid = typnamespace
+    left join pg_type d on d.oid = atttypid and d.typtype = 'd' left join pg_namespace dn on dn.oid = d.typnamespace
+    left join pg_type t on t.oid = coalesce(d.typbasetype, atttypid) left join pg_namespace tn on tn.oid = t.typnamespace
     left join pg_attrdef on adrelid = attrelid and adnum = attnum
     left join pg_depend on refobjid = attrelid and refobjsubid = attnum and deptype = 'i'
     left join pg_sequence on seqrelid = objid
   where relkind in ('r', 'v')
+
+information_schema.domains
+  select current_database() domain_catalog, nspname domain_schema, d.typname domain_name, format_type(t.oid, null) data_type,
+    _pg_char_max_length(t.oid, d.typtypmod) character_maximum_length,
+    _pg_numeric_precision(t.oid, d.typtypmod) numeric_precision, _pg_numeric_scale(t.oid, d.typtypmod) numeric_scale,
+    _pg_numeric_precision_radix(t.oid, d.typtypmod) numeric_precision_radix,
+    _pg_datetime_precision(t.oid, d.typtypmod) datetime_precision, d.typdefault domain_default,
+    current_database() udt_catalog, 'pg_catalog' udt_schema, t.typname udt_name, 1 dtd_identifier
+  from pg_type d join pg_namespace n on n.oid = d.typnamespace join pg_type t on t.oid = d.typbasetype
+
+information_schema.domain_constraints
+  select current_database() constraint_catalog, nspname constraint_schema, conname constraint_name,
+    current_database() domain_catalog, nspname domain_schema, typname domain_name, 'NO' is_deferrable, 'NO' initially_deferred
+  from pg_constraint join pg_namespace n on n.oid = connamespace join pg_type t on t.oid = contypid
 
 information_schema.element_types
   select table_catalog object_catalog, table_schema object_schema, table_name object_name, 'TABLE' object_type,

@@ -77,3 +77,8 @@ insert into public.note(body) values ('{"pages": 3}');
 create materialized view public.note_total(pages) as select sum(pages) from public.note;
 create unique index on public.note_total(pages);
 create materialized view public.note_later as select pages from public.note_total with no data;
+
+create domain archive.year as integer default 2000 not null check (value between 1901 and 2155);
+create table visit(ip inet primary key check (ip > '1.0.0.0'), net cidr default '10/8', year archive.year, check (ip << net));
+insert into visit(ip) values ('10.0.0.10'), ('10.0.0.9');
+create view last_visit as select max(ip) ip, max(year + 1)::archive.year as next from visit;

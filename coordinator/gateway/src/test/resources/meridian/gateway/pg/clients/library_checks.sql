@@ -31,3 +31,7 @@ insert into note(body) values ('{"pages": 4}');
 select * from note_total;
 refresh materialized view note_total;
 select * from note_total;
+table visit order by ip;
+table last_visit;
+insert into visit(ip) values ('11.0.0.1');
+insert into visit(ip, year) values ('10.0.0.1', 1);

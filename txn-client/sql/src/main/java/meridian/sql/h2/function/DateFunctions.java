@@ -1,5 +1,9 @@
 package meridian.sql.h2.function;
 
+import org.h2.value.ValueTime;
+
+import org.h2.util.DateTimeUtils;
+
 import static meridian.sql.h2.function.Functions.isNull;
 
 import java.math.BigDecimal;
@@ -276,4 +280,10 @@ public final class DateFunctions {
         ? JSR310Utils.offsetDateTimeToValue(earlier)
         : JSR310Utils.localDateTimeToValue(earlier.toLocalDateTime());
   }
+
+/// Refuses a time that PostgreSQL would round to 24:00:00, which H2 cannot hold.
+public static Value beforeEndOfDay(Value time, int places, SessionLocal session) {
+if (time.convertTo(Value.TIME, session) instanceof ValueTime exact && DateTimeUtils.convertScale(exact.getNanos(), places, Long.MAX_VALUE) >= DateTimeUtils.NANOS_PER_DAY) {
+throw DbException.fromUser("0A000", "the time " + exact.getString() + " rounds to 24:00:00, which is not supported: truncate it, or keep more decimal places"); }
+return time; }
 }

@@ -25,7 +25,7 @@ public final class Library {
     FormatChecks.register();
     JsonLibrary.register();
     NumberLibrary.register();
-    TextLibrary.register();
+    TextLibrary.register(); TableLibrary.register(); NetworkLibrary.register();
   }
 
   private Library() {}
