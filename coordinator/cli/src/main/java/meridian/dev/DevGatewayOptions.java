@@ -36,8 +36,11 @@ final class DevGatewayOptions {
       description = "Run READ COMMITTED transactions as PostgreSQL does, instead of serializably.")
   boolean isReadCommitted;
 
-@Option(names = "--postgres-conventions", description = "Make postgres the default of the SQL setting meridian.conventions. For applications written for PostgreSQL.")
-boolean hasPostgresConventions;
+  @Option(
+      names = "--postgres-conventions",
+      description =
+          "Make postgres the default of the SQL setting meridian.conventions. For applications written for PostgreSQL.")
+  boolean hasPostgresConventions;
 
   @Option(
       names = "--no-gateways",

@@ -62,7 +62,8 @@ final class DevGateways implements AutoCloseable {
     int offset = gateways.size();
     vertx = vertx.or(() -> Optional.of(NodeServer.vertx(1)));
     var config =
-        GatewayConfig.embedded(tls, options.origins).withSqlDefaults(options.isReadCommitted, options.hasPostgresConventions);
+        GatewayConfig.embedded(tls, options.origins)
+            .withSqlDefaults(options.isReadCommitted, options.hasPostgresConventions);
     var gateway =
         new Gateway(
             config,

@@ -70,7 +70,8 @@ public final class Gateway implements AutoCloseable {
             certificates.map(ours -> () -> currentContext(ours)),
             config.connections(),
             link,
-            config.isReadCommitted(), config.hasPostgresConventions());
+            config.isReadCommitted(),
+            config.hasPostgresConventions());
     try {
       postgres = Optional.of(PgServer.start(options, callers, heap, budget));
     } catch (IOException failure) {

@@ -63,7 +63,8 @@ class SqlActivityTest {
             10,
             Optional.empty(),
             200_000,
-            false, true),
+            false,
+            true),
         Endpoint.parseAll(uri),
         "",
         _ -> {});
@@ -94,9 +95,14 @@ class SqlActivityTest {
     return DriverManager.getConnection("jdbc:postgresql://" + gateway + "/shop", user, SECRET);
   }
 
-  @Test void theGatewaysConfigurationSetsTheDefaultConventions() throws SQLException { try (Connection ada = connect(near, "ada")) { assertEquals("postgres", run(ada, "show meridian.conventions")); } }
+  @Test
+  void theGatewaysConfigurationSetsTheDefaultConventions() throws SQLException {
+    try (Connection ada = connect(near, "ada")) {
+      assertEquals("postgres", run(ada, "show meridian.conventions"));
+    }
+  }
 
-/// The cells of the result, or the SQLSTATE of the error.
+  /// The cells of the result, or the SQLSTATE of the error.
   private static String run(Connection connection, String sql) {
     try (var statement = connection.createStatement()) {
       var cells = new StringJoiner("|");

@@ -29,7 +29,9 @@ public record GatewayConfig(
     int connections,
     Optional<HostPort> health,
     long slowStatementMicros,
-    boolean isReadCommitted, boolean hasPostgresConventions) { public static final String CONVENTIONS = "postgres-conventions";
+    boolean isReadCommitted,
+    boolean hasPostgresConventions) {
+  public static final String CONVENTIONS = "postgres-conventions";
   public static final String READ_COMMITTED = "read-committed";
   public static final String HEALTH = "health";
   public static final String CHILD_HEALTH = "gateway-health";
@@ -52,7 +54,8 @@ public record GatewayConfig(
           CHILD_HEAP,
           CHILD_HEALTH,
           SLOW_STATEMENT,
-          READ_COMMITTED, CONVENTIONS);
+          READ_COMMITTED,
+          CONVENTIONS);
   private static final List<String> STANDALONE_KEYS =
       List.of(
           POSTGRES,
@@ -62,7 +65,8 @@ public record GatewayConfig(
           TlsConfig.FILES,
           HEALTH,
           SLOW_STATEMENT,
-          READ_COMMITTED, CONVENTIONS,
+          READ_COMMITTED,
+          CONVENTIONS,
           "connect",
           "region",
           "insecure");
@@ -83,12 +87,21 @@ public record GatewayConfig(
         CONNECTIONS_DEFAULT,
         Optional.empty(),
         SLOW_MICROS_DEFAULT,
-        false, false);
+        false,
+        false);
   }
 
   public GatewayConfig withSqlDefaults(boolean readCommitted, boolean postgresConventions) {
     return new GatewayConfig(
-        postgres, http, tls, origins, connections, health, slowStatementMicros, readCommitted, postgresConventions);
+        postgres,
+        http,
+        tls,
+        origins,
+        connections,
+        health,
+        slowStatementMicros,
+        readCommitted,
+        postgresConventions);
   }
 
   /// A gateway that a node runs as its child process.
@@ -175,7 +188,8 @@ public record GatewayConfig(
         (int) top.number(CONNECTIONS, CONNECTIONS_DEFAULT, 1, CONNECTIONS_MAX),
         top.address(healthKey),
         top.micros(SLOW_STATEMENT, SLOW_MICROS_DEFAULT),
-        top.flag(READ_COMMITTED, false), top.flag(CONVENTIONS, false));
+        top.flag(READ_COMMITTED, false),
+        top.flag(CONVENTIONS, false));
   }
 
   public static Optional<String> complaintAboutOrigin(String origin) {

@@ -1,13 +1,12 @@
 package meridian.sql;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static meridian.sql.Local.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.PrintWriter;
@@ -134,15 +133,27 @@ class SchemaObjectsTest extends Cases {
     gives(rows(c, "select x from n order by i"), "select x from n");
   }
 
-  @Test void domainsAndAddressesSurviveADump() throws SQLException {
-run("create domain port int default 80 check (value > 0)", "create table peer(ip inet primary key, p port)", "create view top as select max(ip) ip, max(p)::port p from peer", "insert into peer(ip) values ('10.0.0.10/32'), ('10.0.0.9')");
-gives("10.0.0.9", "select ip from peer where ip = ?", "10.0.0.9/32");
-isIntact("peer");
-try (var second = new Local(50); Connection copy = second.connect()) { each(copy, dump(c));
-assertEquals("80", rows(copy, "select p from top where ip > '10.0.0.9'"));
-assertEquals("23514", assertThrows(SQLException.class, () -> each(copy, "update peer set p = 0")).getSQLState()); } }
+  @Test
+  void domainsAndAddressesSurviveADump() throws SQLException {
+    run(
+        "create domain port int default 80 check (value > 0)",
+        "create table peer(ip inet primary key, p port)",
+        "create view top as select max(ip) ip, max(p)::port p from peer",
+        "insert into peer(ip) values ('10.0.0.10/32'), ('10.0.0.9')");
+    gives("10.0.0.9", "select ip from peer where ip = ?", "10.0.0.9/32");
+    isIntact("peer");
+    try (var second = new Local(50);
+        Connection copy = second.connect()) {
+      each(copy, dump(c));
+      assertEquals("80", rows(copy, "select p from top where ip > '10.0.0.9'"));
+      assertEquals(
+          "23514",
+          assertThrows(SQLException.class, () -> each(copy, "update peer set p = 0"))
+              .getSQLState());
+    }
+  }
 
-@Test
+  @Test
   void aDumpRecreatesAllObjects() throws SQLException {
     createJobs();
     run(
@@ -297,7 +308,8 @@ assertEquals("23514", assertThrows(SQLException.class, () -> each(copy, "update 
     Map.of(
             "create extension postgis",
             "postgis",
-            "create domain d as int[]", "a domain over",
+            "create domain d as int[]",
+            "a domain over",
             "create type p as (x int)",
             "CREATE TYPE",
             "create or replace function f()",

@@ -40,7 +40,8 @@ public final class PgServer implements AutoCloseable {
       Optional<Supplier<SSLContext>> tls,
       int connections,
       ClusterLink link,
-      boolean isReadCommitted, boolean hasPostgresConventions) {}
+      boolean isReadCommitted,
+      boolean hasPostgresConventions) {}
 
   /// The state that all connections of a server share.
   ///

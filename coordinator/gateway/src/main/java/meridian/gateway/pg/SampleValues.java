@@ -33,7 +33,8 @@ final class SampleValues {
     return switch (type) {
       case DATE, TIME, TIMETZ, TIMESTAMP, TIMESTAMPTZ -> "2000-01-01 00:00:00+00";
       case INTERVAL -> "1 day";
-      case INET, CIDR -> "192.0.2.0/24"; case UUID -> "0".repeat(32);
+      case INET, CIDR -> "192.0.2.0/24";
+      case UUID -> "0".repeat(32);
       default -> "1";
     };
   }

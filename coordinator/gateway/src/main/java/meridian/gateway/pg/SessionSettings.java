@@ -50,7 +50,10 @@ final class SessionSettings implements SessionValues {
     defaults.put(Setting.SESSION_AUTHORIZATION.label(), user);
     defaults.put(Setting.MAX_CONNECTIONS.label(), String.valueOf(server.connections()));
     defaults.put(Setting.MERIDIAN_READ_COMMITTED.label(), server.isReadCommitted() ? "on" : "off");
-    if (server.hasPostgresConventions()) { defaults.put(Setting.MERIDIAN_CONVENTIONS.label(), "postgres"); } Map<String, String> given = options(startup.getOrDefault("options", ""));
+    if (server.hasPostgresConventions()) {
+      defaults.put(Setting.MERIDIAN_CONVENTIONS.label(), "postgres");
+    }
+    Map<String, String> given = options(startup.getOrDefault("options", ""));
     given.putAll(startup);
     given.keySet().removeAll(Set.of("user", "database", "options"));
     for (var entry : given.entrySet()) {

@@ -30,7 +30,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class QueriesAsPostgresTest {
   @ParameterizedTest
-  @ValueSource(strings = {"queries.sql", "definitions.sql", "migrations.sql", "conventions.sql", "types.sql"})
+  @ValueSource(
+      strings = {
+        "queries.sql",
+        "definitions.sql",
+        "migrations.sql",
+        "conventions.sql",
+        "types.sql"
+      })
   void onlyTheMarkedStatementsDiffer(String file) throws IOException, SQLException {
     Optional<Path> programs = Postgres.programs();
     assumeTrue(programs.isPresent(), "PostgreSQL is not installed");
@@ -65,18 +72,32 @@ class QueriesAsPostgresTest {
     }
   }
 
-  @Test void aDefinitionKeepsTheReleasedConventionsAndWarns() throws IOException, SQLException {
-try (var gateway = new TestGateway(); Connection ours = gateway.connect(); Statement statement = ours.createStatement()) {
-statement.execute("create table t(f float8 check (f > 0), c char(2) check (c ~ '^(a|b)$'), n int generated always as (floor(f)) stored, at timestamptz default now())");
-assertNull(statement.getWarnings());
-for (String sql : List.of("alter table t add b text generated always as (f > 0) stored", "alter table t add l int generated always as (octet_length(c)) stored", "create view v as select b, l, f::int as i from t")) {
-statement.execute(sql);
-assertTrue(String.valueOf(statement.getWarnings()).contains("meridian.conventions = postgres"), sql); }
-statement.execute("set meridian.conventions = postgres; insert into t(f, c) values (2.5, 'a'); create view w as select f::int as j from t");
-assertNull(statement.getWarnings());
-assertEquals(List.of("[[b=TRUE, l=1, i=3, j=2]]"), answer(ours, "select * from v, w")); } }
+  @Test
+  void aDefinitionKeepsTheReleasedConventionsAndWarns() throws IOException, SQLException {
+    try (var gateway = new TestGateway();
+        Connection ours = gateway.connect();
+        Statement statement = ours.createStatement()) {
+      statement.execute(
+          "create table t(f float8 check (f > 0), c char(2) check (c ~ '^(a|b)$'), n int generated always as (floor(f)) virtual, at timestamptz default now())");
+      assertNull(statement.getWarnings());
+      for (String sql :
+          List.of(
+              "alter table t add b text generated always as (f > 0) stored",
+              "alter table t add l int generated always as (octet_length(c)) stored",
+              "create view v as select b, l, f::int as i from t")) {
+        statement.execute(sql);
+        assertTrue(
+            String.valueOf(statement.getWarnings()).contains("meridian.conventions = postgres"),
+            sql);
+      }
+      statement.execute(
+          "set meridian.conventions = postgres; insert into t(f, c) values (2.5, 'a'); create view w as select f::int as j from t");
+      assertNull(statement.getWarnings());
+      assertEquals(List.of("[[b=TRUE, l=1, i=3, j=2]]"), answer(ours, "select * from v, w"));
+    }
+  }
 
-@Test
+  @Test
   void onlyADeferrableConstraintCausesAWarning() throws IOException, SQLException {
     try (var gateway = new TestGateway();
         Connection ours = gateway.connect();

@@ -201,7 +201,11 @@ public final class TableRestore {
             type -> {
               throw new BackupException(
                   ExitCode.CANNOT_CREATE,
-                  type instanceof Definition.EnumType saved ? "table %s needs the enum %s to have the labels %s, in this order: add them, or rename the existing type".formatted(name, type.name(), saved.labels()) : "table %s needs another definition of the domain %s: rename the existing type".formatted(name, type.name()));
+                  type instanceof Definition.EnumType saved
+                      ? "table %s needs the enum %s to have the labels %s, in this order: add them, or rename the existing type"
+                          .formatted(name, type.name(), saved.labels())
+                      : "table %s needs another definition of the domain %s: rename the existing type"
+                          .formatted(name, type.name()));
             });
     Catalog next = table.addTo(stored, number);
     try (var engine = new RowDecoder()) {

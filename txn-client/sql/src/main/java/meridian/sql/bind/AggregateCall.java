@@ -83,7 +83,10 @@ final class AggregateCall {
         if (value.type().isMixedInterval()) {
           yield binder.library("interval_" + name, Type.INTERVAL, array(value));
         }
-        if (name.startsWith("m") && Networks.occurIn(value.type())) { yield binder.networks.ofSortKey(simple(Type.BYTEA, binder.networks.sortKey(value))); } if (name.startsWith("m") && Enums.occurIn(value.type())) {
+        if (name.startsWith("m") && Networks.occurIn(value.type())) {
+          yield binder.networks.ofSortKey(simple(Type.BYTEA, binder.networks.sortKey(value)));
+        }
+        if (name.startsWith("m") && Enums.occurIn(value.type())) {
           yield Enums.ofRank(simple(Type.INT4, Enums.rank(value)), value.type());
         }
         yield name.startsWith("m")
@@ -142,7 +145,8 @@ final class AggregateCall {
             .toList();
     if (keys.stream().anyMatch(key -> !binder.comparisons.sortKey(key).equals(key))) {
       throw SqlError.unsupported(
-          name + " of JSON, of an enum, of a network address, or of an interval with months and days,",
+          name
+              + " of JSON, of an enum, of a network address, or of an interval with months and days,",
           "aggregate a number or a text");
     }
     String sample =
@@ -156,7 +160,8 @@ final class AggregateCall {
     Type type =
         binder.typedByH2(sample, Stream.concat(arguments.stream(), keys.stream()).toList()).type();
     if (name.matches("lag|lead|(first|last|nth|any)_value")
-        && (Enums.occurIn(arguments.getFirst().type()) || Networks.occurIn(arguments.getFirst().type()))) {
+        && (Enums.occurIn(arguments.getFirst().type())
+            || Networks.occurIn(arguments.getFirst().type()))) {
       type = arguments.getFirst().type();
     }
     boolean isExact = name.matches("stddev.*|var.*") && arguments.getFirst().kind().isExact();
@@ -205,9 +210,14 @@ final class AggregateCall {
   }
 
   private Typed array(Typed value) {
-    if ((value.kind() == Kind.ENUM || value.kind().isNetwork()) && clauses.isDistinct() && clauses.order().isEmpty()) {
+    if ((value.kind() == Kind.ENUM || value.kind().isNetwork())
+        && clauses.isDistinct()
+        && clauses.order().isEmpty()) {
       return finish(
-          value.type().array(), "ARRAY_AGG(DISTINCT # ORDER BY #)", value, binder.comparisons.sortKey(value));
+          value.type().array(),
+          "ARRAY_AGG(DISTINCT # ORDER BY #)",
+          value,
+          binder.comparisons.sortKey(value));
     }
     return finish(
         value.type().array(), "ARRAY_AGG(###)", distinct, canonical(value), order(clauses.order()));
@@ -377,7 +387,9 @@ final class AggregateCall {
   /// H2's statistics would turn NaN or Infinity into 0 or NULL.
   private Typed finiteIfStatistical(Typed value) {
     return name.matches("(stddev|var|covar|corr|regr_(?!count)).*")
-            && (value.stored().isFloat() || value.stored() == Kind.DECFLOAT) && binder.overrides(Convention.FLOAT_RANGE) ? binder.library("statistical_input", value.type(), value)
+            && (value.stored().isFloat() || value.stored() == Kind.DECFLOAT)
+            && binder.overrides(Convention.FLOAT_RANGE)
+        ? binder.library("statistical_input", value.type(), value)
         : value;
   }
 }

@@ -38,7 +38,11 @@ final class Arithmetic {
         && (left.kind() != right.kind() || kind == Kind.FLOAT8)
         && !operator.equals("%")) {
       // H2 would compute with a REAL's decimal text, or keep only seven digits.
-      if (binder.followsPostgres() || left.stored() == Kind.FLOAT4 || right.stored() == Kind.FLOAT4 || (!CommonType.ofNumbers(left.type(), right.type()).stored().isFloat() && binder.overrides(Convention.DECIMAL_FLOATS))) {
+      if (binder.followsPostgres()
+          || left.stored() == Kind.FLOAT4
+          || right.stored() == Kind.FLOAT4
+          || (!CommonType.ofNumbers(left.type(), right.type()).stored().isFloat()
+              && binder.overrides(Convention.DECIMAL_FLOATS))) {
         left = asDouble(left);
         right = asDouble(right);
       }
@@ -156,16 +160,12 @@ final class Arithmetic {
       return Optional.of(scaled(name, value, number(given.getLast(), Type.INT4)));
     }
     boolean isDecimal = given.stream().anyMatch(one -> one.kind() == Kind.NUMERIC);
-boolean isExact = name.matches(isDecimal ? "exp|pow.*|sqrt|ln|log.*" : "exp|pow.*") && binder.overrides(isDecimal ? Convention.FLOAT_POWERS : Convention.FLOAT_RANGE);
+    boolean isExact =
+        name.matches(isDecimal ? "exp|pow.*|sqrt|ln|log.*" : "exp|pow.*")
+            && binder.overrides(isDecimal ? Convention.FLOAT_POWERS : Convention.FLOAT_RANGE);
     List<Typed> arguments =
         given.stream()
-            .map(
-                one ->
-                    number(
-                        one,
-                        isExact && isDecimal
-                            ? Type.NUMERIC
-                            : Type.FLOAT8))
+            .map(one -> number(one, isExact && isDecimal ? Type.NUMERIC : Type.FLOAT8))
             .toList();
     Typed plain = binder.calls.ofH2(name.equals("pow") ? "power" : name, arguments);
     Kind kind = arguments.stream().map(Typed::kind).reduce(Kind.INT2, Kind::max);
@@ -173,7 +173,9 @@ boolean isExact = name.matches(isDecimal ? "exp|pow.*|sqrt|ln|log.*" : "exp|pow.
         switch (name) {
           case "abs" -> plain.as(value.type());
           case "round", "trunc", "truncate", "ceil", "ceiling", "floor", "sign" ->
-              Optional.of(value).filter(any -> name.equals("round")).flatMap(binder.casts::roundedToEven)
+              Optional.of(value)
+                  .filter(any -> name.equals("round"))
+                  .flatMap(binder.casts::roundedToEven)
                   .orElse(plain.as(plain.type().as(kind.isFloat() ? Kind.FLOAT8 : Kind.NUMERIC)));
           default -> {
             if (isExact && kind == Kind.NUMERIC) {
@@ -191,8 +193,10 @@ boolean isExact = name.matches(isDecimal ? "exp|pow.*|sqrt|ln|log.*" : "exp|pow.
   /// needs. That also keeps H2 from dropping the call from a stored definition, whose column may be
   /// widened.
   private Typed scaled(String name, Typed value, Typed places) {
-    if (value.kind().isFloat() && binder.overrides(Convention.DECIMAL_PLACES)) { throw Operators.undefined(name, List.of(value, places)); }
-int digits = Constants.integer(places).orElse(0);
+    if (value.kind().isFloat() && binder.overrides(Convention.DECIMAL_PLACES)) {
+      throw Operators.undefined(name, List.of(value, places));
+    }
+    int digits = Constants.integer(places).orElse(0);
     Typed wide = value;
     if (digits > 0 && digits < 50) {
       if (value.stored().isExact()) {
@@ -200,13 +204,15 @@ int digits = Constants.integer(places).orElse(0);
             value.type().scale() > digits
                 ? value
                 : operation("+", value, Constants.number("0." + "0".repeat(digits + 1)));
-      } else if (value.kind() == Kind.NUMERIC && (!binder.isIn(Place.TABLE) || binder.hasPostgresConventions())) {
+      } else if (value.kind() == Kind.NUMERIC
+          && (!binder.isIn(Place.TABLE) || binder.hasPostgresConventions())) {
         wide = value.cast(WIDE);
       }
     }
     Typed rounded = binder.calls.ofH2(name, List.of(wide, places));
     if (Constants.integer(places).isEmpty() && binder.overrides(Convention.DECIMAL_PLACES)) {
-return rounded.cast(Type.NUMERIC); // H2 would keep the decimal places of the operand
-} return rounded.as(rounded.type().as(value.kind().max(Kind.NUMERIC)));
+      return rounded.cast(Type.NUMERIC); // H2 would keep the decimal places of the operand
+    }
+    return rounded.as(rounded.type().as(value.kind().max(Kind.NUMERIC)));
   }
 }

@@ -1,27 +1,20 @@
 package meridian.sql.bind;
 
-import java.util.EnumSet;
-
-import java.util.function.Function;
-
-import java.util.function.BiConsumer;
-
-import meridian.sql.syntax.Expr;
-
-import java.util.stream.Stream;
-
-import java.util.IdentityHashMap;
-
 import java.sql.SQLDataException;
 import java.sql.SQLException;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.sql.lower.BoundQuery;
 import meridian.sql.lower.Field;
 import meridian.sql.lower.H2Text;
@@ -30,6 +23,7 @@ import meridian.sql.lower.Place;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
 import meridian.sql.lower.Write;
+import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
@@ -64,19 +58,23 @@ public final class Binder {
   final QueryBinder queries = new QueryBinder(this);
   final FromBinder tables = new FromBinder(this);
 
-  final Enums enums = new Enums(this); final Domains domains = new Domains(this); final Networks networks = new Networks(this); final PaddedStrings paddedStrings = new PaddedStrings(this);
+  final Enums enums = new Enums(this);
+  final Domains domains = new Domains(this);
+  final Networks networks = new Networks(this);
+  final PaddedStrings paddedStrings = new PaddedStrings(this);
 
-/// The conventions on which the result depends.
-final Set<Convention> kept = EnumSet.noneOf(Convention.class);
+  /// The conventions on which the result depends.
+  final Set<Convention> kept = EnumSet.noneOf(Convention.class);
 
-/// Receives each expression that has been bound.
-BiConsumer<Expr, Type> observer = (expression, type) -> {};
+  /// Receives each expression that has been bound.
+  BiConsumer<Expr, Type> observer = (expression, type) -> {};
 
-/// Whether the current expression is that of a generated column.
-boolean isGenerating;
+  /// Whether the current expression is that of a generated column.
+  boolean isGenerating;
 
-/// Whether the statement creates a domain. No earlier release had one, so PostgreSQL's rules apply in every session.
-boolean definesDomain;
+  /// Whether the statement creates a domain. No earlier release had one, so PostgreSQL's rules
+  /// apply in every session.
+  boolean definesDomain;
 
   final SequenceReads sequenceReads = new SequenceReads(this);
 
@@ -123,7 +121,8 @@ boolean definesDomain;
 
   private Translation translation(StatementParser.Parsed parsed) {
     Bound bound = statement(parsed.statement());
-    lowering.checkSize(bound.sql.size()); paddedStrings.checkParameters();
+    lowering.checkSize(bound.sql.size());
+    paddedStrings.checkParameters();
     var translation =
         new Translation(
             H2Text.of(bound.sql),
@@ -178,34 +177,56 @@ boolean definesDomain;
     return environment.profile() == Profile.GATEWAY || definesDomain;
   }
 
-  boolean hasPostgresConventions() { return definesDomain || environment.hasPostgresConventions(); }
+  boolean hasPostgresConventions() {
+    return definesDomain || environment.hasPostgresConventions();
+  }
 
-/// Whether numbers have PostgreSQL's types. Where that decides a result, ask [#overrides] instead.
-boolean followsPostgres() { return isGateway() && (!isIn(Place.TABLE) || hasPostgresConventions()); }
+  /// Whether numbers have PostgreSQL's types. Where that decides a result, ask [#overrides]
+  /// instead.
+  boolean followsPostgres() {
+    return isGateway() && (!isIn(Place.TABLE) || hasPostgresConventions());
+  }
 
-/// Whether PostgreSQL's rule replaces a convention here. If not, a gateway's definition causes a warning, so ask only when the two can differ.
-boolean overrides(Convention convention) {
-if (isGateway() && convention.appliesIn(lowering.place()) && !hasPostgresConventions()) { kept.add(convention); return false; }
-return isGateway(); }
+  /// Whether PostgreSQL's rule replaces a convention here. If not, a gateway's definition causes a
+  /// warning, so ask only when the two can differ.
+  boolean overrides(Convention convention) {
+    if (isGateway() && convention.appliesIn(lowering.place()) && !hasPostgresConventions()) {
+      kept.add(convention);
+      return false;
+    }
+    return isGateway();
+  }
 
-/// Like [#overrides], for a convention about extreme values, which in a definition only a column supplies.
-boolean overridesFor(Convention convention, Typed... operands) {
-return (isIn(Place.STATEMENT) || Stream.of(operands).anyMatch(one -> one.has(Sql.Trait.COLUMN))) && overrides(convention); }
+  /// Like [#overrides], for a convention about extreme values, which in a definition only a column
+  /// supplies.
+  boolean overridesFor(Convention convention, Typed... operands) {
+    return (isIn(Place.STATEMENT) || Stream.of(operands).anyMatch(one -> one.has(Sql.Trait.COLUMN)))
+        && overrides(convention);
+  }
 
-/// Notes an operation that PostgreSQL does not allow in a generated column.
-void dependsOnSession(String operation) {
-if (isGenerating && overrides(Convention.MUTABLE_COLUMNS)) {
-throw new SqlError("42P17", "generation expression is not immutable: " + operation + " may depend on more than the row"); } }
+  /// Notes an operation that PostgreSQL does not allow in a generated column.
+  void dependsOnSession(String operation) {
+    if (isGenerating && overrides(Convention.MUTABLE_COLUMNS)) {
+      throw new SqlError(
+          "42P17",
+          "generation expression is not immutable: "
+              + operation
+              + " may depend on more than the row");
+    }
+  }
 
-/// Returns the types of the expressions in a stored query, as far as it can be bound.
-public static Function<Expr, Type> types(Query query, Environment environment) {
-var types = new IdentityHashMap<Expr, Type>();
-var binder = new Binder(environment, number -> Type.UNKNOWN, BASE_BUDGET, new HashSet<>());
-binder.observer = types::put;
-try { binder.queries.bind(query, Scope.outermost()); } catch (SqlError invalid) {
-// A view may have lost its tables, and must still be listed.
-}
-return expression -> types.getOrDefault(expression, Type.UNKNOWN); }
+  /// Returns the types of the expressions in a stored query, as far as it can be bound.
+  public static Function<Expr, Type> types(Query query, Environment environment) {
+    var types = new IdentityHashMap<Expr, Type>();
+    var binder = new Binder(environment, number -> Type.UNKNOWN, BASE_BUDGET, new HashSet<>());
+    binder.observer = types::put;
+    try {
+      binder.queries.bind(query, Scope.outermost());
+    } catch (SqlError invalid) {
+      // A view may have lost its tables, and must still be listed.
+    }
+    return expression -> types.getOrDefault(expression, Type.UNKNOWN);
+  }
 
   Typed library(String function, Type result, Object... arguments) {
     return lowering.call(function, result, arguments);

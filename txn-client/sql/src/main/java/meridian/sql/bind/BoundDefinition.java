@@ -17,14 +17,20 @@ public record BoundDefinition(
     List<Declared> columns,
     List<Type> result,
     String query,
-    Optional<ComputedIndex> index, Optional<Domain> domain, List<String> warnings) {
-/// The parts of CREATE DOMAIN, in H2's syntax. The checks read the value as `?1`.
-public record Domain(String type, Optional<String> initial, List<String> checks) {}
+    Optional<ComputedIndex> index,
+    Optional<Domain> domain,
+    List<String> warnings) {
+  /// The parts of CREATE DOMAIN, in H2's syntax. The checks read the value as `?1`.
+  public record Domain(String type, Optional<String> initial, List<String> checks) {}
 
   /// A column whose type the statement declares.
-  public record Declared(Statement.ColumnType written, Type type, Optional<StoredNames.Domain> domain) {
-/// The stored name of its enum or its domain.
-public Optional<String> userType() { return domain.map(StoredNames.Domain::name).or(type::enumName); } }
+  public record Declared(
+      Statement.ColumnType written, Type type, Optional<StoredNames.Domain> domain) {
+    /// The stored name of its enum or its domain.
+    public Optional<String> userType() {
+      return domain.map(StoredNames.Domain::name).or(type::enumName);
+    }
+  }
 
   /// A new partial or expression index, with its stored name.
   public record ComputedIndex(Statement.Index written, String name, BoundKeys keys) {}

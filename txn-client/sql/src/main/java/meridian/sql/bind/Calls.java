@@ -98,7 +98,8 @@ final class Calls {
               ? Optional.of(nullIf(first, arguments.getLast()))
               : Optional.empty();
       // A dump has the calls of the library, each within the cast that gives its type.
-      case "meridian_call", "meridian_domain" -> Optional.of(Typed.of(Type.OTHER, checked(name) + "(#)", arguments));
+      case "meridian_call", "meridian_domain" ->
+          Optional.of(Typed.of(Type.OTHER, checked(name) + "(#)", arguments));
       case "meridian_enum", "meridian_enum_at" ->
           first
               .literal()
@@ -260,9 +261,16 @@ final class Calls {
           unified.type());
     }
     if (Networks.occurIn(unified.type()) && (name.equals("greatest") || name.equals("least"))) {
-Typed key = Typed.of(Type.BYTEA, checked(name) + "(#)", unified.values().stream().map(one -> binder.networks.sortKey(one.as(unified.type()))).toList());
-return binder.networks.converted(binder.networks.ofSortKey(key), unified.type()); }
-if (unified.type().isMixedInterval() && (name.equals("greatest") || name.equals("least"))) {
+      Typed key =
+          Typed.of(
+              Type.BYTEA,
+              checked(name) + "(#)",
+              unified.values().stream()
+                  .map(one -> binder.networks.sortKey(one.as(unified.type())))
+                  .toList());
+      return binder.networks.converted(binder.networks.ofSortKey(key), unified.type());
+    }
+    if (unified.type().isMixedInterval() && (name.equals("greatest") || name.equals("least"))) {
       return binder.library(
           "interval_" + name, Type.INTERVAL, Sql.of("ARRAY[#]", unified.values()));
     }

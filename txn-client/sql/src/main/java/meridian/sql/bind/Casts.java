@@ -1,14 +1,12 @@
 package meridian.sql.bind;
 
-import java.util.stream.Stream;
-
-import meridian.sql.lower.Sql;
-
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import meridian.sql.lower.Place;
+import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
 import meridian.sql.syntax.Literals;
 import meridian.sql.syntax.SqlError;
@@ -30,7 +28,8 @@ final class Casts {
     this.binder = binder;
   }
 
-  Type resolve(TypeName written) { TypeName name = binder.domains.base(written);
+  Type resolve(TypeName written) {
+    TypeName name = binder.domains.base(written);
     Type type =
         switch (name.name()) {
           case "regclass", "regtype", "regnamespace", "regrole", "oid", "name" ->
@@ -38,7 +37,9 @@ final class Casts {
                   ? Type.of(Kind.valueOf(name.name().toUpperCase(Locale.ROOT)))
                   : ofH2(name.element());
 
-          case "text" -> Type.TEXT; case "inet" -> Type.INET; case "cidr" -> Type.of(Kind.CIDR);
+          case "text" -> Type.TEXT;
+          case "inet" -> Type.INET;
+          case "cidr" -> Type.of(Kind.CIDR);
           case "\"char\"" -> binder.isGateway() ? Type.of(Kind.CHAR) : Type.TEXT;
           case "regproc", "regprocedure" -> binder.isGateway() ? Type.of(Kind.REGPROC) : Type.TEXT;
 
@@ -65,7 +66,12 @@ final class Casts {
         .names()
         .enumType(name.parts())
         .map(found -> Type.ofEnum(found.name()))
-        .orElseGet(() -> binder.hasPostgresConventions() && name.element().matches("(?i)VARCHAR|CHAR\\w* VARYING") ? Type.VARCHAR : ofH2(name.element()));
+        .orElseGet(
+            () ->
+                binder.hasPostgresConventions()
+                        && name.element().matches("(?i)VARCHAR|CHAR\\w* VARYING")
+                    ? Type.VARCHAR
+                    : ofH2(name.element()));
   }
 
   private Type ofH2(String name) {
@@ -73,8 +79,11 @@ final class Casts {
   }
 
   /// Binds a cast of the user's statement.
-  Typed written(Typed value, TypeName name, boolean isLiteral) { Optional<StoredNames.Domain> domain = binder.domains.find(name);
-if (domain.isPresent()) { return binder.domains.checked(written(value, domain.get().base(), isLiteral), domain.get()); }
+  Typed written(Typed value, TypeName name, boolean isLiteral) {
+    Optional<StoredNames.Domain> domain = binder.domains.find(name);
+    if (domain.isPresent()) {
+      return binder.domains.checked(written(value, domain.get().base(), isLiteral), domain.get());
+    }
     if (name.name().equals("regclass") && !binder.isGateway()) {
       return binder.typedByH2("(#::REGCLASS)", List.of(value));
     }
@@ -98,10 +107,17 @@ if (domain.isPresent()) { return binder.domains.checked(written(value, domain.ge
     if (type.kind() == Kind.INTERVAL) {
       return interval(value, name, type, isLiteral);
     }
-    if (type.kind() == Kind.TIME && (type.scale() < 6 || value.literal().orElse("").contains("59.999999")) && binder.overridesFor(Convention.END_OF_DAY, value)) {
-Type exact = Type.of(Kind.TIME);
-return binder.library("time_for_rounding", exact, convert(value, exact), type.scale()).cast(type, name.sql()); }
-if (type.kind().hasDate() && name.element().matches(".*\\([0-5]\\).*") && binder.overridesFor(Convention.ROUNDING, value)) {
+    if (type.kind() == Kind.TIME
+        && (type.scale() < 6 || value.literal().orElse("").contains("59.999999"))
+        && binder.overridesFor(Convention.END_OF_DAY, value)) {
+      Type exact = Type.of(Kind.TIME);
+      return binder
+          .library("time_for_rounding", exact, convert(value, exact), type.scale())
+          .cast(type, name.sql());
+    }
+    if (type.kind().hasDate()
+        && name.element().matches(".*\\([0-5]\\).*")
+        && binder.overridesFor(Convention.ROUNDING, value)) {
       Type exact = Type.of(type.kind());
       return binder
           .library("timestamp_for_rounding", exact, convert(value, exact))
@@ -162,16 +178,23 @@ if (type.kind().hasDate() && name.element().matches(".*\\([0-5]\\).*") && binder
     if (to == Kind.ENUM) {
       return binder.enums.checked(value, type);
     }
-    if (to.isNetwork()) { return binder.networks.converted(value, type); }
-if ((to.hasDate() || to.isTime()) && !value.isUnknown() && (from.isText() || (from == Kind.TIMESTAMPTZ) != (to == Kind.TIMESTAMPTZ))) { binder.dependsOnSession("a cast from " + value.type() + " to " + type); }
-if (to.isText()) {
+    if (to.isNetwork()) {
+      return binder.networks.converted(value, type);
+    }
+    if ((to.hasDate() || to.isTime())
+        && !value.isUnknown()
+        && (from.isText() || (from == Kind.TIMESTAMPTZ) != (to == Kind.TIMESTAMPTZ))) {
+      binder.dependsOnSession("a cast from " + value.type() + " to " + type);
+    }
+    if (to.isText()) {
       return limitedText(value, type, name);
     }
     if (type.isMixedInterval()) {
       return binder.library("interval", type, Intervals.exact(value));
     }
     if (to == Kind.FLOAT4
-        && (from.isText() || value.isUnknown() || from == Kind.FLOAT8 || from == Kind.NUMERIC) && binder.overridesFor(Convention.FLOAT_RANGE, value)) {
+        && (from.isText() || value.isUnknown() || from == Kind.FLOAT8 || from == Kind.NUMERIC)
+        && binder.overridesFor(Convention.FLOAT_RANGE, value)) {
       return binder.library("float_to_real", type, from.isText() ? value.cast(Type.TEXT) : value);
     }
     if (from.isText() || value.isUnknown()) {
@@ -196,7 +219,8 @@ if (to.isText()) {
     }
 
     return (to.isInteger()
-            ? roundedToEven(value).map(any -> binder.library("float_to_whole", Type.FLOAT8, value))
+            ? roundedToEven(value)
+                .map(any -> binder.library("float_to_whole", Type.FLOAT8, value))
                 .orElse(value)
             : value)
         .cast(type, name);
@@ -204,9 +228,13 @@ if (to.isText()) {
 
   /// Rounds a float as PostgreSQL does, where that convention applies.
   Optional<Typed> roundedToEven(Typed value) {
-    boolean isWhole = value.stored().isInteger() || Stream.of("MERIDIAN_ROUND_EVEN(", "FLOOR(", "CEIL").anyMatch(value.sql()::startsWith);
+    boolean isWhole =
+        value.stored().isInteger()
+            || Stream.of("MERIDIAN_ROUND_EVEN(", "FLOOR(", "CEIL")
+                .anyMatch(value.sql()::startsWith);
     return value.kind().isFloat()
-            && (binder.isIn(Place.STATEMENT) || !isWhole) && binder.overrides(Convention.ROUNDING)
+            && (binder.isIn(Place.STATEMENT) || !isWhole)
+            && binder.overrides(Convention.ROUNDING)
         ? Optional.of(Typed.of(Type.FLOAT8, "MERIDIAN_ROUND_EVEN(#)", value))
         : Optional.empty();
   }
@@ -225,11 +253,21 @@ if (to.isText()) {
           case BYTEA -> "MERIDIAN_BYTEA(#)";
           case JSON ->
               "CAST(# AS VARBINARY)"; // H2 parses bytes, but turns a text into a JSON string
-          case TIMESTAMP -> binder.isIn(Place.TABLE) && !binder.overrides(Convention.OFFSETS) ? "#" : "MERIDIAN_WITHOUT_OFFSET(#)";
-          case TIMESTAMPTZ -> binder.isIn(Place.TABLE) && !binder.overrides(Convention.OFFSETS) ? "#" : "MERIDIAN_WITH_OFFSET(#)";
-          case TIME -> binder.isIn(Place.STATEMENT) || binder.overrides(Convention.OFFSETS) ? "REGEXP_REPLACE(#, '(:[0-9.]+) *(Z|UTC|[+-][0-9:]+) *$', '\\1')"
+          case TIMESTAMP ->
+              binder.isIn(Place.TABLE) && !binder.overrides(Convention.OFFSETS)
+                  ? "#"
+                  : "MERIDIAN_WITHOUT_OFFSET(#)";
+          case TIMESTAMPTZ ->
+              binder.isIn(Place.TABLE) && !binder.overrides(Convention.OFFSETS)
+                  ? "#"
+                  : "MERIDIAN_WITH_OFFSET(#)";
+          case TIME ->
+              binder.isIn(Place.STATEMENT) || binder.overrides(Convention.OFFSETS)
+                  ? "REGEXP_REPLACE(#, '(:[0-9.]+) *(Z|UTC|[+-][0-9:]+) *$', '\\1')"
                   : "#";
-          case DATE -> binder.isIn(Place.STATEMENT) || binder.overrides(Convention.OFFSETS) ? "CAST(MERIDIAN_WITHOUT_OFFSET(#) AS TIMESTAMP(9))"
+          case DATE ->
+              binder.isIn(Place.STATEMENT) || binder.overrides(Convention.OFFSETS)
+                  ? "CAST(MERIDIAN_WITHOUT_OFFSET(#) AS TIMESTAMP(9))"
                   : "#";
           default -> "#";
         };
@@ -247,8 +285,13 @@ if (to.isText()) {
           SqlError.unchecked(() -> Literals.array(value.literal().get())).stream()
               .map(one -> one.map(Constants::untyped).orElse(Typed.NULL))
               .toList();
-    } else if (elements.isEmpty()) { if (type.hasAddresses()) { return binder.networks.converted(value, type); }
-if (value.type().equals(Type.INET.array())) { throw SqlError.unsupported("a cast of inet[] to " + type, "cast its elements"); }
+    } else if (elements.isEmpty()) {
+      if (type.hasAddresses()) {
+        return binder.networks.converted(value, type);
+      }
+      if (value.type().equals(Type.INET.array())) {
+        throw SqlError.unsupported("a cast of inet[] to " + type, "cast its elements");
+      }
       return type.enumName().isPresent() && !value.sql().startsWith("ARRAY[")
           ? binder.enums.checked(value, type)
           : value.cast(type, name);
@@ -271,8 +314,13 @@ if (value.type().equals(Type.INET.array())) { throw SqlError.unsupported("a cast
           : text.cast(type);
     }
     // H2 counts UTF-16 code units. With a length, the function refuses to cut at the wrong place.
-    if (type.precision() > 0 && binder.isIn(Place.TABLE) && value.kind().isText() && binder.overridesFor(Convention.CODE_UNITS, value)) { return binder.library("scalar_text", Type.TEXT, text, type.precision()).cast(type, name); }
-boolean isChecked =
+    if (type.precision() > 0
+        && binder.isIn(Place.TABLE)
+        && value.kind().isText()
+        && binder.overridesFor(Convention.CODE_UNITS, value)) {
+      return binder.library("scalar_text", Type.TEXT, text, type.precision()).cast(type, name);
+    }
+    boolean isChecked =
         type.precision() > 0
             && !binder.isIn(Place.TABLE)
             && !text.sql().startsWith("MERIDIAN_TEXT(");
@@ -285,7 +333,10 @@ boolean isChecked =
     if (value.isUnknown()) {
       return binder.coercion.implicit(value, Type.TEXT);
     }
-    if (value.kind() == Kind.INET) { return binder.library("inet_text", Type.TEXT, value); } Kind stored = value.stored();
+    if (value.kind() == Kind.INET) {
+      return binder.library("inet_text", Type.TEXT, value);
+    }
+    Kind stored = value.stored();
     if (stored.isText()) {
       return unpadded(value);
     }
@@ -295,7 +346,9 @@ boolean isChecked =
     if (value.kind() == Kind.VECTOR) {
       return Typed.of(Type.TEXT, "ARRAY_TO_STRING(#, ' ')", value);
     }
-    if (binder.isIn(Place.TABLE)) { return textInTable(value); }
+    if (binder.isIn(Place.TABLE)) {
+      return textInTable(value);
+    }
     boolean differs =
         stored == Kind.BOOL
             || (stored.isNumber() && !stored.isInteger())
@@ -304,37 +357,62 @@ boolean isChecked =
                 && stored != Kind.UUID
                 && stored != Kind.DATE
                 && stored != Kind.TIMESTAMP);
-    return differs ? Typed.of(Type.TEXT, "MERIDIAN_TEXT(#)", value) : value.cast(Type.TEXT); }
+    return differs ? Typed.of(Type.TEXT, "MERIDIAN_TEXT(#)", value) : value.cast(Type.TEXT);
+  }
 
-/// MERIDIAN_TEXT depends on the session's profile, and a table must get the same text from every writer.
-private Typed textInTable(Typed value) {
-if (value.kind() == Kind.JSON && binder.isGateway()) { return binder.library("json_output", Type.TEXT, value); }
-boolean differs = switch (value.stored()) { case BOOL, FLOAT4, FLOAT8, DECFLOAT, BYTEA, MONTHS, DAYS, HOURS, ARRAY, ROW -> true; case TIMESTAMPTZ -> value.has(Sql.Trait.COLUMN); default -> false; };
-if (value.kind().hasDate() || value.type().isArray()) { binder.dependsOnSession("the text of " + value.type()); }
-if (!differs || !binder.overrides(Convention.TEXT_FORMS)) { return value.cast(Type.TEXT); }
-return switch (value.kind()) {
-case BYTEA -> Typed.of(Type.TEXT, "('\\x' || ENCODE(#, 'hex'))", value);
-case INTERVAL -> binder.library("interval", Type.TEXT, value);
-case TIMESTAMPTZ -> value.wrapped("(# AT LOCAL)").cast(Type.TEXT);
-case ARRAY, ROW -> throw SqlError.unsupported("the text of an array or a row in a table's definition", "use array_to_string, or the fields");
-default -> binder.library("scalar_text", Type.TEXT, value); }; }
+  /// MERIDIAN_TEXT depends on the session's profile, and a table must get the same text from every
+  /// writer.
+  private Typed textInTable(Typed value) {
+    if (value.kind() == Kind.JSON && binder.isGateway()) {
+      return binder.library("json_output", Type.TEXT, value);
+    }
+    boolean differs =
+        switch (value.stored()) {
+          case BOOL, FLOAT4, FLOAT8, DECFLOAT, BYTEA, MONTHS, DAYS, HOURS, ARRAY, ROW -> true;
+          case TIMESTAMPTZ -> value.has(Sql.Trait.COLUMN);
+          default -> false;
+        };
+    if (value.kind().hasDate() || value.type().isArray()) {
+      binder.dependsOnSession("the text of " + value.type());
+    }
+    if (!differs || !binder.overrides(Convention.TEXT_FORMS)) {
+      return value.cast(Type.TEXT);
+    }
+    return switch (value.kind()) {
+      case BYTEA -> Typed.of(Type.TEXT, "('\\x' || ENCODE(#, 'hex'))", value);
+      case INTERVAL -> binder.library("interval", Type.TEXT, value);
+      case TIMESTAMPTZ -> value.wrapped("(# AT LOCAL)").cast(Type.TEXT);
+      case ARRAY, ROW ->
+          throw SqlError.unsupported(
+              "the text of an array or a row in a table's definition",
+              "use array_to_string, or the fields");
+      default -> binder.library("scalar_text", Type.TEXT, value);
+    };
+  }
 
   /// Restores the blanks of a CHAR(n), which H2 does not store.
   Typed padded(Typed value) {
-    return value.stored() == Kind.BPCHAR && binder.overrides(Convention.PADDING) ? Typed.of(Type.TEXT, "RPAD(#, #)", value, value.type().precision())
+    return value.stored() == Kind.BPCHAR && binder.overrides(Convention.PADDING)
+        ? Typed.of(Type.TEXT, "RPAD(#, #)", value, value.type().precision())
         : value;
   }
 
   /// Converts a value to the text that a client would receive, as `concat` and `format` do.
   Typed output(Typed value) {
-    if (value.kind().isNetwork()) { return value.as(Type.TEXT); } return value.kind() == Kind.BOOL && (!binder.isIn(Place.TABLE) || binder.overrides(Convention.TEXT_FORMS))
+    if (value.kind().isNetwork()) {
+      return value.as(Type.TEXT);
+    }
+    return value.kind() == Kind.BOOL
+            && (!binder.isIn(Place.TABLE) || binder.overrides(Convention.TEXT_FORMS))
         ? text(value).wrapped("LEFT(#, 1)")
         : text(value.kind() == Kind.BPCHAR ? padded(value).as(Type.TEXT) : value);
   }
 
   /// Removes the blanks from a CHAR of no fixed length, which H2 holds as a text.
   Typed unpadded(Typed value) {
-    return value.kind() == Kind.BPCHAR && value.stored() == Kind.TEXT && binder.overrides(Convention.PADDING)
+    return value.kind() == Kind.BPCHAR
+            && value.stored() == Kind.TEXT
+            && binder.overrides(Convention.PADDING)
         ? Typed.of(Type.TEXT, "RTRIM(#)", value)
         : value;
   }

@@ -1,13 +1,12 @@
 package meridian.sql.bind;
 
-import meridian.sql.lower.Place;
-
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.sql.lower.H2Text;
+import meridian.sql.lower.Place;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
 import meridian.sql.syntax.SqlError;
@@ -60,7 +59,8 @@ final class Coercion {
               + " cannot be combined: cast both to text");
     }
     boolean isNeeded =
-        (to == Kind.ENUM && from != to) || (target.hasAddresses() && !value.type().equals(target))
+        (to == Kind.ENUM && from != to)
+            || (target.hasAddresses() && !value.type().equals(target))
             || (target.stored().isFloat() && from.isExact() && binder.followsPostgres())
             || (from == Kind.INTERVAL
                 && target.isMixedInterval()
@@ -129,8 +129,17 @@ final class Coercion {
                                   "COALESCE(#, #)", List.of(Typed.parameter(1, known), value))
                               .type());
     }
-    if (type.stored() == Kind.DAYS && values.stream().anyMatch(Intervals::mayCarryHours) && binder.overrides(Convention.CARRIED_HOURS)) { return Type.INTERVAL; }
-return type.kind().isFloat() && (type.kind() == Kind.FLOAT4 && type.stored() != Kind.FLOAT4 ? binder.overrides(Convention.DECIMAL_FLOATS) : binder.followsPostgres()) ? Type.of(type.kind()) : type;
+    if (type.stored() == Kind.DAYS
+        && values.stream().anyMatch(Intervals::mayCarryHours)
+        && binder.overrides(Convention.CARRIED_HOURS)) {
+      return Type.INTERVAL;
+    }
+    return type.kind().isFloat()
+            && (type.kind() == Kind.FLOAT4 && type.stored() != Kind.FLOAT4
+                ? binder.overrides(Convention.DECIMAL_FLOATS)
+                : binder.followsPostgres())
+        ? Type.of(type.kind())
+        : type;
   }
 
   /// Converts values that form one result to their common type.
@@ -162,10 +171,13 @@ return type.kind().isFloat() && (type.kind() == Kind.FLOAT4 && type.stored() != 
   /// @param otherwise the ELSE of a CASE, which counts as the first value
   Unified unifyAlternatives(List<Typed> values, Typed otherwise) {
     Type type = common(values);
-    if (type.kind().isText() && values.stream().anyMatch(one -> one.kind() == Kind.BPCHAR) && (binder.isIn(Place.STATEMENT) || PaddedStrings.differInLength(values)) && binder.overrides(Convention.PADDING)) {
+    if (type.kind().isText()
+        && values.stream().anyMatch(one -> one.kind() == Kind.BPCHAR)
+        && (binder.isIn(Place.STATEMENT) || PaddedStrings.differInLength(values))
+        && binder.overrides(Convention.PADDING)) {
       return withChar(values, otherwise);
     }
-    
+
     List<Typed> fitting = values.stream().map(one -> fits(one, type) ? one : Typed.NULL).toList();
     Unified unified = unify(fitting);
     return new Unified(
@@ -235,7 +247,10 @@ return type.kind().isFloat() && (type.kind() == Kind.FLOAT4 && type.stored() != 
 
   /// Makes H2 give a value a wider type. Unlike a cast, this adds no decimal places or padding.
   static Typed widened(Typed value, Type type) {
-    return type.kind() == Kind.UNKNOWN || type.kind().isText() || !type.members().isEmpty()
+    return type.kind() == Kind.UNKNOWN
+            || type.kind().isNetwork()
+            || type.kind().isText()
+            || !type.members().isEmpty()
         ? value.as(type)
         : Typed.of(type, "COALESCE(#, CAST(NULL AS #))", value, type.sql());
   }
@@ -243,8 +258,13 @@ return type.kind().isFloat() && (type.kind() == Kind.FLOAT4 && type.stored() != 
   /// Prepares a value for a column. The table converts it, and reports errors with the column's
   /// name.
   Typed assigned(Typed value, Type column) {
-    binder.parameters.expect(value, column); if (column.hasAddresses()) { return implicit(value, column); }
-if (value.kind() == Kind.INET && column.kind().isText()) { return binder.casts.text(value); }
+    binder.parameters.expect(value, column);
+    if (column.hasAddresses()) {
+      return implicit(value, column);
+    }
+    if (value.kind() == Kind.INET && column.kind().isText()) {
+      return binder.casts.text(value);
+    }
     boolean isParsed =
         column.kind() == Kind.BOOL
             || (column.kind() == Kind.ENUM && value.literal().isPresent())
@@ -252,14 +272,36 @@ if (value.kind() == Kind.INET && column.kind().isText()) { return binder.casts.t
     return value.isUnknown() && isParsed ? implicit(value, column) : binder.casts.unpadded(value);
   }
 
-/// Prepares a default or a generated value for its column.
-Typed stored(Typed value, Type column) {
-Kind kind = column.kind();
-if (value.isNull()) { return value; }
-if (column.isCheckedText() || (value.kind().isFloat() && kind == Kind.NUMERIC && binder.overrides(Convention.DECIMAL_FLOATS))) { return binder.casts.convert(value, column); }
-if (kind.isInteger()) { return binder.casts.roundedToEven(value).orElse(value); }
-// The table itself formats a default that is a number or a boolean.
-if (kind.isText() && (value.kind() == Kind.INET || (binder.isGateway() && (binder.isGenerating || value.kind() == Kind.BYTEA || value.kind() == Kind.INTERVAL)))) { return binder.casts.text(value); }
-boolean isParsed = kind.hasDate() || kind == Kind.JSON || kind == Kind.BYTEA || kind == Kind.BOOL || column.isArray();
-return isParsed ? implicit(value, column) : value; }
+  /// Prepares a default or a generated value for its column.
+  Typed stored(Typed value, Type column) {
+    Kind kind = column.kind();
+    if (value.isNull()) {
+      return value;
+    }
+    if (column.isCheckedText()
+        || (value.kind().isFloat()
+            && kind == Kind.NUMERIC
+            && binder.overrides(Convention.DECIMAL_FLOATS))) {
+      return binder.casts.convert(value, column);
+    }
+    if (kind.isInteger()) {
+      return binder.casts.roundedToEven(value).orElse(value);
+    }
+    // The table itself formats a default that is a number or a boolean.
+    if (kind.isText()
+        && (value.kind() == Kind.INET
+            || (binder.isGateway()
+                && (binder.isGenerating
+                    || value.kind() == Kind.BYTEA
+                    || value.kind() == Kind.INTERVAL)))) {
+      return binder.casts.text(value);
+    }
+    boolean isParsed =
+        kind.hasDate()
+            || kind == Kind.JSON
+            || kind == Kind.BYTEA
+            || kind == Kind.BOOL
+            || column.isArray();
+    return isParsed ? implicit(value, column) : value;
+  }
 }

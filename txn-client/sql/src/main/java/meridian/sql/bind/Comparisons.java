@@ -18,9 +18,9 @@ final class Comparisons {
       Set.of("=", "<>", "<", "<=", ">", ">=", "IS DISTINCT FROM", "IS NOT DISTINCT FROM");
 
   /// Keeps H2 from converting a constant while it prepares a statement.
-private static final String NOT_FOLDED = "CASE WHEN CURRENT_DATE IS NOT NULL THEN # END";
+  private static final String NOT_FOLDED = "CASE WHEN CURRENT_DATE IS NOT NULL THEN # END";
 
-private final Binder binder;
+  private final Binder binder;
 
   Comparisons(Binder binder) {
     this.binder = binder;
@@ -43,7 +43,8 @@ private final Binder binder;
   /// Returns a value that H2 finds equal to another exactly if PostgreSQL does. H2 compares JSON as
   /// text.
   Typed equalityKey(Typed value) {
-    if (value.kind() == Kind.JSON && (!binder.isIn(Place.TABLE) || binder.overrides(Convention.JSON_COMPARISON))) {
+    if (value.kind() == Kind.JSON
+        && (!binder.isIn(Place.TABLE) || binder.overrides(Convention.JSON_COMPARISON))) {
       return Typed.of(Type.BYTEA, "MERIDIAN_JSON_KEY(#)", value);
     }
     return value.type().isMixedInterval()
@@ -55,10 +56,15 @@ private final Binder binder;
     if (Enums.occurIn(value.type())) {
       return Enums.rank(value);
     }
-    if (Networks.occurIn(value.type())) { return binder.networks.sortKey(value); } if (value.kind() != Kind.JSON) {
+    if (Networks.occurIn(value.type())) {
+      return binder.networks.sortKey(value);
+    }
+    if (value.kind() != Kind.JSON) {
       return equalityKey(value);
     }
-    return binder.overrides(Convention.JSON_COMPARISON) ? Typed.of(Type.BYTEA, "MERIDIAN_JSON_ORDER(#)", value) : value;
+    return binder.overrides(Convention.JSON_COMPARISON)
+        ? Typed.of(Type.BYTEA, "MERIDIAN_JSON_ORDER(#)", value)
+        : value;
   }
 
   /// Converts values so that H2 compares them with each other correctly.
@@ -77,8 +83,11 @@ private final Binder binder;
           .toList();
     }
     binder.coercion.expectAlike(values);
-    List<Type> types = values.stream().map(Typed::type).toList(); Type common = comparedAs(types);
-return values.stream().map(value -> comparable(binder.paddedStrings.comparable(value, types), common, isEquality)).toList();
+    List<Type> types = values.stream().map(Typed::type).toList();
+    Type common = comparedAs(types);
+    return values.stream()
+        .map(value -> comparable(binder.paddedStrings.comparable(value, types), common, isEquality))
+        .toList();
   }
 
   Type comparedAs(List<Type> types) {
@@ -89,7 +98,11 @@ return values.stream().map(value -> comparable(binder.paddedStrings.comparable(v
                 (a, b) ->
                     CommonType.of(a, b).orElse(a.kind().isText() || a.kind().isInteger() ? b : a));
     boolean isDouble =
-        common.kind().isFloat() && (common.kind() == Kind.FLOAT4 && types.stream().anyMatch(type -> type.kind() == Kind.NUMERIC) ? binder.overrides(Convention.DECIMAL_FLOATS) : binder.followsPostgres())
+        common.kind().isFloat()
+            && (common.kind() == Kind.FLOAT4
+                    && types.stream().anyMatch(type -> type.kind() == Kind.NUMERIC)
+                ? binder.overrides(Convention.DECIMAL_FLOATS)
+                : binder.followsPostgres())
             && types.stream().anyMatch(type -> type.kind().isExact());
     // PostgreSQL resolves a list to one type, but has operators for a REAL and a DOUBLE PRECISION.
     return isDouble ? (types.size() > 2 ? Type.of(common.kind()) : Type.FLOAT8) : common;
@@ -102,10 +115,16 @@ return values.stream().map(value -> comparable(binder.paddedStrings.comparable(v
         && value.literal().filter(text -> !Constants.isNumber(text)).isPresent()) {
       return value; // as in H2, this is an error only if there is a value to compare it with
     }
-    if (common.kind() == Kind.TIMESTAMPTZ && value.kind().hasDate() && value.kind() != common.kind() && !binder.isIn(Place.STATEMENT)) {
-binder.dependsOnSession("a comparison of a local time with a TIMESTAMPTZ");
-if (value.sql().isConstant() && binder.overrides(Convention.LOCAL_CONSTANTS)) { return value.wrapped(NOT_FOLDED); } }
-boolean keepsIndex = value.isColumn() && value.kind().isInteger() && common.kind().isFloat();
+    if (common.kind() == Kind.TIMESTAMPTZ
+        && value.kind().hasDate()
+        && value.kind() != common.kind()
+        && !binder.isIn(Place.STATEMENT)) {
+      binder.dependsOnSession("a comparison of a local time with a TIMESTAMPTZ");
+      if (value.sql().isConstant() && binder.overrides(Convention.LOCAL_CONSTANTS)) {
+        return value.wrapped(NOT_FOLDED);
+      }
+    }
+    boolean keepsIndex = value.isColumn() && value.kind().isInteger() && common.kind().isFloat();
     Typed converted =
         keepsIndex
             ? value
@@ -134,11 +153,22 @@ boolean keepsIndex = value.isColumn() && value.kind().isInteger() && common.kind
               .toList());
     }
     // In these two cases, H2 would store the key of a constant, from which no dump can restore it.
-if ((left.kind().isNetwork() || right.kind().isNetwork()) && !isEquality(operator)) { return binder.networks.compare(operator, left, right); }
-if (binder.isIn(Place.TABLE) && left.kind() == Kind.JSON && operator.matches("=|<>") && binder.overrides(Convention.JSON_COMPARISON)) {
-Typed equal = Typed.of(Type.BOOL, "MERIDIAN_JSON_EQUAL(#, #)", left, binder.coercion.implicit(right, Type.JSON));
-return operator.equals("=") ? equal : not(equal); }
-List<Typed> both = comparable(List.of(left, right), isEquality(operator));
+    if ((left.kind().isNetwork() || right.kind().isNetwork()) && !isEquality(operator)) {
+      return binder.networks.compare(operator, left, right);
+    }
+    if (binder.isIn(Place.TABLE)
+        && left.kind() == Kind.JSON
+        && operator.matches("=|<>")
+        && binder.overrides(Convention.JSON_COMPARISON)) {
+      Typed equal =
+          Typed.of(
+              Type.BOOL,
+              "MERIDIAN_JSON_EQUAL(#, #)",
+              left,
+              binder.coercion.implicit(right, Type.JSON));
+      return operator.equals("=") ? equal : not(equal);
+    }
+    List<Typed> both = comparable(List.of(left, right), isEquality(operator));
     Typed a = both.getFirst();
     Typed b = both.getLast();
     if (a.type().isArray()
@@ -176,13 +206,7 @@ List<Typed> both = comparable(List.of(left, right), isEquality(operator));
       // In a set of constant rows, H2 converts later fields to the type of an earlier one.
       var fields = new ArrayList<>(items.getFirst().members());
       fields.set(
-          0,
-          fields
-              .getFirst()
-              .wrapped(
-                  fields.getFirst().has(Sql.Trait.STABLE)
-                      ? "#"
-                      : NOT_FOLDED));
+          0, fields.getFirst().wrapped(fields.getFirst().has(Sql.Trait.STABLE) ? "#" : NOT_FOLDED));
       items.set(0, Typed.row(List.of(), fields));
     } else if (sought.isColumn()) {
       // H2 would fail to convert such a constant for an index lookup.

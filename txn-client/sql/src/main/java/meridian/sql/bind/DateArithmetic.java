@@ -119,9 +119,14 @@ final class DateArithmetic {
         || (time.kind() == Kind.TIME && binder.isIn(Place.STATEMENT))) {
       return binder.library("plus_interval", type, time, signed);
     }
-    if (isZoned) { binder.dependsOnSession("arithmetic on a TIMESTAMPTZ"); }
-boolean mayKeepOffset = binder.isIn(Place.TABLE) && (!binder.isGateway() || time.has(Sql.Trait.COLUMN));
-if (!isZoned || interval.stored() == Kind.HOURS || (mayKeepOffset && !binder.overrides(Convention.FIXED_DAYS))) {
+    if (isZoned) {
+      binder.dependsOnSession("arithmetic on a TIMESTAMPTZ");
+    }
+    boolean mayKeepOffset =
+        binder.isIn(Place.TABLE) && (!binder.isGateway() || time.has(Sql.Trait.COLUMN));
+    if (!isZoned
+        || interval.stored() == Kind.HOURS
+        || (mayKeepOffset && !binder.overrides(Convention.FIXED_DAYS))) {
       return operation(type, time, operator, interval);
     }
     // H2 adds days and months at the value's own offset, and PostgreSQL in the session's zone.
@@ -133,15 +138,32 @@ if (!isZoned || interval.stored() == Kind.HOURS || (mayKeepOffset && !binder.ove
 
   private Typed sum(Typed left, String operator, Typed right) {
     Type type = binder.coercion.common(List.of(left, right));
-    // A view has no column for the library's result, so there a difference of timestamps stays in H2's type.
-boolean keepsApart = type.stored() == Kind.DAYS && (binder.isIn(Place.STATEMENT) || left.sql().trait() != Sql.Trait.SUM) && binder.overrides(Convention.CARRIED_HOURS);
-return type.isMixedInterval() || keepsApart ? binder.library("interval_plus", Type.INTERVAL, Intervals.exact(left), Intervals.exact(operator.equals("-") ? binder.operators.negated(right) : right))
+    // A view has no column for the library's result, so there a difference of timestamps stays in
+    // H2's type.
+    boolean keepsApart =
+        type.stored() == Kind.DAYS
+            && (binder.isIn(Place.STATEMENT) || left.sql().trait() != Sql.Trait.SUM)
+            && binder.overrides(Convention.CARRIED_HOURS);
+    return type.isMixedInterval() || keepsApart
+        ? binder.library(
+            "interval_plus",
+            Type.INTERVAL,
+            Intervals.exact(left),
+            Intervals.exact(operator.equals("-") ? binder.operators.negated(right) : right))
         : operation(type, left, operator, right);
   }
 
   private Typed scaled(Typed interval, String operator, Typed factor) {
-    if (interval.stored() == Kind.DAYS && interval.literal().map(IntervalValue::parse).filter(one -> one.seconds().signum() != 0).isPresent() && binder.overrides(Convention.CARRIED_HOURS)) { return scaled(Intervals.exact(interval), operator, factor); }
-boolean isProduct = operator.equals("*");
+    if (interval.stored() == Kind.DAYS
+        && interval
+            .literal()
+            .map(IntervalValue::parse)
+            .filter(one -> one.seconds().signum() != 0)
+            .isPresent()
+        && binder.overrides(Convention.CARRIED_HOURS)) {
+      return scaled(Intervals.exact(interval), operator, factor);
+    }
+    boolean isProduct = operator.equals("*");
     Type type = interval.type().unlimited();
     if (isProduct && factor.stored().isInteger() && !type.isMixedInterval()) {
       boolean keepsHours = interval.stored() == Kind.HOURS && interval.literal().isPresent();

@@ -146,12 +146,14 @@ final class DateCalls {
           value.stored() == Kind.DAYS || field.equals("EPOCH")
               ? value
               : Intervals.withAllFields(value);
-    } else if (value.kind() == Kind.TIMESTAMPTZ) { binder.dependsOnSession("a field of a TIMESTAMPTZ");
+    } else if (value.kind() == Kind.TIMESTAMPTZ) {
+      binder.dependsOnSession("a field of a TIMESTAMPTZ");
       // H2 reads a value at its own offset, and PostgreSQL in the session's zone.
       Type wanted = ZONELESS.matcher(field).matches() ? Type.TIMESTAMPTZ : Type.TIMESTAMP;
       operand = value.stored() == wanted.stored() ? value : value.cast(wanted);
     }
-    if (SECONDS.containsKey(field) && (!binder.isIn(Place.TABLE) || binder.overrides(Convention.WHOLE_SECONDS))) {
+    if (SECONDS.containsKey(field)
+        && (!binder.isIn(Place.TABLE) || binder.overrides(Convention.WHOLE_SECONDS))) {
       return Typed.of(Type.NUMERIC, "MERIDIAN_SECONDS(#, #)", operand, SECONDS.get(field))
           .cast(Type.numeric(17, 6));
     }
@@ -164,7 +166,10 @@ final class DateCalls {
     if (value.type().isMixedInterval()) {
       throw SqlError.unsupported("date_trunc of an interval with months and days", "use extract");
     }
-    if (value.kind() == Kind.DATE || value.kind() == Kind.TIMESTAMPTZ) { binder.dependsOnSession("date_trunc of " + value.type()); } if (value.stored() == Kind.DATE) {
+    if (value.kind() == Kind.DATE || value.kind() == Kind.TIMESTAMPTZ) {
+      binder.dependsOnSession("date_trunc of " + value.type());
+    }
+    if (value.stored() == Kind.DATE) {
       return Typed.of(Type.TIMESTAMPTZ, "DATE_TRUNC(#, #)", field, value);
     }
     if (value.stored() != Kind.TIMESTAMPTZ || field.matches("MINUTE|\\w*SECOND")) {
@@ -187,8 +192,16 @@ final class DateCalls {
 
   private Typed formatted() {
     Typed value = arguments.getFirst();
-    var given = new ArrayList<>(arguments); binder.dependsOnSession(name);
-boolean isExact = binder.isGatewayStatement() || (given.size() == 2 && value.kind() != Kind.INTERVAL && (binder.isIn(Place.TABLE) || name.equals("to_char")) && (binder.hasPostgresConventions() || given.get(1).literal().filter(Convention::isCommonFormat).isEmpty()) && binder.overrides(Convention.FORMATS));
+    var given = new ArrayList<>(arguments);
+    binder.dependsOnSession(name);
+    boolean isExact =
+        binder.isGatewayStatement()
+            || (given.size() == 2
+                && value.kind() != Kind.INTERVAL
+                && (binder.isIn(Place.TABLE) || name.equals("to_char"))
+                && (binder.hasPostgresConventions()
+                    || given.get(1).literal().filter(Convention::isCommonFormat).isEmpty())
+                && binder.overrides(Convention.FORMATS));
     if (given.size() > 1) {
       if (value.kind() == Kind.INTERVAL) {
         return binder.library("interval_to_char", Type.TEXT, value, given.get(1));

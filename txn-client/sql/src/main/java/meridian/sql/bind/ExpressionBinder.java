@@ -50,7 +50,8 @@ final class ExpressionBinder {
     try {
       binder.spend(1);
       Typed bound = dispatch(expression, scope, isFilter);
-      binder.lowering.checkSize(bound.sql().size()); binder.observer.accept(expression, bound.type());
+      binder.lowering.checkSize(bound.sql().size());
+      binder.observer.accept(expression, bound.type());
       return bound;
     } catch (SqlError invalid) {
       throw invalid.at(expression.at());
@@ -115,7 +116,8 @@ final class ExpressionBinder {
     for (Expr.Infix infix : operations.reversed()) {
       try {
         result = binder.operators.infix(infix.operator(), result, bind(infix.right(), scope));
-        binder.lowering.checkSize(result.sql().size()); binder.observer.accept(infix, result.type());
+        binder.lowering.checkSize(result.sql().size());
+        binder.observer.accept(infix, result.type());
       } catch (SqlError invalid) {
         throw invalid.at(infix.at());
       }
@@ -157,8 +159,17 @@ final class ExpressionBinder {
 
   private Optional<Field> column(List<String> parts, Scope scope) {
     Optional<Range> table = namesake(parts.subList(0, parts.size() - 1), scope);
-Optional<Field> exact = !binder.hasPostgresConventions() ? Optional.empty() : parts.size() == 1 ? scope.exactColumn(parts.getFirst()) : table.or(() -> scope.range(parts.get(parts.size() - 2))).flatMap(range -> Scope.findExactly(range.fields(), parts.getLast()));
-if (exact.isPresent()) { return exact; }
+    Optional<Field> exact =
+        !binder.hasPostgresConventions()
+            ? Optional.empty()
+            : parts.size() == 1
+                ? scope.exactColumn(parts.getFirst())
+                : table
+                    .or(() -> scope.range(parts.get(parts.size() - 2)))
+                    .flatMap(range -> Scope.findExactly(range.fields(), parts.getLast()));
+    if (exact.isPresent()) {
+      return exact;
+    }
     return table.isPresent()
         ? Scope.find(table.get().fields(), parts.getLast())
         : scope.column(parts);
@@ -252,9 +263,20 @@ if (exact.isPresent()) { return exact; }
   }
 
   Typed array(List<Typed> elements) {
-    binder.paddedStrings.checkArray(elements); Coercion.Unified unified = binder.coercion.unify(elements);
-if (unified.type().stored() == Kind.NUMERIC && unified.values().stream().filter(one -> !one.isNull()).map(one -> one.type().scale()).distinct().count() > 1 && binder.overrides(Convention.DECIMAL_PLACES)) {
-unified = binder.coercion.unify(unified.values().stream().map(one -> one.cast(Type.NUMERIC)).toList()); }
+    binder.paddedStrings.checkArray(elements);
+    Coercion.Unified unified = binder.coercion.unify(elements);
+    if (unified.type().stored() == Kind.NUMERIC
+        && unified.values().stream()
+                .filter(one -> !one.isNull())
+                .map(one -> one.type().scale())
+                .distinct()
+                .count()
+            > 1
+        && binder.overrides(Convention.DECIMAL_PLACES)) {
+      unified =
+          binder.coercion.unify(
+              unified.values().stream().map(one -> one.cast(Type.NUMERIC)).toList());
+    }
     // The members stay unconverted, for a cast of the whole array.
     return new Typed(
         unified.type().array(), Sql.of("ARRAY[#]", unified.values()), Optional.empty(), elements);
@@ -328,7 +350,9 @@ unified = binder.coercion.unify(unified.values().stream().map(one -> one.cast(Ty
         binder.queries.typed(
             subquery.query(),
             binder.isIn(Place.STATEMENT) ? scope.repeated() : scope.storedSubquery());
-    if (query.sql().has(Sql.Trait.VOLATILE) && query.sql().freeColumns().isEmpty() && (binder.isIn(Place.STATEMENT) || binder.overrides(Convention.REPEATED_VIEWS))) {
+    if (query.sql().has(Sql.Trait.VOLATILE)
+        && query.sql().freeColumns().isEmpty()
+        && (binder.isIn(Place.STATEMENT) || binder.overrides(Convention.REPEATED_VIEWS))) {
       // H2 would evaluate it for each row. An operator runs once, and each occurrence needs its
       // own.
       return valueOf(subquery, binder.lowering.derive(query).selectAll());

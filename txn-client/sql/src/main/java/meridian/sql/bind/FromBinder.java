@@ -181,11 +181,23 @@ final class FromBinder {
                       table.at(),
                       table.name(),
                       new From.Alias(Optional.of(alias), table.alias().columns(), List.of()));
-              Item item = stored(binder.isIn(Place.TABLE) ? aliased : table, lookUp(table), source(table));
-return binder.isGateway() && (binder.isIn(Place.STATEMENT) ? binder.hasPostgresConventions() : !scope.mayBeVolatile) && binder.environment.names().isVolatileView(table.name()) && binder.overrides(Convention.REPEATED_VIEWS) ? evaluatedOnce(item) : item; }); }
+              Item item =
+                  stored(binder.isIn(Place.TABLE) ? aliased : table, lookUp(table), source(table));
+              return binder.isGateway()
+                      && (binder.isIn(Place.STATEMENT)
+                          ? binder.hasPostgresConventions()
+                          : !scope.mayBeVolatile)
+                      && binder.environment.names().isVolatileView(table.name())
+                      && binder.overrides(Convention.REPEATED_VIEWS)
+                  ? evaluatedOnce(item)
+                  : item;
+            });
+  }
 
-private Item evaluatedOnce(Item item) { var inner = new InnerQuery(binder.lowering);
-return item.map(inner::select, () -> inner.materialized(item.relation.select(inner.fields()))); }
+  private Item evaluatedOnce(Item item) {
+    var inner = new InnerQuery(binder.lowering);
+    return item.map(inner::select, () -> inner.materialized(item.relation.select(inner.fields())));
+  }
 
   Source source(From.Table table) {
     return binder.lowering.source(table.alias().name().orElse(table.name().getLast()));
@@ -305,7 +317,11 @@ return item.map(inner::select, () -> inner.materialized(item.relation.select(inn
     List<String> shared =
         join.isNatural()
             ? Field.names(left.relation.fields()).stream()
-                .filter(name -> Scope.find(right.relation.fields(), name).isPresent()).filter(name -> !binder.hasPostgresConventions() || Field.names(right.relation.fields()).contains(name))
+                .filter(name -> Scope.find(right.relation.fields(), name).isPresent())
+                .filter(
+                    name ->
+                        !binder.hasPostgresConventions()
+                            || Field.names(right.relation.fields()).contains(name))
                 .toList()
             : join.using();
     shared.forEach(

@@ -106,9 +106,19 @@ final class Intervals {
   }
 
   /// Whether H2's type for days may move time between the hours and the days of an interval.
-static boolean mayCarryHours(Typed value) {
-return value.kind() == Kind.INTERVAL && value.literal().map(IntervalValue::parse).map(one -> one.justified().days() != one.days()).orElse(value.stored() == Kind.HOURS && !value.sql().isConstant()); }
+  static boolean mayCarryHours(Typed value) {
+    return value.kind() == Kind.INTERVAL
+        && value
+            .literal()
+            .map(IntervalValue::parse)
+            .map(one -> one.justified().days() != one.days())
+            .orElse(value.stored() == Kind.HOURS && !value.sql().isConstant());
+  }
 
-/// Gives the library a constant as its text, in which days and hours are apart.
-static Typed exact(Typed value) { return value.kind() == Kind.INTERVAL ? value.literal().map(text -> Typed.string(text).as(Type.INTERVAL)).orElse(value) : value; }
+  /// Gives the library a constant as its text, in which days and hours are apart.
+  static Typed exact(Typed value) {
+    return value.kind() == Kind.INTERVAL
+        ? value.literal().map(text -> Typed.string(text).as(Type.INTERVAL)).orElse(value)
+        : value;
+  }
 }

@@ -69,9 +69,22 @@ final class JsonCalls {
   /// Prepares a value for H2's JSON constructors, which convert only simple types correctly.
   Typed element(Typed value) {
     Kind stored = value.stored();
-    if (binder.isIn(Place.TABLE) && stored.isNumber() && !stored.isExact() && binder.overrides(Convention.TEXT_FORMS)) { return binder.casts.convert(binder.casts.text(value), Type.JSON); }
-Kind scalar = value.type().isArray() && binder.isIn(Place.TABLE) ? value.type().element().stored() : stored;
-boolean usesLibrary = binder.isIn(Place.STATEMENT) || (((scalar.isNumber() && !scalar.isExact()) || scalar == Kind.TIMESTAMPTZ || scalar == Kind.ARRAY) && binder.overrides(Convention.TEXT_FORMS));
+    if (binder.isIn(Place.TABLE)
+        && stored.isNumber()
+        && !stored.isExact()
+        && binder.overrides(Convention.TEXT_FORMS)) {
+      return binder.casts.convert(binder.casts.text(value), Type.JSON);
+    }
+    Kind scalar =
+        value.type().isArray() && binder.isIn(Place.TABLE)
+            ? value.type().element().stored()
+            : stored;
+    boolean usesLibrary =
+        binder.isIn(Place.STATEMENT)
+            || (((scalar.isNumber() && !scalar.isExact())
+                    || scalar == Kind.TIMESTAMPTZ
+                    || scalar == Kind.ARRAY)
+                && binder.overrides(Convention.TEXT_FORMS));
     boolean isSimple =
         stored.isText()
             || stored.isExact()
@@ -97,10 +110,9 @@ boolean usesLibrary = binder.isIn(Place.STATEMENT) || (((scalar.isNumber() && !s
       return Typed.row(List.of(), value.members().stream().map(this::shown).toList());
     }
     if (value.kind() == Kind.ROW
-        
         && !value.has(Sql.Trait.VOLATILE)
-        && value.type().members().stream()
-            .anyMatch(field -> field.type().stored() == Kind.BPCHAR) && binder.overrides(Convention.PADDING)) {
+        && value.type().members().stream().anyMatch(field -> field.type().stored() == Kind.BPCHAR)
+        && binder.overrides(Convention.PADDING)) {
       Typed row = shown(Typed.row(List.of(), Field.values(binder.expressions.fields(value))));
       return Typed.of(row.type(), "CASE WHEN # IS DISTINCT FROM NULL THEN # END", value, row);
     }

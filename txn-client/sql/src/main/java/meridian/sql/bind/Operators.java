@@ -1,10 +1,9 @@
 package meridian.sql.bind;
 
-import meridian.sql.lower.Place;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import meridian.sql.lower.Place;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
 import meridian.sql.syntax.SqlError;
@@ -54,7 +53,11 @@ final class Operators {
     List<Typed> both = List.of(left, right);
     return switch (operator) {
       case "+", "-", "*", "/", "%" -> {
-        if (left.kind().isNetwork() || right.kind().isNetwork()) { throw SqlError.unsupported("arithmetic on a network address", "compute it in the application"); } if (left.kind() == Kind.JSON) {
+        if (left.kind().isNetwork() || right.kind().isNetwork()) {
+          throw SqlError.unsupported(
+              "arithmetic on a network address", "compute it in the application");
+        }
+        if (left.kind() == Kind.JSON) {
           yield listed(operator, both);
         }
         yield DateArithmetic.applies(left) || DateArithmetic.applies(right)
@@ -150,7 +153,10 @@ final class Operators {
 
   /// For a position, JSONB takes a scalar for an array of one element.
   private Typed indexable(Typed json, Typed key) {
-    return json.kind() == Kind.JSON && key.kind().isInteger() && (binder.isIn(Place.STATEMENT) || Constants.integer(key).orElse(0) <= 0) && binder.overrides(Convention.JSON_SCALARS)
+    return json.kind() == Kind.JSON
+            && key.kind().isInteger()
+            && (binder.isIn(Place.STATEMENT) || Constants.integer(key).orElse(0) <= 0)
+            && binder.overrides(Convention.JSON_SCALARS)
         ? binder.library("json_enclose_scalar", Type.JSON, json)
         : json;
   }

@@ -1,47 +1,79 @@
 package meridian.sql.bind;
 
-import meridian.sql.lower.Typed;
-
 import java.util.List;
-
+import meridian.sql.lower.Typed;
 import meridian.sql.syntax.SqlError;
-
 import meridian.sql.types.Kind;
 import meridian.sql.types.Type;
-import meridian.sql.lower.Field;
-import meridian.sql.syntax.Token;
-import meridian.sql.lower.Sql;
-import meridian.sql.lower.Place;
 
 /// PostgreSQL's rules for a CHAR(n) beside another string. H2 holds a CHAR(n) without its blanks.
 final class PaddedStrings {
-private final Binder binder;
-private boolean hasArray;
+  private final Binder binder;
+  private boolean hasArray;
 
-PaddedStrings(Binder binder) { this.binder = binder; }
+  PaddedStrings(Binder binder) {
+    this.binder = binder;
+  }
 
-/// Prepares one operand of a comparison. Trailing blanks count only in a TEXT.
-Typed comparable(Typed value, List<Type> all) {
-if (!isMixed(all) || !binder.overrides(Convention.MIXED_STRINGS)) { return value; }
-if (all.contains(Type.TEXT)) { return value.kind() == Kind.BPCHAR ? binder.casts.unpadded(value).cast(Type.TEXT) : value; }
-return value.kind() == Kind.TEXT ? value.wrapped("RTRIM(#)") : value; }
+  /// Prepares one operand of a comparison. Trailing blanks count only in a TEXT.
+  Typed comparable(Typed value, List<Type> all) {
+    if (!isMixed(all) || !binder.overrides(Convention.MIXED_STRINGS)) {
+      return value;
+    }
+    if (all.contains(Type.TEXT)) {
+      return value.kind() == Kind.BPCHAR ? binder.casts.unpadded(value).cast(Type.TEXT) : value;
+    }
+    return value.kind() == Kind.TEXT ? value.wrapped("RTRIM(#)") : value;
+  }
 
-private static boolean isMixed(List<Type> types) { return types.stream().anyMatch(type -> type.kind() == Kind.BPCHAR) && types.stream().anyMatch(type -> type.kind() == Kind.TEXT); }
+  private static boolean isMixed(List<Type> types) {
+    return types.stream().anyMatch(type -> type.kind() == Kind.BPCHAR)
+        && types.stream().anyMatch(type -> type.kind() == Kind.TEXT);
+  }
 
-/// Refuses values that PostgreSQL combines into a CHAR of no fixed length.
-void checkCombined(String construct, List<Typed> values) {
-List<Type> types = values.stream().filter(one -> !one.isUnknown()).map(Typed::type).toList();
-if (isMixed(types) && types.getFirst().kind() == Kind.BPCHAR && binder.overrides(Convention.MIXED_STRINGS)) { throw refusal(construct + " with another type of string"); } }
+  /// Refuses values that PostgreSQL combines into a CHAR of no fixed length.
+  void checkCombined(String construct, List<Typed> values) {
+    List<Type> types = values.stream().filter(one -> !one.isUnknown()).map(Typed::type).toList();
+    if (isMixed(types)
+        && types.getFirst().kind() == Kind.BPCHAR
+        && binder.overrides(Convention.MIXED_STRINGS)) {
+      throw refusal(construct + " with another type of string");
+    }
+  }
 
-void checkArray(List<Typed> elements) { checkCombined("an array", elements); hasArray |= elements.stream().anyMatch(one -> one.stored() == Kind.BPCHAR); }
+  void checkArray(List<Typed> elements) {
+    checkCombined("an array", elements);
+    hasArray |= elements.stream().anyMatch(one -> one.stored() == Kind.BPCHAR);
+  }
 
-/// In a statement with parameters, the elements of every array lose their length.
-void checkParameters() {
-if (hasArray && !(binder.parameters.assumed().isEmpty() && binder.parameters.expected().isEmpty()) && binder.overrides(Convention.MIXED_STRINGS)) { throw refusal("an array of a statement with parameters"); } }
+  /// In a statement with parameters, the elements of every array lose their length.
+  void checkParameters() {
+    if (hasArray
+        && !(binder.parameters.assumed().isEmpty() && binder.parameters.expected().isEmpty())
+        && binder.overrides(Convention.MIXED_STRINGS)) {
+      throw refusal("an array of a statement with parameters");
+    }
+  }
 
-/// Whether the results of a CASE or COALESCE include a CHAR, and not all have its length.
-static boolean differInLength(List<Typed> values) {
-return values.stream().filter(one -> !one.isNull()).map(one -> one.stored() == Kind.BPCHAR ? one.type().precision() : one.literal().filter(text -> !text.endsWith(" ")).map(String::length).orElse(-1)).distinct().count() > 1 || values.stream().anyMatch(one -> one.kind() != one.stored()); }
+  /// Whether the results of a CASE or COALESCE include a CHAR, and not all have its length.
+  static boolean differInLength(List<Typed> values) {
+    return values.stream()
+                .filter(one -> !one.isNull())
+                .map(
+                    one ->
+                        one.stored() == Kind.BPCHAR
+                            ? one.type().precision()
+                            : one.literal()
+                                .filter(text -> !text.endsWith(" "))
+                                .map(String::length)
+                                .orElse(-1))
+                .distinct()
+                .count()
+            > 1
+        || values.stream().anyMatch(one -> one.kind() != one.stored());
+  }
 
-static SqlError refusal(String place) { return SqlError.unsupported("a CHAR(n) in " + place, "cast it to TEXT"); }
+  static SqlError refusal(String place) {
+    return SqlError.unsupported("a CHAR(n) in " + place, "cast it to TEXT");
+  }
 }

@@ -1,9 +1,8 @@
 package meridian.sql.bind;
 
-import java.util.function.IntFunction;
-
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import meridian.sql.lower.BoundQuery;
 import meridian.sql.lower.Field;
 import meridian.sql.lower.Place;
@@ -47,7 +46,9 @@ final class QuantifiedComparison {
             ? select
             : subquery.query();
     BoundQuery query = binder.queries.bind(unsorted, scope.repeated());
-    if (query.sql().has(Sql.Trait.VOLATILE) && (binder.isIn(Place.STATEMENT) || binder.overrides(Convention.REPEATED_VIEWS))) { query = binder.lowering.derive(query).selectAll();
+    if (query.sql().has(Sql.Trait.VOLATILE)
+        && (binder.isIn(Place.STATEMENT) || binder.overrides(Convention.REPEATED_VIEWS))) {
+      query = binder.lowering.derive(query).selectAll();
     }
     return Comparisons.OPERATORS.contains(operator)
         ? ofQuery(value, query, isFilter)
@@ -57,7 +58,8 @@ final class QuantifiedComparison {
   private Typed ofArray(Typed value, Typed given) {
     Type wanted = binder.coercion.resolved(value).type().array();
     Typed array =
-        given.isUnknown() || (!given.members().isEmpty() && !given.type().hasAddresses()) ? binder.coercion.implicit(given, wanted)
+        given.isUnknown() || (!given.members().isEmpty() && !given.type().hasAddresses())
+            ? binder.coercion.implicit(given, wanted)
             : given;
     if (!array.type().isArray()) {
       throw new SqlError("42809", "ANY and ALL need an array or a subquery");
@@ -70,7 +72,9 @@ final class QuantifiedComparison {
             ? binder.coercion.implicit(value, array.type().element())
             : binder.casts.unpadded(value);
     if (Comparisons.OPERATORS.contains(operator)
-        && sought.kind() != Kind.JSON && (!array.type().hasAddresses() || (Comparisons.isEquality(operator) && sought.type().equals(array.type().element())))
+        && sought.kind() != Kind.JSON
+        && (!array.type().hasAddresses()
+            || (Comparisons.isEquality(operator) && sought.type().equals(array.type().element())))
         && (sought.kind() != Kind.ENUM || Comparisons.isEquality(operator))
         && !array.type().element().isMixedInterval()) {
       return compared(
@@ -121,17 +125,25 @@ final class QuantifiedComparison {
     }
     boolean isEquality = Comparisons.isEquality(operator);
     var types = new ArrayList<Type>();
-    var sought = new ArrayList<Typed>(); IntFunction<List<Type>> pair = i -> List.of(fields.get(i).type(), given.fields().get(i).type());
+    var sought = new ArrayList<Typed>();
+    IntFunction<List<Type>> pair = i -> List.of(fields.get(i).type(), given.fields().get(i).type());
     for (int i = 0; i < fields.size(); i++) {
       binder.coercion.expectAlike(List.of(fields.get(i), given.fields().get(i).value()));
-      types.add(
-          binder.comparisons.comparedAs(pair.apply(i)));
-      sought.add(binder.comparisons.comparable(binder.paddedStrings.comparable(fields.get(i), pair.apply(i)), types.get(i), isEquality));
+      types.add(binder.comparisons.comparedAs(pair.apply(i)));
+      sought.add(
+          binder.comparisons.comparable(
+              binder.paddedStrings.comparable(fields.get(i), pair.apply(i)),
+              types.get(i),
+              isEquality));
     }
     BoundQuery query =
         given.map(
             (i, field) ->
-                field.with(binder.comparisons.comparable(binder.paddedStrings.comparable(field.value(), pair.apply(i)), types.get(i), isEquality)));
+                field.with(
+                    binder.comparisons.comparable(
+                        binder.paddedStrings.comparable(field.value(), pair.apply(i)),
+                        types.get(i),
+                        isEquality)));
     if (sought.size() == 1) {
       return compared(
           sought.getFirst(),

@@ -212,7 +212,8 @@ final class QueryBinder {
           values.stream().allMatch(Typed::isUnknown)
               ? Type.UNKNOWN
               : binder.coercion.unify(values).type();
-      binder.paddedStrings.checkCombined(operator, values); if (type.isMixedInterval() && !operator.equals("UNION ALL")) {
+      binder.paddedStrings.checkCombined(operator, values);
+      if (type.isMixedInterval() && !operator.equals("UNION ALL")) {
         // H2 would compare their texts.
         throw SqlError.unsupported(
             operator + " of intervals that may have both months and days",

@@ -120,11 +120,15 @@ final class Scope {
     return ownColumn(parts).or(() -> parent.flatMap(outer -> outer.column(parts)));
   }
 
-  Optional<Field> exactColumn(String name) { return findExactly(columns, name).or(() -> parent.flatMap(outer -> outer.exactColumn(name))); }
+  Optional<Field> exactColumn(String name) {
+    return findExactly(columns, name).or(() -> parent.flatMap(outer -> outer.exactColumn(name)));
+  }
 
-static Optional<Field> findExactly(List<Field> fields, String name) { return find(fields.stream().filter(field -> field.name().equals(name)).toList(), name); }
+  static Optional<Field> findExactly(List<Field> fields, String name) {
+    return find(fields.stream().filter(field -> field.name().equals(name)).toList(), name);
+  }
 
-Optional<Field> ownColumn(List<String> parts) {
+  Optional<Field> ownColumn(List<String> parts) {
     String name = parts.getLast();
     if (parts.size() == 1) {
       return find(columns, name).or(() -> find(ranges, Range::hidden, name));

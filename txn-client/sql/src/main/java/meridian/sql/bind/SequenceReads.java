@@ -1,11 +1,10 @@
 package meridian.sql.bind;
 
-import java.util.Set;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import meridian.sql.lower.Typed;
 import meridian.sql.syntax.Expr;
@@ -25,9 +24,9 @@ final class SequenceReads {
   private final List<Predicate<String>> calls = new ArrayList<>();
 
   /// The stored names of the sequences in calls of `nextval`.
-private final List<String> advanced = new ArrayList<>();
+  private final List<String> advanced = new ArrayList<>();
 
-SequenceReads(Binder binder) {
+  SequenceReads(Binder binder) {
     this.binder = binder;
   }
 
@@ -40,7 +39,11 @@ SequenceReads(Binder binder) {
               .map(
                   text ->
                       binder.environment.names().relation(Identifiers.parts(text, Profile.JDBC)));
-      if (function.equals("nextval")) { name.ifPresent(advanced::add); } else { calls.add(sequence -> name.map(sequence::equalsIgnoreCase).orElse(true)); }
+      if (function.equals("nextval")) {
+        name.ifPresent(advanced::add);
+      } else {
+        calls.add(sequence -> name.map(sequence::equalsIgnoreCase).orElse(true));
+      }
     }
   }
 
@@ -56,10 +59,14 @@ SequenceReads(Binder binder) {
             : insert.columns().stream()
                 .map(one -> one.parts().getLast().toLowerCase(Locale.ROOT))
                 .toList();
-    if (!listed.equals(all.stream().filter(listed::contains).toList()) && calls.stream().anyMatch(call -> advanced.stream().anyMatch(call))) {
-throw SqlError.unsupported("currval or lastval beside nextval in this INSERT", "list the columns in the table's order"); }
-boolean hasQuery = insert.source().filter(rows -> !(rows instanceof Query.Values)).isPresent();
-for (String column : all) {
+    if (!listed.equals(all.stream().filter(listed::contains).toList())
+        && calls.stream().anyMatch(call -> advanced.stream().anyMatch(call))) {
+      throw SqlError.unsupported(
+          "currval or lastval beside nextval in this INSERT",
+          "list the columns in the table's order");
+    }
+    boolean hasQuery = insert.source().filter(rows -> !(rows instanceof Query.Values)).isPresent();
+    for (String column : all) {
       int position = listed.indexOf(column);
       boolean isDefault =
           position < 0
@@ -69,8 +76,10 @@ for (String column : all) {
                           row ->
                               position < row.size() && row.get(position) instanceof Expr.Default));
       List<String> computedEarlier = isDefault ? listed : listed.subList(0, position);
-      boolean isLate = (isDefault && hasQuery) ||
-          computedEarlier.stream().anyMatch(other -> all.indexOf(other) > all.indexOf(column));
+      boolean isLate =
+          (isDefault && hasQuery)
+              || computedEarlier.stream()
+                  .anyMatch(other -> all.indexOf(other) > all.indexOf(column));
       if (isLate
           && calls.stream()
               .anyMatch(call -> binder.environment.names().drawsFrom(table, column, call))) {

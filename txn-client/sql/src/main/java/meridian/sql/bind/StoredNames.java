@@ -1,10 +1,9 @@
 package meridian.sql.bind;
 
-import meridian.sql.syntax.TypeName;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import meridian.sql.syntax.TypeName;
 
 /// Resolves the names of a statement, given as their dotted parts, to those under which H2 knows
 /// the objects.
@@ -42,12 +41,15 @@ public interface StoredNames {
   /// Whether a column's default is the next value of a sequence whose stored name passes a test.
   boolean drawsFrom(List<String> table, String column, Predicate<String> sequence);
 
-/// A domain's stored name, its base type as written, and its default in H2's syntax.
-record Domain(String name, String source, Optional<String> initial) {
-TypeName base() { return TypeName.builtIn(source); } }
+  /// A domain's stored name, its base type as written, and its default in H2's syntax.
+  record Domain(String name, String source, Optional<String> initial) {
+    TypeName base() {
+      return TypeName.builtIn(source);
+    }
+  }
 
-Optional<Domain> domain(List<String> name);
+  Optional<Domain> domain(List<String> name);
 
-/// Whether a relation is a view that can give other rows each time that it is read.
-boolean isVolatileView(List<String> name);
+  /// Whether a relation is a view that can give other rows each time that it is read.
+  boolean isVolatileView(List<String> name);
 }

@@ -1,9 +1,8 @@
 package meridian.sql.bind;
 
-import java.util.regex.Pattern;
-
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import meridian.sql.lower.H2Text;
 import meridian.sql.lower.Place;
 import meridian.sql.lower.Sql;
@@ -15,9 +14,10 @@ import meridian.sql.types.Type;
 /// The functions on strings that need more than a signature, and LIKE.
 final class TextCalls {
   /// The syntax that the frozen regular expressions of tables read differently.
-private static final Pattern RARE_REGEX = Pattern.compile("\\\\v|\\[([.=]).\\1]|\\[:[<>]|\\(\\?\\w*m");
+  private static final Pattern RARE_REGEX =
+      Pattern.compile("\\\\v|\\[([.=]).\\1]|\\[:[<>]|\\(\\?\\w*m");
 
-private final Binder binder;
+  private final Binder binder;
   private final String name;
   private final List<Typed> arguments;
   private final Typed first;
@@ -33,11 +33,18 @@ private final Binder binder;
 
   Optional<Typed> bind() {
     boolean isStatement = binder.isIn(Place.STATEMENT);
-    int count = arguments.size(); if (name.startsWith("concat") || name.equals("array_to_string")) { binder.dependsOnSession(name); }
+    int count = arguments.size();
+    if (name.startsWith("concat") || name.equals("array_to_string")) {
+      binder.dependsOnSession(name);
+    }
     return Optional.ofNullable(
         switch (name) {
           case "~~", "~~*" -> count > 1 ? like(name.endsWith("*")) : null;
-          case "regexp_like", "regexp_replace", "regexp_substr" -> versioned(binder.isIn(Place.TABLE) && dependsOnRegexRules() && binder.overrides(Convention.REGULAR_EXPRESSIONS));
+          case "regexp_like", "regexp_replace", "regexp_substr" ->
+              versioned(
+                  binder.isIn(Place.TABLE)
+                      && dependsOnRegexRules()
+                      && binder.overrides(Convention.REGULAR_EXPRESSIONS));
           case "concat" ->
               Typed.of(Type.TEXT, count == 1 ? "CONCAT(#, '')" : "CONCAT(#)", outputs());
           case "concat_ws" ->
@@ -53,9 +60,16 @@ private final Binder binder;
                       first);
           case "format" -> binder.library(name, Type.TEXT, outputs());
           case "quote_ident" ->
-              binder.overrides(Convention.QUOTED_NAMES) ? binder.library(name, Type.TEXT, outputs()) : null;
+              binder.overrides(Convention.QUOTED_NAMES)
+                  ? binder.library(name, Type.TEXT, outputs())
+                  : null;
           case "array_to_string" ->
-              first.type().isArray() && count > 1 && (isStatement || binder.followsPostgres() || (!first.type().element().stored().isText() && binder.overrides(Convention.TEXT_FORMS)))
+              first.type().isArray()
+                      && count > 1
+                      && (isStatement
+                          || binder.followsPostgres()
+                          || (!first.type().element().stored().isText()
+                              && binder.overrides(Convention.TEXT_FORMS)))
                   ? binder.library(name, Type.TEXT, arguments)
                   : null;
           case "octet_length", "bit_length" ->
@@ -91,14 +105,23 @@ private final Binder binder;
 
   /// Calls a function that has a frozen variant for the definitions of tables.
   ///
-/// @param isExact whether a table gets the function of queries instead
-Typed versioned(boolean isExact) {
-Typed call = binder.calls.ofH2((binder.isIn(Place.TABLE) ? "meridian_stored_" : "") + name, arguments);
-return isExact && binder.isIn(Place.TABLE) ? binder.library(name, call.type(), arguments) : call; }
+  /// @param isExact whether a table gets the function of queries instead
+  Typed versioned(boolean isExact) {
+    Typed call =
+        binder.calls.ofH2((binder.isIn(Place.TABLE) ? "meridian_stored_" : "") + name, arguments);
+    return isExact && binder.isIn(Place.TABLE)
+        ? binder.library(name, call.type(), arguments)
+        : call;
+  }
 
-private boolean dependsOnRegexRules() {
-String pattern = arguments.stream().skip(1).findFirst().flatMap(Typed::literal).orElse("(?m)");
-return RARE_REGEX.matcher(pattern).find() || (pattern.contains("|") && !name.endsWith("like")) || arguments.stream().skip(name.endsWith("replace") ? 3 : 2).anyMatch(option -> !option.literal().orElse("n").matches("[gic]*")); }
+  private boolean dependsOnRegexRules() {
+    String pattern = arguments.stream().skip(1).findFirst().flatMap(Typed::literal).orElse("(?m)");
+    return RARE_REGEX.matcher(pattern).find()
+        || (pattern.contains("|") && !name.endsWith("like"))
+        || arguments.stream()
+            .skip(name.endsWith("replace") ? 3 : 2)
+            .anyMatch(option -> !option.literal().orElse("n").matches("[gic]*"));
+  }
 
   private Typed trim(String function) {
     if (first.kind() == Kind.BYTEA && binder.isGateway()) {
@@ -155,11 +178,16 @@ return RARE_REGEX.matcher(pattern).find() || (pattern.contains("|") && !name.end
     // and it would evaluate a subquery while it plans.
     boolean mayUseIndex =
         text.isColumn()
-            && !ignoresCase && (binder.isIn(Place.STATEMENT) || (binder.isIn(Place.VIEW) && pattern.literal().isPresent()))
+            && !ignoresCase
+            && (binder.isIn(Place.STATEMENT)
+                || (binder.isIn(Place.VIEW) && pattern.literal().isPresent()))
             && !pattern.has(Sql.Trait.SUBQUERY)
             && !pattern.has(Sql.Trait.VOLATILE)
             && !pattern.has(Sql.Trait.COLUMN);
-    if ((binder.isIn(Place.STATEMENT) || (pattern.literal().orElse("_").contains("_") && binder.overrides(Convention.CODE_UNITS))) && (!mayUseIndex
+    if ((binder.isIn(Place.STATEMENT)
+            || (pattern.literal().orElse("_").contains("_")
+                && binder.overrides(Convention.CODE_UNITS)))
+        && (!mayUseIndex
             || pattern
                 .literal()
                 .map(known -> known.contains("_"))

@@ -1,13 +1,12 @@
 package meridian.sql.bind;
 
-import java.util.stream.Stream;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import meridian.sql.lower.BoundQuery;
 import meridian.sql.lower.Field;
 import meridian.sql.lower.H2Text;
@@ -38,7 +37,7 @@ final class UtilityBinder {
 
   private static final Pattern REQUIRES_VALUE = Pattern.compile("(?i)\\b(NOT NULL|PRIMARY KEY)\\b");
 
-private final Binder binder;
+  private final Binder binder;
   private final Statement.Utility statement;
   private final Scope scope = Scope.outermost().repeated();
   private final StoredNames names;
@@ -73,14 +72,19 @@ private final Binder binder;
         && names.enumType(type.parts()).isEmpty()) {
       throw SqlError.unsupported("a column of type " + type.name(), "use text or jsonb");
     }
-    return new BoundDefinition.Declared(column, binder.casts.resolve(type), binder.domains.find(type));
+    return new BoundDefinition.Declared(
+        column, binder.casts.resolve(type), binder.domains.find(type));
   }
 
   Sql bind() {
     if (!statement.subject().isEmpty()
         && statement.parts().stream()
             .anyMatch(
-                part -> part instanceof Statement.Stored || part instanceof Statement.Evaluated || part instanceof Statement.ColumnType)) { addColumns();
+                part ->
+                    part instanceof Statement.Stored
+                        || part instanceof Statement.Evaluated
+                        || part instanceof Statement.ColumnType)) {
+      addColumns();
     }
     // The action renames an index or a sequence, and changes the letter case of a name.
     boolean renamesOther =
@@ -94,9 +98,18 @@ private final Binder binder;
         renamesOther
             ? Sql.empty()
             : Sql.join(" ", statement.parts().stream().map(this::part).toList());
-    Optional<BoundDefinition.Domain> domain = statement.actions().stream().filter(SchemaAction.CreateDomain.class::isInstance).findFirst().map(action -> binder.domains.define((SchemaAction.CreateDomain) action));
-List<String> warnings = Stream.concat(statement.warnings().stream(), binder.kept.stream().map(Convention::warning)).toList();
-binder.definition = Optional.of(new BoundDefinition(statement, subject, declared, result, queryText, index, domain, warnings));
+    Optional<BoundDefinition.Domain> domain =
+        statement.actions().stream()
+            .filter(SchemaAction.CreateDomain.class::isInstance)
+            .findFirst()
+            .map(action -> binder.domains.define((SchemaAction.CreateDomain) action));
+    List<String> warnings =
+        Stream.concat(statement.warnings().stream(), binder.kept.stream().map(Convention::warning))
+            .toList();
+    binder.definition =
+        Optional.of(
+            new BoundDefinition(
+                statement, subject, declared, result, queryText, index, domain, warnings));
     return sql;
   }
 
@@ -125,30 +138,79 @@ binder.definition = Optional.of(new BoundDefinition(statement, subject, declared
     };
   }
 
-  /// Returns the clause that applies a domain or a network type where the statement gives the column no value.
-private Sql impliedClause(Statement.ColumnType column) {
-Optional<String> name = Optional.of(column.column());
-if (statement.parts().stream().anyMatch(part -> (part instanceof Statement.Stored stored && stored.column().equals(name)) || part instanceof Statement.Evaluated)) { return Sql.empty(); }
-if (!column.isNew()) {
-return Scope.find(scope.columns, column.column()).map(Field::value).flatMap(old -> declaration(name).filter(one -> one.type().enumName().isEmpty()).map(any -> converted(old, name)).filter(next -> !next.equals(old))).map(next -> Sql.of(" USING #", next)).orElse(Sql.empty()); }
-Optional<StoredNames.Domain> domain = binder.domains.find(column.type());
-Optional<String> initial = domain.flatMap(StoredNames.Domain::initial);
-if (initial.isPresent()) { return Sql.of(" DEFAULT (#)", forExistingRows(Typed.of(Type.OTHER, "#", initial.get()), name)); }
-return !statement.createsSubject() && !hasWords(REQUIRES_VALUE) && domain.filter(binder.domains::refusesNull).isPresent() ? Sql.of(" NOT NULL") : Sql.empty(); }
+  /// Returns the clause that applies a domain or a network type where the statement gives the
+  /// column no value.
+  private Sql impliedClause(Statement.ColumnType column) {
+    Optional<String> name = Optional.of(column.column());
+    if (statement.parts().stream()
+        .anyMatch(
+            part ->
+                (part instanceof Statement.Stored stored && stored.column().equals(name))
+                    || part instanceof Statement.Evaluated)) {
+      return Sql.empty();
+    }
+    if (!column.isNew()) {
+      return Scope.find(scope.columns, column.column())
+          .map(Field::value)
+          .flatMap(
+              old ->
+                  declaration(name)
+                      .filter(one -> one.type().enumName().isEmpty())
+                      .map(any -> converted(old, name))
+                      .filter(next -> !next.equals(old)))
+          .map(next -> Sql.of(" USING #", next))
+          .orElse(Sql.empty());
+    }
+    Optional<StoredNames.Domain> domain = binder.domains.find(column.type());
+    Optional<String> initial = domain.flatMap(StoredNames.Domain::initial);
+    if (initial.isPresent()) {
+      return Sql.of(
+          " DEFAULT (#)", forExistingRows(Typed.of(Type.OTHER, "#", initial.get()), name));
+    }
+    return !statement.createsSubject()
+            && !hasWords(REQUIRES_VALUE)
+            && domain.filter(binder.domains::refusesNull).isPresent()
+        ? Sql.of(" NOT NULL")
+        : Sql.empty();
+  }
 
-private boolean hasWords(Pattern words) { return statement.parts().stream().anyMatch(part -> part instanceof Statement.Words(String text) && words.matcher(text).find()); }
+  private boolean hasWords(Pattern words) {
+    return statement.parts().stream()
+        .anyMatch(
+            part -> part instanceof Statement.Words(String text) && words.matcher(text).find());
+  }
 
-private Optional<BoundDefinition.Declared> declaration(Optional<String> column) { return declared.stream().filter(one -> column.equals(Optional.of(one.written().column()))).findFirst(); }
+  private Optional<BoundDefinition.Declared> declaration(Optional<String> column) {
+    return declared.stream()
+        .filter(one -> column.equals(Optional.of(one.written().column())))
+        .findFirst();
+  }
 
-/// Converts a value to a column's new type, where H2 does not know the old or the new one.
-private Typed converted(Typed value, Optional<String> column) {
-return forExistingRows(declaration(column).map(BoundDefinition.Declared::type).map(type -> type.isCheckedText() ? binder.casts.convert(value, type) : value.kind() == Kind.INET ? binder.casts.text(value) : value).orElse(value), column); }
+  /// Converts a value to a column's new type, where H2 does not know the old or the new one.
+  private Typed converted(Typed value, Optional<String> column) {
+    return forExistingRows(
+        declaration(column)
+            .map(BoundDefinition.Declared::type)
+            .map(
+                type ->
+                    type.isCheckedText()
+                        ? binder.casts.convert(value, type)
+                        : value.kind() == Kind.INET ? binder.casts.text(value) : value)
+            .orElse(value),
+        column);
+  }
 
-/// Checks the value that ALTER TABLE gives to a column of a domain. The table checks only those of later statements.
-private Typed forExistingRows(Typed value, Optional<String> column) {
-return declaration(column).filter(any -> !statement.createsSubject()).flatMap(BoundDefinition.Declared::domain).map(domain -> binder.domains.checked(value, domain)).orElse(value); }
+  /// Checks the value that ALTER TABLE gives to a column of a domain. The table checks only those
+  /// of later statements.
+  private Typed forExistingRows(Typed value, Optional<String> column) {
+    return declaration(column)
+        .filter(any -> !statement.createsSubject())
+        .flatMap(BoundDefinition.Declared::domain)
+        .map(domain -> binder.domains.checked(value, domain))
+        .orElse(value);
+  }
 
-private Sql index(Statement.Index written) {
+  private Sql index(Statement.Index written) {
     Statement.IndexKeys keys = written.keys();
     // Through JDBC, H2 names a plain index of the default schema.
     Optional<String> name =
@@ -222,7 +284,8 @@ private Sql index(Statement.Index written) {
       case Statement.Index written -> index(written);
       case Statement.Stored stored -> {
         binder.lowering.setPlace(Place.TABLE);
-        binder.isGenerating = stored.isGenerated(); yield Sql.of("(#)", forExistingRows(stored(stored), stored.column()));
+        binder.isGenerating = stored.isGenerated();
+        yield Sql.of("(#)", forExistingRows(stored(stored), stored.column()));
       }
       case Statement.Evaluated(Expr value, Optional<String> column) -> {
         binder.lowering.setPlace(Place.STATEMENT);
@@ -248,7 +311,8 @@ private Sql index(Statement.Index written) {
   private Sql body(Statement.Body body) {
     binder.lowering.setPlace(body.isView() ? Place.VIEW : Place.STATEMENT);
     BoundQuery query = binder.queries.typed(body.query(), Scope.outermost());
-    if (binder.lowering.operators().stream().anyMatch(one -> one.rows() instanceof Operator.Step) && hasWords(SKIPS_QUERY)) {
+    if (binder.lowering.operators().stream().anyMatch(one -> one.rows() instanceof Operator.Step)
+        && hasWords(SKIPS_QUERY)) {
       // The change would run even if no table received its rows.
       throw SqlError.unsupported(
           "a change within WITH under IF NOT EXISTS or WITH NO DATA",
@@ -261,7 +325,8 @@ private Sql index(Statement.Index written) {
     }
     if (declared.stream().anyMatch(one -> one.type().isCheckedText() || one.domain().isPresent())) {
       throw SqlError.unsupported(
-          "an enum, a domain or a network type in the column list of CREATE TABLE AS", "cast in the query");
+          "an enum, a domain or a network type in the column list of CREATE TABLE AS",
+          "cast in the query");
     }
     result = query.fields().stream().map(Field::type).toList();
     List<String> labels = Field.distinctNames(Field.names(query.fields()));
@@ -269,7 +334,10 @@ private Sql index(Statement.Index written) {
         .map(
             (i, field) -> {
               Typed value = binder.casts.unpadded(field.value());
-              Type column = result.get(i); if (body.isView() && !value.equals(field.value())) { throw PaddedStrings.refusal("a view's column whose values have different lengths"); }
+              Type column = result.get(i);
+              if (body.isView() && !value.equals(field.value())) {
+                throw PaddedStrings.refusal("a view's column whose values have different lengths");
+              }
               boolean hidesFraction =
                   binder.isGateway()
                       && column.kind() == Kind.NUMERIC
@@ -309,6 +377,9 @@ private Sql index(Statement.Index written) {
             .flatMap(name -> Scope.find(scope.columns, name))
             .map(Field::type)
             .orElse(Type.UNKNOWN);
-    if (value.has(Sql.Trait.VOLATILE) || value.has(Sql.Trait.STABLE)) { binder.dependsOnSession("a function"); }
-return binder.coercion.stored(value, type); }
+    if (value.has(Sql.Trait.VOLATILE) || value.has(Sql.Trait.STABLE)) {
+      binder.dependsOnSession("a function");
+    }
+    return binder.coercion.stored(value, type);
+  }
 }

@@ -54,8 +54,14 @@ final class WithBinder {
           });
     }
     for (Query.Named named : queries) {
-      try { if (binder.hasPostgresConventions() && scope.query(named.name()).isPresent() && !scope.hasQueryExactly(named.name())) {
-throw SqlError.unsupported("a WITH query whose name differs from another only in letter case", "rename " + named.name()); }
+      try {
+        if (binder.hasPostgresConventions()
+            && scope.query(named.name()).isPresent()
+            && !scope.hasQueryExactly(named.name())) {
+          throw SqlError.unsupported(
+              "a WITH query whose name differs from another only in letter case",
+              "rename " + named.name());
+        }
         scope.queries.put(
             named.name(),
             named.body() instanceof Statement.Read(Query query)

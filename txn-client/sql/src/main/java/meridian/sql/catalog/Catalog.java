@@ -1,11 +1,10 @@
 package meridian.sql.catalog;
 
-import java.util.Locale;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -103,12 +102,17 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
     return find(Definition.EnumType.class, name);
   }
 
-  public Optional<Definition.UserType> userType(String name) { return find(Definition.UserType.class, name); }
+  public Optional<Definition.UserType> userType(String name) {
+    return find(Definition.UserType.class, name);
+  }
 
-/// By itself, `equalsIgnoreCase` would let a type with a dotless i in its name hide `bigint`.
-private static boolean areSameName(String one, String other) { return one.equalsIgnoreCase(other) && one.toLowerCase(Locale.ROOT).equals(other.toLowerCase(Locale.ROOT)); }
+  /// By itself, `equalsIgnoreCase` would let a type with a dotless i in its name hide `bigint`.
+  private static boolean areSameName(String one, String other) {
+    return one.equalsIgnoreCase(other)
+        && one.toLowerCase(Locale.ROOT).equals(other.toLowerCase(Locale.ROOT));
+  }
 
-/// Returns the exact name of a schema, if it exists.
+  /// Returns the exact name of a schema, if it exists.
   public Optional<String> schema(String name) {
     return QualifiedName.isDefault(name)
         ? Optional.of(QualifiedName.DEFAULT_SCHEMA)

@@ -1,15 +1,15 @@
 package meridian.sql.catalog;
 
-import meridian.sql.types.Kind;
-
 import java.util.List;
 import java.util.Optional;
 
 /// What the user has declared about a column, beyond what H2 keeps.
 ///
 /// @param type the type as written through a gateway, such as `varchar` or `bigserial`; `[]` if a
-///   query gives an array of enums; for a domain, its base type; always `inet` or `cidr` for these; otherwise empty
-/// @param userType the stored name of the enum or domain to which its values, or their elements, belong
+///   query gives an array of enums; for a domain, its base type; always `inet` or `cidr` for these;
+///   otherwise empty
+/// @param userType the stored name of the enum or domain to which its values, or their elements,
+///   belong
 /// @param ownedSequences the numbers of the sequences that are dropped with it (OWNED BY)
 public record ColumnDeclaration(String type, Optional<String> userType, List<Long> ownedSequences) {
   public static final ColumnDeclaration NONE =
@@ -31,6 +31,12 @@ public record ColumnDeclaration(String type, Optional<String> userType, List<Lon
     return new ColumnDeclaration(type, userType, sequences);
   }
 
-/// The type of its values, or their elements, if they are network addresses.
-public Optional<Kind> network() { return switch (type) { case "inet", "inet[]" -> Optional.of(Kind.INET); case "cidr", "cidr[]" -> Optional.of(Kind.CIDR); default -> Optional.empty(); }; }
+  /// The type of its values, or their elements, if they are network addresses.
+  public Optional<String> network() {
+    return switch (type) {
+      case "inet", "inet[]" -> Optional.of("INET");
+      case "cidr", "cidr[]" -> Optional.of("CIDR");
+      default -> Optional.empty();
+    };
+  }
 }

@@ -1,11 +1,10 @@
 package meridian.sql.catalog;
 
-import java.util.Optional;
-
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.model.KeyRange;
@@ -88,35 +87,49 @@ public sealed interface Definition {
   /// The record of a CREATE EXTENSION. Its functions are built in.
   record Extension(long number, String name, String schema) implements Auxiliary {}
 
-/// An enum, with its labels in sort order. Rows and indexes store the labels as text.
-record EnumType(long number, String name, List<String> labels) implements UserType {
-public EnumType { labels = List.copyOf(labels); }
+  /// An enum, with its labels in sort order. Rows and indexes store the labels as text.
+  record EnumType(long number, String name, List<String> labels) implements UserType {
+    public EnumType {
+      labels = List.copyOf(labels);
+    }
 
-@Override public UserType identified(long otherNumber, String otherName) { return new EnumType(otherNumber, otherName, labels); } }
+    @Override
+    public UserType identified(long otherNumber, String otherName) {
+      return new EnumType(otherNumber, otherName, labels);
+    }
+  }
 
-/// A domain. Its columns have its base type, and a copy of its default.
-///
-/// @param type the base type, in the form of [ColumnDefinition#type]
-/// @param source the base type as written
-record Domain(long number, String name, String type, String source, boolean isNullable, Optional<IndexExpressions.Term> initial, List<Check> checks) implements UserType {
-/// A check, whose SQL reads the value as `?1`.
-public record Check(String name, IndexExpressions.Term condition) {}
+  /// A domain. Its columns have its base type, and a copy of its default.
+  ///
+  /// @param type the base type, in the form of [ColumnDefinition#type]
+  /// @param source the base type as written
+  record Domain(
+      long number,
+      String name,
+      String type,
+      String source,
+      boolean isNullable,
+      Optional<IndexExpressions.Term> initial,
+      List<Check> checks)
+      implements UserType {
+    /// A check, whose SQL reads the value as `?1`.
+    public record Check(String name, IndexExpressions.Term condition) {}
 
-@Override public UserType identified(long otherNumber, String otherName) { return new Domain(otherNumber, otherName, type, source, isNullable, initial, checks); } }
+    @Override
+    public UserType identified(long otherNumber, String otherName) {
+      return new Domain(otherNumber, otherName, type, source, isNullable, initial, checks);
+    }
+  }
 
-/// An enum or a domain. They share one namespace.
-sealed interface UserType extends Auxiliary {
-    Pattern CALL =
-        Pattern.compile("MERIDIAN_(?:ENUM\\w*|DOMAIN)\\((U&)?('(?:[^']|'')*+')");
+  /// An enum or a domain. They share one namespace.
+  sealed interface UserType extends Auxiliary {
+    Pattern CALL = Pattern.compile("MERIDIAN_(?:ENUM\\w*|DOMAIN)\\((U&)?('(?:[^']|'')*+')");
 
-    Pattern ESCAPE =
-        Pattern.compile("\\\\(?:\\\\|(\\+\\p{XDigit}{6}|\\p{XDigit}{4}))");
-
-    
+    Pattern ESCAPE = Pattern.compile("\\\\(?:\\\\|(\\+\\p{XDigit}{6}|\\p{XDigit}{4}))");
 
     UserType identified(long otherNumber, String otherName);
 
-static boolean isAnyUsedIn(String storedSql) {
+    static boolean isAnyUsedIn(String storedSql) {
       return storedSql.contains("MERIDIAN_") && CALL.matcher(storedSql).find();
     }
 

@@ -33,7 +33,8 @@ final class DefinitionCodec {
   private static final int DROPPED = 4;
   private static final int SCHEMA = 5;
   private static final int ENUM = 6;
-  private static final int EXTENSION = 7; private static final int DOMAIN = 8;
+  private static final int EXTENSION = 7;
+  private static final int DOMAIN = 8;
 
   private static final int NOTHING = 0;
   private static final int DEFAULT = 1;
@@ -65,10 +66,17 @@ final class DefinitionCodec {
         writeAll(out, type.labels(), out::text);
       }
 
-      case Definition.Domain domain -> { out.text("type " + domain.name()).integer(DOMAIN).text(domain.name()).text(domain.type()).text(domain.source()).bool(domain.isNullable());
-domain.initial().ifPresentOrElse(term -> write(out, term), out::nullValue);
-writeAll(out, domain.checks(), check -> write(out.text(check.name()), check.condition())); }
-case TableDefinition table -> write(out, table, needsLastFormat);
+      case Definition.Domain domain -> {
+        out.text("type " + domain.name())
+            .integer(DOMAIN)
+            .text(domain.name())
+            .text(domain.type())
+            .text(domain.source())
+            .bool(domain.isNullable());
+        domain.initial().ifPresentOrElse(term -> write(out, term), out::nullValue);
+        writeAll(out, domain.checks(), check -> write(out.text(check.name()), check.condition()));
+      }
+      case TableDefinition table -> write(out, table, needsLastFormat);
       case ViewDefinition view -> {
         out.text(view.name()).integer(VIEW);
         writeAll(out, view.columns(), out::text);
@@ -131,9 +139,11 @@ case TableDefinition table -> write(out, table, needsLastFormat);
     writeAll(out, index.classes(), out::text);
   }
 
-  private static void write(TupleWriter out, IndexExpressions.Term term) { out.text(term.sql()).text(term.source()); }
+  private static void write(TupleWriter out, IndexExpressions.Term term) {
+    out.text(term.sql()).text(term.source());
+  }
 
-private static void write(TupleWriter out, ColumnDeclaration column) {
+  private static void write(TupleWriter out, ColumnDeclaration column) {
     out.text(column.type());
     column.userType().ifPresentOrElse(out::text, out::nullValue);
     writeAll(out, column.ownedSequences(), out::integer);
@@ -197,7 +207,16 @@ private static void write(TupleWriter out, ColumnDeclaration column) {
           case TABLE -> table(in, number, name, format > 1);
           case SCHEMA -> new Definition.Schema(number, in.text());
           case ENUM -> new Definition.EnumType(number, in.text(), readAll(in, in::text));
-          case DOMAIN -> new Definition.Domain(number, in.text(), in.text(), in.text(), in.bool(), in.skipIfNull() ? Optional.empty() : Optional.of(term(in)), readAll(in, () -> new Definition.Domain.Check(in.text(), term(in)))); case EXTENSION -> new Definition.Extension(number, in.text(), in.text());
+          case DOMAIN ->
+              new Definition.Domain(
+                  number,
+                  in.text(),
+                  in.text(),
+                  in.text(),
+                  in.bool(),
+                  in.skipIfNull() ? Optional.empty() : Optional.of(term(in)),
+                  readAll(in, () -> new Definition.Domain.Check(in.text(), term(in))));
+          case EXTENSION -> new Definition.Extension(number, in.text(), in.text());
           case VIEW ->
               new ViewDefinition(
                   number,
@@ -237,9 +256,11 @@ private static void write(TupleWriter out, ColumnDeclaration column) {
         : definition;
   }
 
-  private static IndexExpressions.Term term(TupleReader in) { return new IndexExpressions.Term(in.text(), in.text()); }
+  private static IndexExpressions.Term term(TupleReader in) {
+    return new IndexExpressions.Term(in.text(), in.text());
+  }
 
-private static IndexExpressions expressions(TupleReader in) {
+  private static IndexExpressions expressions(TupleReader in) {
     Supplier<IndexExpressions.Term> term = () -> term(in);
     return new IndexExpressions(
         readAll(in, term),

@@ -138,20 +138,18 @@ public final class RestoredTable {
   }
 
   /// An enum must have the saved labels in their order, and a domain must be the same.
-private static boolean accepts(Definition.UserType live, Definition.UserType saved) {
-return live instanceof Definition.EnumType now && saved instanceof Definition.EnumType then ? now.labels().stream().filter(then.labels()::contains).toList().equals(then.labels()) : live.identified(saved.number(), saved.name()).equals(saved); }
+  private static boolean accepts(Definition.UserType live, Definition.UserType saved) {
+    return live instanceof Definition.EnumType now && saved instanceof Definition.EnumType then
+        ? now.labels().stream().filter(then.labels()::contains).toList().equals(then.labels())
+        : live.identified(saved.number(), saved.name()).equals(saved);
+  }
 
-/// Returns a type of the table that exists in `target`, but may not fit its rows.
+  /// Returns a type of the table that exists in `target`, but may not fit its rows.
   public Optional<Definition.UserType> conflictingType(Catalog target) {
     return types().stream()
         .filter(
             saved ->
-                target
-                    .userType(saved.name())
-                    .filter(
-                        live ->
-                            !accepts(live, saved))
-                    .isPresent())
+                target.userType(saved.name()).filter(live -> !accepts(live, saved)).isPresent())
         .findFirst();
   }
 
@@ -163,8 +161,7 @@ return live instanceof Definition.EnumType now && saved instanceof Definition.En
     for (Definition.UserType type : types()) {
       names.add(type.name());
       if (next.userType(type.name()).isEmpty()) {
-        next =
-            next.with(type.identified(next.numberLast() + 1, type.name()));
+        next = next.with(type.identified(next.numberLast() + 1, type.name()));
       }
     }
     for (String stored : names) {

@@ -26,9 +26,11 @@ public record SearchPath(Catalog catalog, List<String> schemas, LetterCase lette
   }
 
   /// Whether the session has `meridian.conventions = postgres`, which alone requires exact names.
-public boolean hasPostgresConventions() { return letterCase == LetterCase.REQUIRED; }
+  public boolean hasPostgresConventions() {
+    return letterCase == LetterCase.REQUIRED;
+  }
 
-public List<String> existing() {
+  public List<String> existing() {
     return schemas.stream().flatMap(name -> catalog.schema(name).stream()).distinct().toList();
   }
 

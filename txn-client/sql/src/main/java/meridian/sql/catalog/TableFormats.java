@@ -61,7 +61,8 @@ MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_DOMAIN"""
 
   private static boolean needsSecond(TableDefinition table) {
     for (ColumnDefinition column : table.columns()) {
-      if (column.isArray() || column.declared().network().isPresent()
+      if (column.isArray()
+          || column.declared().network().isPresent()
           || column.declared().userType().isPresent()
           || (column.type().startsWith("DECFLOAT")
               && Loops.any(table.indexes(), index -> index.places().contains(column.place())))) {

@@ -1,11 +1,5 @@
 package meridian.sql.define;
 
-import meridian.sql.bind.BoundDefinition;
-
-import meridian.sql.catalog.IndexExpressions;
-
-import meridian.sql.catalog.Definition.UserType;
-
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,12 +10,15 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import meridian.sql.bind.BoundDefinition;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDeclaration;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Definition.EnumType;
+import meridian.sql.catalog.Definition.UserType;
+import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
@@ -54,7 +51,8 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
           catalog.with(
               checked(
                   number, freeTypeName(change.names().created(create.type())), create.labels()));
-      case SchemaAction.CreateDomain create -> catalog.with(domain(number, create)); case SchemaAction.AddLabel add -> addLabel(change.names().requireEnum(add.type()), add);
+      case SchemaAction.CreateDomain create -> catalog.with(domain(number, create));
+      case SchemaAction.AddLabel add -> addLabel(change.names().requireEnum(add.type()), add);
       case SchemaAction.RenameLabel rename ->
           renameLabel(change.names().requireEnum(rename.type()), rename.from(), rename.to());
       case SchemaAction.RenameType rename ->
@@ -156,15 +154,42 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
   }
 
   private Definition.Domain domain(long number, SchemaAction.CreateDomain create) {
-BoundDefinition.Domain bound = change.bound().domain().orElseThrow();
-var names = new HashSet<String>(); var checks = new ArrayList<Definition.Domain.Check>();
-for (SchemaAction.DomainCheck check : create.checks()) {
-String name = check.name().or(() -> Stream.iterate(0, i -> i + 1).map(i -> create.name().getLast() + "_check" + (i == 0 ? "" : i)).filter(one -> !names.contains(one)).findFirst()).orElseThrow();
-if (!names.add(name)) { throw exists("42710", "constraint", name); }
-checks.add(new Definition.Domain.Check(name, new IndexExpressions.Term(bound.checks().get(checks.size()), check.condition().source()))); }
-return new Definition.Domain(number, freeTypeName(change.names().created(create.name())), bound.type(), create.source().replace("pg_catalog.", "").replace("\"", ""), create.isNullable(), create.initial().map(term -> new IndexExpressions.Term(bound.initial().orElseThrow(), term.source())), checks); }
+    BoundDefinition.Domain bound = change.bound().domain().orElseThrow();
+    var names = new HashSet<String>();
+    var checks = new ArrayList<Definition.Domain.Check>();
+    for (SchemaAction.DomainCheck check : create.checks()) {
+      String name =
+          check
+              .name()
+              .or(
+                  () ->
+                      Stream.iterate(0, i -> i + 1)
+                          .map(i -> create.name().getLast() + "_check" + (i == 0 ? "" : i))
+                          .filter(one -> !names.contains(one))
+                          .findFirst())
+              .orElseThrow();
+      if (!names.add(name)) {
+        throw exists("42710", "constraint", name);
+      }
+      checks.add(
+          new Definition.Domain.Check(
+              name,
+              new IndexExpressions.Term(
+                  bound.checks().get(checks.size()), check.condition().source())));
+    }
+    return new Definition.Domain(
+        number,
+        freeTypeName(change.names().created(create.name())),
+        bound.type(),
+        create.source().replace("pg_catalog.", "").replace("\"", ""),
+        create.isNullable(),
+        create
+            .initial()
+            .map(term -> new IndexExpressions.Term(bound.initial().orElseThrow(), term.source())),
+        checks);
+  }
 
-private static int position(EnumType type, String label) {
+  private static int position(EnumType type, String label) {
     if (!type.labels().contains(label)) {
       throw new SqlError("22023", '"' + label + "\" is not an existing enum label");
     }

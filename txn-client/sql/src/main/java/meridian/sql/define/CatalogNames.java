@@ -1,31 +1,29 @@
 package meridian.sql.define;
 
-import java.util.regex.Pattern;
-
-import java.util.Set;
-
 import java.util.HashSet;
-
-import meridian.sql.catalog.ViewDefinition;
-
-import meridian.sql.catalog.IndexExpressions;
-
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import meridian.sql.bind.StoredNames;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.DistinctNames;
+import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.dialect.ConstraintNames;
 import meridian.sql.syntax.SqlError;
 
 /// Resolves a statement's names in a catalog.
-public record CatalogNames(SearchPath path) implements StoredNames { private static final Pattern VOLATILE_CALL = Pattern.compile("\\b(RAND|RANDOM_UUID|SECURE_RAND|CLOCK_TIMESTAMP|NEXTVAL)\\(|NEXT VALUE FOR");
+public record CatalogNames(SearchPath path) implements StoredNames {
+  private static final Pattern VOLATILE_CALL =
+      Pattern.compile(
+          "\\b(RAND|RANDOM_UUID|SECURE_RAND|CLOCK_TIMESTAMP|NEXTVAL)\\(|NEXT VALUE FOR");
 
   @Override
   public List<String> schemas() {
@@ -92,19 +90,42 @@ public record CatalogNames(SearchPath path) implements StoredNames { private sta
 
   @Override
   public Optional<EnumLabels> enumType(List<String> name) {
-    return path.userType(name).orElse(null) instanceof Definition.EnumType type ? Optional.of(new EnumLabels(type.name(), type.labels())) : Optional.empty(); }
+    return path.userType(name).orElse(null) instanceof Definition.EnumType type
+        ? Optional.of(new EnumLabels(type.name(), type.labels()))
+        : Optional.empty();
+  }
 
-@Override public Optional<StoredNames.Domain> domain(List<String> name) {
-return path.userType(name).orElse(null) instanceof Definition.Domain domain ? Optional.of(new StoredNames.Domain(domain.name(), domain.source(), domain.initial().map(IndexExpressions.Term::sql))) : Optional.empty(); }
+  @Override
+  public Optional<StoredNames.Domain> domain(List<String> name) {
+    return path.userType(name).orElse(null) instanceof Definition.Domain domain
+        ? Optional.of(
+            new StoredNames.Domain(
+                domain.name(), domain.source(), domain.initial().map(IndexExpressions.Term::sql)))
+        : Optional.empty();
+  }
 
-@Override public boolean isVolatileView(List<String> name) { return path.catalog().named(relation(name)).orElse(null) instanceof ViewDefinition view && isVolatile(view, new HashSet<>()); }
+  @Override
+  public boolean isVolatileView(List<String> name) {
+    return path.catalog().named(relation(name)).orElse(null) instanceof ViewDefinition view
+        && isVolatile(view, new HashSet<>());
+  }
 
-private boolean isVolatile(ViewDefinition view, Set<Long> visited) { return visited.add(view.number()) && (VOLATILE_CALL.matcher(view.query()).find() || path.catalog().viewsReadBy(view).stream().anyMatch(read -> isVolatile(read, visited))); }
+  private boolean isVolatile(ViewDefinition view, Set<Long> visited) {
+    return visited.add(view.number())
+        && (VOLATILE_CALL.matcher(view.query()).find()
+            || path.catalog().viewsReadBy(view).stream()
+                .anyMatch(read -> isVolatile(read, visited)));
+  }
 
-Definition.EnumType requireEnum(List<String> name) { if (requireType(name) instanceof Definition.EnumType type) { return type; }
-throw new SqlError("42809", name.getLast() + " is not an enum"); }
+  Definition.EnumType requireEnum(List<String> name) {
+    if (requireType(name) instanceof Definition.EnumType type) {
+      return type;
+    }
+    throw new SqlError("42809", name.getLast() + " is not an enum");
+  }
 
-Definition.UserType requireType(List<String> name) { return path.userType(name)
+  Definition.UserType requireType(List<String> name) {
+    return path.userType(name)
         .orElseThrow(
             () -> new SqlError("42704", "type \"" + String.join(".", name) + "\" does not exist"));
   }

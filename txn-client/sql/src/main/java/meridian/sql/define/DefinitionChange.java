@@ -64,7 +64,12 @@ public record DefinitionChange(BoundDefinition bound, CatalogNames names, Profil
 
   /// Returns the statements that H2 must run first.
   public List<String> prerequisites(Consumer<String> warnings) {
-    for (SchemaAction action : bound.statement().actions()) { if (action instanceof SchemaAction.Expect expected) { new KindCheck(names.path()).check(expected); } } if (profile == Profile.GATEWAY) {
+    for (SchemaAction action : bound.statement().actions()) {
+      if (action instanceof SchemaAction.Expect expected) {
+        new KindCheck(names.path()).check(expected);
+      }
+    }
+    if (profile == Profile.GATEWAY) {
       new TargetCheck(this, warnings).run();
     }
     if (bound.statement().actions().stream()

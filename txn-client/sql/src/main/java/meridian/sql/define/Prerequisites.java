@@ -81,7 +81,8 @@ final class Prerequisites {
       case SchemaAction.OnAuxiliary other -> Stream.empty();
       case SchemaAction.OnSequence other -> Stream.empty();
       case SchemaAction.RenameColumn other -> Stream.empty();
-      case SchemaAction.Expect other -> Stream.empty(); case SchemaAction.DropTable other -> Stream.empty();
+      case SchemaAction.Expect other -> Stream.empty();
+      case SchemaAction.DropTable other -> Stream.empty();
       case SchemaAction.SetSearchPath other -> Stream.empty();
     };
   }

@@ -27,7 +27,10 @@ record RelationEdits(DefinitionChange change) {
             .map(
                 type ->
                     ColumnDeclaration.NONE.typed(
-                        type.hasAddresses() ? type.toString() : type.isArray() && type.enumName().isPresent() ? "[]" : "", type.enumName()))
+                        type.hasAddresses()
+                            ? type.toString()
+                            : type.isArray() && type.enumName().isPresent() ? "[]" : "",
+                        type.enumName()))
             .toList();
     if (!result.isEmpty()
         && catalog.named(change.subject()).orElse(null) instanceof ViewDefinition view) {
@@ -52,19 +55,40 @@ record RelationEdits(DefinitionChange change) {
       if (existed != one.written().isNew()) { // otherwise IF EXISTS or IF NOT EXISTS has skipped it
         ColumnDefinition column = CatalogNames.column(table, name);
         ColumnDeclaration next = column.declared().typed(typeText(column, one), one.userType());
-if (existed && !column.declared().userType().equals(next.userType())) { checkEnumChange(table, column, one); }
-if (existed && !column.declared().network().equals(next.network())) { refuseUse(table, column, ""); }
-        table =
-            table.with(
-                column.with(next)); } } table.columns().forEach(this::checkDomainDefault); return table; }
+        if (existed && !column.declared().userType().equals(next.userType())) {
+          checkEnumChange(table, column, one);
+        }
+        if (existed && !column.declared().network().equals(next.network())) {
+          refuseUse(table, column, "");
+        }
+        table = table.with(column.with(next));
+      }
+    }
+    table.columns().forEach(this::checkDomainDefault);
+    return table;
+  }
 
-/// A column gets its domain's default only when it is added, so without one it would be filled with NULL.
-private void checkDomainDefault(ColumnDefinition column) {
-if (column.filling() instanceof ColumnDefinition.Filling.Nothing && column.declared().userType().flatMap(change.before()::userType).orElse(null) instanceof Definition.Domain domain && domain.initial().isPresent()) {
-throw SqlError.unsupported("leaving column %s to the default of domain %s".formatted(column.name(), domain.name()), "use SET DEFAULT " + domain.initial().get().source()); } }
+  /// A column gets its domain's default only when it is added, so without one it would be filled
+  /// with NULL.
+  private void checkDomainDefault(ColumnDefinition column) {
+    if (column.filling() instanceof ColumnDefinition.Filling.Nothing
+        && column.declared().userType().flatMap(change.before()::userType).orElse(null)
+            instanceof Definition.Domain domain
+        && domain.initial().isPresent()) {
+      throw SqlError.unsupported(
+          "leaving column %s to the default of domain %s".formatted(column.name(), domain.name()),
+          "use SET DEFAULT " + domain.initial().get().source());
+    }
+  }
 
   private String typeText(ColumnDefinition column, BoundDefinition.Declared declared) {
-    if (declared.type().hasAddresses()) { return declared.type().toString(); } if (declared.domain().isPresent()) { return declared.domain().get().source(); } if (column.declared().isSerial()
+    if (declared.type().hasAddresses()) {
+      return declared.type().toString();
+    }
+    if (declared.domain().isPresent()) {
+      return declared.domain().get().source();
+    }
+    if (column.declared().isSerial()
         && column.filling() instanceof ColumnDefinition.Filling.Identity) {
       return switch (column.type()) {
         case "SMALLINT" -> "smallserial";
@@ -88,19 +112,19 @@ throw SqlError.unsupported("leaving column %s to the default of domain %s".forma
           "column \"%1$s\" cannot be cast automatically to type %2$s: add USING %1$s::text::%2$s"
               .formatted(column.name(), next.type()));
     }
-    refuseUse(table, column, "MERIDIAN_ENUM"); }
+    refuseUse(table, column, "MERIDIAN_ENUM");
+  }
 
-/// Refuses if a view reads a column, or an expression of its table that contains `call`.
-private void refuseUse(TableDefinition table, ColumnDefinition column, String call) { long number = CatalogNames.table(change.before(), table.name()).number();
+  /// Refuses if a view reads a column, or an expression of its table that contains `call`.
+  private void refuseUse(TableDefinition table, ColumnDefinition column, String call) {
+    long number = CatalogNames.table(change.before(), table.name()).number();
     String name = Ddl.quoted(column.name());
     AuxiliaryEdits.refuseUse(
         change.before(),
         "an expression that depends on the type of column " + column.name(),
         other ->
             other.number() == number
-                && other
-                    .expressions()
-                    .anyMatch(sql -> sql.contains(name) && sql.contains(call)),
+                && other.expressions().anyMatch(sql -> sql.contains(name) && sql.contains(call)),
         view -> view.tables().contains(number) && view.query().contains(name));
   }
 

@@ -34,7 +34,7 @@ record TargetCheck(DefinitionChange change, Consumer<String> warnings) {
     if (action instanceof SchemaAction.DropTable(List<String> name)) {
       String stored = change.names().relation(name);
       if (change.before().named(stored).filter(ViewDefinition.class::isInstance).isPresent()) {
-        
+
         warnings.accept("DROP TABLE applies to the view " + Ddl.quoted(name.getLast()));
       }
       checkTable(stored, TargetCheck::checkCase);
@@ -91,8 +91,6 @@ record TargetCheck(DefinitionChange change, Consumer<String> warnings) {
   private static boolean isFromGateway(ColumnDefinition column) {
     return !column.declared().type().isEmpty() || column.declared().userType().isPresent();
   }
-
-  
 
   private void tolerateCase(String written, String existing) {
     if (change.names().path().hasPostgresConventions()) {

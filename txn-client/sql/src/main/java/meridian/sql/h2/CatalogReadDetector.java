@@ -35,7 +35,8 @@ final class CatalogReadDetector {
             .toList();
     unvisited.removeAll(named);
     return text.contains("INFORMATION_SCHEMA")
-        || text.contains("ENUM_RANGE") || text.contains("MERIDIAN_DOMAIN")
+        || text.contains("ENUM_RANGE")
+        || text.contains("MERIDIAN_DOMAIN")
         || NEXT_VALUE.matcher(text).find()
         || named.stream()
             .anyMatch(

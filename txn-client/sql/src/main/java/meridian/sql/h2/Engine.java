@@ -76,7 +76,8 @@ public final class Engine implements AutoCloseable {
   private final EngineOperators operators = new EngineOperators(this);
   private H2Environment environment =
       new H2Environment(h2.session(), Profile.JDBC, Optional.empty(), this::searchPath);
-  private final DeclaredTypes declaredTypes = new DeclaredTypes(this); private final DdlBatching steps = new DdlBatching();
+  private final DeclaredTypes declaredTypes = new DeclaredTypes(this);
+  private final DdlBatching steps = new DdlBatching();
   private final DdlScanLimiter existingRows = new DdlScanLimiter();
   private Catalog catalog = Catalog.EMPTY;
   private long numberLast;
@@ -228,9 +229,11 @@ public final class Engine implements AutoCloseable {
     }
   }
 
-  DeclaredTypes declaredTypes() { return declaredTypes; }
+  DeclaredTypes declaredTypes() {
+    return declaredTypes;
+  }
 
-EngineOperators operators() {
+  EngineOperators operators() {
     return operators;
   }
 
@@ -273,7 +276,8 @@ EngineOperators operators() {
   public void install(Catalog definitions) throws SQLException {
     setRun(Optional.empty());
     var lastValues = new LastSequenceValues(this);
-    sequences.clear(); declaredTypes.clear();
+    sequences.clear();
+    declaredTypes.clear();
     if (definitions.isOfOtherEpoch(catalog)) {
       sequences.discardReserved();
     }

@@ -1,16 +1,9 @@
 package meridian.sql.h2;
 
 import java.sql.Connection;
-import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
-import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
-import org.h2.engine.SessionLocal;
-import org.h2.jdbc.JdbcConnection;
 import org.h2.message.DbException;
-import org.h2.result.Row;
 import org.h2.value.Value;
 import org.h2.value.ValueArray;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +49,8 @@ public final class EnumFunctions {
   }
 
   private static Definition.EnumType type(Connection h2, String name) {
-    return DeclaredTypes.engine(h2).catalog()
+    return DeclaredTypes.engine(h2)
+        .catalog()
         .enumType(name)
         .orElseThrow(() -> DbException.fromUser("42704", "type \"" + name + "\" does not exist"));
   }

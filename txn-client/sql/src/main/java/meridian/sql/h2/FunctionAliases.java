@@ -52,7 +52,8 @@ final class FunctionAliases {
               of(
                   DateFunctions.class,
                   "MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_SHIFT MERIDIAN_SHIFT_CORRECTION"),
-              of(DeclaredTypes.class, "MERIDIAN_DOMAIN"), of(Library.class, "MERIDIAN_CALL MERIDIAN_ARGUMENTS"),
+              of(DeclaredTypes.class, "MERIDIAN_DOMAIN"),
+              of(Library.class, "MERIDIAN_CALL MERIDIAN_ARGUMENTS"),
               of(EffectFunctions.class, EffectFunctions.ALIAS),
               of(JsonOrder.class, "MERIDIAN_JSON_ORDER=sortKey"),
               of(FrameOffset.class, FrameOffset.FUNCTION),

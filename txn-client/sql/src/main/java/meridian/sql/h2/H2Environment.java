@@ -1,7 +1,5 @@
 package meridian.sql.h2;
 
-import org.h2.util.HasSQL;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -30,6 +28,7 @@ import org.h2.engine.SessionLocal;
 import org.h2.expression.aggregate.Aggregate;
 import org.h2.jdbc.JdbcException;
 import org.h2.message.DbException;
+import org.h2.util.HasSQL;
 
 /// Shows the binder the tables and functions of an H2 session.
 public class H2Environment implements Environment {
@@ -102,7 +101,9 @@ public class H2Environment implements Environment {
                   Kind meaning = ViewColumns.hasFraction(column) ? Kind.NUMERIC : type.kind();
                   return new Column(
                       column.getName(),
-                      stored.flatMap(one -> declaredType(one, column, type)).orElse(type.as(meaning)),
+                      stored
+                          .flatMap(one -> declaredType(one, column, type))
+                          .orElse(type.as(meaning)),
                       column.getVisible(),
                       column.isNullable(),
                       key.contains(column));
@@ -121,12 +122,38 @@ public class H2Environment implements Environment {
             : relation instanceof ViewDefinition view
                 ? view.declared().stream().skip(column.getColumnId()).findFirst()
                 : Optional.empty();
-    if (held.equals(Type.TEXT) && hasPostgresConventions() && declared.filter(one -> one.type().contains("var")).isPresent()) { return Optional.of(Type.VARCHAR); }
-return declared.flatMap(one -> one.network().map(Type::of).or(() -> one.userType().filter(name -> path.get().catalog().enumType(name).isPresent()).map(Type::ofEnum))).map(type -> held.isArray() ? type.array() : type); }
+    if (held.equals(Type.TEXT)
+        && hasPostgresConventions()
+        && declared.filter(one -> one.type().contains("var")).isPresent()) {
+      return Optional.of(Type.VARCHAR);
+    }
+    return declared
+        .flatMap(
+            one ->
+                one.network()
+                    .map(Kind::valueOf)
+                    .map(Type::of)
+                    .or(
+                        () ->
+                            one.userType()
+                                .filter(name -> path.get().catalog().enumType(name).isPresent())
+                                .map(Type::ofEnum)))
+        .map(type -> held.isArray() ? type.array() : type);
+  }
 
-@Override public boolean hasPostgresConventions() { return path.get().hasPostgresConventions() && !isSystemCatalog(); }
+  @Override
+  public boolean hasPostgresConventions() {
+    return path.get().hasPostgresConventions() && !isSystemCatalog();
+  }
 
-@Override public String simplified(String expression) { return FunctionAliases.inView(compile("SELECT " + expression).getExpressions().getFirst().getSQL(HasSQL.DEFAULT_SQL_FLAGS)); }
+  @Override
+  public String simplified(String expression) {
+    return FunctionAliases.inView(
+        compile("SELECT " + expression)
+            .getExpressions()
+            .getFirst()
+            .getSQL(HasSQL.DEFAULT_SQL_FLAGS));
+  }
 
   @Override
   public List<Type.Member> describe(String query) {
@@ -141,16 +168,19 @@ return declared.flatMap(one -> one.network().map(Type::of).or(() -> one.userType
 
   private List<Type.Member> prepare(String sql) {
     Query query = compile(sql);
-      return IntStream.range(0, query.getColumnCount())
-          .mapToObj(
-              i ->
-                  new Type.Member(
-                      query.getExpressions().get(i).getAlias(h2, i),
-                      H2Types.of(query.getExpressions().get(i).getType())))
-          .toList();
-    }
+    return IntStream.range(0, query.getColumnCount())
+        .mapToObj(
+            i ->
+                new Type.Member(
+                    query.getExpressions().get(i).getAlias(h2, i),
+                    H2Types.of(query.getExpressions().get(i).getType())))
+        .toList();
+  }
 
-private Query compile(String sql) { try { return (Query) h2.prepare(sql); } catch (DbException refused) {
+  private Query compile(String sql) {
+    try {
+      return (Query) h2.prepare(sql);
+    } catch (DbException refused) {
       String state = refused.getSQLException().getSQLState();
       // A syntax error would quote text that the user has not written.
       throw new SqlError(

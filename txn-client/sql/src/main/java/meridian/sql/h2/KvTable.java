@@ -291,7 +291,8 @@ final class KvTable extends TableBase {
 
   @Override
   public void convertInsertRow(SessionLocal session, Row row, @Nullable Boolean overridingSystem) {
-    TextCoercion.convert(getColumns(), row, session, engine.hasPostgresDefaults()); engine.declaredTypes().prepare(this, row);
+    TextCoercion.convert(getColumns(), row, session, engine.hasPostgresDefaults());
+    engine.declaredTypes().prepare(this, row);
     engine.sequences().supply(getColumns(), row);
     super.convertInsertRow(session, row, overridingSystem);
     TextCoercion.convertGuards(getColumns(), row, session);
@@ -300,17 +301,18 @@ final class KvTable extends TableBase {
 
   @Override
   public void convertUpdateRow(SessionLocal session, Row row, boolean fromTrigger) {
-    TextCoercion.convert(getColumns(), row, session, engine.hasPostgresDefaults()); engine.declaredTypes().prepare(this, row);
+    TextCoercion.convert(getColumns(), row, session, engine.hasPostgresDefaults());
+    engine.declaredTypes().prepare(this, row);
     super.convertUpdateRow(session, row, fromTrigger);
     TextCoercion.convertGuards(getColumns(), row, session);
     checkDeclaredTypes(row);
   }
 
-  
+  void checkDeclaredTypes(Row row) {
+    engine.declaredTypes().check(this, row);
+  }
 
-  void checkDeclaredTypes(Row row) { engine.declaredTypes().check(this, row); }
-
-@Override
+  @Override
   public void fire(SessionLocal session, int type, boolean beforeAction) {
     if (!beforeAction) {
       engine.writes().finish();

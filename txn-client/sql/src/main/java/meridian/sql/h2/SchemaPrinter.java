@@ -113,7 +113,20 @@ public final class SchemaPrinter {
       case Definition.Extension extension ->
           "CREATE EXTENSION IF NOT EXISTS %s SCHEMA %s"
               .formatted(name(extension.name()), name(extension.schema()));
-      case Definition.Domain domain -> "CREATE DOMAIN " + name(domain.name()) + " AS " + domain.source() + domain.initial().map(term -> " DEFAULT " + term.source()).orElse("") + (domain.isNullable() ? "" : " NOT NULL") + domain.checks().stream().map(check -> " CONSTRAINT %s CHECK (%s)".formatted(name(check.name()), check.condition().source())).collect(Collectors.joining()); case Definition.EnumType type ->
+      case Definition.Domain domain ->
+          "CREATE DOMAIN "
+              + name(domain.name())
+              + " AS "
+              + domain.source()
+              + domain.initial().map(term -> " DEFAULT " + term.source()).orElse("")
+              + (domain.isNullable() ? "" : " NOT NULL")
+              + domain.checks().stream()
+                  .map(
+                      check ->
+                          " CONSTRAINT %s CHECK (%s)"
+                              .formatted(name(check.name()), check.condition().source()))
+                  .collect(Collectors.joining());
+      case Definition.EnumType type ->
           "CREATE TYPE %s AS ENUM (%s)"
               .formatted(
                   name(type.name()),
@@ -316,7 +329,8 @@ public final class SchemaPrinter {
             .declared()
             .userType()
             .map(type -> name(type) + (column.isArray() ? "[]" : ""))
-            .orElse(column.declared().network().isPresent() ? column.declared().type() : column.type())
+            .orElse(
+                column.declared().network().isPresent() ? column.declared().type() : column.type())
         + filling
         + column
             .onUpdate()

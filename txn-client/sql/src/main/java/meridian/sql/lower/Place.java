@@ -8,6 +8,7 @@ public enum Place {
   /// It is stored in a view. It uses a library function only where earlier releases have no
   /// equivalent, since they cannot read such a view.
   VIEW,
-  /// It is stored in a default, a check or a generated column, and may use only functions that are the same in both profiles.
+  /// It is stored in a default, a check or a generated column, and may use only functions that are
+  /// the same in both profiles.
   TABLE
 }

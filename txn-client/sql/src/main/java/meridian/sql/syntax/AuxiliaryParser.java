@@ -1,7 +1,6 @@
 package meridian.sql.syntax;
 
 import java.util.ArrayList;
-
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -15,15 +14,23 @@ record AuxiliaryParser(Tokens in, ExpressionParser expressions, UtilityBuilder o
       List<List<String>> names =
           in.list(
               () ->
-                  kind == ObjectKind.TYPE || kind == ObjectKind.DOMAIN ? in.qualifiedName()
+                  kind == ObjectKind.TYPE || kind == ObjectKind.DOMAIN
+                      ? in.qualifiedName()
                       : List.of(kind == ObjectKind.SCHEMA ? droppedSchema() : in.name()));
       boolean cascades = in.takeAny("CASCADE", "RESTRICT").equals("CASCADE");
-      for (List<String> name : names) { expectDomain(kind, name); out.act(new SchemaAction.DropAuxiliary(kind == ObjectKind.DOMAIN ? ObjectKind.TYPE : kind, name, cascades)); }
+      for (List<String> name : names) {
+        expectDomain(kind, name);
+        out.act(
+            new SchemaAction.DropAuxiliary(
+                kind == ObjectKind.DOMAIN ? ObjectKind.TYPE : kind, name, cascades));
+      }
     } else if (verb.equals("ALTER")) {
       List<String> name = in.qualifiedName();
-      expectDomain(kind, name); if (in.take("OWNER", "TO")) {
+      expectDomain(kind, name);
+      if (in.take("OWNER", "TO")) {
         in.label();
-      } else if (kind == ObjectKind.TYPE || (kind == ObjectKind.DOMAIN && (in.is("RENAME", "TO") || in.is("SET", "SCHEMA")))) {
+      } else if (kind == ObjectKind.TYPE
+          || (kind == ObjectKind.DOMAIN && (in.is("RENAME", "TO") || in.is("SET", "SCHEMA")))) {
         out.act(alterEnum(name));
       } else {
         throw SqlError.unsupported(
@@ -32,7 +39,12 @@ record AuxiliaryParser(Tokens in, ExpressionParser expressions, UtilityBuilder o
       }
     } else {
       out.act(
-          switch (kind) { case SCHEMA -> createSchema(); case TYPE -> createEnum(); case DOMAIN -> createDomain(); default -> createExtension(); });
+          switch (kind) {
+            case SCHEMA -> createSchema();
+            case TYPE -> createEnum();
+            case DOMAIN -> createDomain();
+            default -> createExtension();
+          });
     }
   }
 
@@ -65,24 +77,41 @@ record AuxiliaryParser(Tokens in, ExpressionParser expressions, UtilityBuilder o
     return new SchemaAction.CreateEnum(name, in.enclosedList(this::label));
   }
 
-  private void expectDomain(ObjectKind kind, List<String> name) { if (kind == ObjectKind.DOMAIN) { out.act(new SchemaAction.Expect(kind, name, true)); } }
+  private void expectDomain(ObjectKind kind, List<String> name) {
+    if (kind == ObjectKind.DOMAIN) {
+      out.act(new SchemaAction.Expect(kind, name, true));
+    }
+  }
 
-private SchemaAction createDomain() {
-List<String> name = in.qualifiedName(); in.take("AS");
-int start = in.index(); TypeName base = TypeName.parse(in); String source = in.textSince(start).toLowerCase(Locale.ROOT);
-boolean isNullable = true; Optional<Statement.Term> initial = Optional.empty(); var checks = new ArrayList<SchemaAction.DomainCheck>();
-while (!in.isAtEnd()) { Optional<String> constraint = in.after("CONSTRAINT", in::name);
-switch (in.expectAny("CHECK", "DEFAULT", "NOT NULL", "NULL", "COLLATE")) {
-case "CHECK" -> checks.add(new SchemaAction.DomainCheck(constraint, in.enclosed(this::term)));
-case "DEFAULT" -> initial = Optional.of(term());
-case "NOT NULL" -> isNullable = false;
-case "COLLATE" -> expressions.collation();
-default -> {} } }
-return new SchemaAction.CreateDomain(name, base, source, isNullable, initial, checks); }
+  private SchemaAction createDomain() {
+    List<String> name = in.qualifiedName();
+    in.take("AS");
+    int start = in.index();
+    TypeName base = TypeName.parse(in);
+    String source = in.textSince(start).toLowerCase(Locale.ROOT);
+    boolean isNullable = true;
+    Optional<Statement.Term> initial = Optional.empty();
+    var checks = new ArrayList<SchemaAction.DomainCheck>();
+    while (!in.isAtEnd()) {
+      Optional<String> constraint = in.after("CONSTRAINT", in::name);
+      switch (in.expectAny("CHECK", "DEFAULT", "NOT NULL", "NULL", "COLLATE")) {
+        case "CHECK" ->
+            checks.add(new SchemaAction.DomainCheck(constraint, in.enclosed(this::term)));
+        case "DEFAULT" -> initial = Optional.of(term());
+        case "NOT NULL" -> isNullable = false;
+        case "COLLATE" -> expressions.collation();
+        default -> {}
+      }
+    }
+    return new SchemaAction.CreateDomain(name, base, source, isNullable, initial, checks);
+  }
 
-private Statement.Term term() { int start = in.index(); return new Statement.Term(expressions.expression(), in.textSince(start), ""); }
+  private Statement.Term term() {
+    int start = in.index();
+    return new Statement.Term(expressions.expression(), in.textSince(start), "");
+  }
 
-private SchemaAction alterEnum(List<String> type) {
+  private SchemaAction alterEnum(List<String> type) {
     return switch (in.expectAny("ADD VALUE", "RENAME VALUE", "RENAME TO", "SET SCHEMA")) {
       case "ADD VALUE" -> {
         out.condition();

@@ -107,7 +107,8 @@ final class DefinitionParser {
       materializedView(verb);
       return;
     }
-    String word = in.takeAny("TABLE", "VIEW", "INDEX", "SEQUENCE", "SCHEMA", "TYPE", "EXTENSION", "DOMAIN");
+    String word =
+        in.takeAny("TABLE", "VIEW", "INDEX", "SEQUENCE", "SCHEMA", "TYPE", "EXTENSION", "DOMAIN");
     if (word.isEmpty()) {
       return;
     }
@@ -116,7 +117,10 @@ final class DefinitionParser {
       out.omitAny("CONCURRENTLY");
     }
     out.condition();
-    if (kind == ObjectKind.SCHEMA || kind == ObjectKind.TYPE || kind == ObjectKind.DOMAIN || kind == ObjectKind.EXTENSION) {
+    if (kind == ObjectKind.SCHEMA
+        || kind == ObjectKind.TYPE
+        || kind == ObjectKind.DOMAIN
+        || kind == ObjectKind.EXTENSION) {
       new AuxiliaryParser(in, queries.expressions(), out).statement(verb, kind);
     } else if (verb.equals("DROP")) {
       drop(kind);
@@ -170,13 +174,19 @@ final class DefinitionParser {
     }
   }
 
-  private void alter(ObjectKind kind) { List<String> name = out.subject(false);
-// As in PostgreSQL, ALTER TABLE applies to every kind of relation.
-if (kind != ObjectKind.TABLE) { out.act(new SchemaAction.Expect(kind, name, kind == ObjectKind.MATERIALIZED_VIEW || !in.isJdbc())); }
+  private void alter(ObjectKind kind) {
+    List<String> name = out.subject(false);
+    // As in PostgreSQL, ALTER TABLE applies to every kind of relation.
+    if (kind != ObjectKind.TABLE) {
+      out.act(
+          new SchemaAction.Expect(
+              kind, name, kind == ObjectKind.MATERIALIZED_VIEW || !in.isJdbc()));
+    }
     if (kind == ObjectKind.INDEX || kind == ObjectKind.SEQUENCE) {
       out.withoutH2();
     }
-    if (kind == ObjectKind.TABLE || kind == ObjectKind.MATERIALIZED_VIEW) { new TableParser(in, queries.expressions(), out).alter();
+    if (kind == ObjectKind.TABLE || kind == ObjectKind.MATERIALIZED_VIEW) {
+      new TableParser(in, queries.expressions(), out).alter();
       return;
     }
     if (out.commonAction(kind)) {
@@ -242,7 +252,8 @@ if (kind != ObjectKind.TABLE) { out.act(new SchemaAction.Expect(kind, name, kind
             () ->
                 out.name(
                     kind == ObjectKind.INDEX ? Statement.Role.INDEX : Statement.Role.RELATION));
-    names.forEach(name -> out.act(new SchemaAction.Expect(kind, name, false))); if (kind == ObjectKind.TABLE) {
+    names.forEach(name -> out.act(new SchemaAction.Expect(kind, name, false)));
+    if (kind == ObjectKind.TABLE) {
       names.forEach(name -> out.act(new SchemaAction.DropTable(name)));
     }
     // H2 takes a list only of tables, and CASCADE only for tables and views.
@@ -259,7 +270,12 @@ if (kind != ObjectKind.TABLE) { out.act(new SchemaAction.Expect(kind, name, kind
   private void comment() {
     UnsupportedFeatures.checkObject("COMMENT ON", in);
     String relation = materializedViewAsTable() ? "MATERIALIZED_VIEW" : in.takeAny("TABLE", "VIEW");
-if (!relation.isEmpty()) { ObjectKind kind = ObjectKind.valueOf(relation); out.act(new SchemaAction.Expect(kind, out.name(Statement.Role.RELATION), kind == ObjectKind.MATERIALIZED_VIEW)); } else if (in.take("COLUMN")) {
+    if (!relation.isEmpty()) {
+      ObjectKind kind = ObjectKind.valueOf(relation);
+      out.act(
+          new SchemaAction.Expect(
+              kind, out.name(Statement.Role.RELATION), kind == ObjectKind.MATERIALIZED_VIEW));
+    } else if (in.take("COLUMN")) {
       out.add(
           () -> {
             var table = new ArrayList<String>();
@@ -273,7 +289,8 @@ if (!relation.isEmpty()) { ObjectKind kind = ObjectKind.valueOf(relation); out.a
     } else if (!in.isJdbc()) {
       out.warn(
           "COMMENT ON "
-              + in.expectAny("EXTENSION", "SCHEMA", "TYPE", "DOMAIN", "INDEX", "SEQUENCE", "CONSTRAINT")
+              + in.expectAny(
+                  "EXTENSION", "SCHEMA", "TYPE", "DOMAIN", "INDEX", "SEQUENCE", "CONSTRAINT")
               + " has no effect: only tables, views and columns keep comments");
       out.withoutH2();
       in.qualifiedName();

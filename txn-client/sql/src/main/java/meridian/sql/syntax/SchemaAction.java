@@ -13,7 +13,11 @@ public sealed interface SchemaAction {
     INDEX,
     SEQUENCE,
     SCHEMA,
-    TYPE, DOMAIN, MATERIALIZED_VIEW, EXTENSION }
+    TYPE,
+    DOMAIN,
+    MATERIALIZED_VIEW,
+    EXTENSION
+  }
 
   /// An action on a schema, an extension or an enum.
   sealed interface OnAuxiliary extends SchemaAction {}
@@ -40,19 +44,26 @@ public sealed interface SchemaAction {
   record CreateEnum(List<String> type, List<String> labels) implements OnAuxiliary {}
 
   /// CREATE DOMAIN.
-///
-/// @param source the text of the base type
-record CreateDomain(List<String> name, TypeName base, String source, boolean isNullable, Optional<Statement.Term> initial, List<DomainCheck> checks) implements OnAuxiliary {}
+  ///
+  /// @param source the text of the base type
+  record CreateDomain(
+      List<String> name,
+      TypeName base,
+      String source,
+      boolean isNullable,
+      Optional<Statement.Term> initial,
+      List<DomainCheck> checks)
+      implements OnAuxiliary {}
 
-/// A check of a domain.
-record DomainCheck(Optional<String> name, Statement.Term condition) {}
+  /// A check of a domain.
+  record DomainCheck(Optional<String> name, Statement.Term condition) {}
 
-/// Requires that a name, if it exists, is that of a certain kind of object.
-///
-/// @param isStrict whether a mismatch is an error under every convention
-record Expect(ObjectKind kind, List<String> name, boolean isStrict) implements SchemaAction {}
+  /// Requires that a name, if it exists, is that of a certain kind of object.
+  ///
+  /// @param isStrict whether a mismatch is an error under every convention
+  record Expect(ObjectKind kind, List<String> name, boolean isStrict) implements SchemaAction {}
 
-/// ALTER TYPE ... ADD VALUE.
+  /// ALTER TYPE ... ADD VALUE.
   record AddLabel(List<String> type, String label, boolean isBefore, Optional<String> neighbor)
       implements OnAuxiliary {}
 

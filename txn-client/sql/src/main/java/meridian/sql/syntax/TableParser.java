@@ -290,7 +290,11 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
             return new Statement.Words(options.sql.isEmpty() ? "" : "(" + options.sql + ")");
           });
     } else if (!clause.endsWith("NULL")) {
-      out.add(() -> new Statement.Stored(expressions.expression(), Optional.of(column), clause.endsWith("AS"))); out.omitAny("STORED");
+      out.add(
+          () ->
+              new Statement.Stored(
+                  expressions.expression(), Optional.of(column), clause.endsWith("AS")));
+      out.omitAny("STORED", "VIRTUAL");
     }
   }
 

@@ -21,9 +21,12 @@ public record TypeName(String name, String element, int dimensions, List<String>
   }
 
   /// Parses a name that no user's type can hide.
-public static TypeName builtIn(String text) { TypeName type = parse(new Tokens(Lexer.tokens(text, Profile.GATEWAY), Profile.GATEWAY)); return new TypeName(type.name, type.element, type.dimensions); }
+  public static TypeName builtIn(String text) {
+    TypeName type = parse(new Tokens(Lexer.tokens(text, Profile.GATEWAY), Profile.GATEWAY));
+    return new TypeName(type.name, type.element, type.dimensions);
+  }
 
-static TypeName parse(Tokens in) {
+  static TypeName parse(Tokens in) {
     var parts = new ArrayList<String>();
     if (in.peek(1).is(".")) {
       parts.add(in.name());

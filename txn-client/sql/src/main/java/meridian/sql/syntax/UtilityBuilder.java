@@ -47,7 +47,8 @@ final class UtilityBuilder {
             in.take("ONLY");
           }
         });
-    subject = name(Statement.Role.SUBJECT); return subject;
+    subject = name(Statement.Role.SUBJECT);
+    return subject;
   }
 
   List<String> name(Statement.Role role) {

@@ -22,7 +22,10 @@ public final class CommonType {
     if (x.isNumber() && y.isNumber()) {
       return Optional.of(ofNumbers(a, b));
     }
-    if ((x.isNetwork() || y.isNetwork()) && a.stored().isText() && b.stored().isText()) { return Optional.of(Type.INET); } if (a.isArray() && b.isArray()) {
+    if ((x.isNetwork() || y.isNetwork()) && a.stored().isText() && b.stored().isText()) {
+      return Optional.of(Type.INET);
+    }
+    if (a.isArray() && b.isArray()) {
       return of(a.element(), b.element()).map(Type::array);
     }
     if (x == Kind.ROW && y == Kind.ROW) {

@@ -36,8 +36,9 @@ public enum Kind {
   JSON("JSON"),
   /// A user-defined enum, held as its label.
   ENUM("VARCHAR"),
-/// This and the next kind are held as the text of a [NetworkAddress].
-INET("VARCHAR"), CIDR("VARCHAR"),
+  /// This and the next kind are held as the text of a [NetworkAddress].
+  INET("VARCHAR"),
+  CIDR("VARCHAR"),
   OID("BIGINT"),
   REGCLASS("BIGINT"),
   REGTYPE("BIGINT"),
@@ -87,9 +88,11 @@ INET("VARCHAR"), CIDR("VARCHAR"),
     return isBetween(TIME, TIMETZ);
   }
 
-  public boolean isNetwork() { return isBetween(INET, CIDR); }
+  public boolean isNetwork() {
+    return isBetween(INET, CIDR);
+  }
 
-public boolean isOid() {
+  public boolean isOid() {
     return isBetween(OID, REGNAMESPACE);
   }
 

@@ -117,7 +117,10 @@ public final class Signatures {
     boolean widens =
         from.compareTo(to) < 0
             && ((from.isNumber() && to.isNumber()) || (from.hasDate() && to.hasDate()));
-    if (widens || (from.isNetwork() && to == Kind.INET) || (from.isText() && to.isText()) || (to.isOid() && given.stored().isInteger())) {
+    if (widens
+        || (from.isNetwork() && to == Kind.INET)
+        || (from.isText() && to.isText())
+        || (to.isOid() && given.stored().isInteger())) {
       return 1;
     }
     // PostgreSQL has neither of these conversions, but H2 has.

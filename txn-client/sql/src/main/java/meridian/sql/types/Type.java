@@ -33,10 +33,11 @@ public record Type(
   public static final Type TIMESTAMPTZ = of(Kind.TIMESTAMPTZ);
   public static final Type INTERVAL = of(Kind.INTERVAL);
   public static final Type JSON = of(Kind.JSON);
-  public static final Type OTHER = of(Kind.OTHER); public static final Type INET = of(Kind.INET);
+  public static final Type OTHER = of(Kind.OTHER);
+  public static final Type INET = of(Kind.INET);
 
-/// A VARCHAR without a length. It differs from TEXT only in a comparison with a CHAR.
-public static final Type VARCHAR = scalar(Kind.TEXT, Kind.TEXT, -1);
+  /// A VARCHAR without a length. It differs from TEXT only in a comparison with a CHAR.
+  public static final Type VARCHAR = scalar(Kind.TEXT, Kind.TEXT, -1);
 
   /// A named type: a field of a row, or a column of a result.
   public record Member(String name, Type type) {}
@@ -95,12 +96,16 @@ public static final Type VARCHAR = scalar(Kind.TEXT, Kind.TEXT, -1);
   }
 
   /// Whether this is `inet` or `cidr`, or an array of one.
-public boolean hasAddresses() { return isArray() ? element().hasAddresses() : kind.isNetwork(); }
+  public boolean hasAddresses() {
+    return isArray() ? element().hasAddresses() : kind.isNetwork();
+  }
 
-/// Whether H2 holds its values, or their elements, as texts that only Meridian can validate.
-public boolean isCheckedText() { return hasAddresses() || enumName().isPresent(); }
+  /// Whether H2 holds its values, or their elements, as texts that only Meridian can validate.
+  public boolean isCheckedText() {
+    return hasAddresses() || enumName().isPresent();
+  }
 
-public Type array() {
+  public Type array() {
     return new Type(Kind.ARRAY, Kind.ARRAY, 0, 0, sql + " ARRAY", List.of(new Member("", this)));
   }
 

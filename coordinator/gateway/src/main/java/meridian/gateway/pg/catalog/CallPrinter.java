@@ -1,7 +1,5 @@
 package meridian.gateway.pg.catalog;
 
-import meridian.sql.bind.Convention;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -11,6 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import meridian.sql.bind.Convention;
 import meridian.sql.syntax.Expr;
 
 /// Prints the calls of stored expressions in PostgreSQL's dialect, mostly by `calls.txt`.
@@ -64,8 +63,16 @@ record CallPrinter(ExpressionPrinter expressions, QueryPrinter queries) {
               ? json(arguments.get(1), labels)
               : listed(constant, arguments.subList(1, arguments.size()));
       // PostgreSQL has no equivalent of Oracle's formats, so it must refuse the call.
-case "to_char", "to_date", "to_timestamp" -> listed(expressions.isInTable() && !(last instanceof Expr.Literal format && Convention.isCommonFormat(format.token().value())) ? "meridian_stored_" + call.name() : call.name(), arguments);
-case "meridian_domain", "meridian_enum", "meridian_enum_rank" -> expressions.userCast(call, isArray(last));
+      case "to_char", "to_date", "to_timestamp" ->
+          listed(
+              expressions.isInTable()
+                      && !(last instanceof Expr.Literal format
+                          && Convention.isCommonFormat(format.token().value()))
+                  ? "meridian_stored_" + call.name()
+                  : call.name(),
+              arguments);
+      case "meridian_domain", "meridian_enum", "meridian_enum_rank" ->
+          expressions.userCast(call, isArray(last));
       case "extract" -> extract(field(constant), expressions.print(last));
       case "date_trunc" ->
           "date_trunc('"
@@ -168,5 +175,10 @@ case "meridian_domain", "meridian_enum", "meridian_enum_rank" -> expressions.use
   }
 
   /// Whether a call is that of a library function whose name matches a pattern.
-static boolean isLibraryCall(Expr.Call call, String names) { return call.name().equals("meridian_call") && !call.arguments().isEmpty() && call.arguments().getFirst() instanceof Expr.Literal name && name.token().value().matches(names); }
+  static boolean isLibraryCall(Expr.Call call, String names) {
+    return call.name().equals("meridian_call")
+        && !call.arguments().isEmpty()
+        && call.arguments().getFirst() instanceof Expr.Literal name
+        && name.token().value().matches(names);
+  }
 }

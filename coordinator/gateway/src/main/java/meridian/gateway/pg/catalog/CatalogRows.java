@@ -1,12 +1,5 @@
 package meridian.gateway.pg.catalog;
 
-import meridian.sql.catalog.SearchPath;
-
-import meridian.sql.h2.H2Environment;
-
-import meridian.sql.bind.Environment;
-import meridian.sql.syntax.Profile;
-
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import meridian.gateway.pg.wire.PgType;
 import meridian.sql.SqlSession;
+import meridian.sql.bind.Environment;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDeclaration;
 import meridian.sql.catalog.ColumnDefinition;
@@ -27,9 +21,12 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.MaterializedViews;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.SchemaChangeGuards;
+import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.h2.Engine;
+import meridian.sql.h2.H2Environment;
+import meridian.sql.syntax.Profile;
 import org.h2.engine.SessionLocal;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.table.Column;
@@ -50,11 +47,18 @@ final class CatalogRows {
   private final Map<Long, Row> types = new HashMap<>();
 
   private final SessionLocal engine;
-private final Environment environment;
+  private final Environment environment;
 
-/// @param session one with the same definitions, which supplies the types of views and expressions
-CatalogRows(RowCollector rows, VisibleNames names, SqlSession session) { this.engine = (SessionLocal) ((JdbcConnection) session.h2()).getSession();
-this.environment = new H2Environment(engine, Profile.JDBC, Optional.empty(), () -> new SearchPath(names.catalog(), SearchPath.DEFAULT));
+  /// @param session one with the same definitions, which supplies the types of views and
+  ///   expressions
+  CatalogRows(RowCollector rows, VisibleNames names, SqlSession session) {
+    this.engine = (SessionLocal) ((JdbcConnection) session.h2()).getSession();
+    this.environment =
+        new H2Environment(
+            engine,
+            Profile.JDBC,
+            Optional.empty(),
+            () -> new SearchPath(names.catalog(), SearchPath.DEFAULT));
     this.rows = rows;
     this.names = names;
     this.catalog = names.catalog();
@@ -70,16 +74,19 @@ this.environment = new H2Environment(engine, Profile.JDBC, Optional.empty(), () 
         .filter(found -> oid(found) == oid);
   }
 
-  Environment environment() { return environment; }
+  Environment environment() {
+    return environment;
+  }
 
-void addAll() throws SQLException {
+  void addAll() throws SQLException {
     catalog
         .all(Definition.Schema.class)
         .forEach(
             schema ->
                 rows.add("pg_namespace").set("oid", oid(schema)).set("nspname", schema.name()));
     extensions();
-    catalog.all(Definition.EnumType.class).forEach(this::enumType); catalog.all(Definition.Domain.class).forEach(this::domain);
+    catalog.all(Definition.EnumType.class).forEach(this::enumType);
+    catalog.all(Definition.Domain.class).forEach(this::domain);
     rows.of("pg_type").forEach(type -> types.put(type.oid(), type));
     catalog.all(Definition.Sequence.class).forEach(this::sequence);
     Set<Long> parents =
@@ -158,22 +165,49 @@ void addAll() throws SQLException {
   }
 
   private void domain(Definition.Domain domain) {
-Row base = rows.find("pg_type", "oid", Types.oid(domain.type(), domain.source()));
-Row type = type(domain, domain.name(), base.text("typcategory"), "domain").set("typtype", "d").set("typbasetype", base.oid()).set("typtypmod", Types.modifier(domain.type(), domain.source())).set("typnotnull", !domain.isNullable());
-List.of("typlen", "typbyval", "typalign", "typstorage", "typcollation", "typoutput", "typsend").forEach(property -> type.set(property, base.get(property)));
-rows.dependency(type, 'n', "pg_namespace", type.number("typnamespace"));
-var printer = new ExpressionPrinter(names);
-domain.initial().map(printer::term).ifPresent(text -> type.set("typdefault", text).set("typdefaultbin", text));
-long oid = type.oid();
-for (Definition.Domain.Check check : domain.checks()) {
-String condition = printer.term(check.condition());
-Row row = rows.add("pg_constraint").set("oid", ++oid).set("conname", check.name()).set("connamespace", type.get("typnamespace")).set("contype", "c").set("contypid", type.oid()).set("convalidated", true).set("connoinherit", false).set("conbin", condition).definedAs(List.of("CHECK (" + condition + ")", "CHECK (" + ExpressionPrinter.bare(condition) + ")"));
-rows.dependency(row, 'a', "pg_type", type.oid()); } }
+    Row base = rows.find("pg_type", "oid", Types.oid(domain.type(), domain.source()));
+    Row type =
+        type(domain, domain.name(), base.text("typcategory"), "domain")
+            .set("typtype", "d")
+            .set("typbasetype", base.oid())
+            .set("typtypmod", Types.modifier(domain.type(), domain.source()))
+            .set("typnotnull", !domain.isNullable());
+    List.of("typlen", "typbyval", "typalign", "typstorage", "typcollation", "typoutput", "typsend")
+        .forEach(property -> type.set(property, base.get(property)));
+    rows.dependency(type, 'n', "pg_namespace", type.number("typnamespace"));
+    var printer = new ExpressionPrinter(names);
+    domain
+        .initial()
+        .map(printer::term)
+        .ifPresent(text -> type.set("typdefault", text).set("typdefaultbin", text));
+    long oid = type.oid();
+    for (Definition.Domain.Check check : domain.checks()) {
+      String condition = printer.term(check.condition());
+      Row row =
+          rows.add("pg_constraint")
+              .set("oid", ++oid)
+              .set("conname", check.name())
+              .set("connamespace", type.get("typnamespace"))
+              .set("contype", "c")
+              .set("contypid", type.oid())
+              .set("convalidated", true)
+              .set("connoinherit", false)
+              .set("conbin", condition)
+              .definedAs(
+                  List.of(
+                      "CHECK (" + condition + ")",
+                      "CHECK (" + ExpressionPrinter.bare(condition) + ")"));
+      rows.dependency(row, 'a', "pg_type", type.oid());
+    }
+  }
 
-/// Returns the base type of a domain, and any other type unchanged.
-int baseType(long oid) { long base = Objects.requireNonNull(types.get(oid)).number("typbasetype"); return (int) (base == 0 ? oid : base); }
+  /// Returns the base type of a domain, and any other type unchanged.
+  int baseType(long oid) {
+    long base = Objects.requireNonNull(types.get(oid)).number("typbasetype");
+    return (int) (base == 0 ? oid : base);
+  }
 
-private Row relation(Definition.Named definition, String kind, int columns) {
+  private Row relation(Definition.Named definition, String kind, int columns) {
     QualifiedName name = catalog.qualified(definition.name());
     Row row = rows.relation(oid(definition), schema(name.schema()), name.name(), kind, columns);
     rows.dependency(row, 'n', "pg_namespace", row.number("relnamespace"));

@@ -1,7 +1,5 @@
 package meridian.gateway.pg.catalog;
 
-import meridian.sql.bind.Environment;
-
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.gateway.pg.dialect.SqlTree;
 import meridian.gateway.pg.wire.PgType;
+import meridian.sql.bind.Environment;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Ddl;
@@ -43,8 +42,8 @@ final class ExpressionPrinter {
   /// Whether the text is the user's, and so already has PostgreSQL's meaning.
   private final boolean isSource;
 
-/// Present while a view, a check or a generated column is printed.
-private Optional<KeptResults> kept = Optional.empty();
+  /// Present while a view, a check or a generated column is printed.
+  private Optional<KeptResults> kept = Optional.empty();
 
   ExpressionPrinter(VisibleNames names) {
     this(names, false);
@@ -55,27 +54,45 @@ private Optional<KeptResults> kept = Optional.empty();
     this.isSource = isSource;
   }
 
-  String check(String sql, TableDefinition table, Environment environment) { return inTable(sql, table, environment).map(this::print).orElse(sql); }
+  String check(String sql, TableDefinition table, Environment environment) {
+    return inTable(sql, table, environment).map(this::print).orElse(sql);
+  }
 
-String generated(String sql, TableDefinition table, ColumnDefinition column, Environment environment) {
-return inTable(sql, table, environment).map(value -> kept.orElseThrow().converted(value, column.type()).orElseGet(() -> print(value))).orElse(sql); }
+  String generated(
+      String sql, TableDefinition table, ColumnDefinition column, Environment environment) {
+    return inTable(sql, table, environment)
+        .map(
+            value ->
+                kept.orElseThrow().converted(value, column.type()).orElseGet(() -> print(value)))
+        .orElse(sql);
+  }
 
-private Optional<Expr> inTable(String sql, TableDefinition table, Environment environment) {
-if (!(query("SELECT " + sql + " FROM " + Ddl.quoted(table.name()), Profile.JDBC).orElse(null) instanceof Query.Select select)) { return Optional.empty(); }
-kept = Optional.of(new KeptResults(this, select, environment, true));
-return Optional.of(select.items().getFirst().value()); }
+  private Optional<Expr> inTable(String sql, TableDefinition table, Environment environment) {
+    if (!(query("SELECT " + sql + " FROM " + Ddl.quoted(table.name()), Profile.JDBC).orElse(null)
+        instanceof Query.Select select)) {
+      return Optional.empty();
+    }
+    kept = Optional.of(new KeptResults(this, select, environment, true));
+    return Optional.of(select.items().getFirst().value());
+  }
 
-/// Whether the text is a table's, in which some functions have frozen variants.
-boolean isInTable() { return !isSource && kept.map(KeptResults::isInTable).orElse(true); }
+  /// Whether the text is a table's, in which some functions have frozen variants.
+  boolean isInTable() {
+    return !isSource && kept.map(KeptResults::isInTable).orElse(true);
+  }
 
-private String stored(String sql) {
+  private String stored(String sql) {
     return expression(sql, Profile.JDBC).map(this::print).orElse(sql);
   }
 
   String view(ViewDefinition view, Environment environment) {
     try {
       return query(view.query(), Profile.JDBC)
-          .map(query -> { kept = Optional.of(new KeptResults(this, query, environment, false)); return queries.print(query, view.columns()); })
+          .map(
+              query -> {
+                kept = Optional.of(new KeptResults(this, query, environment, false));
+                return queries.print(query, view.columns());
+              })
           .orElse(view.query());
     } catch (SqlError unprintable) {
       return view.query();
@@ -102,7 +119,9 @@ private String stored(String sql) {
     String type =
         column
             .declared()
-            .userType().filter(name -> catalog().enumType(name).isPresent()).map(this::userType)
+            .userType()
+            .filter(name -> catalog().enumType(name).isPresent())
+            .map(this::userType)
             .orElseGet(() -> Types.literalName(column.type(), column.declared().type()));
     return expression(sql, Profile.JDBC)
         .map(
@@ -194,7 +213,8 @@ private String stored(String sql) {
   }
 
   /// Returns an operand that needs no further parentheses.
-  String print(Expr expression) { return switch (kept.map(results -> results.rewritten(expression)).orElse(expression)) {
+  String print(Expr expression) {
+    return switch (kept.map(results -> results.rewritten(expression)).orElse(expression)) {
       case Expr.Literal literal -> literal(literal.token());
       case Expr.Parameter parameter -> "$" + parameter.number();
       case Expr.Name name ->
@@ -213,7 +233,8 @@ private String stored(String sql) {
       case Expr.Prefix prefix -> "(" + prefix.operator() + " " + print(prefix.operand()) + ")";
       case Expr.Ambiguous both -> print(both.ofH2());
       case Expr.Infix(_, String sign, Expr.Cast(_, Expr.Call call, _, _), _)
-          when CallPrinter.isLibraryCall(call, "(array|inet)_compare") && call.arguments().size() == 3 ->
+          when CallPrinter.isLibraryCall(call, "(array|inet)_compare")
+              && call.arguments().size() == 3 ->
           fill("(# " + sign + " #)", call.arguments().subList(1, 3));
       case Expr.Infix infix ->
           "(" + print(infix.left()) + " " + infix.operator() + " " + print(infix.right()) + ")";
@@ -385,8 +406,13 @@ private String stored(String sql) {
           ? print(call)
           : userCast(call, cast.type().dimensions() > 0);
     }
-    if (cast.operand() instanceof Expr.Call call && (call.name().equals("meridian_domain") || CallPrinter.isLibraryCall(call, "inet(_order|_at)?|cidr|network|interval_(plus|times|divided|length)"))) { return print(call); }
-// H2 parses JSON only from bytes.
+    if (cast.operand() instanceof Expr.Call call
+        && (call.name().equals("meridian_domain")
+            || CallPrinter.isLibraryCall(
+                call, "inet(_order|_at)?|cidr|network|interval_(plus|times|divided|length)"))) {
+      return print(call);
+    }
+    // H2 parses JSON only from bytes.
     Expr value =
         type.equals("jsonb")
                 && cast.operand() instanceof Expr.Cast inner

@@ -195,7 +195,8 @@ record IndexAndConstraintRows(
                     type ->
                         switch (type) {
                           case VARCHAR -> "text";
-                          case JSON -> "jsonb"; case CIDR -> "inet";
+                          case JSON -> "jsonb";
+                          case CIDR -> "inet";
                           default -> type.typeName();
                         })
                 .orElse("enum");

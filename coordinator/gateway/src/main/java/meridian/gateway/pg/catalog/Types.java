@@ -56,7 +56,10 @@ public final class Types {
 
   private static PgType element(String h2Type, String declared) {
     PgType stored = PgType.of(oid(h2Type.replace(" ARRAY", ""))).orElseThrow();
-    if (declared.startsWith("inet") || declared.startsWith("cidr")) { return declared.startsWith("inet") ? PgType.INET : PgType.CIDR; } if (stored == PgType.TEXT && VARYING.matcher(declared).find()) {
+    if (declared.startsWith("inet") || declared.startsWith("cidr")) {
+      return declared.startsWith("inet") ? PgType.INET : PgType.CIDR;
+    }
+    if (stored == PgType.TEXT && VARYING.matcher(declared).find()) {
       return PgType.VARCHAR;
     }
     return stored == PgType.JSONB && declared.contains("json") && !declared.contains("jsonb")
@@ -85,7 +88,9 @@ public final class Types {
       return PgType.of(element).map(PgType::arrayOid).orElse(element);
     }
     return switch (type.kind()) {
-      case INET -> PgType.INET.oid(); case CIDR -> PgType.CIDR.oid(); case OID -> PgType.OID.oid();
+      case INET -> PgType.INET.oid();
+      case CIDR -> PgType.CIDR.oid();
+      case OID -> PgType.OID.oid();
       case NAME -> PgType.NAME.oid();
       case CHAR -> PgType.CHAR.oid();
       case INTERVAL -> PgType.INTERVAL.oid();
@@ -108,7 +113,8 @@ public final class Types {
       Type type = member.type();
       Kind kind = (type.kind() == Kind.ARRAY ? type.element() : type).kind();
       boolean isOwn =
-          kind == Kind.OID || kind.isNetwork()
+          kind == Kind.OID
+              || kind.isNetwork()
               || kind == Kind.NAME
               || kind == Kind.CHAR
               || kind == Kind.VECTOR

@@ -45,7 +45,8 @@ final class BinaryInput {
   private static Value scalar(WireInput in, PgType type, ZoneId zone) throws SQLException {
     return switch (type) {
       case TEXT, VARCHAR, BPCHAR, NAME, CHAR -> ValueVarchar.get(WireInput.utf8(in.rest()));
-      case INET, CIDR -> Addresses.read(in, type); case BOOL -> ValueBoolean.get(in.int8() != 0);
+      case INET, CIDR -> Addresses.read(in, type);
+      case BOOL -> ValueBoolean.get(in.int8() != 0);
       case INT2 -> ValueSmallint.get(in.int16());
       case INT4 -> ValueInteger.get(in.int32());
       case OID -> ValueBigint.get(Integer.toUnsignedLong(in.int32()));

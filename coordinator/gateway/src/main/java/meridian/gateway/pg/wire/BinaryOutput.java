@@ -48,7 +48,8 @@ final class BinaryOutput {
       case TEXT, VARCHAR, BPCHAR, NAME, CHAR, JSON ->
           out.bytes(TextOutput.format(value, type.oid(), TextStyle.standard(zone)).getBytes(UTF_8));
       case JSONB -> out.int8(1).bytes(encode(value, PgType.JSON.oid(), zone));
-      case INET, CIDR -> Addresses.write(value, type, out); case BOOL -> out.int8(value.getBoolean() ? 1 : 0);
+      case INET, CIDR -> Addresses.write(value, type, out);
+      case BOOL -> out.int8(value.getBoolean() ? 1 : 0);
       case INT2 -> out.int16(value.getBigDecimal().shortValueExact());
       case INT4 -> out.int32(value.getBigDecimal().intValueExact());
       case OID -> out.int32((int) value.getLong());

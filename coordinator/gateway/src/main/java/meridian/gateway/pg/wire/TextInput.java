@@ -83,7 +83,8 @@ public final class TextInput {
     String word = text.trim();
     return switch (type) {
       case TEXT, VARCHAR, BPCHAR, NAME, CHAR -> ValueVarchar.get(text);
-      case INET, CIDR -> Addresses.parse(text, type); case BOOL -> ValueBoolean.get(bool(word));
+      case INET, CIDR -> Addresses.parse(text, type);
+      case BOOL -> ValueBoolean.get(bool(word));
       case INT2 -> ValueSmallint.get(integer(word).shortValueExact());
       case INT4 -> ValueInteger.get(integer(word).intValueExact());
       case INT8, OID -> ValueBigint.get(integer(word).longValueExact());

@@ -1,7 +1,5 @@
 package meridian.gateway.pg.clients;
 
-import java.util.function.Function;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -18,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.gateway.access.TestServer;
 import meridian.gateway.pg.TestGateway;
@@ -94,19 +93,35 @@ class ClientsTest {
     }
   }
 
-  @ParameterizedTest @ValueSource(strings = {"meridian", "postgres"})
-void aDumpKeepsComputedValues(String conventions, @TempDir Path directory) throws Exception {
-copyScripts(directory);
-Function<String, Client> loading = file -> endpoint -> {
-endpoint.run(directory, List.of(program("psql"), "-Xq", "-v", "ON_ERROR_STOP=1", "-c", "set meridian.conventions = " + conventions, "-f", file));
-endpoint.run(directory, List.of(program("pg_dump"), "-f", file + ".dump"));
-return endpoint.run(directory, List.of(program("psql"), "-XAc", "table shown order by id")); };
-List<String> original = onGateway("computed", directory, loading.apply("computed.sql"));
-Client restoring = loading.apply("computed.sql.dump");
-assertEquals(List.of(), differences(original, restoring.run(newDatabase("as_" + conventions))));
-assertEquals(List.of(), differences(original, onGateway("computed", directory, restoring))); }
+  @ParameterizedTest
+  @ValueSource(strings = {"meridian", "postgres"})
+  void aDumpKeepsComputedValues(String conventions, @TempDir Path directory) throws Exception {
+    copyScripts(directory);
+    Function<String, Client> loading =
+        file ->
+            endpoint -> {
+              endpoint.run(
+                  directory,
+                  List.of(
+                      program("psql"),
+                      "-Xq",
+                      "-v",
+                      "ON_ERROR_STOP=1",
+                      "-c",
+                      "set meridian.conventions = " + conventions,
+                      "-f",
+                      file));
+              endpoint.run(directory, List.of(program("pg_dump"), "-f", file + ".dump"));
+              return endpoint.run(
+                  directory, List.of(program("psql"), "-XAc", "table shown order by id"));
+            };
+    List<String> original = onGateway("computed", directory, loading.apply("computed.sql"));
+    Client restoring = loading.apply("computed.sql.dump");
+    assertEquals(List.of(), differences(original, restoring.run(newDatabase("as_" + conventions))));
+    assertEquals(List.of(), differences(original, onGateway("computed", directory, restoring)));
+  }
 
-private static List<String> dumpLibrary(Endpoint endpoint, Path directory, String file)
+  private static List<String> dumpLibrary(Endpoint endpoint, Path directory, String file)
       throws Exception {
     load(endpoint, directory, "library.sql");
     assertEquals(List.of(), endpoint.run(directory, List.of(program("pg_dump"), "-f", file)));

@@ -102,6 +102,8 @@ class WireFuzzTest {
       String text =
           switch (type) {
             case BOOL -> "true";
+            case INET -> "2001:db8::1.2.3.4/64";
+            case CIDR -> "192.0.2.0/24";
             case BYTEA -> "a\\001";
             case FLOAT4, FLOAT8, NUMERIC -> "-123.45e2";
             case DATE, TIME, TIMETZ, TIMESTAMP, TIMESTAMPTZ -> "2024-02-29 12:30:45.678+05:30";

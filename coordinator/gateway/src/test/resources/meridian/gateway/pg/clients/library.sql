@@ -81,4 +81,4 @@ create materialized view public.note_later as select pages from public.note_tota
 create domain archive.year as integer default 2000 not null check (value between 1901 and 2155);
 create table visit(ip inet primary key check (ip > '1.0.0.0'), net cidr default '10/8', year archive.year, check (ip << net));
 insert into visit(ip) values ('10.0.0.10'), ('10.0.0.9');
-create view last_visit as select max(ip) ip, max(year + 1)::archive.year as next from visit;
+create view last_visit as select case when count(*) > 0 then max(ip) end ip, max(year + 1)::archive.year as next from visit;

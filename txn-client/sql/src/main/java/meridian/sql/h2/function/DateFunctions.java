@@ -1,9 +1,5 @@
 package meridian.sql.h2.function;
 
-import org.h2.value.ValueTime;
-
-import org.h2.util.DateTimeUtils;
-
 import static meridian.sql.h2.function.Functions.isNull;
 
 import java.math.BigDecimal;
@@ -37,6 +33,7 @@ import org.h2.value.DataType;
 import org.h2.value.Value;
 import org.h2.value.ValueInterval;
 import org.h2.value.ValueNumeric;
+import org.h2.value.ValueTime;
 import org.h2.value.ValueTimestampTimeZone;
 import org.jspecify.annotations.Nullable;
 
@@ -281,9 +278,17 @@ public final class DateFunctions {
         : JSR310Utils.localDateTimeToValue(earlier.toLocalDateTime());
   }
 
-/// Refuses a time that PostgreSQL would round to 24:00:00, which H2 cannot hold.
-public static Value beforeEndOfDay(Value time, int places, SessionLocal session) {
-if (time.convertTo(Value.TIME, session) instanceof ValueTime exact && DateTimeUtils.convertScale(exact.getNanos(), places, Long.MAX_VALUE) >= DateTimeUtils.NANOS_PER_DAY) {
-throw DbException.fromUser("0A000", "the time " + exact.getString() + " rounds to 24:00:00, which is not supported: truncate it, or keep more decimal places"); }
-return time; }
+  /// Refuses a time that PostgreSQL would round to 24:00:00, which H2 cannot hold.
+  public static Value beforeEndOfDay(Value time, int places, SessionLocal session) {
+    if (time.convertTo(Value.TIME, session) instanceof ValueTime exact
+        && DateTimeUtils.convertScale(exact.getNanos(), places, Long.MAX_VALUE)
+            >= DateTimeUtils.NANOS_PER_DAY) {
+      throw DbException.fromUser(
+          "0A000",
+          "the time "
+              + exact.getString()
+              + " rounds to 24:00:00, which is not supported: truncate it, or keep more decimal places");
+    }
+    return time;
+  }
 }

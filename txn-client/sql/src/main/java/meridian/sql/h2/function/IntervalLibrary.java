@@ -75,7 +75,10 @@ public final class IntervalLibrary {
     strict("plus_interval", in -> plus(in, in.get(0), interval(in.get(1))));
     strict("age", in -> age(local(in, in.get(0)), local(in, in.get(1))));
     strict("timestamp_for_rounding", in -> DateFunctions.forRounding(in.get(0), in.session()));
-    strict("time_for_rounding", in -> DateFunctions.beforeEndOfDay(in.get(0), in.integer(1), in.session())); strict("date_bin", IntervalLibrary::bin);
+    strict(
+        "time_for_rounding",
+        in -> DateFunctions.beforeEndOfDay(in.get(0), in.integer(1), in.session()));
+    strict("date_bin", IntervalLibrary::bin);
     strict("make_time", in -> time(in, 0));
     strict(
         "make_timestamp",

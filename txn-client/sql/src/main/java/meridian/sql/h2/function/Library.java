@@ -25,7 +25,9 @@ public final class Library {
     FormatChecks.register();
     JsonLibrary.register();
     NumberLibrary.register();
-    TextLibrary.register(); TableLibrary.register(); NetworkLibrary.register();
+    TextLibrary.register();
+    TableLibrary.register();
+    NetworkLibrary.register();
   }
 
   private Library() {}
