@@ -135,7 +135,7 @@ final class Coercion {
       return Type.INTERVAL;
     }
     return type.kind().isFloat()
-            && (type.kind() == Kind.FLOAT4 && type.stored() != Kind.FLOAT4
+            && ((type.kind() == Kind.FLOAT4 && type.stored() != Kind.FLOAT4)
                 ? binder.overrides(Convention.DECIMAL_FLOATS)
                 : binder.followsPostgres())
         ? Type.of(type.kind())

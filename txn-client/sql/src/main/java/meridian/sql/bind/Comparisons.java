@@ -99,8 +99,8 @@ final class Comparisons {
                     CommonType.of(a, b).orElse(a.kind().isText() || a.kind().isInteger() ? b : a));
     boolean isDouble =
         common.kind().isFloat()
-            && (common.kind() == Kind.FLOAT4
-                    && types.stream().anyMatch(type -> type.kind() == Kind.NUMERIC)
+            && ((common.kind() == Kind.FLOAT4
+                    && types.stream().anyMatch(type -> type.kind() == Kind.NUMERIC))
                 ? binder.overrides(Convention.DECIMAL_FLOATS)
                 : binder.followsPostgres())
             && types.stream().anyMatch(type -> type.kind().isExact());

@@ -139,7 +139,7 @@ public final class RestoredTable {
 
   /// An enum must have the saved labels in their order, and a domain must be the same.
   private static boolean accepts(Definition.UserType live, Definition.UserType saved) {
-    return live instanceof Definition.EnumType now && saved instanceof Definition.EnumType then
+    return (live instanceof Definition.EnumType now && saved instanceof Definition.EnumType then)
         ? now.labels().stream().filter(then.labels()::contains).toList().equals(then.labels())
         : live.identified(saved.number(), saved.name()).equals(saved);
   }

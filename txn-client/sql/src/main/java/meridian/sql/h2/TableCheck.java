@@ -10,7 +10,6 @@ import java.util.Optional;
 import meridian.client.Snapshot;
 import meridian.model.Key;
 import meridian.model.Value;
-import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.SchemaChangeGuards;
@@ -40,7 +39,7 @@ public final class TableCheck {
   private final TableDefinition definition;
   private final List<Problem> problems = new ArrayList<>();
   private final Map<String, Boolean> reproducible = new HashMap<>();
-  private final Catalog catalog;
+
   private long rows;
 
   /// An inconsistency that the check has found.
@@ -51,7 +50,7 @@ public final class TableCheck {
   /// @param engine an engine loaded with the snapshot's catalog
   public TableCheck(Engine engine, String name, Snapshot then) throws SQLException {
     this.then = then;
-    this.catalog = engine.catalog();
+
     this.table =
         engine
             .table(name)
