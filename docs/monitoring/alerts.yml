@@ -144,6 +144,13 @@ groups:
         annotations:
           summary: A background task keeps failing
           runbook_url: docs/operate/alerts.md#meridiantaskfailing
+      - alert: MeridianLeaderlessOff
+        expr: sum by (job, reason) (avg_over_time(meridian_leaderless_off_shards[5m])) > 0.5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Shards with the leaderless policy need their leader: {{ $labels.reason }}"
+          runbook_url: docs/operate/alerts.md#meridianleaderlessoff
       - alert: MeridianGatewayDown
         expr: meridian_gateway_running == 0 or increase(meridian_gateway_restarts_total[10m]) > 3
         for: 2m

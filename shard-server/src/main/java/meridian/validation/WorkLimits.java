@@ -7,20 +7,19 @@ package meridian.validation;
 ///   so that it does not stall the node (rules S11, S12)
 /// @param horizonSamplesMax the maximum number of sampled slots that the horizon can advance to
 ///   (rule G5)
-/// @param claimedVotesMax how many of a leaderless shard's last 64 votes may need a claim (a log
-///   entry by which the leader takes over the vote) before the shard becomes leader-based (rule
-///   O15)
+/// @param contendedKeysMax how many keys may have concurrent writers among a leaderless shard's
+///   last 64 writes before the shard becomes leader-based (rule O15)
 /// @param indexPositionsMin how many changes a watch's index may hold even without free memory. A
 ///   lagging watch then receives at most this many per round trip (rule W11)
 public record WorkLimits(
-    int scanKeysMax, int horizonSamplesMax, int claimedVotesMax, int indexPositionsMin) {
+    int scanKeysMax, int horizonSamplesMax, int contendedKeysMax, int indexPositionsMin) {
   private static final int INDEX_POSITIONS_MIN = 8;
-  private static final int CLAIMED_VOTES_MAX = 6;
+  private static final int CONTENDED_KEYS_MAX = 6;
 
   public static final WorkLimits DEFAULT = new WorkLimits(ScanBudget.KEYS_MAX, 600);
 
   /// Creates budgets with the defaults for leaderless shards and watches.
   public WorkLimits(int scanKeysMax, int horizonSamplesMax) {
-    this(scanKeysMax, horizonSamplesMax, CLAIMED_VOTES_MAX, INDEX_POSITIONS_MIN);
+    this(scanKeysMax, horizonSamplesMax, CONTENDED_KEYS_MAX, INDEX_POSITIONS_MIN);
   }
 }

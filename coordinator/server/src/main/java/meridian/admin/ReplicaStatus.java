@@ -5,6 +5,7 @@ import java.util.Optional;
 /// The status of one replica. Only [NodeShards] includes the keys and the size.
 ///
 /// @param leaderless present while the shard is in leaderless mode
+/// @param leaderlessObstacle why the shard is leader-based despite its policy; only from its leader
 public record ReplicaStatus(
     int shard,
     long leader,
@@ -19,7 +20,8 @@ public record ReplicaStatus(
     Optional<String> keys,
     Optional<Long> storedBytes,
     Optional<Boolean> isAllCounted,
-    Optional<Boolean> leaderless) {
+    Optional<Boolean> leaderless,
+    Optional<String> leaderlessObstacle) {
   /// Creates the status of a replica of a leader-based shard.
   public ReplicaStatus(
       int shard,
@@ -49,6 +51,7 @@ public record ReplicaStatus(
         keys,
         storedBytes,
         isAllCounted,
+        Optional.empty(),
         Optional.empty());
   }
 }

@@ -7,9 +7,11 @@ import meridian.commit.ParticipantMessage;
 import meridian.entry.Command;
 import meridian.entry.LeaderlessState;
 import meridian.entry.LeaderlessVote;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.TxnId;
+import meridian.model.TxnPart;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.participant.group.ReplicatedLog;
@@ -53,6 +55,10 @@ final class LeaderlessLeader {
   /// Queues a message if the leader must first learn of any conflicting leaderless votes, and
   /// returns whether the message was deferred.
   boolean defers(ParticipantMessage message, NodeId from, Effects out) {
+    // A deferred request passes here again when it resumes, and then has a settled claim.
+    if (message instanceof ParticipantMessage.PrepareTxn m && !hasClaim(m.part().txn())) {
+      modeSwitch.observe(m.part(), true);
+    }
     if (!claims.areRequired() || !group.mayPropose()) {
       return false;
     }
@@ -62,12 +68,14 @@ final class LeaderlessLeader {
     return early.isPresent();
   }
 
+  private boolean hasClaim(TxnId txn) {
+    return Loops.any(claims.logged(), logged -> logged.claim().txn().equals(txn));
+  }
+
   private void defer(DeferredRequests.Request request, Effects out) {
     deferred.add(request);
-    if (request.committedAt().isEmpty()
-        && claims.claim(request.claim(), out)
-        && request.claim().hasKeys()) {
-      modeSwitch.voted(true);
+    if (request.committedAt().isEmpty()) {
+      claims.claim(request.claim(), out);
     }
   }
 
@@ -76,7 +84,7 @@ final class LeaderlessLeader {
     if (!claims.record(vote, out)) {
       return List.of();
     }
-    modeSwitch.voted(false);
+    modeSwitch.observe(vote.part(), false);
     return deferred.takeAll(vote.txn());
   }
 
@@ -96,7 +104,11 @@ final class LeaderlessLeader {
 
   /// Requests a suspension of leaderless commits.
   void suspend(Now now) {
-    modeSwitch.suspend(now);
+    modeSwitch.suspend(LeaderlessObstacle.REPLICA_CHANGE, now);
+  }
+
+  Optional<LeaderlessObstacle> obstacle() {
+    return modeSwitch.obstacle();
   }
 
   boolean isLeaderBased() {
@@ -108,6 +120,10 @@ final class LeaderlessLeader {
       return List.of();
     }
     modeSwitch.tick(now, out);
+    if (claims.areRequired()) {
+      // Only the leader enforces reservations, so writers of those keys must come here (rule O15).
+      voter.reservations().forEach(keys -> claims.claim(Command.ClaimTxn.of(keys), out));
+    }
     if (!claims.areRequired() || now.monotonicMicros() < retryMicros) {
       return List.of();
     }
@@ -123,9 +139,11 @@ final class LeaderlessLeader {
   /// Lets leaderless voting resume on the keys of requests that have ended without a vote, for
   /// example with `Busy`.
   private void releaseUnusedClaims(Effects out) {
+    List<TxnId> reserving = Loops.map(voter.reservations(), TxnPart::txn);
     for (LeaderlessState.LoggedClaim logged : settledBefore) {
       TxnId txn = logged.claim().txn();
-      if (claims.logged().contains(logged) && !voter.isWaiting(txn) && !deferred.contains(txn)) {
+      boolean isUsed = voter.isWaiting(txn) || deferred.contains(txn) || reserving.contains(txn);
+      if (claims.logged().contains(logged) && !isUsed) {
         voter.append(new Command.ReleaseClaims(txn), out);
       }
     }

@@ -1,8 +1,10 @@
 package meridian.participant.leaderless;
 
+import java.util.Optional;
 import java.util.OptionalLong;
 import meridian.entry.Command;
 import meridian.entry.Period;
+import meridian.model.TxnPart;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.participant.group.Group;
@@ -14,17 +16,8 @@ import meridian.storage.Feature;
 
 /// Decides when a leader begins and ends leaderless periods. A period ends, for example, if silent
 /// replicas leave a vote in doubt (rule O9), a replica has lost its votes (O11), a membership
-/// change or migration is due (O13), or keys are contended (O15).
+/// change or migration is due (O13), or many keys are contended (O15).
 final class LeaderlessModeSwitch {
-
-  /// How long a contended shard stays leader-based, in garbage collection intervals: a minute by
-  /// default.
-  private static final int BUSY_ROUNDS = 6;
-
-  /// The grace time at the start of a leaderless period, during which requests to the leader do not
-  /// count as contention. Such requests are expected then even without conflicts: coordinators use
-  /// the leader until they have read the policy, and for half a second after a refused proposal.
-  private static final long GRACE_MICROS = 2_000_000;
 
   private final Settings settings;
   private final Group group;
@@ -32,15 +25,11 @@ final class LeaderlessModeSwitch {
   private final Voter voter;
   private final Resharding resharding;
 
-  /// One bit for each of the last 64 votes, set if the vote had to go through the leader. It
-  /// measures contention.
-  private long claimedVotes;
+  private final ContentionDetector contention;
 
-  /// When the grace time of the current leaderless period ends. Empty until this leader first sees
-  /// the period, which may have begun just before its election.
-  private OptionalLong graceEndMicros = OptionalLong.empty();
-
+  private Optional<LeaderlessObstacle> obstacle = Optional.empty();
   private long busyUntilMicros;
+  private LeaderlessObstacle suspension = LeaderlessObstacle.STARTING;
   private long suspendedUntilMicros;
   private OptionalLong claimInDoubt = OptionalLong.empty();
   private long inDoubtSinceMicros;
@@ -52,75 +41,101 @@ final class LeaderlessModeSwitch {
     this.shardState = shardState;
     this.voter = voter;
     this.resharding = resharding;
+    this.contention = new ContentionDetector(settings.budgets().contendedKeysMax());
   }
 
-  void voted(boolean neededClaim) {
-    claimedVotes = (claimedVotes << 1) | (neededClaim ? 1 : 0);
+  /// Notes a request for a vote. Requests between periods count too, so that a shard stays
+  /// leader-based while its contention lasts.
+  void observe(TxnPart part, boolean needsLeader) {
+    if (group.hasLeaderlessPolicy().orElse(false)) {
+      contention.add(part, needsLeader);
+    }
   }
 
   /// Keeps the shard leader-based for a short time. The caller repeats the call to extend that
   /// time.
-  void suspend(Now now) {
+  void suspend(LeaderlessObstacle reason, Now now) {
+    suspension = reason;
     suspendedUntilMicros = now.monotonicMicros() + 2 * settings.orphanMicros();
   }
 
+  /// Returns why the shard was leader-based at the last tick, if its policy asks otherwise.
+  Optional<LeaderlessObstacle> obstacle() {
+    return obstacle.filter(_ -> group.hasLeaderlessPolicy().orElse(false));
+  }
+
   void tick(Now now, Effects out) {
+    if (contention.takeAlarm()) {
+      busyUntilMicros = now.monotonicMicros() + settings.collectMicros();
+    }
     if (!group.hasLeaderlessPolicy().orElse(true)) {
-      // Cancel the contention back-off. Coordinators that learned of the policy's removal first may
-      // have triggered it by sending their requests to the leader.
       busyUntilMicros = 0;
     }
     if (voter.claims().areRequired()) {
       watchPeriod(now);
+      obstacle = reasonToEnd(now);
       // A leader that has not read the policies yet changes nothing.
-      if (!group.hasLeaderlessPolicy().orElse(true) || hasObstacle(now)) {
+      if (!group.hasLeaderlessPolicy().orElse(true) || obstacle.isPresent()) {
         voter.claims().endPeriod(out);
       }
-    } else if (group.hasLeaderlessPolicy().orElse(false) && !hasObstacle(now) && mayBegin()) {
-      graceEndMicros = OptionalLong.empty();
-      voter.append(new Command.BeginLeaderless(), out);
+    } else if (group.hasLeaderlessPolicy().orElse(false)) {
+      obstacle = reasonToEnd(now).or(this::reasonNotToBegin);
+      if (obstacle.isEmpty()) {
+        voter.append(new Command.BeginLeaderless(), out);
+      }
     }
   }
 
   private void watchPeriod(Now now) {
-    graceEndMicros = OptionalLong.of(graceEndMicros.orElse(now.monotonicMicros() + GRACE_MICROS));
-    if (now.monotonicMicros() < graceEndMicros.getAsLong()) {
-      claimedVotes = 0;
-    }
     if (!claimInDoubt.equals(voter.claims().oldestInDoubt())) {
       claimInDoubt = voter.claims().oldestInDoubt();
       inDoubtSinceMicros = now.monotonicMicros();
     }
-    boolean isDoubtLong =
-        claimInDoubt.isPresent()
-            && now.monotonicMicros() - inDoubtSinceMicros >= settings.orphanMicros();
-    if (Long.bitCount(claimedVotes) > settings.budgets().claimedVotesMax()
-        || voter.hasReservations()) {
-      busyUntilMicros = now.monotonicMicros() + BUSY_ROUNDS * settings.collectMicros();
-    } else if (isDoubtLong || voter.claims().isEnding()) {
-      suspend(now);
+    if (claimInDoubt.isPresent()
+        && now.monotonicMicros() - inDoubtSinceMicros >= settings.orphanMicros()) {
+      suspend(LeaderlessObstacle.SILENT_REPLICAS, now);
+    } else if (voter.claims().haveOverflowed()) {
+      suspend(LeaderlessObstacle.CONTENTION, now);
+    } else if (voter.claims().isEnding()) {
+      suspend(obstacle.orElse(LeaderlessObstacle.STARTING), now);
     }
   }
 
-  private boolean hasObstacle(Now now) {
-    boolean hasClockBound = group.currentSettings().closedLagMillis() <= 0;
-    return now.monotonicMicros() < Math.max(busyUntilMicros, suspendedUntilMicros)
-        || hasClockBound
-        || resharding.mayRemap()
-        || !group.blockingFullDisks().isEmpty();
+  private Optional<LeaderlessObstacle> reasonToEnd(Now now) {
+    if (group.currentSettings().closedLagMillis() <= 0) {
+      return Optional.of(LeaderlessObstacle.CLOCK_BOUND);
+    }
+    if (!group.blockingFullDisks().isEmpty()) {
+      return Optional.of(LeaderlessObstacle.DISK_SPACE);
+    }
+    if (resharding.mayRemap()) {
+      return Optional.of(LeaderlessObstacle.MIGRATION);
+    }
+    if (now.monotonicMicros() < busyUntilMicros) {
+      return Optional.of(LeaderlessObstacle.CONTENTION);
+    }
+    return now.monotonicMicros() < suspendedUntilMicros
+        ? Optional.of(suspension)
+        : Optional.empty();
   }
 
-  /// Returns whether a leaderless period may begin. It may not while transactions wait for locks or
-  /// keys are reserved, since no log entry protects those from conflicting leaderless votes.
-  private boolean mayBegin() {
-    return group.isInUse(Feature.LEADERLESS)
-        && Period.isPossibleWith(group.configuration().members().size())
-        && shardState.barrier().equals(group.logBallot())
-        && shardState.leaderless().isEmpty()
-        && !resharding.isInDoubt()
-        && voter.waiters() == 0
-        && !voter.hasReservations()
-        && !isChangingMembers();
+  private Optional<LeaderlessObstacle> reasonNotToBegin() {
+    if (!group.isInUse(Feature.LEADERLESS)) {
+      return Optional.of(LeaderlessObstacle.UPGRADE);
+    }
+    if (!Period.isPossibleWith(group.configuration().members().size())) {
+      return Optional.of(LeaderlessObstacle.REPLICA_COUNT);
+    }
+    if (!shardState.barrier().equals(group.logBallot())
+        || shardState.leaderless().isPresent()
+        || resharding.isInDoubt()) {
+      return Optional.of(LeaderlessObstacle.STARTING);
+    }
+    // No claim would protect these transactions from conflicting leaderless votes.
+    if (voter.waiters() > 0 || !voter.reservations().isEmpty()) {
+      return Optional.of(LeaderlessObstacle.CONTENTION);
+    }
+    return isChangingMembers() ? Optional.of(LeaderlessObstacle.REPLICA_CHANGE) : Optional.empty();
   }
 
   private boolean isChangingMembers() {

@@ -130,6 +130,11 @@ public final class LeaderlessParticipant implements LeaderTask {
     return log.hasPeriod();
   }
 
+  /// Returns why the shard is leader-based despite its policy. Only the leader knows.
+  public Optional<LeaderlessObstacle> obstacle() {
+    return leader.flatMap(LeaderlessLeader::obstacle);
+  }
+
   /// How many leaderless votes this replica holds.
   public int voteCount() {
     return votes.size();

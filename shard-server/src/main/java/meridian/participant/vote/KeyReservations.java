@@ -92,8 +92,8 @@ final class KeyReservations {
     return kept;
   }
 
-  boolean isEmpty() {
-    return table.isEmpty();
+  List<TxnPart> all() {
+    return table.inOrderOfAge();
   }
 
   /// Returns the older transactions whose unexpired reservations conflict with a part, each with a

@@ -50,6 +50,7 @@ public final class LeaderlessClaims {
   private Timestamp closing = Timestamp.ZERO;
 
   private OptionalLong oldestInDoubt = OptionalLong.empty();
+  private boolean haveOverflowed;
 
   LeaderlessClaims(ReplicatedLog group, Voter voter, UnloggedVoteValidator validator) {
     this.group = group;
@@ -67,6 +68,11 @@ public final class LeaderlessClaims {
 
   public boolean isEnding() {
     return validator.tail().leaderless().filter(LeaderlessState::isEnding).isPresent();
+  }
+
+  /// Whether the period is ending because the claims have exceeded their limits.
+  public boolean haveOverflowed() {
+    return haveOverflowed;
   }
 
   /// Returns the transaction claims that are still open at the end of the log.
@@ -101,6 +107,7 @@ public final class LeaderlessClaims {
     }
     long bytes = wanted.sizeBytes() + Loops.sum(logged(), logged -> logged.claim().sizeBytes());
     if (logged().size() >= COUNT_MAX || bytes > BYTES_MAX) {
+      haveOverflowed = true;
       endPeriod(out);
       return false;
     }
@@ -213,6 +220,7 @@ public final class LeaderlessClaims {
     unsettled.values().forEach(pending -> pending.next().ifPresent(limit -> voter.log(limit, out)));
     unsettled.clear();
     reports.clear();
+    haveOverflowed = false;
     oldestInDoubt = OptionalLong.empty();
   }
 
@@ -241,6 +249,7 @@ public final class LeaderlessClaims {
       return false;
     }
     voter.stopWaiting(part.txn());
+    voter.release(part.txn());
     voter.log(
         part.isOnlyParticipant()
             ? new Command.OnePhase(part, part.ts())

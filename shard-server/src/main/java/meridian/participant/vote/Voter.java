@@ -129,8 +129,9 @@ public final class Voter {
     return bulkWrites;
   }
 
-  public boolean hasReservations() {
-    return !reservations.isEmpty();
+  /// Returns the reservations, as placeholder parts that hold the reserved keys.
+  public List<TxnPart> reservations() {
+    return reservations.all();
   }
 
   public LogTail tail() {
@@ -369,9 +370,19 @@ public final class Voter {
   /// L6). A conflict with an older transaction needs no reservation, since the number of older ones
   /// only decreases.
   void attemptAborted(TxnPart part, AbortReason reason, Timestamp clock) {
-    if (part.txn().hasTriedOften() && reason.kind().isOvertaken()) {
+    boolean mayStarve = part.txn().hasTriedOften() || isLeaderlessScan(part);
+    if (mayStarve && reason.kind().isOvertaken()) {
       reservations.reserveForNext(part, clock);
     }
+  }
+
+  /// Whether a part only validates a scan of a leaderless shard. A strict scan takes this form
+  /// there (rule O12), whereas a leader-based shard reserves its keys at once.
+  private boolean isLeaderlessScan(TxnPart part) {
+    return claims.areRequired()
+        && part.isOnlyParticipant()
+        && part.writes().isEmpty()
+        && Loops.any(part.reads(), read -> !read.range().isPoint());
   }
 
   /// The part of a transaction that is undecided in the log, or waits.

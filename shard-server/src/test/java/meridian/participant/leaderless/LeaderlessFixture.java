@@ -210,6 +210,10 @@ public final class LeaderlessFixture {
     return replica(node).shardState().leaderless().isPresent();
   }
 
+  Optional<LeaderlessObstacle> obstacle() {
+    return replica(A).participant().leaderless().obstacle();
+  }
+
   int voteCount(NodeId node) {
     return replica(node).participant().leaderless().voteCount();
   }

@@ -25,7 +25,6 @@ import meridian.entry.Command;
 import meridian.entry.Configuration;
 import meridian.model.Key;
 import meridian.model.KeyRange;
-import meridian.model.Lifetime;
 import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -236,43 +235,6 @@ class LeaderlessPeriodTest {
   }
 
   @Test
-  void theSeventhClaimedVoteSuspendsPeriods() {
-    var fixture = LeaderlessFixture.inPeriod(3);
-    fixture.run(2_000, fixture.all);
-    for (int claimed = 1; claimed <= 7; claimed++) {
-      assertTrue(fixture.isInPeriod(A));
-      fixture.prepare(fixture.write(put("1")), fixture.all);
-      fixture.run(50, fixture.all);
-    }
-    fixture.run(2_500, fixture.all);
-    assertFalse(fixture.isInPeriod(A));
-  }
-
-  @Test
-  void claimsFromBeforeCoordinatorsKnowThePeriodDoNotEndIt() {
-    var fixture = LeaderlessFixture.inPeriod(3);
-    for (int claimed = 1; claimed <= 10; claimed++) {
-      fixture.prepare(fixture.write(put("1")), fixture.all);
-      fixture.run(50, fixture.all);
-    }
-    fixture.run(2_500, fixture.all);
-    assertTrue(fixture.isInPeriod(A));
-  }
-
-  @Test
-  void aReservationEndsThePeriod() {
-    var fixture = LeaderlessFixture.inPeriod(3);
-    fixture.prove(
-        fixture.at(
-            fixture.clock(),
-            fixture.write(new Write.Put(KEY, Value.utf8("1"), new Lifetime.Ttl(100)))),
-        fixture.all);
-    fixture.prepare(fixture.ofTwoShards(put("2")), fixture.all);
-    fixture.run(300, fixture.all);
-    assertFalse(fixture.isInPeriod(A));
-  }
-
-  @Test
   void aClockBoundEndsThePeriod() {
     var fixture = LeaderlessFixture.inPeriod(3);
     var clocks = new Input.Mapped.Clocks(ClockRule.UNCHANGED, -10, 50_000);
@@ -286,6 +248,7 @@ class LeaderlessPeriodTest {
             Map.of(),
             List.of(SHARD)));
     fixture.run(200, fixture.all);
+    assertEquals(Optional.of(LeaderlessObstacle.CLOCK_BOUND), fixture.obstacle());
     assertFalse(fixture.isInPeriod(A));
   }
 
@@ -298,6 +261,7 @@ class LeaderlessPeriodTest {
     assertFalse(fixture.votesFor(fixture.write(put("1")), B));
     fixture.run(2_000, fixture.all);
     assertFalse(fixture.isInPeriod(A));
+    assertEquals(Optional.of(LeaderlessObstacle.DISK_SPACE), fixture.obstacle());
   }
 
   @Test

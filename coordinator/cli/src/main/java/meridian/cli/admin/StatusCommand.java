@@ -67,6 +67,7 @@ final class StatusCommand implements Callable<Integer> {
     private String leader = "none";
     private long applied;
     private boolean isLeaderless;
+    private Optional<String> leaderlessObstacle = Optional.empty();
     private final List<String> replicas = new ArrayList<>();
 
     /// Adds one replica's report. The leader's shard size takes precedence, since it is the most
@@ -86,6 +87,7 @@ final class StatusCommand implements Callable<Integer> {
       }
       if (replica.leads()) {
         leader = node;
+        leaderlessObstacle = replica.leaderlessObstacle();
       } else if (leader.equals("none") && replica.leaderReached()) {
         leader = "n" + replica.leader();
       }
@@ -101,7 +103,10 @@ final class StatusCommand implements Callable<Integer> {
           "s" + number,
           keys,
           stored,
-          leader + (isLeaderless ? " (leaderless)" : ""),
+          leader
+              + leaderlessObstacle
+                  .map(reason -> " (leaderless off: " + reason + ")")
+                  .orElse(isLeaderless ? " (leaderless)" : ""),
           String.join(" ", replicas));
     }
   }

@@ -17,6 +17,7 @@ import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.participant.leaderless.LeaderlessObstacle;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
 import meridian.shard.LoggedShardMapFinder;
@@ -79,6 +80,8 @@ public record NodeView(
   /// @param isSettled whether this replica leads that configuration, so that the previous members
   ///   are no longer needed
   /// @param isLeaderless whether its applied state is in a leaderless period
+  /// @param leaderlessObstacle why the shard is leader-based despite its policy, if this replica
+  ///   leads
   public record Replica(
       ShardId shard,
       KeyRange range,
@@ -96,7 +99,8 @@ public record NodeView(
       Configuration configuration,
       boolean isSettled,
       Changes changes,
-      boolean isLeaderless) {
+      boolean isLeaderless,
+      Optional<LeaderlessObstacle> leaderlessObstacle) {
     /// Creates the status of a replica of a leader-based shard.
     public Replica(
         ShardId shard,
@@ -132,7 +136,8 @@ public record NodeView(
           configuration,
           isSettled,
           changes,
-          false);
+          false,
+          Optional.empty());
     }
 
     public List<NodeId> members() {
@@ -187,7 +192,8 @@ public record NodeView(
               replica.obstacleToLeading(),
               lastParticipant(replica),
               replica.shardState().hasLifetimes()),
-          replica.shardState().leaderless().isPresent());
+          replica.shardState().leaderless().isPresent(),
+          replica.participant().leaderless().obstacle());
     }
 
     private static ShardId lastParticipant(ShardReplica replica) {

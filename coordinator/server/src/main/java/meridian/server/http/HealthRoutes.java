@@ -20,6 +20,7 @@ import meridian.directory.SiblingMapOperations;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.participant.leaderless.LeaderlessObstacle;
 import meridian.rights.Right;
 import meridian.rights.User;
 import meridian.runtime.DiskStatus;
@@ -202,7 +203,8 @@ public final class HealthRoutes {
         keys,
         size.map(ShardSizeScanner.Amount::bytes),
         size.map(ShardSizeScanner.Amount::isAll),
-        replica.isLeaderless() ? Optional.of(true) : Optional.empty());
+        replica.isLeaderless() ? Optional.of(true) : Optional.empty(),
+        replica.leaderlessObstacle().map(LeaderlessObstacle::label));
   }
 
   private static NodeShards shards(NodeGroup group, User user) {

@@ -22,6 +22,7 @@ import meridian.admin.FailingTask;
 import meridian.admin.HealthReport;
 import meridian.admin.NodeReport;
 import meridian.admin.NodeStats;
+import meridian.admin.ReplicaStatus;
 import meridian.admin.Sample;
 
 /// Finds the problems of a cluster, and gives its verdict.
@@ -102,6 +103,7 @@ public final class Diagnosis {
     } else {
       NodeReport report = server.report().get();
       checkHealth(server.node(), report.health());
+      report.health().shards().orElse(List.of()).forEach(this::checkCommitMode);
       report.failingTasks().orElse(List.of()).forEach(task -> addFailingTask(server.node(), task));
       checkPeers(server.node(), report.stats().peers());
       report.recent().ifPresent(recent -> checkActivity(server.node(), recent));
@@ -110,6 +112,18 @@ public final class Diagnosis {
           .hotKeys()
           .forEach(hot -> conflicts.merge(hot.key(), hot.conflicts(), Long::sum));
     }
+  }
+
+  private void checkCommitMode(ReplicaStatus replica) {
+    replica
+        .leaderlessObstacle()
+        .ifPresent(
+            reason ->
+                add(
+                    NOTICE,
+                    "s%d has the leaderless policy, but needs its leader: %s"
+                        .formatted(replica.shard(), reason),
+                    "See MeridianLeaderlessOff in docs/operate/alerts.md."));
   }
 
   private void addFailingTask(String node, FailingTask task) {

@@ -138,6 +138,12 @@ public final class MetricCatalog {
           Metric.Type.GAUGE,
           "shard",
           "1 while the shard commits without its leader");
+  public static final Metric LEADERLESS_OFF =
+      add(
+          "meridian_leaderless_off_shards",
+          Metric.Type.GAUGE,
+          "reason",
+          "Shards led by this node that are leader-based despite a leaderless policy");
   public static final Metric LEADERLESS_PROPOSALS =
       add(
           "meridian_leaderless_proposals_total",

@@ -2,6 +2,7 @@ package meridian.server.telemetry;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import meridian.admin.NodeStats;
 import meridian.commit.LeaderlessMessage;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
+import meridian.participant.leaderless.LeaderlessObstacle;
 import meridian.shard.ShardReplica;
 
 /// Counts the requests of local replicas, and samples their state on the event loop.
@@ -31,7 +33,8 @@ final class ReplicaStats {
       long writes,
       long tombstones,
       long expiredKeys,
-      boolean isLeaderless) {}
+      boolean isLeaderless,
+      Optional<LeaderlessObstacle> obstacle) {}
 
   private final Supplier<Collection<ShardReplica>> replicas;
   private final AtomicLong elections = new AtomicLong();
@@ -86,7 +89,8 @@ final class ReplicaStats {
               of.writes,
               replica.shardState().versions().tombstones().stream().count(),
               replica.participant().expiredKeys(),
-              replica.shardState().leaderless().isPresent()));
+              replica.shardState().leaderless().isPresent(),
+              replica.participant().leaderless().obstacle()));
     }
     counts = remaining;
     samples = taken;
@@ -99,6 +103,12 @@ final class ReplicaStats {
       scrape.add(MetricCatalog.RANGE_TOMBSTONES, sample.tombstones, shard);
       scrape.add(MetricCatalog.EXPIRED_KEYS, sample.expiredKeys, shard);
       scrape.add(MetricCatalog.LEADERLESS, sample.isLeaderless ? 1 : 0, shard);
+    }
+    List<LeaderlessObstacle> obstacles =
+        samples.stream().flatMap(sample -> sample.obstacle.stream()).toList();
+    for (LeaderlessObstacle reason : LeaderlessObstacle.values()) {
+      scrape.add(
+          MetricCatalog.LEADERLESS_OFF, Collections.frequency(obstacles, reason), reason.label());
     }
     scrape.add(MetricCatalog.LEADERLESS_PROPOSALS, accepted.get(), "accepted");
     scrape.add(MetricCatalog.LEADERLESS_PROPOSALS, refused.get(), "refused");

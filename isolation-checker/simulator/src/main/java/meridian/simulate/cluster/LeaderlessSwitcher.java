@@ -49,7 +49,7 @@ public final class LeaderlessSwitcher {
             base.budgets().horizonSamplesMax(),
             chance.split("claimed votes").percent(75)
                 ? Long.SIZE
-                : base.budgets().claimedVotesMax(),
+                : base.budgets().contendedKeysMax(),
             base.budgets().indexPositionsMin());
     return usual.toBuilder().settings(base.toBuilder().budgets(budgets).build()).build();
   }

@@ -123,7 +123,7 @@ public final class SwarmPlans {
     return new WorkLimits(
         Math.max(drawn.scanKeysMax(), 10 + 6 * written),
         drawn.horizonSamplesMax(),
-        drawn.claimedVotesMax(),
+        drawn.contendedKeysMax(),
         drawn.indexPositionsMin() + 12 * written);
   }
 

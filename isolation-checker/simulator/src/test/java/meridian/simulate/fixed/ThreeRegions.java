@@ -172,7 +172,7 @@ public final class ThreeRegions {
     world.runUntil(world.nowMicros() + micros);
   }
 
-  Session session(int place) {
+  public Session session(int place) {
     return clients.get(place).session;
   }
 
@@ -205,7 +205,7 @@ public final class ThreeRegions {
   }
 
   /// Begins a program on a client, and passes its result to `done`.
-  void execute(int place, Program program, Consumer<ProgramResult> done) {
+  public void execute(int place, Program program, Consumer<ProgramResult> done) {
     session(place)
         .execute(TxnOptions.within(10 * SECONDS), ProgramCall.of(program, Map.of()), done);
     world.machine(CLIENTS.get(place)).arrive(new Input.Tick());

@@ -189,8 +189,8 @@ class LeaderlessSpeedTest {
         leaderless + " against " + leaderBased);
   }
 
-  /// Returns the number of commits under contention. The run includes the fallback to a leader,
-  /// which contended keys otherwise incur only once a minute (rule O15).
+  /// Returns the number of commits under contention. The run includes the fallback to a leader
+  /// (rule O15).
   private static long busyCommits(boolean isLeaderless, boolean reads) {
     var cluster = new ThreeRegions(2, Tuning.DEFAULT, ClockBound.NONE);
     if (isLeaderless) {
