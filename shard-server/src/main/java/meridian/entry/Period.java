@@ -11,4 +11,10 @@ public record Period(int configuration, long slot) {
   public static boolean isPossibleWith(int replicas) {
     return replicas == 3 || replicas == 5;
   }
+
+  /// Returns whether a ballot that finds this period open belongs to a rebuilt shard. Nothing else
+  /// changes the members within a period (rule O13).
+  public boolean isInterruptedBy(Ballot ballot) {
+    return configuration < ballot.configuration();
+  }
 }

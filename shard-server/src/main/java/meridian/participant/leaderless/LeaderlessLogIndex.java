@@ -126,25 +126,29 @@ final class LeaderlessLogIndex {
 
   /// Returns the leaderless period that is open at the end of the log, if this replica may report
   /// its votes in it. The replica must be a member, and must have lost no votes (rules O11, O13).
+  /// The survivors of a rebuild report whatever they have (rule O17).
   Optional<Period> reportingPeriod() {
     Configuration members = group.configuration();
-    if (group.isDamaged()
-        || !members.isMember(group.self())
-        || shardState.barrier().isAbove(group.logBallot())) {
+    if (!members.isMember(group.self()) || shardState.barrier().isAbove(group.logBallot())) {
       return Optional.empty();
     }
     return index()
         .atEnd
         .map(LeaderlessState::period)
-        .filter(period -> period.configuration() == members.number());
+        .filter(period -> isIntactIn(period) || period.isInterruptedBy(group.logBallot()));
+  }
+
+  private boolean isIntactIn(Period period) {
+    return !group.isDamaged() && period.configuration() == group.configuration().number();
   }
 
   /// The period in which this replica votes and answers strict reads (rule O10).
   Optional<Period> activePeriod() {
     Optional<Period> applied = shardState.leaderless().map(LeaderlessState::period);
     return applied.filter(
-        _ ->
+        period ->
             shardState.isComplete()
+                && isIntactIn(period)
                 && applied.equals(reportingPeriod())
                 && !index().atEnd.orElseThrow().isEnding());
   }

@@ -25,7 +25,7 @@ import meridian.participant.vote.Voter;
 import meridian.state.ShardState;
 import meridian.storage.ShardMetadata;
 
-/// A replica's entry point for leaderless commits (rules O1 to O16). It dispatches messages and
+/// A replica's entry point for leaderless commits (rules O1 to O17). It dispatches messages and
 /// events to the classes that implement them, and does nothing in a shard that has never had the
 /// leaderless policy.
 public final class LeaderlessParticipant implements LeaderTask {
@@ -161,15 +161,7 @@ public final class LeaderlessParticipant implements LeaderTask {
   }
 
   public void lead(Voter voter, Resharding resharding, Effects out) {
-    // End a leaderless period of an earlier configuration without waiting for vote reports. Only a
-    // rebuild changes the members within a period, so the majority that could report is lost.
-    if (voter
-        .tail()
-        .leaderless()
-        .filter(state -> state.period().configuration() < group.logBallot().configuration())
-        .isPresent()) {
-      voter.claims().logEnd(out);
-    }
+    voter.claims().recoverAfterRebuild(out);
     var modeSwitch = new LeaderlessModeSwitch(settings, group, shardState, voter, resharding);
     leader = Optional.of(new LeaderlessLeader(group, shardState, voter, modeSwitch));
   }

@@ -118,6 +118,9 @@ public final class Resharding implements LeaderTask {
     if (voter.claims().areRequired() && mayRemap()) {
       return;
     }
+    if (voter.claims().isRecovering()) {
+      return; // A closed timestamp would be skipped now.
+    }
     // Wait for a map that includes the rebuild. With an older one, the leader could end a plan that
     // has already ended differently, or finish a copy that it must withdraw (rule N11).
     if (lost.awaitsMap()) {

@@ -11,6 +11,7 @@ import meridian.commit.LeaderlessMessage;
 import meridian.entry.Command;
 import meridian.entry.LeaderlessState;
 import meridian.entry.LeaderlessVote;
+import meridian.entry.Period;
 import meridian.model.Invariant;
 import meridian.model.Loops;
 import meridian.model.NodeId;
@@ -20,6 +21,7 @@ import meridian.model.TxnPart;
 import meridian.node.Effects;
 import meridian.participant.group.ReplicatedLog;
 import meridian.state.ShardState;
+import meridian.storage.CorruptRecord;
 
 /// Manages a leader's claims for one ballot. A claim is a log entry that stops leaderless votes on
 /// the parts that it covers. The leader may not know of every vote that has reached a majority, so
@@ -52,6 +54,9 @@ public final class LeaderlessClaims {
   private OptionalLong oldestInDoubt = OptionalLong.empty();
   private boolean haveOverflowed;
 
+  /// If a rebuild has interrupted the period, the last slot that it kept.
+  private OptionalLong lastSurvivingSlot = OptionalLong.empty();
+
   LeaderlessClaims(ReplicatedLog group, Voter voter, UnloggedVoteValidator validator) {
     this.group = group;
     this.voter = voter;
@@ -59,6 +64,21 @@ public final class LeaderlessClaims {
     if (isEnding()) {
       awaitEnd();
     }
+  }
+
+  /// Begins to end a period that a rebuild has interrupted, if there is one (rule O17).
+  public void recoverAfterRebuild(Effects out) {
+    Optional<Period> period = validator.tail().leaderless().map(LeaderlessState::period);
+    if (period.isPresent() && period.get().isInterruptedBy(group.logBallot())) {
+      lastSurvivingSlot =
+          OptionalLong.of(SurvivingVotes.lastSurvivingSlot(group.log(), period.get()));
+      endPeriod(out);
+    }
+  }
+
+  /// Whether this leader still waits for the votes of a rebuild's survivors.
+  public boolean isRecovering() {
+    return lastSurvivingSlot.isPresent();
   }
 
   /// Returns whether the end of the log is in a leaderless period.
@@ -121,6 +141,12 @@ public final class LeaderlessClaims {
     switch (command) {
       case Command.ClosedTimestamp close ->
           postpone(close, new Command.ClaimPast(close.limit(), Timestamp.ZERO, 0), out);
+      // The expiry of lost snapshots excludes no vote, and must not be skipped (rule N14).
+      case Command.Collect expiry
+          when isRecovering()
+              && expiry.watermark().equals(Timestamp.ZERO)
+              && expiry.horizonSlot() == 0 ->
+          voter.log(expiry, out);
       case Command.Collect collect ->
           postpone(
               collect,
@@ -196,8 +222,29 @@ public final class LeaderlessClaims {
       if (found.isEmpty()) {
         return;
       }
-      settle(next.getKey(), next.getValue(), found.get(), out);
+      if (isRecovering()) {
+        recordSurvivingVotes(out);
+      } else {
+        settle(next.getKey(), next.getValue(), found.get(), out);
+      }
     }
+  }
+
+  /// Ends an interrupted period. A rebuild leaves at most two members, so a majority is all of
+  /// them.
+  private void recordSurvivingVotes(Effects out) {
+    List<LeaderlessVote> kept =
+        SurvivingVotes.select(
+            reports.votes(), group.configuration().members(), lastSurvivingSlot.orElseThrow());
+    for (LeaderlessVote surviving : kept) {
+      try {
+        record(surviving, out);
+      } catch (CorruptRecord damaged) {
+        // Give up this vote. No peer may be left to repair its key, and the whole shard would wait.
+      }
+    }
+    lastSurvivingSlot = OptionalLong.empty();
+    logEnd(out);
   }
 
   private void settle(long slot, Unsettled pending, VoteReports.Findings found, Effects out) {
@@ -215,7 +262,7 @@ public final class LeaderlessClaims {
 
   /// Logs the end of the leaderless period. Leaderless votes are lost unless the leader has first
   /// collected them through a `ClaimAll` entry.
-  public void logEnd(Effects out) {
+  private void logEnd(Effects out) {
     voter.log(new Command.EndLeaderless(), out);
     unsettled.values().forEach(pending -> pending.next().ifPresent(limit -> voter.log(limit, out)));
     unsettled.clear();

@@ -29,6 +29,10 @@ final class VoteReports {
     newest.merge(from, report, (held, next) -> next.slot() >= held.slot() ? next : held);
   }
 
+  List<LeaderlessVote> votes() {
+    return newest.values().stream().flatMap(report -> report.votes().stream()).toList();
+  }
+
   void clear() {
     newest.clear();
   }

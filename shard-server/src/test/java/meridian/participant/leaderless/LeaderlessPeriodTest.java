@@ -22,7 +22,6 @@ import meridian.commit.LeaderlessMessage;
 import meridian.commit.LeaderlessMessage.VoteReport;
 import meridian.commit.ParticipantMessage;
 import meridian.entry.Command;
-import meridian.entry.Configuration;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Migrations;
@@ -202,21 +201,6 @@ class LeaderlessPeriodTest {
     assertEquals(Optional.of(KeyRange.ALL), merged.ownership().keys());
     assertEquals(Optional.of(Value.utf8("1")), merged.latest(KEY).flatMap(Version::value));
     assertEquals(Optional.of(Value.utf8("2")), merged.latest(low).flatMap(Version::value));
-  }
-
-  @Test
-  void aRebuildEndsThePeriodWithoutReports() {
-    var fixture = LeaderlessFixture.inPeriod(3);
-    var rebuilt = new Configuration(Configuration.REBUILD_STEP, List.of(B), List.of());
-    assertTrue(fixture.votesFor(fixture.write(put("1")), B));
-    fixture.net.letters.add(
-        new Letter(
-            B,
-            B,
-            new PaxosMessage.Members(SHARD, KeyRange.ALL, 0, rebuilt, PaxosMessage.Wish.KEEP)));
-    fixture.run(1_500, B);
-    assertFalse(fixture.isInPeriod(B));
-    assertEquals(0, fixture.voteCount(B));
   }
 
   @Test

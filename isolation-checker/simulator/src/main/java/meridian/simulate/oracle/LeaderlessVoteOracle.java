@@ -124,7 +124,7 @@ final class LeaderlessVoteOracle implements Observer {
   }
 
   /// Resets a shard to the entries that a rebuild has kept. Leaderless votes that had a majority
-  /// but were not yet logged are lost (rule O13).
+  /// but were not yet logged may be lost (rule O17).
   void rebuilt(ShardId shard, Stream<LogEntry> kept) {
     log(shard).unrecorded.values().forEach(outcomes::loseProof);
     logs.remove(shard);

@@ -362,7 +362,7 @@ public final class OutcomeOracle implements Observer, ClientOutcomeChecks {
   }
 
   /// Discards a leaderless YES that no surviving log contains, which only a rebuild may lose (rule
-  /// O13).
+  /// O17).
   void loseProof(TxnPart part) {
     txn(part.txn()).fast.remove(part.shard());
   }

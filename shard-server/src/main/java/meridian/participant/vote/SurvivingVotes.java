@@ -1,0 +1,56 @@
+package meridian.participant.vote;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import meridian.entry.LeaderlessVote;
+import meridian.entry.Period;
+import meridian.model.Loops;
+import meridian.model.NodeId;
+import meridian.model.Observed;
+import meridian.model.TxnId;
+import meridian.paxos.Log;
+import meridian.validation.RebuildCountCodec;
+
+/// Selects the leaderless votes that a rebuilt shard records (rule O17). Any vote of a survivor may
+/// be an acknowledged commit, since the lost members were a majority.
+final class SurvivingVotes {
+  private SurvivingVotes() {}
+
+  /// Returns the last slot that was logged before the rebuild, or a lower bound if the log is
+  /// truncated beyond it.
+  static long lastSurvivingSlot(Log log, Period period) {
+    for (long slot = log.slotLast(); slot >= log.slotFirst() - 1; slot--) {
+      if (!period.isInterruptedBy(log.originOf(slot))) {
+        return slot;
+      }
+    }
+    return period.slot();
+  }
+
+  /// Returns the votes to record. Those most likely to have committed come first, since the first
+  /// of two rivals can exclude the other.
+  static List<LeaderlessVote> select(
+      List<LeaderlessVote> reported, List<NodeId> survivors, long lastSlot) {
+    // A client retries only after an abort, so recording two attempts would run a transaction
+    // twice.
+    Map<TxnId, Integer> lastAttempts = new TreeMap<>();
+    reported.forEach(
+        vote -> lastAttempts.merge(vote.txn().firstAttempt(), vote.txn().attempt(), Math::max));
+    return reported.stream()
+        .filter(
+            vote -> vote.txn().attempt() == lastAttempts.getOrDefault(vote.txn().firstAttempt(), 0))
+        .filter(vote -> !Loops.any(vote.part().reads(), read -> isLost(read, lastSlot)))
+        .sorted(
+            Comparator.comparing((LeaderlessVote vote) -> !vote.proposal().isProven())
+                .thenComparing(vote -> survivors.contains(vote.proposal().proposer()))
+                .thenComparing(vote -> vote.part().ts()))
+        .toList();
+  }
+
+  /// Whether a read may have seen a lost commit, whose effects its transaction would keep in part.
+  private static boolean isLost(Observed read, long lastSlot) {
+    return RebuildCountCodec.inLog(read.slot()) > lastSlot;
+  }
+}

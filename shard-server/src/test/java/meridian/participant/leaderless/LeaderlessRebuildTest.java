@@ -1,0 +1,104 @@
+package meridian.participant.leaderless;
+
+import static meridian.participant.leaderless.LeaderlessFixture.D;
+import static meridian.participant.leaderless.LeaderlessFixture.E;
+import static meridian.participant.leaderless.LeaderlessFixture.KEY;
+import static meridian.participant.leaderless.LeaderlessFixture.is;
+import static meridian.participant.leaderless.LeaderlessFixture.put;
+import static meridian.shard.TransferFixture.A;
+import static meridian.shard.TransferFixture.B;
+import static meridian.shard.TransferFixture.C;
+import static meridian.shard.TransferFixture.SHARD;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.entry.Configuration;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.model.TxnPart;
+import meridian.model.Value;
+import meridian.model.Write;
+import meridian.paxos.PaxosMessage;
+import meridian.shard.TransferFixture;
+import org.junit.jupiter.api.Test;
+
+/// A rebuild keeps the commits that only the survivors' votes hold (rule O17).
+class LeaderlessRebuildTest {
+  private static void rebuild(LeaderlessFixture fixture, NodeId... survivors) {
+    var rebuilt = new Configuration(Configuration.REBUILD_STEP, List.of(survivors), List.of());
+    var members = new PaxosMessage.Members(SHARD, KeyRange.ALL, 0, rebuilt, PaxosMessage.Wish.KEEP);
+    for (NodeId node : survivors) {
+      fixture.net.letters.add(new TransferFixture.Letter(node, node, members));
+    }
+    fixture.run(3_000, survivors);
+    for (NodeId node : survivors) {
+      assertFalse(fixture.isInPeriod(node));
+      assertEquals(0, fixture.voteCount(node));
+    }
+  }
+
+  @Test
+  void aSurvivorKeepsWhatALostProposerHasAcknowledged() {
+    var fixture = LeaderlessFixture.inPeriod(3);
+    TxnPart part = fixture.prove(fixture.readThen(put("1")), C, B);
+    Timestamp lostAt = fixture.clock();
+    rebuild(fixture, B);
+    fixture.assertCommitted(part, B);
+    assertTrue(fixture.replica(B).shardState().horizon().isAfter(lostAt));
+  }
+
+  @Test
+  void theVotesOfBothSurvivorsAreKept() {
+    var fixture = LeaderlessFixture.inPeriod(5);
+    TxnPart atB = fixture.prove(fixture.write(put("1")), D, E, B);
+    TxnPart atC = fixture.prove(fixture.write(new Write.Delete(Key.utf8("other"))), D, E, C);
+    rebuild(fixture, B, C);
+    fixture.assertCommitted(atB, C);
+    fixture.assertCommitted(atC, B);
+  }
+
+  @Test
+  void aProofPrevailsOverItsRival() {
+    var fixture = LeaderlessFixture.inPeriod(5);
+    assertTrue(fixture.votesFor(fixture.readThen(put("1")), B));
+    TxnPart proven = fixture.prove(fixture.readThen(put("2")), C, D, E);
+    rebuild(fixture, B, C);
+    fixture.assertCommitted(proven, B);
+  }
+
+  @Test
+  void onlyTheLastAttemptIsKept() {
+    var fixture = LeaderlessFixture.inPeriod(5);
+    TxnPart first = fixture.write(new Write.Add(KEY, 1));
+    TxnPart retry =
+        TxnPart.of(
+            first.txn().nextAttempt(),
+            SHARD,
+            first.ts().next(),
+            first.deadline(),
+            first.coordinator(),
+            first.participants(),
+            first.reads(),
+            first.writes());
+    assertTrue(fixture.votesFor(first, B));
+    assertTrue(fixture.votesFor(retry, C));
+    rebuild(fixture, B, C);
+    assertEquals(Optional.of(Value.number(1)), fixture.value(B));
+  }
+
+  @Test
+  void aCommitThatHasReadALostOneIsLostToo() {
+    var fixture = LeaderlessFixture.inPeriod(3);
+    fixture.prove(fixture.write(put("1")), A, C);
+    fixture.net.lost = is(PaxosMessage.class);
+    fixture.prove(fixture.readThen(put("2")), A, B);
+    fixture.heal();
+    rebuild(fixture, B);
+    assertEquals(Optional.empty(), fixture.value(B));
+  }
+}
