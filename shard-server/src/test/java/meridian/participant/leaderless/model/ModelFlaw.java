@@ -31,12 +31,22 @@ enum ModelFlaw {
   O10_OPEN_ON_ACCEPT(1_951),
   O11_LOST_VOTES_COUNT(502),
   O12_READ_IGNORES_VOTES(72),
-  O12_READ_MINORITY(94);
+  O12_READ_MINORITY(94),
+  O18_FOLLOW_UNPROVEN(1),
+  O18_UNNAMED_PREDECESSOR(1),
+  O18_MISSING_PREDECESSOR(1),
+  O18_IGNORE_PREDECESSORS_EFFECTS(1),
+  O19_RECORD_OUT_OF_ORDER(1),
+  O20_READ_OMITS_COMMITS(1);
 
   /// Where the search with five replicas begins. A seed that shows the flaw keeps the test quick.
   final long firstSeed;
 
   ModelFlaw(long firstSeed) {
     this.firstSeed = firstSeed;
+  }
+
+  boolean needsDependencies() {
+    return compareTo(O18_FOLLOW_UNPROVEN) >= 0;
   }
 }

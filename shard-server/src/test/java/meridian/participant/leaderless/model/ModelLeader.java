@@ -65,6 +65,16 @@ final class ModelLeader {
   }
 
   private void record(Subject subject, String occasion) {
+    if (!shard.breaks(ModelFlaw.O19_RECORD_OUT_OF_ORDER)) {
+      for (Subject predecessor : subject.predecessors()) {
+        if (isAtHand(predecessor, subject)) {
+          record(predecessor, "record of a predecessor");
+        }
+        if (!replica.log.hasVote(predecessor.txn())) {
+          return;
+        }
+      }
+    }
     ModelLog log = replica.log;
     ModelTxn txn = shard.txns.get(subject.txn());
     if (log.hasVote(txn.id)
@@ -79,6 +89,14 @@ final class ModelLeader {
     if (fits || shard.breaks(ModelFlaw.O5_RECORD_UNCHECKED)) {
       logYes(txn, subject.ts(), occasion);
     }
+  }
+
+  /// Whether the leader has a predecessor's content. A replica reports it only with its successor.
+  private boolean isAtHand(Subject predecessor, Subject successor) {
+    return (replica.voter.holds(predecessor) && replica.voter.holds(successor))
+        || reports.values().stream()
+            .map(report -> report.votes().stream().map(Vote::subject).toList())
+            .anyMatch(held -> held.contains(predecessor) && held.contains(successor));
   }
 
   /// Records the votes under a claim that may have been proven, and returns whether it could.
@@ -198,6 +216,10 @@ final class ModelLeader {
     next.prepared |= txn.bit;
     next.voteTs = next.voteTs.clone();
     next.voteTs[txn.id] = ts;
+    if (txn.isOnePhase) {
+      next.decided |= txn.bit;
+      next.install(txn, ts);
+    }
     shard.reached.add(occasion);
     replica.store(next, occasion, txn.id);
   }

@@ -114,7 +114,11 @@ final class ModelLog {
 
   boolean readsHold(ModelTxn txn) {
     for (int key = 0; key < KEYS; key++) {
-      if (has(txn.reads, key) && versionTs[key] > txn.seen[key]) {
+      boolean differs =
+          has(txn.unloggedReads, key)
+              ? versionTs[key] != txn.seen[key]
+              : versionTs[key] > txn.seen[key];
+      if (has(txn.reads, key) && differs) {
         return false;
       }
     }

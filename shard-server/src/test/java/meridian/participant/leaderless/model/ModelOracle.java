@@ -91,12 +91,15 @@ final class ModelOracle {
           !has(txn.reads, key) || txn.seen[key] == committed.versionTs[key], "YES on a stale read");
     }
     require(ts > committed.floor(txn), "timestamps against the order of conflicts");
+    if (txn.isOnePhase) {
+      commit(txn);
+    }
   }
 
   /// Commits a transaction, whose timestamp another shard may have raised.
   void commit(ModelTxn txn) {
     txn.isCommitted = true;
-    txn.commitTs = txn.yesTs + shard.random.nextInt(2);
+    txn.commitTs = txn.yesTs + (txn.isOnePhase ? 0 : shard.random.nextInt(2));
     shard.trace("commit", txn.id, txn.commitTs);
     committed.install(txn, txn.commitTs);
   }

@@ -36,6 +36,7 @@ final class ModelReplica {
     switch (message) {
       case ModelMessage.PreAccept m -> voter.onPreAccept(m.subject());
       case ModelMessage.PreAcceptReply m -> voter.onReply(m.subject(), from);
+      case ModelMessage.CommitNotice m -> voter.commits.onNotice(m.subject());
       case ModelMessage.Report m -> leader.onReport(m, from);
       case ModelMessage.Prepare m -> onPrepare(m.ballot(), from);
       case Promise m -> onPromise(m, from);

@@ -19,6 +19,7 @@ final class ModelShard {
 
   final int size;
   final int majority;
+  final boolean hasDependencies;
   final SplittableRandom random;
   final List<ModelReplica> replicas = new ArrayList<>();
   final List<ModelTxn> txns = IntStream.range(0, TXNS).mapToObj(ModelTxn::new).toList();
@@ -35,7 +36,8 @@ final class ModelShard {
   private final ModelFlaw flaw;
   private final List<Envelope> network = new ArrayList<>();
 
-  ModelShard(int size, ModelFlaw flaw, long seed) {
+  ModelShard(int size, boolean hasDependencies, ModelFlaw flaw, long seed) {
+    this.hasDependencies = hasDependencies;
     this.size = size;
     this.majority = size / 2 + 1;
     this.flaw = flaw;

@@ -15,6 +15,12 @@ final class ModelTxn {
   /// The timestamp of the version that it has read of each key.
   final int[] seen = new int[KEYS];
 
+  /// The keys that it has read from commits that the replica had not applied.
+  int unloggedReads;
+
+  /// Whether it has no other shard, so that the YES commits it.
+  boolean isOnePhase;
+
   int proposedTs;
   boolean isBegun;
   boolean wantsLeader;

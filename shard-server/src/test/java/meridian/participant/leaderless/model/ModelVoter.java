@@ -14,6 +14,8 @@ import meridian.participant.leaderless.model.ModelMessage.Vote;
 
 /// A replica's leaderless votes (rules O1 to O4, O7, O10 to O12).
 final class ModelVoter {
+  final ModelCommits commits;
+
   private final ModelShard shard;
   private final ModelReplica replica;
 
@@ -31,10 +33,13 @@ final class ModelVoter {
   ModelVoter(ModelShard shard, ModelReplica replica) {
     this.shard = shard;
     this.replica = replica;
+    this.commits = new ModelCommits(shard, replica);
   }
 
   void propose(ModelTxn txn, int ts) {
-    var subject = new Subject(txn.id, ts, replica.id, shard.periodName(replica.log));
+    var subject =
+        new Subject(
+            txn.id, ts, replica.id, shard.periodName(replica.log), commits.predecessorsOf(txn));
     if (!replica.isDown && mayVote(subject)) {
       vote(subject);
       provable.put(txn.id, 1 << replica.id);
@@ -66,6 +71,9 @@ final class ModelVoter {
   private void vote(Subject subject) {
     shard.trace(replica.id, "votes", subject);
     votes.put(subject.txn(), new Vote(subject, replica.log.period, false));
+    if (shard.breaks(ModelFlaw.O18_FOLLOW_UNPROVEN) && shard.txns.get(subject.txn()).isOnePhase) {
+      commits.onNotice(subject);
+    }
   }
 
   private boolean mayVote(Subject subject) {
@@ -78,12 +86,21 @@ final class ModelVoter {
         && subject.ts() > log.closedTs
         && (subject.ts() > log.claimedTs || shard.breaks(ModelFlaw.O7_VOTE_DESPITE_TIME))
         && (!isClaimed(txn) || shard.breaks(ModelFlaw.O7_VOTE_DESPITE_CLAIM))
+        && commits.hasPredecessorsOf(subject)
         && isValid(subject, txn);
   }
 
   private boolean isValid(Subject subject, ModelTxn txn) {
     ModelLog state = shard.breaks(ModelFlaw.O2_TRUST_UNAPPLIED) ? replica.log : replica.applied;
     int rivals = txn.conflicts;
+    for (Subject ancestor : commits.ancestorsOf(subject)) {
+      ModelTxn earlier = shard.txns.get(ancestor.txn());
+      rivals &= ~earlier.bit;
+      if (!shard.breaks(ModelFlaw.O18_IGNORE_PREDECESSORS_EFFECTS)) {
+        state = state.next();
+        state.install(earlier, ancestor.ts());
+      }
+    }
     return ((voted() & rivals) == 0 || shard.breaks(ModelFlaw.O2_IGNORE_VOTES))
         && ((replica.log.prepared & ~state.decided & rivals) == 0
             || shard.breaks(ModelFlaw.O2_IGNORE_LOG))
@@ -108,13 +125,25 @@ final class ModelVoter {
     if (shard.replicas.stream().noneMatch(any -> any.leads)) {
       shard.reached.add("proof without a leader");
     }
+    if (subject.predecessors().stream().anyMatch(one -> !shard.oracle.chosen.hasVote(one.txn()))) {
+      shard.reached.add("proof after an unlogged commit");
+    }
+    if (shard.txns.get(subject.txn()).isOnePhase) {
+      shard.replicas.forEach(
+          member -> shard.send(replica.id, member.id, new ModelMessage.CommitNotice(subject)));
+    }
     shard.oracle.votedYes(shard.txns.get(subject.txn()), subject.ts());
   }
 
   /// Drops obsolete votes, and gives up the proofs of claimed ones.
   void logChanged() {
     lastPeriod = Math.max(lastPeriod, knownPeriod());
-    votes.values().removeIf(this::isObsolete);
+    for (Vote vote : List.copyOf(votes.values())) {
+      if (isObsolete(vote)) {
+        votes.remove(vote.subject().txn());
+        commits.voteDropped(vote.subject());
+      }
+    }
     provable.keySet().retainAll(votes.keySet());
     if (!shard.breaks(ModelFlaw.O7_PROVE_AFTER_CLAIM)) {
       provable.keySet().removeIf(txn -> isCovered(votes.get(txn)));
@@ -164,15 +193,19 @@ final class ModelVoter {
         (replica.log.prepared & ~replica.applied.decided)
             | (shard.breaks(ModelFlaw.O12_READ_IGNORES_VOTES) ? 0 : voted());
     for (ModelTxn txn : shard.txns) {
-      if (has(pending, txn.id) && has(txn.writes, key)) {
+      if (has(pending, txn.id) && has(txn.writes, key) && !commits.contains(txn)) {
         return OptionalInt.empty();
       }
     }
-    return OptionalInt.of(replica.applied.versionTs[key]);
+    return OptionalInt.of(
+        shard.breaks(ModelFlaw.O20_READ_OMITS_COMMITS)
+            ? replica.applied.versionTs[key]
+            : commits.newestVersion(key));
   }
 
   void restart() {
     provable.clear();
+    commits.clear();
     if (shard.breaks(ModelFlaw.O3_PROOF_NOT_DURABLE)) {
       votes.replaceAll((_, vote) -> new Vote(vote.subject(), vote.period(), false));
     }

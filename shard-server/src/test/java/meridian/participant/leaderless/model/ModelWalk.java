@@ -88,6 +88,7 @@ final class ModelWalk {
   private void drawTransactions() {
     int keySets = 1 << (isCoarse ? 1 : random.nextInt(1, KEYS + 1));
     for (ModelTxn txn : shard.txns) {
+      txn.isOnePhase = shard.hasDependencies && shard.chance(75);
       while ((txn.reads | txn.writes) == 0) {
         txn.writes = random.nextInt(keySets) & (shard.chance(50) ? random.nextInt(keySets) : -1);
         txn.reads = shard.chance(50) ? 0 : random.nextInt(keySets);
@@ -164,10 +165,14 @@ final class ModelWalk {
 
   private ModelTxn anyTransaction() {
     int any = random.nextInt(TXNS);
-    while (isCoarse && begun < TXNS && (begun < 2 || shard.oracle.chosen.hasOutcome(begun - 2))) {
+    while (isCoarse && begun < TXNS && (begun < 2 || hasEnded(shard.txns.get(begun - 2)))) {
       beginNext();
     }
     return shard.txns.get(isCoarse ? begun - 1 - random.nextInt(2) : any);
+  }
+
+  private boolean hasEnded(ModelTxn txn) {
+    return shard.oracle.chosen.hasOutcome(txn.id) || (txn.isOnePhase && txn.isCommitted);
   }
 
   private void beginNext() {
@@ -178,7 +183,10 @@ final class ModelWalk {
     ModelReplica nearest = shard.anyReplica();
     txn.isBegun = true;
     txn.proposedTs = shard.clock() + random.nextInt(-2, 5);
-    System.arraycopy(nearest.applied.versionTs, 0, txn.seen, 0, KEYS);
+    for (int key = 0; key < KEYS; key++) {
+      txn.seen[key] = nearest.voter.commits.newestVersion(key);
+      txn.unloggedReads |= txn.seen[key] == nearest.applied.versionTs[key] ? 0 : 1 << key;
+    }
     shard.trace("begin", txn.id, "reads", txn.reads, "writes", txn.writes, "sees", txn.seen);
     txn.wantsLeader = shard.chance(25);
     if (!txn.wantsLeader && !isCoarse) {
@@ -201,7 +209,7 @@ final class ModelWalk {
       txn.wantsLeader = true;
     } else if (choice < 13) {
       txn.wantsFence = true;
-    } else if (choice < 14) {
+    } else if (choice < 14 && !txn.isOnePhase) {
       shard.trace("another shard aborts", txn.id);
       txn.isAborted = true;
     }
