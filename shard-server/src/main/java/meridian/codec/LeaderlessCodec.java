@@ -1,7 +1,6 @@
 package meridian.codec;
 
 import meridian.commit.LeaderlessMessage;
-import meridian.entry.LeaderlessVote;
 import meridian.wire.BadMessage;
 import meridian.wire.ModelCodec;
 import meridian.wire.WireReader;
@@ -26,6 +25,7 @@ final class LeaderlessCodec {
           out.message(9, m, LeaderlessCodec::quorumReadReply);
       case LeaderlessMessage.QuorumReadRefused m ->
           out.message(10, m, LeaderlessCodec::quorumReadRefused);
+      case LeaderlessMessage.CommitNotice m -> out.message(11, m, LeaderlessCodec::commitNotice);
     }
   }
 
@@ -41,25 +41,9 @@ final class LeaderlessCodec {
       case 8 -> in.message(8, LeaderlessCodec::proposalRefused);
       case 9 -> in.message(9, LeaderlessCodec::quorumReadReply);
       case 10 -> in.message(10, LeaderlessCodec::quorumReadRefused);
+      case 11 -> in.message(11, LeaderlessCodec::commitNotice);
       default -> throw ModelCodec.unknownCase(in);
     };
-  }
-
-  private static void subject(WireWriter out, LeaderlessVote.Subject subject) {
-    out.message(1, subject.txn(), ModelCodec::txnId);
-    out.fixed(2, subject.hash());
-    ModelCodec.ts(out, 3, subject.ts());
-    out.message(4, subject.period(), LeaderlessRecordCodec::period);
-    ModelCodec.node(out, 5, subject.proposer());
-  }
-
-  private static LeaderlessVote.Subject subject(WireReader in) throws BadMessage {
-    return new LeaderlessVote.Subject(
-        in.message(1, ModelCodec::txnId),
-        in.fixed(2),
-        ModelCodec.ts(in, 3),
-        in.message(4, LeaderlessRecordCodec::period),
-        ModelCodec.node(in, 5));
   }
 
   private static void propose(WireWriter out, LeaderlessMessage.Propose m) {
@@ -73,22 +57,25 @@ final class LeaderlessCodec {
   private static void preAccept(WireWriter out, LeaderlessMessage.PreAccept m) {
     out.message(1, m.part(), ModelCodec::part);
     out.message(2, m.period(), LeaderlessRecordCodec::period);
+    out.list(3, m.predecessors(), LeaderlessRecordCodec::subject);
   }
 
   private static LeaderlessMessage.PreAccept preAccept(WireReader in) throws BadMessage {
     return new LeaderlessMessage.PreAccept(
-        in.message(1, ModelCodec::part), in.message(2, LeaderlessRecordCodec::period));
+        in.message(1, ModelCodec::part),
+        in.message(2, LeaderlessRecordCodec::period),
+        in.list(3, LeaderlessRecordCodec::subject));
   }
 
   private static void preAcceptReply(WireWriter out, LeaderlessMessage.PreAcceptReply m) {
     ModelCodec.shard(out, 1, m.shard());
-    out.message(2, m.subject(), LeaderlessCodec::subject);
+    out.message(2, m.subject(), LeaderlessRecordCodec::subject);
     out.flag(3, m.hasVoted());
   }
 
   private static LeaderlessMessage.PreAcceptReply preAcceptReply(WireReader in) throws BadMessage {
     return new LeaderlessMessage.PreAcceptReply(
-        ModelCodec.shard(in, 1), in.message(2, LeaderlessCodec::subject), in.flag(3));
+        ModelCodec.shard(in, 1), in.message(2, LeaderlessRecordCodec::subject), in.flag(3));
   }
 
   private static void reportRequest(WireWriter out, LeaderlessMessage.ReportRequest m) {
@@ -119,21 +106,26 @@ final class LeaderlessCodec {
     out.number(2, m.generation());
     out.number(3, m.id());
     out.bytes(4, m.key().unsafeBytes());
+    out.flag(5, m.acceptsUnlogged());
   }
 
   private static LeaderlessMessage.QuorumRead quorumRead(WireReader in) throws BadMessage {
     return new LeaderlessMessage.QuorumRead(
-        ModelCodec.shard(in, 1), in.smallNatural(2), in.number(3), ModelCodec.key(in, 4));
+        ModelCodec.shard(in, 1),
+        in.smallNatural(2),
+        in.number(3),
+        ModelCodec.key(in, 4),
+        in.flag(5));
   }
 
   private static void proven(WireWriter out, LeaderlessMessage.Proven m) {
     ModelCodec.shard(out, 1, m.shard());
-    out.message(2, m.subject(), LeaderlessCodec::subject);
+    out.message(2, m.subject(), LeaderlessRecordCodec::subject);
   }
 
   private static LeaderlessMessage.Proven proven(WireReader in) throws BadMessage {
     return new LeaderlessMessage.Proven(
-        ModelCodec.shard(in, 1), in.message(2, LeaderlessCodec::subject));
+        ModelCodec.shard(in, 1), in.message(2, LeaderlessRecordCodec::subject));
   }
 
   private static void proposalRefused(WireWriter out, LeaderlessMessage.ProposalRefused m) {
@@ -152,6 +144,7 @@ final class LeaderlessCodec {
     out.message(1, m.period(), LeaderlessRecordCodec::period);
     out.number(2, m.members());
     out.message(3, m.reply(), CoordinatorCodec::readReply);
+    out.flag(4, m.isUnlogged());
   }
 
   private static LeaderlessMessage.QuorumReadReply quorumReadReply(WireReader in)
@@ -159,7 +152,8 @@ final class LeaderlessCodec {
     return new LeaderlessMessage.QuorumReadReply(
         in.message(1, LeaderlessRecordCodec::period),
         in.smallNatural(2),
-        in.message(3, CoordinatorCodec::readReply));
+        in.message(3, CoordinatorCodec::readReply),
+        in.flag(4));
   }
 
   private static void quorumReadRefused(WireWriter out, LeaderlessMessage.QuorumReadRefused m) {
@@ -172,5 +166,15 @@ final class LeaderlessCodec {
       throws BadMessage {
     return new LeaderlessMessage.QuorumReadRefused(
         ModelCodec.shard(in, 1), in.number(2), in.flag(3));
+  }
+
+  private static void commitNotice(WireWriter out, LeaderlessMessage.CommitNotice m) {
+    ModelCodec.shard(out, 1, m.shard());
+    out.message(2, m.subject(), LeaderlessRecordCodec::subject);
+  }
+
+  private static LeaderlessMessage.CommitNotice commitNotice(WireReader in) throws BadMessage {
+    return new LeaderlessMessage.CommitNotice(
+        ModelCodec.shard(in, 1), in.message(2, LeaderlessRecordCodec::subject));
   }
 }

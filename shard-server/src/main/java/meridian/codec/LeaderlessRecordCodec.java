@@ -46,15 +46,36 @@ final class LeaderlessRecordCodec {
     return new Period(in.smallNatural(1), in.natural(2));
   }
 
+  static void subject(WireWriter out, LeaderlessVote.Subject subject) {
+    out.message(1, subject.txn(), ModelCodec::txnId);
+    out.fixed(2, subject.hash());
+    ModelCodec.ts(out, 3, subject.ts());
+    out.message(4, subject.period(), LeaderlessRecordCodec::period);
+    ModelCodec.node(out, 5, subject.proposer());
+  }
+
+  static LeaderlessVote.Subject subject(WireReader in) throws BadMessage {
+    return new LeaderlessVote.Subject(
+        in.message(1, ModelCodec::txnId),
+        in.fixed(2),
+        ModelCodec.ts(in, 3),
+        in.message(4, LeaderlessRecordCodec::period),
+        ModelCodec.node(in, 5));
+  }
+
   private static void proposal(WireWriter out, Proposal proposal) {
     out.message(1, proposal.period(), LeaderlessRecordCodec::period);
     ModelCodec.node(out, 2, proposal.proposer());
     out.flag(3, proposal.isProven());
+    out.list(4, proposal.predecessors(), LeaderlessRecordCodec::subject);
   }
 
   private static Proposal proposal(WireReader in) throws BadMessage {
     return new Proposal(
-        in.message(1, LeaderlessRecordCodec::period), ModelCodec.node(in, 2), in.flag(3));
+        in.message(1, LeaderlessRecordCodec::period),
+        ModelCodec.node(in, 2),
+        in.flag(3),
+        in.list(4, LeaderlessRecordCodec::subject));
   }
 
   static void vote(WireWriter out, LeaderlessVote vote) {

@@ -21,6 +21,7 @@ public sealed interface LeaderlessMessage extends Message {
       case PreAcceptReply _ -> true;
       case VoteReport _ -> true;
       case Proven _ -> true;
+      case CommitNotice _ -> true;
       case Propose _, ProposalRefused _, ReportRequest _ -> false;
       case QuorumRead _, QuorumReadReply _, QuorumReadRefused _ -> false;
     };
@@ -42,7 +43,12 @@ public sealed interface LeaderlessMessage extends Message {
 
   /// Asks a replica to vote for a part. The sender is its proposer, and has already voted durably
   /// (rule O1).
-  record PreAccept(TxnPart part, Period period) implements ToReplica {
+  record PreAccept(TxnPart part, Period period, List<LeaderlessVote.Subject> predecessors)
+      implements ToReplica {
+    public PreAccept {
+      predecessors = List.copyOf(predecessors);
+    }
+
     @Override
     public ShardId shard() {
       return part.shard();
@@ -52,6 +58,10 @@ public sealed interface LeaderlessMessage extends Message {
   /// Tells the proposer and the leader whether the sender has voted too.
   record PreAcceptReply(ShardId shard, LeaderlessVote.Subject subject, boolean hasVoted)
       implements ToReplica {}
+
+  /// A proposer tells all members, itself included, that a proof has committed a transaction (rule
+  /// O18).
+  record CommitNotice(ShardId shard, LeaderlessVote.Subject subject) implements ToReplica {}
 
   /// The leader asks a replica for a missing [VoteReport].
   record ReportRequest(ShardId shard) implements ToReplica {}
@@ -67,7 +77,10 @@ public sealed interface LeaderlessMessage extends Message {
   }
 
   /// A coordinator asks every replica for one key (rule O12).
-  record QuorumRead(ShardId shard, int generation, long id, Key key) implements ToReplica {}
+  ///
+  /// @param acceptsUnlogged whether the answer may show a commit that has no slot yet (rule O20)
+  record QuorumRead(ShardId shard, int generation, long id, Key key, boolean acceptsUnlogged)
+      implements ToReplica {}
 
   /// Tells the coordinator that a majority has voted for the part, which is the shard's YES (rule
   /// O3).
@@ -83,7 +96,9 @@ public sealed interface LeaderlessMessage extends Message {
   /// is the result of a strict read.
   ///
   /// @param members how many replicas vote in the period
-  record QuorumReadReply(Period period, int members, CoordinatorMessage.ReadReply reply)
+  /// @param isUnlogged whether the answer shows a commit that the sender has not applied
+  record QuorumReadReply(
+      Period period, int members, CoordinatorMessage.ReadReply reply, boolean isUnlogged)
       implements ToCoordinator {
     @Override
     public ShardId shard() {

@@ -40,6 +40,7 @@ public record Greeting(
           Feature.LARGE_CLUSTERS,
           Feature.FEEDS,
           Feature.LEADERLESS,
+          Feature.LEADERLESS_DEPENDENCIES,
           Feature.LEADER_GATHERING,
           Feature.IDLE_SHARDS,
           Feature.LOAD_FOLLOWING,

@@ -193,7 +193,12 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
         if (m.claim().isPresent()) {
           leadership.term().ifPresent(term -> term.turns().followKeys(now, out));
         }
-        reads.on(m, from, sentAt, owned, clock, now, out);
+        Optional<CoordinatorMessage.ReadReply> unlogged = leaderless.readUnlogged(m);
+        if (unlogged.isPresent()) {
+          out.send(from, unlogged.get());
+        } else {
+          reads.on(m, from, sentAt, owned, clock, now, out);
+        }
       }
       case ParticipantMessage.RenewTurns m -> {
         if (Loops.any(m.renewal().held(), key -> !owned.range().contains(key))) {

@@ -117,7 +117,11 @@ public enum Feature {
   FEEDS("feeds", false),
 
   /// Leaderless commits. An earlier release cannot read their votes, log entries and messages.
-  LEADERLESS("leaderless", false);
+  LEADERLESS("leaderless", false),
+
+  /// Leaderless votes and reads that rely on commits outside the log. An earlier release would
+  /// record the votes out of order, and accept such reads unchecked.
+  LEADERLESS_DEPENDENCIES("leaderless-dependencies", true);
 
   private final String label;
   private final boolean isAutomatic;

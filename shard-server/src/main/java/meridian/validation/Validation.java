@@ -97,9 +97,18 @@ public final class Validation {
           conflict = conflict(read, key, version.get());
           above = Timestamp.max(above, version.get().ts());
         }
+        if (UnloggedReadCodec.isUnlogged(read)
+            && version.filter(newest -> UnloggedReadCodec.hasSeen(read, newest)).isEmpty()) {
+          conflict = Optional.of(readConflict(key));
+        }
       }
     }
     return new Result(above, conflict);
+  }
+
+  private static AbortReason readConflict(Key key) {
+    return AbortReason.at(
+        AbortReason.Kind.READ_CONFLICT, key, "it was overwritten after it was read");
   }
 
   private static AbortReason tooOld(Observed read, long horizonSlot) {
@@ -116,9 +125,7 @@ public final class Validation {
   /// Returns a read conflict if a key's version is from a later slot than the read.
   public static Optional<AbortReason> conflict(Observed read, Key key, Version version) {
     if (version.slot() > RebuildCountCodec.inLog(read.slot())) {
-      return Optional.of(
-          AbortReason.at(
-              AbortReason.Kind.READ_CONFLICT, key, "it was overwritten after it was read"));
+      return Optional.of(readConflict(key));
     }
     return Optional.empty();
   }

@@ -16,6 +16,7 @@ import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.participant.group.ReplicatedLog;
 import meridian.participant.vote.LeaderlessClaims;
+import meridian.participant.vote.LeaderlessVotes;
 import meridian.participant.vote.Voter;
 import meridian.state.ShardState;
 
@@ -80,8 +81,8 @@ final class LeaderlessLeader {
   }
 
   /// Logs a vote that a majority holds (rule O5).
-  List<DeferredRequests.Request> record(LeaderlessVote vote, Effects out) {
-    if (!claims.record(vote, out)) {
+  List<DeferredRequests.Request> record(LeaderlessVote vote, LeaderlessVotes own, Effects out) {
+    if (!claims.record(vote, own::held, out)) {
       return List.of();
     }
     modeSwitch.observe(vote.part(), false);

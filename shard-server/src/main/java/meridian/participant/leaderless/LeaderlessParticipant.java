@@ -2,6 +2,7 @@ package meridian.participant.leaderless;
 
 import java.util.List;
 import java.util.Optional;
+import meridian.commit.CoordinatorMessage;
 import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.entry.Ballot;
@@ -25,7 +26,7 @@ import meridian.participant.vote.Voter;
 import meridian.state.ShardState;
 import meridian.storage.ShardMetadata;
 
-/// A replica's entry point for leaderless commits (rules O1 to O17). It dispatches messages and
+/// A replica's entry point for leaderless commits (rules O1 to O20). It dispatches messages and
 /// events to the classes that implement them, and does nothing in a shard that has never had the
 /// leaderless policy.
 public final class LeaderlessParticipant implements LeaderTask {
@@ -64,8 +65,10 @@ public final class LeaderlessParticipant implements LeaderTask {
     this.requests = requests;
     this.votes = tentatives.leaderless();
     this.log = new LeaderlessLogIndex(group, shardState);
-    this.leaderlessVoter = new LeaderlessVoter(settings, group, shardState, tentatives, log);
-    this.reader = new QuorumReader(settings, group, shardState, votes, log);
+    var commits = new KnownCommits(shardState, votes);
+    this.leaderlessVoter =
+        new LeaderlessVoter(settings, group, shardState, tentatives, log, commits);
+    this.reader = new QuorumReader(settings, group, shardState, votes, log, commits);
   }
 
   /// Refuses a proposal or a quorum read on behalf of a node that has no replica of the shard.
@@ -89,9 +92,10 @@ public final class LeaderlessParticipant implements LeaderTask {
       case LeaderlessMessage.PreAcceptReply m -> {
         Optional<LeaderlessVote> ofMajority = leaderlessVoter.on(m, from, out);
         if (ofMajority.isPresent() && leader.isPresent()) {
-          resume(leader.get().record(ofMajority.get(), out), now, out);
+          resume(leader.get().record(ofMajority.get(), votes, out), now, out);
         }
       }
+      case LeaderlessMessage.CommitNotice m -> leaderlessVoter.on(m);
       case LeaderlessMessage.ReportRequest _ -> isReportDue = true;
       case LeaderlessMessage.VoteReport m ->
           leader.ifPresent(leading -> resume(leading.on(m, from, out), now, out));
@@ -144,6 +148,12 @@ public final class LeaderlessParticipant implements LeaderTask {
   /// determine whether a leaderless vote has reached a majority (rule O8).
   public boolean isInDoubt() {
     return leader.filter(LeaderlessLeader::isInDoubt).isPresent();
+  }
+
+  /// Answers a read from a commit that is not applied yet, if there is one (rule O20).
+  public Optional<CoordinatorMessage.ReadReply> readUnlogged(
+      ParticipantMessage.ReadRequest request) {
+    return reader.readUnlogged(request);
   }
 
   public boolean defers(ParticipantMessage message, NodeId from, Effects out) {

@@ -7,10 +7,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import meridian.commit.LeaderlessMessage;
+import meridian.entry.Ballot;
 import meridian.entry.Command;
 import meridian.entry.LeaderlessVote;
+import meridian.entry.LogEntry;
 import meridian.entry.Period;
 import meridian.entry.Proposal;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -25,11 +28,17 @@ import meridian.participant.vote.TentativeVotes;
 import meridian.participant.vote.UnloggedVoteValidator;
 import meridian.state.ReadTimestampFloors;
 import meridian.state.ShardState;
+import meridian.storage.Feature;
 import meridian.validation.LogTail;
 import meridian.validation.RangeValidation;
+import meridian.validation.UnloggedReadCodec;
 
-/// Casts, counts and reports the leaderless votes of one replica (rules O1 to O4, O7).
+/// Casts, counts and reports the leaderless votes of one replica (rules O1 to O4, O7, O18).
 final class LeaderlessVoter {
+  /// Stands for the slot of an unapplied commit. It is after every real slot, so only a read that
+  /// names the commit's timestamp has seen it.
+  private static final long UNKNOWN_SLOT = UnloggedReadCodec.slotFor(Timestamp.ZERO);
+
   private final ShardId shard;
   private final Settings settings;
   private final Group group;
@@ -37,6 +46,7 @@ final class LeaderlessVoter {
   private final TentativeVotes tentatives;
   private final LeaderlessVotes votes;
   private final LeaderlessLogIndex log;
+  private final KnownCommits commits;
 
   /// The replicas that are known to have each of this replica's votes on their disks.
   private final Map<TxnId, Set<NodeId>> holders = new TreeMap<>();
@@ -51,7 +61,8 @@ final class LeaderlessVoter {
       Group group,
       ShardState shardState,
       TentativeVotes tentatives,
-      LeaderlessLogIndex log) {
+      LeaderlessLogIndex log,
+      KnownCommits commits) {
     this.shard = shardState.shard();
     this.settings = settings;
     this.group = group;
@@ -59,22 +70,29 @@ final class LeaderlessVoter {
     this.tentatives = tentatives;
     this.votes = tentatives.leaderless();
     this.log = log;
+    this.commits = commits;
   }
 
   void on(LeaderlessMessage.Propose m, NodeId coordinator, Timestamp clock, Effects out) {
     TxnPart part = m.part();
     Optional<Period> period = votingPeriod();
-    if (period.isEmpty() || part.hash() != part.expectedHash() || !mayVote(part, clock)) {
+    List<LeaderlessVote.Subject> predecessors =
+        usesDependencies() ? commits.predecessorsOf(part) : List.of();
+    if (period.isEmpty()
+        || part.hash() != part.expectedHash()
+        || !mayVote(part, predecessors, clock)) {
       out.send(
           coordinator,
           new LeaderlessMessage.ProposalRefused(shard, part.txn(), period.isPresent()));
       return;
     }
-    votes.put(new LeaderlessVote(part, new Proposal(period.get(), group.self(), false)), out);
+    votes.put(
+        new LeaderlessVote(part, new Proposal(period.get(), group.self(), false, predecessors)),
+        out);
     provable.add(part.txn());
     for (NodeId member : group.configuration().members()) {
       if (!member.equals(group.self())) {
-        out.send(member, new LeaderlessMessage.PreAccept(part, period.get()));
+        out.send(member, new LeaderlessMessage.PreAccept(part, period.get(), predecessors));
       }
     }
   }
@@ -86,18 +104,29 @@ final class LeaderlessVoter {
     if (votingPeriod().filter(m.period()::equals).isEmpty()) {
       return;
     }
-    var vote = new LeaderlessVote(m.part(), new Proposal(m.period(), proposer, false));
-    if (mayVote(m.part(), clock)) {
+    var vote =
+        new LeaderlessVote(m.part(), new Proposal(m.period(), proposer, false, m.predecessors()));
+    if (mayVote(m.part(), m.predecessors(), clock)) {
       votes.put(vote, out);
     }
     var reply =
         new LeaderlessMessage.PreAcceptReply(
-            shard, vote.subject(), held(vote.subject()).isPresent());
+            shard, vote.subject(), votes.held(vote.subject()).isPresent());
     out.send(proposer, reply);
     // A leader also sends the reply to itself, since its own vote counts only once it is durable.
     if (reply.hasVoted() && !group.promised().leader().equals(proposer)) {
       out.send(group.promised().leader(), reply);
     }
+  }
+
+  void on(LeaderlessMessage.CommitNotice m) {
+    if (log.activePeriod().equals(Optional.of(m.subject().period()))) {
+      commits.add(m.subject());
+    }
+  }
+
+  private boolean usesDependencies() {
+    return group.isInUse(Feature.LEADERLESS_DEPENDENCIES);
   }
 
   private Optional<Period> votingPeriod() {
@@ -106,16 +135,37 @@ final class LeaderlessVoter {
 
   /// Returns whether the part is valid, conflicts with no vote or lock (rule O2), and is not
   /// reserved for the leader by a `Claim` entry (rule O7).
-  private boolean mayVote(TxnPart part, Timestamp clock) {
+  private boolean mayVote(
+      TxnPart part, List<LeaderlessVote.Subject> predecessors, Timestamp clock) {
     return isAdmissible(part, clock)
         && hasCapacityFor(part)
         && votes.of(part.txn()).isEmpty()
         && tentatives.of(part.txn()).isEmpty()
         && !log.hasUnappliedVote(part.txn())
-        && votes.conflicts(part).isEmpty()
-        && log.unsettled().conflicts(part).isEmpty()
         && !log.isClaimed(part)
-        && holdsInState(part);
+        && predecessors.stream().allMatch(this::holdsOrHasApplied)
+        && mayFollow(part, LeaderlessVote.withAncestors(predecessors, votes::held));
+  }
+
+  private boolean holdsOrHasApplied(LeaderlessVote.Subject commit) {
+    return votes.held(commit).isPresent() || commits.isApplied(commit);
+  }
+
+  /// Returns whether a part conflicts only with these commits, and is valid after them (rule O18).
+  private boolean mayFollow(TxnPart part, List<LeaderlessVote> ancestors) {
+    Set<TxnId> followed = new TreeSet<>(Loops.map(ancestors, LeaderlessVote::txn));
+    Set<TxnId> voted = votes.conflicts(part);
+    Set<TxnId> logged = log.unsettled().conflicts(part).keySet();
+    List<TxnPart> pending =
+        ancestors.stream()
+            .filter(vote -> voted.contains(vote.txn()))
+            .filter(vote -> commits.contains(vote.txn()) || !commits.isApplied(vote.subject()))
+            .map(LeaderlessVote::part)
+            .toList();
+    return followed.containsAll(voted)
+        && followed.containsAll(logged)
+        && pending.stream().allMatch(earlier -> earlier.ts().isBefore(part.ts()))
+        && holdsAfter(pending, part);
   }
 
   private boolean isAdmissible(TxnPart part, Timestamp clock) {
@@ -136,8 +186,12 @@ final class LeaderlessVoter {
         && log.unsettled().bytes() + shardState.floorBytes() <= TentativeVotes.BYTES_MAX;
   }
 
-  private boolean holdsInState(TxnPart part) {
+  private boolean holdsAfter(List<TxnPart> pending, TxnPart part) {
     LogTail applied = LogTail.withoutLocks(shardState);
+    for (TxnPart commit : pending) {
+      applied.appended(
+          new LogEntry(UNKNOWN_SLOT, Ballot.ZERO, new Command.OnePhase(commit, commit.ts())));
+    }
     // Vote only if the leader's later validation will pass too. The ranges must be small enough to
     // validate in one step (rule S12). The timestamp must exceed this replica's horizon, because
     // the leader may still see older deletions that this replica has garbage-collected.
@@ -148,13 +202,9 @@ final class LeaderlessVoter {
         && new UnloggedVoteValidator(shardState, applied, new ReadTimestampFloors()).allows(part);
   }
 
-  private Optional<LeaderlessVote> held(LeaderlessVote.Subject subject) {
-    return votes.of(subject.txn()).filter(vote -> vote.subject().equals(subject));
-  }
-
   /// Counts a reply, and returns the vote once a majority holds it.
   Optional<LeaderlessVote> on(LeaderlessMessage.PreAcceptReply m, NodeId from, Effects out) {
-    Optional<LeaderlessVote> vote = held(m.subject());
+    Optional<LeaderlessVote> vote = votes.held(m.subject());
     if (vote.isEmpty() || m.subject().period().configuration() != group.configuration().number()) {
       return Optional.empty();
     }
@@ -175,9 +225,19 @@ final class LeaderlessVoter {
     }
     if (provable.remove(txn)) {
       votes.put(vote.get().proven(), out);
+      announce(vote.get(), out);
       out.send(vote.get().part().coordinator(), new LeaderlessMessage.Proven(shard, m.subject()));
     }
     return vote;
+  }
+
+  /// Tells the members of a commit. The proposer too waits for this message, since its proof counts
+  /// only once it is durable.
+  private void announce(LeaderlessVote proven, Effects out) {
+    if (usesDependencies() && proven.isSelfContained()) {
+      var notice = new LeaderlessMessage.CommitNotice(shard, proven.subject());
+      group.configuration().members().forEach(member -> out.send(member, notice));
+    }
   }
 
   private void referToLeader(LeaderlessVote vote, Effects out) {
@@ -189,10 +249,13 @@ final class LeaderlessVoter {
   /// never declares a majority for one of them afterwards, since that would contradict its report
   /// (rule O7).
   List<LeaderlessVote> report(Period period, Effects out) {
-    List<LeaderlessVote> claimed =
+    List<LeaderlessVote.Subject> covered =
         votes.stream()
             .filter(vote -> vote.proposal().period().equals(period) && log.isClaimed(vote.part()))
+            .map(LeaderlessVote::subject)
             .toList();
+    // The leader can record a vote only after its predecessors (rule O19).
+    List<LeaderlessVote> claimed = LeaderlessVote.withAncestors(covered, votes::held);
     claimed.forEach(vote -> withdraw(vote, out));
     return claimed.stream().filter(vote -> !log.hasUnappliedVote(vote.txn())).toList();
   }
@@ -206,6 +269,7 @@ final class LeaderlessVoter {
   /// Drops the votes that an applied command makes obsolete: their transaction is now in the shard
   /// state, or no later entry can record them (rule O4).
   void applied(Command command, Effects out) {
+    commits.applied(command);
     if (votes.size() == 0) {
       return;
     }
@@ -236,6 +300,7 @@ final class LeaderlessVoter {
   private void drop(TxnId txn, Effects out) {
     votes.drop(txn, out);
     holders.remove(txn);
+    commits.remove(txn);
     provable.remove(txn);
   }
 }

@@ -10,6 +10,7 @@ import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.entry.Ballot;
 import meridian.entry.Period;
+import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Loops;
 import meridian.model.NodeId;
@@ -25,12 +26,15 @@ import meridian.participant.vote.LeaderlessClaimMatcher;
 import meridian.participant.vote.LeaderlessVotes;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
+import meridian.storage.Version;
 import meridian.txn.Reading;
 import meridian.validation.LatestReadResult;
+import meridian.validation.PageBuilder;
+import meridian.validation.ScanBudget;
 
 /// Serves leaderless strict reads at one replica. It answers once it has applied the outcome of
 /// every writer of the key that it knew when the read arrived, so that a majority misses no commit
-/// (rule O12).
+/// (rule O12). It need not wait for a writer that it knows to have committed (rule O20).
 final class QuorumReader {
   private static final long WAIT_MICROS_MAX = 2_000_000;
 
@@ -50,6 +54,7 @@ final class QuorumReader {
   private final ShardState shardState;
   private final LeaderlessVotes votes;
   private final LeaderlessLogIndex log;
+  private final KnownCommits commits;
   private final List<Waiting> waiting = new ArrayList<>();
 
   QuorumReader(
@@ -57,12 +62,14 @@ final class QuorumReader {
       Group group,
       ShardState shardState,
       LeaderlessVotes votes,
-      LeaderlessLogIndex log) {
+      LeaderlessLogIndex log,
+      KnownCommits commits) {
     this.settings = settings;
     this.group = group;
     this.shardState = shardState;
     this.votes = votes;
     this.log = log;
+    this.commits = commits;
   }
 
   void on(LeaderlessMessage.QuorumRead m, NodeId from, ShardMap.Shard owned, Now now, Effects out) {
@@ -98,16 +105,26 @@ final class QuorumReader {
       return true;
     }
     read.writers().removeIf(txn -> votes.of(txn).isEmpty() && !log.unsettled().contains(txn));
+    boolean acceptsUnlogged = read.read().acceptsUnlogged();
+    if (acceptsUnlogged) {
+      read.writers().removeIf(commits::contains);
+    }
     if (!read.writers().isEmpty()) {
       return false;
     }
     int members = group.configuration().members().size();
-    reply(read.read())
+    LeaderlessMessage.QuorumRead m = read.read();
+    Optional<Version> unlogged = acceptsUnlogged ? commits.newest(m.key()) : Optional.empty();
+    unlogged
+        .map(version -> replyWith(version, m.key(), m.generation(), m.id(), true))
+        .or(() -> reply(m))
+        .filter(reply -> !isLarge(reply))
         .ifPresentOrElse(
             reply ->
                 out.send(
                     read.from(),
-                    new LeaderlessMessage.QuorumReadReply(read.period(), members, reply)),
+                    new LeaderlessMessage.QuorumReadReply(
+                        read.period(), members, reply, unlogged.isPresent())),
             () -> refuse(read.read(), read.from(), out));
     return true;
   }
@@ -128,13 +145,46 @@ final class QuorumReader {
     } catch (CorruptRecord damaged) {
       return Optional.empty(); // Other replicas answer until the record is repaired.
     }
-    boolean isLarge =
-        Loops.any(found.pages().getFirst().rows(), row -> row.value().size() > VALUE_BYTES_MAX);
-    return isLarge
-        ? Optional.empty()
-        : Optional.of(
-            new CoordinatorMessage.ReadReply(
-                m.shard(), m.id(), found.pages(), true, Ballot.ZERO, found.deletion()));
+    return Optional.of(
+        new CoordinatorMessage.ReadReply(
+            m.shard(), m.id(), found.pages(), true, Ballot.ZERO, found.deletion()));
+  }
+
+  private static boolean isLarge(CoordinatorMessage.ReadReply reply) {
+    return Loops.any(reply.pages().getFirst().rows(), row -> row.value().size() > VALUE_BYTES_MAX);
+  }
+
+  /// Answers a transaction's read of one key at its nearest replica, if an unapplied commit has put
+  /// a value there. The applied version would be sure to fail validation.
+  Optional<CoordinatorMessage.ReadReply> readUnlogged(ParticipantMessage.ReadRequest m) {
+    if (commits.isEmpty()
+        || m.mode() != Reading.Mode.NEAREST
+        || m.isSnapshot()
+        || m.ranges().size() != 1
+        || !m.ranges().getFirst().keys().isPoint()
+        || m.generation() != group.shard().generation()
+        || log.activePeriod().isEmpty()) {
+      return Optional.empty();
+    }
+    Key key = m.ranges().getFirst().keys().start();
+    return commits
+        .newest(key)
+        .filter(version -> version.value().isPresent())
+        .map(version -> replyWith(version, key, m.generation(), m.id(), false));
+  }
+
+  private CoordinatorMessage.ReadReply replyWith(
+      Version version, Key key, int generation, long id, boolean isStrict) {
+    var page = new PageBuilder(Reading.Range.point(key), new ScanBudget(settings.budgets()));
+    page.visit(key, version);
+    long slot = RebuiltShardReadGuard.marked(version.slot(), shardState.barrier(), group);
+    return new CoordinatorMessage.ReadReply(
+        shardState.shard(),
+        id,
+        List.of(page.page(shardState.shard(), generation, slot)),
+        isStrict,
+        Ballot.ZERO,
+        page.newestDeletion());
   }
 
   private void refuse(LeaderlessMessage.QuorumRead m, NodeId to, Effects out) {

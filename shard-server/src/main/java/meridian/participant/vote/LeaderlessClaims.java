@@ -1,11 +1,14 @@
 package meridian.participant.vote;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.commit.LeaderlessMessage;
 import meridian.entry.Command;
@@ -236,9 +239,14 @@ public final class LeaderlessClaims {
     List<LeaderlessVote> kept =
         SurvivingVotes.select(
             reports.votes(), group.configuration().members(), lastSurvivingSlot.orElseThrow());
+    Set<LeaderlessVote.Subject> subjects =
+        new LinkedHashSet<>(Loops.map(kept, LeaderlessVote::subject));
     for (LeaderlessVote surviving : kept) {
       try {
-        record(surviving, out);
+        record(
+            surviving,
+            subject -> reports.find(subject).filter(_ -> subjects.contains(subject)),
+            out);
       } catch (CorruptRecord damaged) {
         // Give up this vote. No peer may be left to repair its key, and the whole shard would wait.
       }
@@ -282,9 +290,27 @@ public final class LeaderlessClaims {
         && state.leaderless().isPresent();
   }
 
+  private boolean record(LeaderlessVote reported, Effects out) {
+    return record(reported, reports::find, out);
+  }
+
   /// Logs a leaderless vote that may have reached a majority, if it is valid at the end of the log.
   /// Returns whether it was logged.
-  public boolean record(LeaderlessVote vote, Effects out) {
+  ///
+  /// @param source has the vote's predecessors, which are committed and are logged first (rule O19)
+  public boolean record(
+      LeaderlessVote vote,
+      Function<LeaderlessVote.Subject, Optional<LeaderlessVote>> source,
+      Effects out) {
+    List<LeaderlessVote> missing =
+        LeaderlessVote.withAncestors(
+            vote.proposal().predecessors(),
+            commit -> validator.hasLogged(commit) ? Optional.empty() : source.apply(commit));
+    missing.forEach(commit -> logIfValid(commit, out));
+    return logIfValid(vote, out);
+  }
+
+  private boolean logIfValid(LeaderlessVote vote, Effects out) {
     TxnPart part = vote.part();
     boolean isCurrent =
         validator
@@ -292,7 +318,10 @@ public final class LeaderlessClaims {
             .leaderless()
             .filter(now -> now.period().equals(vote.proposal().period()))
             .isPresent();
-    if (!isCurrent || !mayRecord() || !validator.allows(part)) {
+    if (!isCurrent
+        || !mayRecord()
+        || !vote.proposal().predecessors().stream().allMatch(validator::hasLogged)
+        || !validator.allows(part)) {
       return false;
     }
     voter.stopWaiting(part.txn());

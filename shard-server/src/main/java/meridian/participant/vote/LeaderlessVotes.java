@@ -19,9 +19,12 @@ import meridian.validation.LockTable;
 
 /// The durable leaderless votes of one replica. They outlast restarts, ballots and state transfers.
 public final class LeaderlessVotes {
+  private static final long PREDECESSOR_BYTES = 96;
+
   private final ShardId shard;
   private final NavigableMap<TxnId, LeaderlessVote> votes = new TreeMap<>();
   private final LockTable locks = new LockTable();
+  private long predecessors;
 
   LeaderlessVotes(ShardId shard, List<Tentative> recovered) {
     this.shard = shard;
@@ -33,10 +36,15 @@ public final class LeaderlessVotes {
   private void hold(LeaderlessVote vote) {
     votes.put(vote.txn(), vote);
     locks.add(vote.part());
+    predecessors += vote.proposal().predecessors().size();
   }
 
   public Optional<LeaderlessVote> of(TxnId txn) {
     return Optional.ofNullable(votes.get(txn));
+  }
+
+  public Optional<LeaderlessVote> held(LeaderlessVote.Subject subject) {
+    return of(subject.txn()).filter(vote -> vote.subject().equals(subject));
   }
 
   public Stream<LeaderlessVote> stream() {
@@ -55,7 +63,8 @@ public final class LeaderlessVotes {
   /// report of all votes fits in one message.
   public boolean hasRoomFor(TxnPart part) {
     return votes.size() < TentativeVotes.COUNT_MAX
-        && locks.bytes() + ShardMetadata.sizeBytes(part) <= TentativeVotes.BYTES_MAX;
+        && locks.bytes() + predecessors * PREDECESSOR_BYTES + ShardMetadata.sizeBytes(part)
+            <= TentativeVotes.BYTES_MAX;
   }
 
   /// Stores a vote, and atomically replaces an earlier one of its transaction.
@@ -68,7 +77,9 @@ public final class LeaderlessVotes {
   }
 
   public void drop(TxnId txn, Effects out) {
-    if (votes.remove(txn) != null) {
+    LeaderlessVote dropped = votes.remove(txn);
+    if (dropped != null) {
+      predecessors -= dropped.proposal().predecessors().size();
       locks.remove(txn);
       out.write(new LogWrite.VoteDropped(shard, txn));
     }

@@ -12,6 +12,7 @@ import meridian.model.Observed;
 import meridian.model.TxnId;
 import meridian.paxos.Log;
 import meridian.validation.RebuildCountCodec;
+import meridian.validation.UnloggedReadCodec;
 
 /// Selects the leaderless votes that a rebuilt shard records (rule O17). Any vote of a survivor may
 /// be an acknowledged commit, since the lost members were a majority.
@@ -51,6 +52,6 @@ final class SurvivingVotes {
 
   /// Whether a read may have seen a lost commit, whose effects its transaction would keep in part.
   private static boolean isLost(Observed read, long lastSlot) {
-    return RebuildCountCodec.inLog(read.slot()) > lastSlot;
+    return !UnloggedReadCodec.isUnlogged(read) && RebuildCountCodec.inLog(read.slot()) > lastSlot;
   }
 }

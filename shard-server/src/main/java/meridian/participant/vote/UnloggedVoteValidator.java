@@ -1,5 +1,6 @@
 package meridian.participant.vote;
 
+import meridian.entry.LeaderlessVote;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
@@ -32,6 +33,12 @@ public record UnloggedVoteValidator(
         && part.ts().isAfter(floor(part))
         && Validation.checkWrites(part, tail).isEmpty()
         && PrepareTimeReads.inputs(part, tail).isPresent();
+  }
+
+  /// Returns whether the log has a leaderless commit. Its outcome may be forgotten, but the
+  /// watermark passes no commit that the log lacks (rule O14).
+  public boolean hasLogged(LeaderlessVote.Subject commit) {
+    return !commit.txn().begin().isAfter(tail.watermark()) || isKnown(commit.txn());
   }
 
   boolean isKnown(TxnId txn) {

@@ -25,7 +25,11 @@ final class VoteReports {
 
   private final Map<NodeId, LeaderlessMessage.VoteReport> newest = new TreeMap<>();
 
+  /// The votes in `newest`, indexed on demand.
+  private final Map<LeaderlessVote.Subject, LeaderlessVote> index = new LinkedHashMap<>();
+
   void add(LeaderlessMessage.VoteReport report, NodeId from) {
+    index.clear();
     newest.merge(from, report, (held, next) -> next.slot() >= held.slot() ? next : held);
   }
 
@@ -33,8 +37,16 @@ final class VoteReports {
     return newest.values().stream().flatMap(report -> report.votes().stream()).toList();
   }
 
+  Optional<LeaderlessVote> find(LeaderlessVote.Subject subject) {
+    if (index.isEmpty()) {
+      votes().forEach(vote -> index.put(vote.subject(), vote));
+    }
+    return Optional.ofNullable(index.get(subject));
+  }
+
   void clear() {
     newest.clear();
+    index.clear();
   }
 
   /// Returns the members whose logs included a slot when they reported.

@@ -94,11 +94,21 @@ class LeaderlessRebuildTest {
   @Test
   void aCommitThatHasReadALostOneIsLostToo() {
     var fixture = LeaderlessFixture.inPeriod(3);
-    fixture.prove(fixture.write(put("1")), A, C);
+    fixture.prepare(fixture.write(put("1")), A, C);
     fixture.net.lost = is(PaxosMessage.class);
     fixture.prove(fixture.readThen(put("2")), A, B);
     fixture.heal();
     rebuild(fixture, B);
     assertEquals(Optional.empty(), fixture.value(B));
+  }
+
+  @Test
+  void aChainIsKeptInItsOrder() {
+    var fixture = LeaderlessFixture.inPeriod(3);
+    TxnPart first = fixture.prove(fixture.write(put("1")), C, B);
+    TxnPart second = fixture.prove(fixture.write(put("2")), B, C);
+    rebuild(fixture, B);
+    fixture.assertCommitted(first, B);
+    fixture.assertCommitted(second, B);
   }
 }

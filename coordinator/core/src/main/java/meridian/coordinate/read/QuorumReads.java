@@ -1,6 +1,5 @@
 package meridian.coordinate.read;
 
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +64,7 @@ final class QuorumReads {
     ShardMap.Shard shard = question.shard();
     var request =
         new LeaderlessMessage.QuorumRead(
-            shard.id(), shard.generation(), id, question.ranges().getFirst().keys().start());
+            shard.id(), shard.generation(), id, question.ranges().getFirst().keys().start(), true);
     shard.replicas().forEach(replica -> out.send(replica, request));
   }
 
@@ -75,23 +74,55 @@ final class QuorumReads {
       return Optional.empty();
     }
     read.replies().put(from, m);
-    List<CoordinatorMessage.ReadReply> ofPeriod =
+    List<LeaderlessMessage.QuorumReadReply> ofPeriod =
         read.replies().values().stream()
             .filter(other -> other.period().equals(m.period()))
-            .map(LeaderlessMessage.QuorumReadReply::reply)
             .toList();
     if (ofPeriod.size() <= m.members() / 2) {
       return Optional.empty();
     }
+    Optional<CoordinatorMessage.ReadReply> newest = newest(ofPeriod);
+    if (newest.isEmpty()) {
+      return Optional.of(abandon(m.reply().id()));
+    }
     reads.remove(m.reply().id());
-    read.fetch()
-        .take(
-            read.question(),
-            Collections.max(
-                ofPeriod,
-                Comparator.comparingLong(
-                    reply -> RebuildCountCodec.inLog(reply.pages().getFirst().slot()))));
+    read.fetch().take(read.question(), newest.get());
     return Optional.of(read.fetch());
+  }
+
+  /// Returns the newest answer, unless the order is unknown. Applied states are ordered by their
+  /// slots, and unlogged commits by their timestamps (rule O20).
+  private static Optional<CoordinatorMessage.ReadReply> newest(
+      List<LeaderlessMessage.QuorumReadReply> answers) {
+    Optional<CoordinatorMessage.ReadReply> applied =
+        answers.stream()
+            .filter(answer -> !answer.isUnlogged())
+            .map(LeaderlessMessage.QuorumReadReply::reply)
+            .max(
+                Comparator.comparingLong(
+                    reply -> RebuildCountCodec.inLog(reply.pages().getFirst().slot())));
+    Optional<CoordinatorMessage.ReadReply> unlogged =
+        answers.stream()
+            .filter(LeaderlessMessage.QuorumReadReply::isUnlogged)
+            .map(LeaderlessMessage.QuorumReadReply::reply)
+            .max(Comparator.comparing(QuorumReads::writtenAt));
+    if (applied.isEmpty() || unlogged.isEmpty()) {
+      return applied.or(() -> unlogged);
+    }
+    if (writtenAt(unlogged.get()).isAfter(writtenAt(applied.get()))) {
+      return unlogged;
+    }
+    // For an absent key, an applied state gives only an upper bound of the time of its deletion.
+    boolean isAmbiguous = row(applied.get()).isEmpty() && row(unlogged.get()).isPresent();
+    return isAmbiguous ? Optional.empty() : applied;
+  }
+
+  private static Timestamp writtenAt(CoordinatorMessage.ReadReply reply) {
+    return row(reply).map(Reading.Row::version).orElse(reply.deletion());
+  }
+
+  private static Optional<Reading.Row> row(CoordinatorMessage.ReadReply reply) {
+    return reply.pages().getFirst().rows().stream().findFirst();
   }
 
   /// Handles a replica's refusal of a quorum read. If the nearest replica refuses, the read falls

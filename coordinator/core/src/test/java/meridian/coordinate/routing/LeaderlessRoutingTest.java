@@ -34,10 +34,12 @@ import meridian.model.NodeId;
 import meridian.model.Outcome;
 import meridian.model.Timestamp;
 import meridian.model.TxnPart;
+import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.Input;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
+import meridian.validation.UnloggedReadCodec;
 import org.junit.jupiter.api.Test;
 
 /// How a coordinator uses a leaderless shard (rules O3, O12). A leads it, and B is nearest.
@@ -85,7 +87,46 @@ class LeaderlessRoutingTest {
             LOW, GENERATION, slot, KeyRange.point(key("a")), List.of(), Optional.empty());
     var reply =
         new CoordinatorMessage.ReadReply(LOW, id, List.of(page), true, Ballot.ZERO, Timestamp.ZERO);
-    fixture.from(from, new QuorumReadReply(period, members, reply));
+    fixture.from(from, new QuorumReadReply(period, members, reply, false));
+  }
+
+  private void answerWithValue(NodeId from, long id, long millis, boolean isUnlogged) {
+    Timestamp ts = Timestamp.ofMillis(millis);
+    var row = new Reading.Row(key("a"), Value.number(millis), ts);
+    var page =
+        new Reading.Page(
+            LOW,
+            GENERATION,
+            isUnlogged ? UnloggedReadCodec.slotFor(ts) : 9,
+            KeyRange.point(key("a")),
+            List.of(row),
+            Optional.empty());
+    var reply =
+        new CoordinatorMessage.ReadReply(LOW, id, List.of(page), true, Ballot.ZERO, Timestamp.ZERO);
+    fixture.from(from, new QuorumReadReply(PERIOD, 3, reply, isUnlogged));
+  }
+
+  private void assertNewerWins(boolean isNewerUnlogged) {
+    long id = read();
+    answerWithValue(B, id, 1, !isNewerUnlogged);
+    answerWithValue(C, id, 2, isNewerUnlogged);
+    Reading.Page page =
+        fixture.takeOne(ClientMessage.ReadDone.class).results().getFirst().pages().getFirst();
+    assertEquals(Value.number(2), page.rows().getFirst().value());
+  }
+
+  @Test
+  void anUnloggedCommitIsOrderedByItsTimestamp() {
+    assertNewerWins(true);
+    assertNewerWins(false);
+  }
+
+  @Test
+  void anUnloggedValueThatMayBeDeletedIsReadAtTheLeader() {
+    long id = read();
+    answerWithValue(B, id, 0, true);
+    answer(C, id, PERIOD, 3, 9);
+    assertEquals(List.of(A), fixture.receivers(ParticipantMessage.ReadRequest.class));
   }
 
   @Test

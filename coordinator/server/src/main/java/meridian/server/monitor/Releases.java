@@ -52,6 +52,8 @@ public final class Releases {
       case TURNS -> "transactions queue for contended keys, and SQL locks rows";
       case COMPLETE_SWEEPS -> "range deletions count towards their limit only until they are swept";
       case LEADERLESS -> "shards can commit without their leader";
+      case LEADERLESS_DEPENDENCIES ->
+          "leaderless shards need no leader for a key that was just written";
       case FEEDS -> "feeds retain changes for continuous backups";
       case WATCHES -> "clients can watch ranges for changes";
       case COMPUTED_TUPLES -> "programs can compute tuple keys";

@@ -107,6 +107,8 @@ final class LeaderlessVoteOracle implements Observer {
 
   void chosen(ShardId shard, LogEntry entry) {
     Log log = log(shard);
+    boolean wasProven =
+        entry.command() instanceof Command.Yes logged && log.unrecorded.containsKey(logged.txn());
     log.add(entry);
     boolean isChange =
         entry.command() instanceof Command.Configure || entry.command() instanceof Command.Remap;
@@ -117,7 +119,8 @@ final class LeaderlessVoteOracle implements Observer {
         entry);
     for (TxnPart part : log.unrecorded.values()) {
       checkRecordable(log, part);
-      if (entry.command() instanceof Command.Yes yes) {
+      if (entry.command() instanceof Command.Yes yes
+          && !(wasProven && mayPrecede(yes.part(), part))) {
         checkNoConflict(part, yes.part());
       }
     }
@@ -171,7 +174,9 @@ final class LeaderlessVoteOracle implements Observer {
     }
     checkRecordable(log, part);
     log.prepared.values().forEach(other -> checkNoConflict(part, other));
-    log.unrecorded.values().forEach(other -> checkNoConflict(part, other));
+    log.unrecorded.values().stream()
+        .filter(other -> !mayPrecede(other, part))
+        .forEach(other -> checkNoConflict(part, other));
     for (Observed read : part.reads()) {
       log.written.forEach(
           (key, slot) ->
@@ -183,6 +188,11 @@ final class LeaderlessVoteOracle implements Observer {
                   part));
     }
     log.unrecorded.put(part.txn(), part);
+  }
+
+  /// Whether a proven part is a commit that a conflicting one may follow (rule O18).
+  private static boolean mayPrecede(TxnPart proven, TxnPart later) {
+    return proven.isOnlyParticipant() && proven.ts().isBefore(later.ts());
   }
 
   private static void checkRecordable(Log log, TxnPart part) {
@@ -221,6 +231,8 @@ final class LeaderlessVoteOracle implements Observer {
               "%s sends %s before it is durable",
               from,
               m);
+      case LeaderlessMessage.CommitNotice m ->
+          sent(from, to, stamp, new LeaderlessMessage.Proven(m.shard(), m.subject()));
       case LeaderlessMessage.VoteReport m -> reported(from, m);
       default -> {}
     }

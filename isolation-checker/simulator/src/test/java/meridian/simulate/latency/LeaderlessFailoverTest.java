@@ -68,20 +68,8 @@ class LeaderlessFailoverTest {
   private boolean isStopped;
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "OWN_KEY.*|READ_BACK")
+  @EnumSource
   void noRequestWaitsForTheElection(Use use) {
-    run(use);
-    assertTrue(slowestMicros <= 2 * ROUND_TRIP_MICROS, slowestMicros + " microseconds");
-  }
-
-  @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "OWN_KEY.*|READ_BACK")
-  void aRequestForAKeyJustWrittenWaitsForOneElectionAtMost(Use use) {
-    run(use);
-    assertTrue(slowestMicros <= 3 * SECONDS, slowestMicros + " microseconds");
-  }
-
-  private void run(Use use) {
     LatencyCluster.makeLeaderless(cluster.world, ThreeRegions.LAYOUT);
     cluster.run(SECONDS);
     startNeighbour(use);
@@ -97,6 +85,7 @@ class LeaderlessFailoverTest {
 
     assertEquals(0, pending);
     assertTrue(slowestMicros > 0, "no request has ended since the leader died");
+    assertTrue(slowestMicros <= 2 * ROUND_TRIP_MICROS, slowestMicros + " microseconds");
     assertEquals(use == Use.WATCH ? written : Set.of(), watched);
   }
 

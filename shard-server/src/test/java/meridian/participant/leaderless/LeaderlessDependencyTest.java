@@ -1,0 +1,165 @@
+package meridian.participant.leaderless;
+
+import static meridian.participant.leaderless.LeaderlessFixture.KEY;
+import static meridian.participant.leaderless.LeaderlessFixture.is;
+import static meridian.participant.leaderless.LeaderlessFixture.put;
+import static meridian.shard.TransferFixture.A;
+import static meridian.shard.TransferFixture.B;
+import static meridian.shard.TransferFixture.C;
+import static meridian.shard.TransferFixture.SHARD;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.stream.Stream;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.LeaderlessMessage;
+import meridian.commit.ParticipantMessage;
+import meridian.model.Observed;
+import meridian.model.TxnPart;
+import meridian.model.Value;
+import meridian.model.Write;
+import meridian.paxos.PaxosMessage;
+import meridian.shard.TransferFixture;
+import meridian.storage.Feature;
+import meridian.txn.Reading;
+import org.junit.jupiter.api.Test;
+
+/// Transactions and reads that follow a commit which no log has yet (rules O18 to O20).
+class LeaderlessDependencyTest {
+  private final LeaderlessFixture fixture = LeaderlessFixture.inPeriod(3);
+
+  private TxnPart commitWithoutLeader(Write write) {
+    return fixture.prove(fixture.write(write), B, C);
+  }
+
+  private Reading.Page readNearby() {
+    fixture.send(
+        new ParticipantMessage.ReadRequest(
+            SHARD, 0, 1, List.of(Reading.Range.point(KEY)), Reading.Mode.NEAREST),
+        B);
+    return fixture.delivered(CoordinatorMessage.ReadReply.class).getLast().pages().getFirst();
+  }
+
+  private TxnPart update(Reading.Page read, String value) {
+    return fixture.part(
+        fixture.clock(),
+        List.of(SHARD),
+        List.of(new Observed(read.covered(), read.slot())),
+        put(value));
+  }
+
+  private List<Value> readStrictly() {
+    fixture.send(new LeaderlessMessage.QuorumRead(SHARD, 0, 1, KEY, true), C);
+    var answer = fixture.delivered(LeaderlessMessage.QuorumReadReply.class).getLast();
+    return answer.reply().pages().getFirst().rows().stream().map(Reading.Row::value).toList();
+  }
+
+  @Test
+  void aChainOfCommitsSurvivesARestartAndAnElection() {
+    List<TxnPart> chain =
+        List.of(
+            commitWithoutLeader(put("1")),
+            fixture.prove(fixture.write(put("2")), C, B),
+            fixture.prove(update(readNearby(), "3"), B, C));
+    assertEquals(
+        1, fixture.delivered(LeaderlessMessage.PreAccept.class).getLast().predecessors().size());
+    fixture.net.restart(C);
+    fixture.run(5_000, B, C);
+    chain.forEach(part -> fixture.assertCommitted(part, C));
+    assertEquals(0, fixture.voteCount(B) + fixture.voteCount(C));
+  }
+
+  @Test
+  void aClaimOfTheLastCommitRecordsTheWholeChain() {
+    List<TxnPart> chain =
+        Stream.of("1", "2", "3").map(value -> commitWithoutLeader(put(value))).toList();
+    fixture.query(chain.getLast(), A, C);
+    chain.forEach(part -> fixture.assertCommitted(part, A));
+  }
+
+  @Test
+  void anUnprovenVoteIsNotFollowed() {
+    assertTrue(fixture.votesFor(fixture.write(put("1")), B));
+    assertFalse(fixture.votesFor(fixture.write(put("2")), B));
+  }
+
+  @Test
+  void aProofThatAnotherShardMayOverruleIsNotFollowed() {
+    fixture.prove(fixture.ofTwoShards(put("1")), B, C);
+    assertFalse(fixture.votesFor(fixture.write(put("2")), B));
+  }
+
+  @Test
+  void anAdditionIsNotReadFromItsVote() {
+    commitWithoutLeader(new Write.Add(KEY, 1));
+    assertEquals(List.of(), readNearby().rows());
+  }
+
+  @Test
+  void aReplicaThatLacksThePredecessorDoesNotVote() {
+    commitWithoutLeader(put("1"));
+    TxnPart next = fixture.write(put("2"));
+    fixture.propose(next, B, A);
+    assertFalse(fixture.isProven(next));
+  }
+
+  @Test
+  void aVoterMayHaveAppliedLessThanTheProposer() {
+    fixture.net.lost = is(PaxosMessage.class).and(letter -> letter.to().equals(C));
+    fixture.prove(fixture.write(put("1")), fixture.all);
+    fixture.run(200, fixture.all);
+    assertEquals(List.of(0, 1), List.of(fixture.voteCount(B), fixture.voteCount(C)));
+    commitWithoutLeader(put("2"));
+  }
+
+  @Test
+  void aSuccessorNeedsALaterTimestamp() {
+    TxnPart early = fixture.write(put("1"));
+    TxnPart reader = fixture.prove(fixture.readThen(), B, C);
+    assertFalse(fixture.votesFor(early, B));
+    assertTrue(fixture.votesFor(fixture.at(reader.ts().next(), early), B));
+  }
+
+  @Test
+  void aReadIsValidOnlyWhileItsVersionIsTheNewest() {
+    commitWithoutLeader(put("1"));
+    assertFalse(fixture.votesFor(fixture.readThen(put("lost update")), B));
+    Reading.Page first = readNearby();
+    assertEquals(Value.utf8("1"), first.rows().getFirst().value());
+    fixture.prove(update(first, "2"), B, C);
+    Reading.Page second = readNearby();
+
+    assertFalse(fixture.votesFor(update(first, "lost update"), B));
+    fixture.assertRefused(fixture.prepare(update(first, "lost update"), fixture.all), A);
+    fixture.assertCommitted(fixture.prepare(update(second, "3"), fixture.all), A);
+  }
+
+  @Test
+  void aStrictReadShowsTheNewestCommit() {
+    commitWithoutLeader(put("1"));
+    commitWithoutLeader(put("2"));
+    assertEquals(List.of(Value.utf8("2")), readStrictly());
+    commitWithoutLeader(new Write.Delete(KEY));
+    assertEquals(List.of(), readStrictly());
+  }
+
+  @Test
+  void aCoordinatorOfAnEarlierReleaseWaitsForTheLog() {
+    commitWithoutLeader(put("1"));
+    fixture.send(new LeaderlessMessage.QuorumRead(SHARD, 0, 1, KEY, false), C);
+    assertEquals(List.of(), fixture.delivered(LeaderlessMessage.QuorumReadReply.class));
+  }
+
+  @Test
+  void nothingIsFollowedBeforeTheUpgradeIsFinished() {
+    for (TransferFixture.Machine machine : fixture.net.machines.values()) {
+      machine.host.features =
+          machine.host.features.and(feature -> feature != Feature.LEADERLESS_DEPENDENCIES);
+    }
+    commitWithoutLeader(put("1"));
+    assertEquals(List.of(), fixture.delivered(LeaderlessMessage.CommitNotice.class));
+    assertFalse(fixture.votesFor(fixture.write(put("2")), B));
+  }
+}
