@@ -68,7 +68,7 @@ public final class SimulateCommand implements Callable<Integer> {
       paramLabel = "NAME",
       defaultValue = Simulation.Options.ALL,
       description =
-          "list-append, bank, registers, scans, churn, all (these five, the default), expiry, ledger, locks, mixed, queues, ranges, watch or sql.")
+          "list-append, bank, registers, scans, churn, all (these five, the default), combined, expiry, ledger, locks, mixed, queues, ranges, watch or sql.")
   private String workload = Simulation.Options.ALL;
 
   @Option(
@@ -220,8 +220,22 @@ public final class SimulateCommand implements Callable<Integer> {
       return ControlSimulation.run(
           number, workload.equals(LedgerChecks.WORKLOAD), leaderless, printer);
     }
+    // Odd seeds keep the standard workloads, which have far more conflicts.
+    boolean combines =
+        isSwarm
+            && reshards
+            && leaderless.isPresent()
+            && workload.equals(Simulation.Options.ALL)
+            && number % 2 == 0;
     var options =
-        new Simulation.Options(number, workload, nodes, sizes, reshards, isSwarm, leaderless);
+        new Simulation.Options(
+            number,
+            combines ? Simulation.Options.COMBINED : workload,
+            nodes,
+            sizes,
+            reshards,
+            isSwarm,
+            leaderless);
     // Delegate to `Swarm` only with default options: it may choose a control-plane run, which
     // generates its own cluster and workload and cannot honor other options.
     return options.equals(Simulation.Options.swarm(number, Simulation.Options.ALL, leaderless))

@@ -85,10 +85,17 @@ public final class Simulation {
       Optional<Integer> leaderless) {
     public static final String ALL = "all";
 
+    /// The mixed workload, which has expiry and a backup, with watchers and the ledger added.
+    public static final String COMBINED = "combined";
+
     public Options {
-      isSwarm |=
-          workload.equals(
-              MixedLoad.NAME); // The mixed workload needs the short retention of a swarm run.
+      // The mixed workload needs the short retention of a swarm run.
+      isSwarm |= workload.equals(MixedLoad.NAME) || workload.equals(COMBINED);
+    }
+
+    /// Whether the run has one of the workloads that [#COMBINED] consists of.
+    private boolean includes(String part) {
+      return workload.equals(part) || workload.equals(COMBINED);
     }
 
     /// A run with leader-based shards only.
@@ -218,13 +225,12 @@ public final class Simulation {
           case QueueWorkload.NAME -> drawn.cutFor(new QueueWorkload());
           default -> drawn;
         };
-    this.mixed =
-        options.workload().equals(MixedLoad.NAME) ? Optional.of(new MixedLoad()) : Optional.empty();
+    this.mixed = options.includes(MixedLoad.NAME) ? Optional.of(new MixedLoad()) : Optional.empty();
     this.workloads = mixed.isPresent() ? mixed.get().workloads() : drawWorkloads(chance);
     this.phases = new WorkloadPhases(workloads);
     this.cluster =
         new FixedCluster(options.seed(), plan, profile(options, chance), workloads, phases, trace);
-    if (options.workload().equals(SimWatcher.WORKLOAD)) {
+    if (options.includes(SimWatcher.WORKLOAD)) {
       cluster.addWatchers();
     }
     if (plan.isSwarm() && chance.split("tiny blocks").percent(50)) {
@@ -239,7 +245,7 @@ public final class Simulation {
     options.leaderless().ifPresent(_ -> world.observe(new LeaderlessCounts(cluster)));
     this.leaderless = options.leaderless().map(_ -> new LeaderlessSwitcher(cluster));
     this.ledger =
-        options.workload().equals(LedgerChecks.WORKLOAD)
+        options.includes(LedgerChecks.WORKLOAD)
             ? Optional.of(new LedgerChecks(cluster))
             : Optional.empty();
   }
@@ -271,7 +277,7 @@ public final class Simulation {
             .map(replicas -> SimulationPlan.drawLeaderless(chance, scale, servers, replicas, mix))
             .orElseGet(() -> SimulationPlan.draw(chance, scale, servers, options.electors(), mix));
     SimulationPlan drawn =
-        options.workload().equals(MixedLoad.NAME)
+        options.includes(MixedLoad.NAME)
             ? SwarmPlans.mixed(full, chance.split("swarm"))
             : options.isSwarm() ? SwarmPlans.of(full, chance.split("swarm")) : full;
     return options.leaderless().isPresent()
@@ -323,6 +329,7 @@ public final class Simulation {
             StandardWorkloads.all().stream().map(Workload::name),
             Stream.of(
                 BookingWorkload.NAME,
+                Options.COMBINED,
                 ExpiryWorkload.NAME,
                 LedgerChecks.WORKLOAD,
                 LockWorkload.NAME,

@@ -4,9 +4,11 @@ import java.util.Optional;
 import meridian.shard.Tuning;
 import meridian.simulate.Seeds;
 import meridian.simulate.Swarm;
+import meridian.simulate.fixed.Simulation;
 import meridian.simulate.kernel.Trace;
 import meridian.simulate.report.LeaderlessCounts;
 import meridian.simulate.report.Summary;
+import meridian.simulate.workload.SimWatcher;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +42,26 @@ class LeaderlessRunsTest {
     } finally {
       cluster.close();
     }
+  }
+
+  @Test
+  @Tag("extended")
+  void watchesExpiryTheLedgerAndBackupsRunTogether() {
+    Seeds.runUntil(
+        1,
+        seed ->
+            Simulation.run(
+                new Simulation.Options(
+                    seed,
+                    Simulation.Options.COMBINED,
+                    Optional.empty(),
+                    Optional.empty(),
+                    true,
+                    true,
+                    Optional.of(3)),
+                Optional.empty()),
+        Seeds.reached(
+            LeaderlessCounts.Event.PROOFS.label(), SimWatcher.RECEIVED, "ledger blocks verified"));
   }
 
   private static Summary run(int replicas, long seed) {
