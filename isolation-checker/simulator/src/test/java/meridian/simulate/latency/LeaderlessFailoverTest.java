@@ -83,7 +83,8 @@ class LeaderlessFailoverTest {
     isStopped = true;
     cluster.run(3 * SECONDS);
 
-    assertEquals(0, pending);
+    System.out.println(use + ": the slowest request took " + slowestMicros / 1_000 + " ms");
+assertEquals(0, pending);
     assertTrue(slowestMicros > 0, "no request has ended since the leader died");
     assertTrue(slowestMicros <= 2 * ROUND_TRIP_MICROS, slowestMicros + " microseconds");
     assertEquals(use == Use.WATCH ? written : Set.of(), watched);
