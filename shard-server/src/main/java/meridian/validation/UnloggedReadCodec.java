@@ -24,8 +24,10 @@ public final class UnloggedReadCodec {
     return (RebuildCountCodec.inLog(read.slot()) >>> TIMESTAMP_BITS) == TAG;
   }
 
-  /// Returns whether a read of an unlogged commit has seen this version.
+  /// Returns whether a read of an unlogged commit has seen this version. A deletion never counts:
+  /// it could be collected between a replica's vote and the leader's validation, which must agree.
   static boolean hasSeen(Observed read, Version version) {
-    return RebuildCountCodec.inLog(read.slot()) == slotFor(version.ts());
+    return version.value().isPresent()
+        && RebuildCountCodec.inLog(read.slot()) == slotFor(version.ts());
   }
 }

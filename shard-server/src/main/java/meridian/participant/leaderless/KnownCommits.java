@@ -22,6 +22,7 @@ import meridian.participant.vote.LeaderlessVotes;
 import meridian.participant.vote.UnloggedVoteValidator;
 import meridian.state.ReadTimestampFloors;
 import meridian.state.ShardState;
+import meridian.storage.CorruptRecord;
 import meridian.storage.Version;
 import meridian.validation.LogTail;
 import meridian.validation.UnloggedReadCodec;
@@ -47,10 +48,12 @@ final class KnownCommits {
     this.votes = votes;
   }
 
+  /// Notes a commit and its ancestors, whose own notices may be lost or forgotten.
   void add(LeaderlessVote.Subject commit) {
-    if (votes.held(commit).isPresent() && !isApplied(commit)) {
-      unapplied.add(commit.txn());
-    }
+    LeaderlessVote.withAncestors(
+            List.of(commit),
+            one -> votes.held(one).filter(_ -> !contains(one.txn()) && !isApplied(one)))
+        .forEach(vote -> unapplied.add(vote.txn()));
   }
 
   void remove(TxnId txn) {
@@ -62,7 +65,7 @@ final class KnownCommits {
   }
 
   boolean isEmpty() {
-    return unapplied.isEmpty();
+    return unapplied.isEmpty() && lastWriters.isEmpty();
   }
 
   /// Returns whether the state includes a commit. After a state transfer its vote may still be
@@ -122,15 +125,34 @@ final class KnownCommits {
         .map(part -> versionOf(key, part));
   }
 
-  private Version versionOf(Key key, TxnPart part) {
+  /// Like [#newest], for a commit that is applied here but perhaps not at other voters. They do not
+  /// know its slot, and could not validate a read that reports it.
+  Optional<Version> recentlyApplied(Key key) {
+    LeaderlessVote.Subject writer = lastWriters.get(key);
+    if (writer == null) {
+      return Optional.empty();
+    }
+    try {
+      return shardState
+          .latest(key)
+          .filter(version -> version.ts().equals(writer.ts()))
+          .map(
+              version ->
+                  new Version(
+                      version.ts(),
+                      UnloggedReadCodec.slotFor(version.ts()),
+                      version.value(),
+                      version.lifetime()));
+    } catch (CorruptRecord damaged) {
+      return Optional.empty(); // The ordinary read reports the damage.
+    }
+  }
+
+  private static Version versionOf(Key key, TxnPart part) {
     Write write =
         part.writes().stream().filter(one -> one.key().equals(key)).findFirst().orElseThrow();
-    // A deletion could be collected before the leader compares its timestamp. With the applied
-    // slot,
-    // a read of it never passes validation.
-    long slot =
-        write instanceof Write.Put ? UnloggedReadCodec.slotFor(part.ts()) : shardState.slot();
-    return ShardState.written(write, Optional.empty(), part.ts(), slot);
+    return ShardState.written(
+        write, Optional.empty(), part.ts(), UnloggedReadCodec.slotFor(part.ts()));
   }
 
   private Stream<LeaderlessVote> conflicting(TxnPart part) {

@@ -150,7 +150,8 @@ public final class LeaderlessParticipant implements LeaderTask {
     return leader.filter(LeaderlessLeader::isInDoubt).isPresent();
   }
 
-  /// Answers a read from a commit that is not applied yet, if there is one (rule O20).
+  /// Answers a read from a commit that some replicas may not have applied, if there is one (rule
+  /// O20).
   public Optional<CoordinatorMessage.ReadReply> readUnlogged(
       ParticipantMessage.ReadRequest request) {
     return reader.readUnlogged(request);

@@ -26,6 +26,7 @@ import meridian.participant.vote.LeaderlessClaimMatcher;
 import meridian.participant.vote.LeaderlessVotes;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
+import meridian.storage.Feature;
 import meridian.storage.Version;
 import meridian.txn.Reading;
 import meridian.validation.LatestReadResult;
@@ -154,10 +155,11 @@ final class QuorumReader {
     return Loops.any(reply.pages().getFirst().rows(), row -> row.value().size() > VALUE_BYTES_MAX);
   }
 
-  /// Answers a transaction's read of one key at its nearest replica, if an unapplied commit has put
-  /// a value there. The applied version would be sure to fail validation.
+  /// Answers a transaction's read of one key at its nearest replica, if a recent leaderless commit
+  /// has put a value there. A read of the applied state could fail validation.
   Optional<CoordinatorMessage.ReadReply> readUnlogged(ParticipantMessage.ReadRequest m) {
     if (commits.isEmpty()
+        || !group.isInUse(Feature.LEADERLESS_DEPENDENCIES)
         || m.mode() != Reading.Mode.NEAREST
         || m.isSnapshot()
         || m.ranges().size() != 1
@@ -169,6 +171,7 @@ final class QuorumReader {
     Key key = m.ranges().getFirst().keys().start();
     return commits
         .newest(key)
+        .or(() -> commits.recentlyApplied(key))
         .filter(version -> version.value().isPresent())
         .map(version -> replyWith(version, key, m.generation(), m.id(), false));
   }

@@ -1,12 +1,10 @@
 package meridian.participant.vote;
 
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -233,20 +231,25 @@ public final class LeaderlessClaims {
     }
   }
 
+  /// Ends an interrupted period with this replica's votes, although the other survivor has not
+  /// reported.
+  public void recoverAlone(Effects out) {
+    if (isRecovering() && mayRecord() && !missingReporters(Long.MAX_VALUE).contains(group.self())) {
+      recordSurvivingVotes(out);
+    }
+  }
+
   /// Ends an interrupted period. A rebuild leaves at most two members, so a majority is all of
   /// them.
   private void recordSurvivingVotes(Effects out) {
     List<LeaderlessVote> kept =
         SurvivingVotes.select(
             reports.votes(), group.configuration().members(), lastSurvivingSlot.orElseThrow());
-    Set<LeaderlessVote.Subject> subjects =
-        new LinkedHashSet<>(Loops.map(kept, LeaderlessVote::subject));
+
     for (LeaderlessVote surviving : kept) {
       try {
-        record(
-            surviving,
-            subject -> reports.find(subject).filter(_ -> subjects.contains(subject)),
-            out);
+        // A predecessor may be lost. Validation rejects the vote if it has read from that one.
+        logIfValid(surviving, out);
       } catch (CorruptRecord damaged) {
         // Give up this vote. No peer may be left to repair its key, and the whole shard would wait.
       }
@@ -306,8 +309,13 @@ public final class LeaderlessClaims {
         LeaderlessVote.withAncestors(
             vote.proposal().predecessors(),
             commit -> validator.hasLogged(commit) ? Optional.empty() : source.apply(commit));
-    missing.forEach(commit -> logIfValid(commit, out));
-    return logIfValid(vote, out);
+    missing.forEach(commit -> logInOrder(commit, out));
+    return logInOrder(vote, out);
+  }
+
+  private boolean logInOrder(LeaderlessVote vote, Effects out) {
+    return vote.proposal().predecessors().stream().allMatch(validator::hasLogged)
+        && logIfValid(vote, out);
   }
 
   private boolean logIfValid(LeaderlessVote vote, Effects out) {
@@ -318,10 +326,8 @@ public final class LeaderlessClaims {
             .leaderless()
             .filter(now -> now.period().equals(vote.proposal().period()))
             .isPresent();
-    if (!isCurrent
-        || !mayRecord()
-        || !vote.proposal().predecessors().stream().allMatch(validator::hasLogged)
-        || !validator.allows(part)) {
+    if (!isCurrent || !mayRecord() || !validator.allows(part)) {
+
       return false;
     }
     voter.stopWaiting(part.txn());

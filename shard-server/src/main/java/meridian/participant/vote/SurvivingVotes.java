@@ -1,8 +1,10 @@
 package meridian.participant.vote;
 
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import meridian.entry.LeaderlessVote;
 import meridian.entry.Period;
@@ -17,6 +19,21 @@ import meridian.validation.UnloggedReadCodec;
 /// Selects the leaderless votes that a rebuilt shard records (rule O17). Any vote of a survivor may
 /// be an acknowledged commit, since the lost members were a majority.
 final class SurvivingVotes {
+  /// What the survivors know of a vote's proof, strongest first.
+  private enum Evidence {
+    PROVEN,
+    UNKNOWN,
+    UNPROVEN;
+
+    static Evidence of(
+        LeaderlessVote vote, Set<LeaderlessVote.Subject> proven, List<NodeId> survivors) {
+      if (proven.contains(vote.subject())) {
+        return PROVEN;
+      }
+      return survivors.contains(vote.proposal().proposer()) ? UNPROVEN : UNKNOWN;
+    }
+  }
+
   private SurvivingVotes() {}
 
   /// Returns the last slot that was logged before the rebuild, or a lower bound if the log is
@@ -31,7 +48,7 @@ final class SurvivingVotes {
   }
 
   /// Returns the votes to record. Those most likely to have committed come first, since the first
-  /// of two rivals can exclude the other.
+  /// of two rivals can exclude the other. Each comes after its predecessors.
   static List<LeaderlessVote> select(
       List<LeaderlessVote> reported, List<NodeId> survivors, long lastSlot) {
     // A client retries only after an abort, so recording two attempts would run a transaction
@@ -39,13 +56,19 @@ final class SurvivingVotes {
     Map<TxnId, Integer> lastAttempts = new TreeMap<>();
     reported.forEach(
         vote -> lastAttempts.merge(vote.txn().firstAttempt(), vote.txn().attempt(), Math::max));
+    Set<LeaderlessVote.Subject> proven = new LinkedHashSet<>();
+    for (LeaderlessVote vote : reported) {
+      proven.addAll(vote.proposal().predecessors());
+      if (vote.proposal().isProven()) {
+        proven.add(vote.subject());
+      }
+    }
     return reported.stream()
         .filter(
             vote -> vote.txn().attempt() == lastAttempts.getOrDefault(vote.txn().firstAttempt(), 0))
         .filter(vote -> !Loops.any(vote.part().reads(), read -> isLost(read, lastSlot)))
         .sorted(
-            Comparator.comparing((LeaderlessVote vote) -> !vote.proposal().isProven())
-                .thenComparing(vote -> survivors.contains(vote.proposal().proposer()))
+            Comparator.comparing((LeaderlessVote vote) -> Evidence.of(vote, proven, survivors))
                 .thenComparing(vote -> vote.part().ts()))
         .toList();
   }

@@ -12,18 +12,24 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
+import meridian.model.KeyRange;
+import meridian.model.Lifetime;
+import meridian.model.Migrations;
 import meridian.model.Observed;
+import meridian.model.ShardId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.paxos.PaxosMessage;
-import meridian.shard.TransferFixture;
 import meridian.storage.Feature;
+import meridian.storage.Version;
 import meridian.txn.Reading;
+import meridian.validation.UnloggedReadCodec;
 import org.junit.jupiter.api.Test;
 
 /// Transactions and reads that follow a commit which no log has yet (rules O18 to O20).
@@ -154,12 +160,121 @@ class LeaderlessDependencyTest {
 
   @Test
   void nothingIsFollowedBeforeTheUpgradeIsFinished() {
-    for (TransferFixture.Machine machine : fixture.net.machines.values()) {
-      machine.host.features =
-          machine.host.features.and(feature -> feature != Feature.LEADERLESS_DEPENDENCIES);
-    }
+    fixture.disable(Feature.LEADERLESS_DEPENDENCIES);
     commitWithoutLeader(put("1"));
     assertEquals(List.of(), fixture.delivered(LeaderlessMessage.CommitNotice.class));
     assertFalse(fixture.votesFor(fixture.write(put("2")), B));
+  }
+
+  @Test
+  void anUpdateFollowsAReadThatOnlyItsProposerHasApplied() {
+    fixture.net.lost = is(PaxosMessage.class).and(letter -> letter.to().equals(C));
+    fixture.prove(fixture.write(put("1")), fixture.all);
+    fixture.run(200, fixture.all);
+
+    fixture.prove(update(readNearby(), "2"), B, C);
+  }
+
+  @Test
+  void aCommitOfTheLeaderReplacesTheLastLeaderlessOne() {
+    commitWithoutLeader(put("1"));
+    Reading.Page stale = readNearby();
+    fixture.prepare(fixture.write(put("2")), fixture.all);
+    fixture.run(100, fixture.all);
+
+    assertEquals(Value.utf8("2"), readNearby().rows().getFirst().value());
+    assertFalse(fixture.votesFor(update(stale, "lost update"), B));
+  }
+
+  @Test
+  void aNoticeAlsoAnnouncesTheAncestors() {
+    commitWithoutLeader(put("1"));
+    fixture.net.lost =
+        is(LeaderlessMessage.CommitNotice.class).and(letter -> letter.to().equals(C));
+    commitWithoutLeader(put("2"));
+    fixture.heal();
+    commitWithoutLeader(put("3"));
+
+    assertEquals(List.of(Value.utf8("3")), readStrictly());
+  }
+
+  /// Clients take two reads with equal slots for one state of the shard.
+  @Test
+  void anUnloggedDeletionIsNotAttributedToTheAppliedState() {
+    TxnPart deletion = commitWithoutLeader(new Write.Delete(KEY));
+    assertEquals(List.of(), readStrictly());
+    Reading.Page read =
+        fixture
+            .delivered(LeaderlessMessage.QuorumReadReply.class)
+            .getLast()
+            .reply()
+            .pages()
+            .getFirst();
+
+    assertEquals(UnloggedReadCodec.slotFor(deletion.ts()), read.slot());
+    assertFalse(fixture.votesFor(update(read, "1"), B));
+  }
+
+  @Test
+  void aRepeatedProposalIsNotItsOwnSuccessor() {
+    TxnPart first = commitWithoutLeader(put("1"));
+    TxnPart second = commitWithoutLeader(put("2"));
+    TxnPart repeat = fixture.at(second.ts().next(), first);
+
+    assertFalse(fixture.votesFor(repeat, C));
+    fixture.propose(repeat, fixture.all);
+    fixture.run(3_000, fixture.all);
+
+    fixture.assertCommitted(first, A);
+    assertEquals(Optional.of(Value.utf8("2")), fixture.value(A));
+  }
+
+  @Test
+  void expirySparesAKeyThatAChainHasRenewed() {
+    var expiring = new Write.Put(KEY, Value.utf8("1"), new Lifetime.Ttl(1_000));
+    TxnPart first = fixture.prove(fixture.at(fixture.clock(), fixture.write(expiring)), B, C);
+    assertEquals(
+        expiring.lifetime().committedAt(first.ts()), readNearby().rows().getFirst().lifetime());
+    fixture.prove(update(readNearby(), "2"), B, C);
+    fixture.run(4_000, fixture.all);
+
+    assertEquals(Optional.of(Value.utf8("2")), fixture.value(A));
+  }
+
+  @Test
+  void aSplitCarriesAChainAndEndsItsReads() {
+    var target = new ShardId(2);
+    commitWithoutLeader(put("1"));
+    fixture.prove(update(readNearby(), "2"), B, C);
+    TxnPart late = update(readNearby(), "3");
+    fixture.map =
+        fixture.map.planning(
+            new Migrations.Plan(SHARD, target, KeyRange.from(KEY), List.of(A, B, C)));
+    fixture.setPolicy(true);
+    fixture.run(4_000, fixture.all);
+
+    assertFalse(fixture.votesFor(fixture.at(fixture.clock(), late), B));
+    assertEquals(
+        Optional.of(Value.utf8("2")),
+        fixture
+            .net
+            .machines
+            .get(A)
+            .node
+            .replica(target)
+            .orElseThrow()
+            .shardState()
+            .latest(KEY)
+            .flatMap(Version::value));
+  }
+
+  /// A leader of release 0.3.0 would take a timestamp for a slot, and miss every conflict.
+  @Test
+  void readsNameRealSlotsBeforeTheUpgradeIsFinished() {
+    fixture.disable(Feature.LEADERLESS_DEPENDENCIES);
+    fixture.prove(fixture.write(put("1")), fixture.all);
+    fixture.run(100, fixture.all);
+
+    assertEquals(fixture.net.slot(B), readNearby().slot());
   }
 }

@@ -161,6 +161,7 @@ class LeaderlessPeriodTest {
   @Test
   void aMembershipChangeKeepsTheProofsOfThoseWhoLeave() {
     var fixture = LeaderlessFixture.inPeriod(5);
+    fixture.prove(fixture.write(put("0")), E, C, D);
     TxnPart proven = fixture.prove(fixture.write(put("1")), D, C, E);
     fixture.net.letters.add(
         new Letter(A, A, new PaxosMessage.ChangeMembers(SHARD, 0, List.of(A, B, C))));

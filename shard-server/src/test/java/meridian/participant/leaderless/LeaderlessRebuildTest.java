@@ -15,6 +15,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.LeaderlessMessage;
 import meridian.entry.Configuration;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -25,17 +27,24 @@ import meridian.model.Value;
 import meridian.model.Write;
 import meridian.paxos.PaxosMessage;
 import meridian.shard.TransferFixture;
+import meridian.storage.Feature;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A rebuild keeps the commits that only the survivors' votes hold (rule O17).
 class LeaderlessRebuildTest {
-  private static void rebuild(LeaderlessFixture fixture, NodeId... survivors) {
+  private static void beginRebuild(LeaderlessFixture fixture, NodeId... survivors) {
     var rebuilt = new Configuration(Configuration.REBUILD_STEP, List.of(survivors), List.of());
     var members = new PaxosMessage.Members(SHARD, KeyRange.ALL, 0, rebuilt, PaxosMessage.Wish.KEEP);
     for (NodeId node : survivors) {
       fixture.net.letters.add(new TransferFixture.Letter(node, node, members));
     }
     fixture.run(3_000, survivors);
+  }
+
+  private static void rebuild(LeaderlessFixture fixture, NodeId... survivors) {
+    beginRebuild(fixture, survivors);
     for (NodeId node : survivors) {
       assertFalse(fixture.isInPeriod(node));
       assertEquals(0, fixture.voteCount(node));
@@ -110,5 +119,66 @@ class LeaderlessRebuildTest {
     rebuild(fixture, B);
     fixture.assertCommitted(first, B);
     fixture.assertCommitted(second, B);
+  }
+
+  @Test
+  void aPredecessorPrevailsOverItsRival() {
+    var fixture = LeaderlessFixture.inPeriod(5);
+    fixture.propose(fixture.readThen(put("rival")), A, B);
+    TxnPart first = fixture.prove(fixture.readThen(put("1")), D, E, C);
+    TxnPart second = fixture.prove(fixture.write(put("2")), D, E, C);
+
+    rebuild(fixture, B, C);
+
+    fixture.assertCommitted(first, B);
+    fixture.assertCommitted(second, B);
+  }
+
+  @Test
+  void aBlindWriteOutlastsItsLostPredecessor() {
+    var fixture = LeaderlessFixture.inPeriod(3);
+    fixture.prepare(fixture.write(put("1")), A, C);
+    fixture.run(100, A, C);
+    fixture.prove(fixture.readThen(put("2")), C, B);
+    TxnPart blind = fixture.prove(fixture.write(put("3")), C, B);
+
+    rebuild(fixture, B);
+
+    fixture.assertCommitted(blind, B);
+  }
+
+  /// The lost members may have handed off the key (rule N21).
+  @Test
+  void aRestartedSurvivorKeepsItsVoteButAcknowledgesNothingBeforeItHasTheMap() {
+    var fixture = LeaderlessFixture.inPeriod(3);
+    TxnPart part = fixture.prove(fixture.write(put("1")), C, B);
+    fixture.net.restart(B);
+
+    rebuild(fixture, B);
+
+    fixture.assertCommitted(part, B);
+    assertEquals(List.of(), fixture.delivered(CoordinatorMessage.Voted.class));
+  }
+
+  /// A survivor of release 0.3.0 never reports.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSilentSurvivorIsAwaitedOnlyAfterTheUpgrade(boolean isUpgraded) {
+    var fixture = LeaderlessFixture.inPeriod(5);
+    if (!isUpgraded) {
+      fixture.disable(Feature.LEADERLESS_DEPENDENCIES);
+    }
+    TxnPart part = fixture.prove(fixture.write(put("1")), D, B, C);
+    fixture.net.lost =
+        is(LeaderlessMessage.VoteReport.class).and(letter -> !letter.from().equals(letter.to()));
+
+    beginRebuild(fixture, B, C);
+    assertTrue(fixture.isInPeriod(B));
+    fixture.run(11_000, B, C);
+    assertEquals(isUpgraded, fixture.isInPeriod(B));
+
+    fixture.heal();
+    fixture.run(500, B, C);
+    fixture.assertCommitted(part, B);
   }
 }

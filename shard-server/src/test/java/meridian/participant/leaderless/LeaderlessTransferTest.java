@@ -18,10 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.LeaderlessMessage;
+import meridian.commit.ParticipantMessage;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Migrations;
 import meridian.model.NodeId;
+import meridian.model.Observed;
 import meridian.model.ShardId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
@@ -33,6 +37,8 @@ import meridian.shard.TransferFixture.Letter;
 import meridian.state.ShardState;
 import meridian.state.StateMessage;
 import meridian.storage.Version;
+import meridian.txn.Reading;
+import meridian.validation.UnloggedReadCodec;
 import org.junit.jupiter.api.Test;
 
 /// Leaderless shards whose replicas receive or repair state (rules O2, O10, O13).
@@ -140,5 +146,36 @@ class LeaderlessTransferTest {
     fixture.heal();
     fixture.run(4_000, fixture.all);
     fixture.prove(fixture.write(put("2")), C, B);
+  }
+
+  @Test
+  void aVoteThatOutlastsATransferHidesNoLaterVersion() {
+    var fixture = LeaderlessFixture.inPeriod(3, TransferFixture.FORGETFUL);
+    TxnPart first = fixture.prove(fixture.write(put("1")), B, C);
+    var notice = fixture.delivered(LeaderlessMessage.CommitNotice.class).getLast();
+    fixture.prepare(fixture.write(put("2")), A, B);
+    fixture.run(15_000, A, B);
+    // Without reports no timestamp is closed, so C keeps its vote.
+    fixture.net.lost = is(LeaderlessMessage.VoteReport.class);
+    fixture.run(1_000, A, B);
+    fixture.run(1_500, fixture.all);
+    assertEquals(1, fixture.voteCount(C));
+
+    fixture.send(notice, C);
+    fixture.send(
+        new ParticipantMessage.ReadRequest(
+            SHARD, 0, 1, List.of(Reading.Range.point(KEY)), Reading.Mode.NEAREST),
+        C);
+    var read = fixture.delivered(CoordinatorMessage.ReadReply.class).getLast().pages().getFirst();
+    assertEquals(Value.utf8("2"), read.rows().getFirst().value());
+
+    var stale = new Observed(KeyRange.point(KEY), UnloggedReadCodec.slotFor(first.ts()));
+    TxnPart update =
+        fixture.part(fixture.clock(), List.of(SHARD), List.of(stale), put("lost update"));
+    fixture.send(
+        new LeaderlessMessage.PreAccept(
+            update, notice.subject().period(), List.of(notice.subject())),
+        C);
+    assertFalse(fixture.delivered(LeaderlessMessage.PreAcceptReply.class).getLast().hasVoted());
   }
 }
