@@ -220,22 +220,8 @@ public final class SimulateCommand implements Callable<Integer> {
       return ControlSimulation.run(
           number, workload.equals(LedgerChecks.WORKLOAD), leaderless, printer);
     }
-    // Odd seeds keep the standard workloads, which have far more conflicts.
-    boolean combines =
-        isSwarm
-            && reshards
-            && leaderless.isPresent()
-            && workload.equals(Simulation.Options.ALL)
-            && number % 2 == 0;
     var options =
-        new Simulation.Options(
-            number,
-            combines ? Simulation.Options.COMBINED : workload,
-            nodes,
-            sizes,
-            reshards,
-            isSwarm,
-            leaderless);
+        new Simulation.Options(number, workload, nodes, sizes, reshards, isSwarm, leaderless);
     // Delegate to `Swarm` only with default options: it may choose a control-plane run, which
     // generates its own cluster and workload and cannot honor other options.
     return options.equals(Simulation.Options.swarm(number, Simulation.Options.ALL, leaderless))

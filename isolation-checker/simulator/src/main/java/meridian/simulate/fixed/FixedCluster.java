@@ -106,9 +106,9 @@ final class FixedCluster extends SimulatedCluster {
     return new SimClock(clocks.between(-driftMax, driftMax), clocks.between(-offsetMax, offsetMax));
   }
 
-  /// Gives each client two watchers, which may share a stream at their coordinator.
-  void addWatchers() {
-    watchersPerClient = 2;
+  /// Gives each client watchers, which may share a stream at their coordinator.
+  void addWatchers(int perClient) {
+    watchersPerClient = perClient;
   }
 
   void boot() {

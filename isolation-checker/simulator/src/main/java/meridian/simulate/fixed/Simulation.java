@@ -231,7 +231,7 @@ public final class Simulation {
     this.cluster =
         new FixedCluster(options.seed(), plan, profile(options, chance), workloads, phases, trace);
     if (options.includes(SimWatcher.WORKLOAD)) {
-      cluster.addWatchers();
+      cluster.addWatchers(mixed.isPresent() ? 1 : 2);
     }
     if (plan.isSwarm() && chance.split("tiny blocks").percent(50)) {
       cluster.codec().useTinyBlocks();
@@ -509,6 +509,13 @@ public final class Simulation {
   /// Checks that background work keeps up under load. Waits for the backlog twice, to cover the
   /// work that arrives during the first wait.
   private void awaitProgressUnderLoad(MixedLoad load) {
+    if (options.includes(SimWatcher.WORKLOAD)) {
+      // Watchers keep resuming from old tokens, which rightly holds back collection (rule G5).
+      Timestamp time = oracles.versions().newest();
+      awaitUnderLoad(
+          () -> load.backup().behind(time).or(() -> oracles.lifetimes().unexpired(time)));
+      return;
+    }
     SeededRandom clocks = world.chance("fast clock");
     SimClock clock = world.machine(clocks.pick(cluster.servers())).clock();
     // If the run has no clock bound, sometimes set one server's clock ahead. Background work must

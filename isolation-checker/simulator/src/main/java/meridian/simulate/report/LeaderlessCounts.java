@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import meridian.commit.LeaderlessMessage;
 import meridian.entry.Command;
 import meridian.entry.Period;
+import meridian.entry.Tentative;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -29,6 +30,7 @@ public final class LeaderlessCounts implements Observer {
     PERIODS,
     PROOFS,
     PROOFS_WITHOUT_A_LEADER,
+    PROOFS_WITH_PREDECESSORS,
     CLAIMS_OF_TRANSACTIONS,
     DOUBTS,
     PERIODS_ENDED_IN_DOUBT,
@@ -93,6 +95,12 @@ public final class LeaderlessCounts implements Observer {
   @Override
   public void durable(NodeId machine, List<LogWrite> batch) {
     for (LogWrite write : batch) {
+      if (write instanceof LogWrite.Vote(_, Tentative vote)
+          && vote.proposal()
+              .filter(one -> one.isProven() && !one.predecessors().isEmpty())
+              .isPresent()) {
+        count(Event.PROOFS_WITH_PREDECESSORS);
+      }
       if (write instanceof LogWrite.Append append
           && append.entry().origin().leader().equals(machine)) {
         switch (append.entry().command()) {

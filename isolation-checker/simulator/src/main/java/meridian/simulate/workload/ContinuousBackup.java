@@ -151,7 +151,7 @@ public final class ContinuousBackup {
     return files.map(SimulatedBackup::end).orElse(Timestamp.ZERO);
   }
 
-  Optional<String> behind(Timestamp time) {
+  public Optional<String> behind(Timestamp time) {
     return Optional.of("the backup ends at " + end() + ", before " + time)
         .filter(_ -> !isLost && end().isBefore(time));
   }
