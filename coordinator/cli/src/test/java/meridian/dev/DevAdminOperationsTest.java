@@ -10,6 +10,10 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import meridian.cli.admin.AdminCommand;
 import meridian.client.Database;
@@ -26,6 +30,8 @@ import meridian.model.Value;
 import meridian.paxos.FastPathSettings;
 import meridian.program.Procedure;
 import meridian.runtime.Cluster;
+import meridian.server.host.HostedNode;
+import meridian.server.telemetry.Scrape;
 import meridian.storage.Feature;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,20 +89,23 @@ class DevAdminOperationsTest {
     }
   }
 
-  @Test
-  @Timeout(120)
-  void keysAndSettingsOutliveChangesAndARestart(@TempDir Path folder) throws Exception {
+  private static DevPlan threeServers(Path folder) {
     List<Cluster.Member> members =
         LongStream.of(1, 2, 3)
             .mapToObj(
                 id -> new Cluster.Member(new NodeId(id), new RegionId("oregon"), "127.0.0.1", 0))
             .toList();
-    DevPlan plan =
-        new DevPlan(
-            ClusterFile.create("changes", members, 1, 3),
-            folder,
-            Optional.empty(),
-            FastPathSettings.OFF);
+    return new DevPlan(
+        ClusterFile.create("changes", members, 1, 3),
+        folder,
+        Optional.empty(),
+        FastPathSettings.OFF);
+  }
+
+  @Test
+  @Timeout(120)
+  void keysAndSettingsOutliveChangesAndARestart(@TempDir Path folder) throws Exception {
+    DevPlan plan = threeServers(folder);
     try (DevCluster cluster = DevCluster.start(plan, Throwable::printStackTrace);
         Database db = Meridian.connect(address(cluster))) {
       assertEquals(List.of(), cluster.awaitLeaders(30_000));
@@ -139,5 +148,67 @@ class DevAdminOperationsTest {
       says("leaderless", admin(cluster, 0, "policy"));
       says("leaderless policy", admin(cluster, ExitCode.USAGE, "settings clocks.bound=10ms"));
     }
+  }
+
+  @Test
+  @Tag("extended")
+  @Timeout(120)
+  void statusAndMetricsSayWhyALeaderlessShardNeedsItsLeader(@TempDir Path folder) throws Exception {
+    try (DevCluster cluster = DevCluster.start(threeServers(folder), Throwable::printStackTrace);
+        Database db = Meridian.connect(address(cluster))) {
+      assertEquals(List.of(), cluster.awaitLeaders(30_000));
+      admin(cluster, 0, "policy  --commit leaderless --no-wait");
+      awaitText("meridian_shard_leaderless{shard=\"1\"} 1", () -> metrics(cluster));
+      String metric = "meridian_leaderless_off_shards{reason=\"contention\"} 1";
+      assertFalse(metrics(cluster).contains(metric));
+
+      for (int i = 0; i < 16; i++) {
+        overtake(db, Key.utf8("busy" + i));
+      }
+
+      String status =
+          cluster.members().stream()
+              .map(one -> one.address().toString())
+              .collect(Collectors.joining(",", "status --at ", ""));
+      awaitText(metric, () -> metrics(cluster));
+      awaitText("(leaderless off: contention)", () -> admin(cluster, 0, status));
+      awaitText(
+          "s1 has the leaderless policy, but needs its leader: contention",
+          () -> admin(cluster, 0, status));
+    }
+  }
+
+  private static void awaitText(String wanted, Supplier<String> source) {
+    String said = source.get();
+    for (int polls = 0; polls < 75 && !said.contains(wanted); polls++) {
+      DevShellCommands.pauseFor(200);
+      said = source.get();
+    }
+    says(wanted, said);
+  }
+
+  /// Writes a key while another transaction updates it.
+  private static void overtake(Database db, Key key) {
+    var isFirst = new AtomicBoolean(true);
+    db.transact(
+        tx -> {
+          Value before = tx.get(key).orElse(Value.EMPTY);
+          if (isFirst.getAndSet(false)) {
+            CompletableFuture.runAsync(() -> db.put(key, before)).join();
+          }
+          tx.put(key, before);
+          return before;
+        });
+  }
+
+  private static String metrics(DevCluster cluster) {
+    var text = new StringBuilder();
+    for (HostedNode node : cluster.nodes()) {
+      try (var scrape = new Scrape()) {
+        node.telemetry().addTo(scrape);
+        text.append(scrape.finish());
+      }
+    }
+    return text.toString();
   }
 }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.latency.LatencyKind;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -31,12 +32,14 @@ import meridian.txn.WatchStart;
 import meridian.txn.Watcher;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Clients in two regions use a leaderless shard in various ways. Then its leader, in the third
 /// region, dies silently.
 @Tag("slow")
 class LeaderlessFailoverTest {
+  private static final boolean PRINTS = System.getProperty("meridian.figures") != null;
   private static final long SECONDS = ThreeRegions.SECONDS;
 
   /// The round trip between the surviving regions, with the network's largest jitter.
@@ -55,6 +58,7 @@ class LeaderlessFailoverTest {
     BUSY_NEIGHBOUR,
     OWN_KEY,
     OWN_KEY_WITH_PAUSES,
+    OWN_KEY_AFTER_A_SCAN,
     OWN_KEY_READ_FIRST,
     READ_BACK
   }
@@ -67,15 +71,22 @@ class LeaderlessFailoverTest {
   private long slowestMicros;
   private boolean isStopped;
 
+  /// With `-Dmeridian.figures`, the leader dies in several phases of the clients' requests.
+  static Stream<Arguments> deaths() {
+    return Stream.of(Use.values())
+        .flatMap(
+            use -> IntStream.range(0, PRINTS ? 6 : 1).mapToObj(i -> Arguments.of(use, 71 * i)));
+  }
+
   @ParameterizedTest
-  @EnumSource
-  void noRequestWaitsForTheElection(Use use) {
+  @MethodSource("deaths")
+  void noRequestWaitsForTheElection(Use use, int delayMillis) {
     LatencyCluster.makeLeaderless(cluster.world, ThreeRegions.LAYOUT);
     cluster.run(SECONDS);
     startNeighbour(use);
     write(0, use);
     write(1, use);
-    cluster.run((use == Use.ONE_SCAN ? 8 : 4) * SECONDS);
+    cluster.run(4 * SECONDS + 1_000L * delayMillis);
 
     slowestMicros = 0;
     cluster.world.machine(ThreeRegions.SERVERS.getLast()).destroy();
@@ -83,8 +94,10 @@ class LeaderlessFailoverTest {
     isStopped = true;
     cluster.run(3 * SECONDS);
 
-    System.out.println(use + ": the slowest request took " + slowestMicros / 1_000 + " ms");
-assertEquals(0, pending);
+    if (PRINTS) {
+      System.out.println(use + ": the slowest request took " + slowestMicros / 1_000 + " ms");
+    }
+    assertEquals(0, pending);
     assertTrue(slowestMicros > 0, "no request has ended since the leader died");
     assertTrue(slowestMicros <= 2 * ROUND_TRIP_MICROS, slowestMicros + " microseconds");
     assertEquals(use == Use.WATCH ? written : Set.of(), watched);
@@ -93,7 +106,7 @@ assertEquals(0, pending);
   private void startNeighbour(Use use) {
     switch (use) {
       case WATCH -> watch();
-      case ONE_SCAN -> cluster.world.after(SECONDS, this::scan);
+      case ONE_SCAN, OWN_KEY_AFTER_A_SCAN -> cluster.world.after(SECONDS, this::scan);
       case SEVEN_ADDITIONS ->
           IntStream.range(0, 7)
               .forEach(

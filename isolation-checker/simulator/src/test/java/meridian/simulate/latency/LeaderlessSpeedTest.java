@@ -152,7 +152,8 @@ class LeaderlessSpeedTest {
     for (int lost = 0; lost < (PRINTS ? replicas : 1); lost++) {
       double slowest = slowestWithout(lost, new Writers(replicas, true));
       print("%d replicas without %s: slowest commit %.3f", replicas, REGIONS.get(lost), slowest);
-      assertTrue(slowest <= 1.1, slowest + " round trips without " + REGIONS.get(lost));
+      // The simulated network delays a message by up to an eighth.
+      assertTrue(slowest <= 1.125, slowest + " round trips without " + REGIONS.get(lost));
     }
   }
 
