@@ -29,8 +29,6 @@ import meridian.paxos.PaxosMessage;
 import meridian.shard.TransferFixture;
 import meridian.storage.Feature;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// A rebuild keeps the commits that only the survivors' votes hold (rule O17).
 class LeaderlessRebuildTest {
@@ -161,9 +159,13 @@ class LeaderlessRebuildTest {
   }
 
   /// A survivor of release 0.3.0 never reports.
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aSilentSurvivorIsAwaitedOnlyAfterTheUpgrade(boolean isUpgraded) {
+  @Test
+  void aSilentSurvivorIsAwaitedOnlyAfterTheUpgrade() {
+    rebuildWithASilentSurvivor(false);
+    rebuildWithASilentSurvivor(true);
+  }
+
+  private static void rebuildWithASilentSurvivor(boolean isUpgraded) {
     var fixture = LeaderlessFixture.inPeriod(5);
     if (!isUpgraded) {
       fixture.disable(Feature.LEADERLESS_DEPENDENCIES);
