@@ -3,6 +3,11 @@ package meridian.peers.ignite;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -21,6 +26,10 @@ final class IgniteStore implements Store {
   /// The timeout for all attempts of a transaction together. Without it, one lock wait can outlast
   /// the benchmark.
   private static final long TIMEOUT_MILLIS = 10_000;
+
+  /// The longest pause before a retry. Ignite aborts the younger transaction of a conflict at once,
+  /// so retries without a pause would only add load.
+  private static final long BACKOFF_NANOS_MAX = 20_000_000;
 
   private final IgniteClient client;
   private final KeyValueView<String, String> table;
@@ -47,13 +56,13 @@ final class IgniteStore implements Store {
         case Op.Modify(String key, String value) ->
             transact(
                 tx -> {
-                  table.get(tx, key);
-                  table.put(tx, key, value);
+                  await(table.getAsync(tx, key));
+                  await(table.putAsync(tx, key, value));
                 });
         case Op.Scan _, Op.Order _, Op.Payment _ ->
             throw new IllegalArgumentException("unsupported on Ignite: " + op);
       };
-    } catch (IgniteException lost) {
+    } catch (IgniteException | CompletionException lost) {
       return new Done(Ending.UNKNOWN, 1);
     }
   }
@@ -72,26 +81,42 @@ final class IgniteStore implements Store {
           client.transactions().begin(new TransactionOptions().timeoutMillis(TIMEOUT_MILLIS));
       try {
         work.accept(tx);
-      } catch (IgniteException conflict) {
-        tx.rollback();
+      } catch (IgniteException | CompletionException conflict) {
+        // Without a commit, the attempt has no effect even if its rollback fails.
+        bounded(tx.rollbackAsync()).exceptionally(_ -> null).join();
+        LockSupport.parkNanos(
+            ThreadLocalRandom.current()
+                .nextLong(Math.min(BACKOFF_NANOS_MAX, attempt * 1_000_000L)));
         continue;
       }
-      tx.commit();
+      await(tx.commitAsync());
       return new Done(Ending.COMMITTED, attempt);
     }
     return new Done(Ending.ABORTED, attempt);
   }
 
+  private static <T> T await(CompletableFuture<T> step) {
+    return bounded(step).join();
+  }
+
+  /// Limits the wait for a step of a transaction. The client's own timeout applies to requests, and
+  /// not to a commit's wait for the acknowledgments of earlier writes.
+  private static <T> CompletableFuture<T> bounded(CompletableFuture<T> step) {
+    return step.copy().orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
   private void transfer(Transaction tx, Op.Transfer transfer) {
-    Map<String, String> held = table.getAll(tx, List.of(transfer.from(), transfer.to()));
-    String source = held.get(transfer.from());
-    String target = held.get(transfer.to());
+    // The first request begins the transaction, so it is sent alone. With getAll, the request to a
+    // second partition would wait for it too, but would continue after its failure.
+    String source = await(table.getAsync(tx, transfer.from()));
+    String target = await(table.getAsync(tx, transfer.to()));
     long amount = Math.min(transfer.amount(), Records.amount(source));
-    table.putAll(
-        tx,
-        Map.of(
-            transfer.from(), Records.withAmount(source, Records.amount(source) - amount),
-            transfer.to(), Records.withAmount(target, Records.amount(target) + amount)));
+    await(
+        table.putAllAsync(
+            tx,
+            Map.of(
+                transfer.from(), Records.withAmount(source, Records.amount(source) - amount),
+                transfer.to(), Records.withAmount(target, Records.amount(target) + amount))));
   }
 
   @Override
