@@ -306,11 +306,6 @@ final class Application030 {
     db.resume(facts.getProperty("session"));
     try (Database ada = connect("ada:" + facts.getProperty("token"))) {
       check(ada.get(key("cart/1")).isPresent(), "a login with a token");
-    } catch (PermanentException refused) {
-      // Logins use the real clock. Only a server that has matched the token knows its expiry.
-      check(
-          refused.getMessage().contains("token of user ada expired at 2027-01-01T11:06:57.343Z"),
-          "a stored token: " + refused.getMessage());
     }
   }
 

@@ -1,5 +1,7 @@
 package meridian.server.auth;
 
+import java.util.function.LongSupplier;
+
 import java.time.Instant;
 import java.util.Optional;
 import meridian.rights.Token;
@@ -32,9 +34,11 @@ public record Caller(User user, Optional<Token> token, long endMillis) {
         .orElse(User.UNAUTHENTICATED);
   }
 
-  /// Returns an error message if the login has expired.
-  Optional<String> expiry() {
-    return endMillis == Long.MAX_VALUE || System.currentTimeMillis() < endMillis
+  /// Returns an error message if the login has expired. A token expires by the node's clock, and a
+  /// certificate by the machine's, which TLS uses.
+  Optional<String> expiry(LongSupplier nodeMillis) {
+  LongSupplier clock = token.isPresent() ? nodeMillis : System::currentTimeMillis;
+    return endMillis == Long.MAX_VALUE || clock.getAsLong() < endMillis
         ? Optional.empty()
         : Optional.of(
             "the %s of user %s expired at %s: connect with a new one"

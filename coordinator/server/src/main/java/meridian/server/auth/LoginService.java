@@ -1,5 +1,7 @@
 package meridian.server.auth;
 
+import java.util.function.LongSupplier;
+
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.vertx.core.Future;
@@ -80,6 +82,7 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
   private final UserStore store;
   private final RestartAuthCheck restart;
   private final AuditLog audit;
+private final LongSupplier nodeMillis;
   private final Optional<Duration> staleAfter;
   private final WorkerExecutor hashing;
 
@@ -107,7 +110,7 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
         audit,
         staleAfter,
         new Backoff(vertx),
-        new RestartAuthCheck(vertx, store, false));
+        new RestartAuthCheck(vertx, store, false), System::currentTimeMillis);
   }
 
   /// Uses the given `backoff`, which all nodes on the same port must share.
@@ -117,7 +120,8 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
       AuditLog audit,
       Optional<Duration> staleAfter,
       Backoff backoff,
-      RestartAuthCheck restart) {
+      RestartAuthCheck restart, LongSupplier nodeMillis) {
+this.nodeMillis = nodeMillis;
     this.restart = restart;
     this.vertx = vertx;
     this.store = store;
@@ -141,7 +145,7 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
     }
     StreamLogin stream = loggedIn.get(client);
     if (stream != null && stream.needsNewCertificate()) {
-      return Optional.of(new Complaint(ErrorReason.UNAVAILABLE, stream.caller.expiry().orElse("")));
+      return Optional.of(new Complaint(ErrorReason.UNAVAILABLE, stream.caller.expiry(nodeMillis).orElse("")));
     }
     if (stream != null && stream.predatesUsers()) {
       return Optional.of(
@@ -319,13 +323,16 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
                 audit.logEvent("login-refused", name, address, more.put("why", why.getMessage())));
   }
 
-  private static <T> Future<T> rejectLogin(String why) {
+  /// Returns the time by which tokens expire.
+public long nowMillis() { return nodeMillis.getAsLong(); }
+
+private static <T> Future<T> rejectLogin(String why) {
     return Future.failedFuture(new LoginRejectedException(why));
   }
 
-  private static Future<Caller> unlessExpired(Caller caller) {
+  private Future<Caller> unlessExpired(Caller caller) {
     return caller
-        .expiry()
+        .expiry(nodeMillis)
         .map(LoginService::<Caller>rejectLogin)
         .orElse(Future.succeededFuture(caller));
   }
@@ -461,7 +468,7 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
       User now = caller.currentUser(store.users().orElse(Users.NONE));
       Optional<Complaint> complaint =
           caller
-              .expiry()
+              .expiry(nodeMillis)
               .map(why -> new Complaint(ErrorReason.UNAUTHENTICATED, why))
               .or(() -> RightsChecker.refusal(now, request));
       complaint.ifPresent(
@@ -499,7 +506,7 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
 
     @Override
     public boolean needsNewCertificate() {
-      return caller.token().isEmpty() && caller.expiry().isPresent();
+      return caller.token().isEmpty() && caller.expiry(nodeMillis).isPresent();
     }
 
     @Override

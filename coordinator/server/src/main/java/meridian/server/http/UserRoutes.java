@@ -191,7 +191,7 @@ final class UserRoutes {
       throw new IllegalArgumentException(
           "a token's lifetime must be from 1ms to %dd".formatted(TOKEN_LIFE_MAX.toDays()));
     }
-    long now = System.currentTimeMillis();
+    long now = directory.logins().nowMillis();
     String secret = Secrets.generate();
     Token token = new Token(Secrets.hash(secret), now + request.millis());
     commit(Feature.ROLES, users -> users.withToken(request.name(), token, now));
