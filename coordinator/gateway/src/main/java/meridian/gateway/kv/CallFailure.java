@@ -6,9 +6,11 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import meridian.client.GaveUpException;
 import meridian.client.MeridianException;
+import meridian.client.RetriableException;
 import meridian.client.UnknownOutcomeException;
 import meridian.gateway.access.LoginFailure;
 import meridian.gateway.access.MessageBudget;
+import meridian.model.ErrorReason;
 import meridian.model.LeaseId;
 import meridian.txn.InvalidRequest;
 import meridian.txn.LeaseOperations;
@@ -131,6 +133,9 @@ final class CallFailure extends RuntimeException {
                   "the request may or may not have taken effect: send it again")
               .resendable();
       case UnknownOutcomeException unknown -> unknownOutcome(unknown.outcomeToken());
+      // The time ran out between attempts, for example during a split. A new one reads afresh.
+      case RetriableException aborted when aborted.errorReason() == ErrorReason.SNAPSHOT_TOO_OLD ->
+          new CallFailure(FailureReason.UNAVAILABLE, message);
       case MeridianException known ->
           new CallFailure(FailureReason.of(known.errorReason()), message);
       default -> {

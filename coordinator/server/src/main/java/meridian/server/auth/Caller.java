@@ -1,9 +1,8 @@
 package meridian.server.auth;
 
-import java.util.function.LongSupplier;
-
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import meridian.rights.Token;
 import meridian.rights.User;
 import meridian.rights.Users;
@@ -37,7 +36,7 @@ public record Caller(User user, Optional<Token> token, long endMillis) {
   /// Returns an error message if the login has expired. A token expires by the node's clock, and a
   /// certificate by the machine's, which TLS uses.
   Optional<String> expiry(LongSupplier nodeMillis) {
-  LongSupplier clock = token.isPresent() ? nodeMillis : System::currentTimeMillis;
+    LongSupplier clock = token.isPresent() ? nodeMillis : System::currentTimeMillis;
     return endMillis == Long.MAX_VALUE || clock.getAsLong() < endMillis
         ? Optional.empty()
         : Optional.of(

@@ -1,7 +1,5 @@
 package meridian.server.auth;
 
-import java.util.function.LongSupplier;
-
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.vertx.core.Future;
@@ -23,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import meridian.client.Login;
@@ -82,7 +81,7 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
   private final UserStore store;
   private final RestartAuthCheck restart;
   private final AuditLog audit;
-private final LongSupplier nodeMillis;
+  private final LongSupplier nodeMillis;
   private final Optional<Duration> staleAfter;
   private final WorkerExecutor hashing;
 
@@ -110,7 +109,8 @@ private final LongSupplier nodeMillis;
         audit,
         staleAfter,
         new Backoff(vertx),
-        new RestartAuthCheck(vertx, store, false), System::currentTimeMillis);
+        new RestartAuthCheck(vertx, store, false),
+        System::currentTimeMillis);
   }
 
   /// Uses the given `backoff`, which all nodes on the same port must share.
@@ -120,8 +120,9 @@ private final LongSupplier nodeMillis;
       AuditLog audit,
       Optional<Duration> staleAfter,
       Backoff backoff,
-      RestartAuthCheck restart, LongSupplier nodeMillis) {
-this.nodeMillis = nodeMillis;
+      RestartAuthCheck restart,
+      LongSupplier nodeMillis) {
+    this.nodeMillis = nodeMillis;
     this.restart = restart;
     this.vertx = vertx;
     this.store = store;
@@ -145,7 +146,8 @@ this.nodeMillis = nodeMillis;
     }
     StreamLogin stream = loggedIn.get(client);
     if (stream != null && stream.needsNewCertificate()) {
-      return Optional.of(new Complaint(ErrorReason.UNAVAILABLE, stream.caller.expiry(nodeMillis).orElse("")));
+      return Optional.of(
+          new Complaint(ErrorReason.UNAVAILABLE, stream.caller.expiry(nodeMillis).orElse("")));
     }
     if (stream != null && stream.predatesUsers()) {
       return Optional.of(
@@ -324,9 +326,11 @@ this.nodeMillis = nodeMillis;
   }
 
   /// Returns the time by which tokens expire.
-public long nowMillis() { return nodeMillis.getAsLong(); }
+  public long nowMillis() {
+    return nodeMillis.getAsLong();
+  }
 
-private static <T> Future<T> rejectLogin(String why) {
+  private static <T> Future<T> rejectLogin(String why) {
     return Future.failedFuture(new LoginRejectedException(why));
   }
 

@@ -70,7 +70,15 @@ public final class DirectoryServices implements AutoCloseable {
     this.audit = new AuditLog(config.audit(), tasks);
     this.restart =
         new RestartAuthCheck(vertx, store, features.isConfirmed() && !features.greeting().isNew());
-    this.logins = new LoginService(vertx, store, audit, config.staleAfter(), backoff, restart, () -> node.join().clock().now().wallMicros() / 1_000);
+    this.logins =
+        new LoginService(
+            vertx,
+            store,
+            audit,
+            config.staleAfter(),
+            backoff,
+            restart,
+            () -> node.join().clock().now().wallMicros() / 1_000);
     this.chores =
         new PeriodicTaskRunner(
             Stream.concat(
