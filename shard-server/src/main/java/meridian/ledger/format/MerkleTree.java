@@ -100,7 +100,7 @@ public interface MerkleTree {
   }
 
   /// The root that a path leads to, if it has the right length.
-  private static Optional<Hash> climb(Hash leaf, long index, long size, List<Hash> path) {
+  static Optional<Hash> climb(Hash leaf, long index, long size, List<Hash> path) {
     if (size == 1 || path.isEmpty()) {
       return size == 1 && path.isEmpty() ? Optional.of(leaf) : Optional.empty();
     }

@@ -13,12 +13,12 @@ import meridian.federation.block.SignedVote;
 import meridian.federation.membership.CodecSupport;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.Configuration;
+import meridian.federation.membership.ReplicaSignature;
 import meridian.federation.membership.View;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
 import meridian.ledger.format.InvalidChain;
-import meridian.ledger.format.Signature;
 import meridian.ledger.format.Signer;
 import meridian.model.NodeId;
 import meridian.model.Value;
@@ -30,7 +30,8 @@ public sealed interface AgreementMessage {
   /// @param signature the signature of the leader's prepare vote
   /// @param viewChanges a quorum's view changes in the first proposal after a view change;
   ///   otherwise empty
-  record PrePrepare(View view, Block block, Signature signature, List<ViewChange> viewChanges)
+  record PrePrepare(
+      View view, Block block, ReplicaSignature signature, List<ViewChange> viewChanges)
       implements AgreementMessage {
     public SignedVote vote() {
       return new SignedVote(BlockVote.of(Phase.PREPARE, view, block.header()), signature);
@@ -41,7 +42,7 @@ public sealed interface AgreementMessage {
   ///
   /// @param leaderSignature the leader's signature of the same vote, which exposes a leader that
   ///   equivocates
-  record Prepare(SignedVote vote, Signature leaderSignature) implements AgreementMessage {}
+  record Prepare(SignedVote vote, ReplicaSignature leaderSignature) implements AgreementMessage {}
 
   /// A commit vote: the sender has a prepare certificate for a block.
   record Commit(SignedVote vote) implements AgreementMessage {}
@@ -57,7 +58,7 @@ public sealed interface AgreementMessage {
   /// @param highest the sender's highest certificate of this configuration
   /// @param attachment the result of [ReplicatedStateMachine#viewChangeAttachment]
   record ViewChange(
-      View view, Optional<QuorumCertificate> highest, Value attachment, Signature signature)
+      View view, Optional<QuorumCertificate> highest, Value attachment, ReplicaSignature signature)
       implements AgreementMessage {
     public static final int ATTACHMENT_BYTES_MAX = 384 * 1024;
     private static final int SERVER_ATTACHMENT_BYTES_MAX = 32 * ATTACHMENT_BYTES_MAX;
@@ -102,7 +103,7 @@ public sealed interface AgreementMessage {
           View.read(in),
           in.optional(QuorumCertificate::read),
           Value.wrap(in.bytes(ATTACHMENT_BYTES_MAX)),
-          Signature.read(in));
+          ReplicaSignature.read(in));
     }
 
     private void writeFields(Encoder out) {
@@ -155,9 +156,9 @@ public sealed interface AgreementMessage {
           new PrePrepare(
               View.read(in),
               Block.read(in),
-              Signature.read(in),
+              ReplicaSignature.read(in),
               in.list(Configuration.MEMBERS_MAX, ViewChange::readFields));
-      case 2 -> new Prepare(SignedVote.read(in), Signature.read(in));
+      case 2 -> new Prepare(SignedVote.read(in), ReplicaSignature.read(in));
       case 3 -> new Commit(SignedVote.read(in));
       case 4 -> new Status(View.read(in), in.u63());
       case 5 -> ViewChange.readFields(in);
@@ -178,7 +179,7 @@ public sealed interface AgreementMessage {
         proposal.signature().write(out);
         out.list(proposal.viewChanges(), ViewChange::writeFields);
       }
-      case Prepare(SignedVote vote, Signature leaderSignature) -> {
+      case Prepare(SignedVote vote, ReplicaSignature leaderSignature) -> {
         vote.write(out.u8(2));
         leaderSignature.write(out);
       }

@@ -2,6 +2,7 @@ package meridian.federation.agreement;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.federation.agreement.AgreementMessage.ViewChange;
 import meridian.federation.agreement.AgreementRecord.Accepted;
@@ -12,14 +13,13 @@ import meridian.federation.block.BlockVote;
 import meridian.federation.block.ChainHead;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.block.Header;
-import meridian.federation.block.Phase;
 import meridian.federation.block.QuorumCertificate;
 import meridian.federation.block.SignedVote;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.Configuration;
+import meridian.federation.membership.ReplicaSignature;
 import meridian.federation.membership.SigningDomain;
 import meridian.federation.membership.View;
-import meridian.ledger.format.Signature;
 import meridian.ledger.format.Signer;
 import meridian.model.NodeId;
 
@@ -170,15 +170,14 @@ final class ReplicaState {
     application.viewEntered(next);
   }
 
-  SignedVote prepare(Header header) {
+  void prepare(Header header) {
     lastPrepared = Optional.of(header);
     isLastPreparedApplied = false;
     save();
-    return sign(BlockVote.of(Phase.PREPARE, view, header));
   }
 
-  SignedVote sign(BlockVote vote) {
-    return new SignedVote(vote, vote.sign(committee, self, signer));
+  void sign(BlockVote vote, Consumer<SignedVote> whenSigned) {
+    host.sign(committee, vote, signature -> whenSigned.accept(new SignedVote(vote, signature)));
   }
 
   ViewChange viewChange() {
@@ -196,7 +195,7 @@ final class ReplicaState {
 
   /// Stops voting if the verified signatures include this replica's own for a vote that its log
   /// lacks. It could otherwise contradict its lost votes (rule D2).
-  void checkLogCovers(BlockVote vote, List<Signature> signatures) {
+  void checkLogCovers(BlockVote vote, List<ReplicaSignature> signatures) {
     boolean isBeyondLog =
         vote.view().equals(view)
             ? vote.height() > lastPrepared.map(Header::height).orElse(0L)

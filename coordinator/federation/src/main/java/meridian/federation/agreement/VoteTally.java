@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import meridian.federation.block.BlockVote;
 import meridian.federation.block.Evidence;
 import meridian.federation.block.SignedVote;
+import meridian.federation.membership.ReplicaSignature;
 import meridian.federation.membership.View;
-import meridian.ledger.format.Signature;
 import meridian.model.NodeId;
 import meridian.node.Now;
 
@@ -74,7 +74,7 @@ final class VoteTally {
     return find(replica, vote).isPresent();
   }
 
-  Optional<Signature> verifiedSignature(NodeId replica, BlockVote vote) {
+  Optional<ReplicaSignature> verifiedSignature(NodeId replica, BlockVote vote) {
     return find(replica, vote).filter(Entry::isVerified).map(entry -> entry.signed().signature());
   }
 
@@ -86,9 +86,9 @@ final class VoteTally {
 
   /// Returns exactly a quorum of valid signatures for `vote`, if enough have arrived. Forged votes
   /// do not count (rule A2).
-  Optional<List<Signature>> quorumFor(BlockVote vote, Now now) {
+  Optional<List<ReplicaSignature>> quorumFor(BlockVote vote, Now now) {
     int quorum = state.committee().quorum();
-    List<Signature> valid = new ArrayList<>();
+    List<ReplicaSignature> valid = new ArrayList<>();
     Deque<SignedVote> unverified = new ArrayDeque<>();
     Map<NodeId, Entry> votes = heights.getOrDefault(vote.height(), Collections.emptySortedMap());
     for (Entry entry : votes.values()) {

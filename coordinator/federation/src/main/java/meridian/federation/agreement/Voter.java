@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import meridian.federation.agreement.AgreementMessage.Commit;
 import meridian.federation.agreement.AgreementMessage.PrePrepare;
 import meridian.federation.agreement.AgreementMessage.Prepare;
@@ -14,7 +15,8 @@ import meridian.federation.block.Header;
 import meridian.federation.block.Phase;
 import meridian.federation.block.QuorumCertificate;
 import meridian.federation.block.SignedVote;
-import meridian.ledger.format.Signature;
+import meridian.federation.membership.ReplicaSignature;
+import meridian.federation.membership.View;
 import meridian.model.NodeId;
 import meridian.node.Now;
 
@@ -32,6 +34,7 @@ final class Voter {
     /// The leader's proposal; empty after a restart, since it is not persisted.
     Optional<PrePrepare> proposal = Optional.empty();
 
+    boolean isCertified;
     Optional<Commit> commit = Optional.empty();
     long resendAtMicros;
     long resendDelayMicros = RESEND_MICROS;
@@ -62,28 +65,48 @@ final class Voter {
     }
     for (Block block : state.lastPrepared().flatMap(state.blocks()::branch).orElse(List.of())) {
       if (block.header().view().equals(state.view())) {
-        open(
-            new Slot(block, state.sign(BlockVote.of(Phase.PREPARE, state.view(), block.header()))),
-            now);
+        signPrepare(block, slot -> open(slot, now));
       }
     }
   }
 
   /// Proposes a block as the leader.
   void propose(Block block, List<ViewChange> viewChanges, Now now) {
-    var slot = new Slot(block, state.prepare(block.header()));
-    slot.proposal =
-        Optional.of(new PrePrepare(state.view(), block, slot.prepare.signature(), viewChanges));
-    open(slot, now);
+    state.prepare(block.header());
+    signPrepare(
+        block,
+        slot -> {
+          slot.proposal =
+              Optional.of(
+                  new PrePrepare(state.view(), block, slot.prepare.signature(), viewChanges));
+          open(slot, now);
+        });
   }
 
   /// Votes for a valid proposal as a follower.
   void prepare(PrePrepare proposal, Now now) {
-    var slot = new Slot(proposal.block(), state.prepare(proposal.block().header()));
-    slot.proposal = Optional.of(proposal);
-    open(slot, now);
-    sendCommitIfPrepared(slot, now);
-    applyIfCommitted(inCommitPhase(slot.prepare.vote()), now);
+    Header header = proposal.block().header();
+    state.prepare(header);
+    signPrepare(
+        proposal.block(),
+        slot -> {
+          slot.proposal = Optional.of(proposal);
+          open(slot, now);
+          sendCommitIfPrepared(slot, now);
+        });
+    applyIfCommitted(BlockVote.of(Phase.COMMIT, state.view(), header), now);
+  }
+
+  /// Signs a prepare vote, and drops it if the view ends before the signature is made.
+  private void signPrepare(Block block, Consumer<Slot> whenSigned) {
+    View view = state.view();
+    state.sign(
+        BlockVote.of(Phase.PREPARE, view, block.header()),
+        signed -> {
+          if (state.view().equals(view)) {
+            whenSigned.accept(new Slot(block, signed));
+          }
+        });
   }
 
   private void open(Slot slot, Now now) {
@@ -182,17 +205,22 @@ final class Voter {
   }
 
   private void sendCommitIfPrepared(Slot slot, Now now) {
-    if (slot.commit.isPresent() || !isLive(slot)) {
+    if (slot.isCertified || !isLive(slot)) {
       return;
     }
     BlockVote vote = slot.prepare.vote();
-    Optional<List<Signature>> quorum = prepares.quorumFor(vote, now);
+    Optional<List<ReplicaSignature>> quorum = prepares.quorumFor(vote, now);
     if (quorum.isPresent()) {
       state.recordCertificate(
           new QuorumCertificate(Phase.PREPARE, vote.view(), slot.block.header(), quorum.get()));
-      var commit = new Commit(state.sign(inCommitPhase(vote)));
-      slot.commit = Optional.of(commit);
-      sendCommit(commit);
+      slot.isCertified = true;
+      state.sign(
+          inCommitPhase(vote),
+          signed -> {
+            var commit = new Commit(signed);
+            slot.commit = Optional.of(commit);
+            sendCommit(commit);
+          });
     }
   }
 
@@ -210,7 +238,7 @@ final class Voter {
     if (header.isEmpty() || !state.committee().governs(vote.view())) {
       return;
     }
-    Optional<List<Signature>> quorum = commits.quorumFor(vote, now);
+    Optional<List<ReplicaSignature>> quorum = commits.quorumFor(vote, now);
     if (quorum.isPresent()) {
       var certificate =
           new QuorumCertificate(Phase.COMMIT, vote.view(), header.get(), quorum.get());

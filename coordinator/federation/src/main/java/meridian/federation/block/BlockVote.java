@@ -2,13 +2,15 @@ package meridian.federation.block;
 
 import java.util.List;
 import meridian.federation.membership.Committee;
+import meridian.federation.membership.ReplicaSignature;
+import meridian.federation.membership.Statement;
 import meridian.federation.membership.View;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
-import meridian.ledger.format.Signature;
 import meridian.ledger.format.Signer;
 import meridian.model.NodeId;
+import meridian.model.Value;
 
 /// The statement that a replica signs to vote for a block. It names the phase, view and height, so
 /// that the signature cannot be reused for another vote (rule A6).
@@ -19,16 +21,20 @@ public record BlockVote(Phase phase, View view, long height, Hash block) {
     return new BlockVote(phase, view, header.height(), header.hash());
   }
 
-  public Signature sign(Committee committee, NodeId replica, Signer signer) {
-    return committee.sign(replica, signer, PURPOSE, Encoder.encode(this::write));
+  public ReplicaSignature sign(Committee committee, NodeId replica, Signer signer) {
+    return statement(committee).signAlone(replica, signer);
   }
 
-  public boolean isSigned(Committee committee, Signature signature) {
+  public Statement statement(Committee committee) {
+    return new Statement(committee, PURPOSE, Value.wrap(Encoder.encode(this::write)));
+  }
+
+  public boolean isSigned(Committee committee, ReplicaSignature signature) {
     return committee.governs(view)
         && committee.verifies(PURPOSE, Encoder.encode(this::write), signature);
   }
 
-  boolean isSignedByQuorum(Committee committee, List<Signature> signatures) {
+  boolean isSignedByQuorum(Committee committee, List<ReplicaSignature> signatures) {
     return committee.governs(view)
         && committee.verifiesQuorum(PURPOSE, Encoder.encode(this::write), signatures);
   }

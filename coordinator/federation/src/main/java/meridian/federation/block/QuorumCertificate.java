@@ -3,13 +3,14 @@ package meridian.federation.block;
 import java.util.List;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.Configuration;
+import meridian.federation.membership.ReplicaSignature;
 import meridian.federation.membership.View;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
-import meridian.ledger.format.Signature;
 
 /// The votes of a quorum for one block, in one phase of one view.
-public record QuorumCertificate(Phase phase, View view, Header header, List<Signature> signatures) {
+public record QuorumCertificate(
+    Phase phase, View view, Header header, List<ReplicaSignature> signatures) {
   public QuorumCertificate {
     signatures = List.copyOf(signatures);
   }
@@ -36,13 +37,13 @@ public record QuorumCertificate(Phase phase, View view, Header header, List<Sign
         Phase.read(in),
         View.read(in),
         Header.read(in),
-        in.list(Configuration.MEMBERS_MAX, Signature::read));
+        in.list(Configuration.MEMBERS_MAX, ReplicaSignature::read));
   }
 
   public void write(Encoder out) {
     phase.write(out);
     view.write(out);
     header.write(out);
-    out.list(signatures, Signature::write);
+    out.list(signatures, ReplicaSignature::write);
   }
 }

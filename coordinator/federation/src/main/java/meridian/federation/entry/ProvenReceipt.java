@@ -6,6 +6,8 @@ import meridian.entry.Decision;
 import meridian.federation.block.BlockContents;
 import meridian.federation.block.CommitProof;
 import meridian.federation.block.CommittedBlock;
+import meridian.federation.membership.CachedMerkleTree;
+import meridian.federation.membership.ReplicaSignature;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
@@ -19,6 +21,7 @@ public record ProvenReceipt(Receipt receipt, int index, List<Hash> path, CommitP
   private static final int OVERHEAD_BYTES = 2_048;
   private static final long INPUT_OVERHEAD_BYTES = 128;
   private static final long PARTICIPANT_BYTES = 24;
+  private static final long ROUND_PATH_BYTES = 400;
 
   /// Returns every cross-shard vote ([Receipt]) in a block, with its proof.
   public static List<ProvenReceipt> allIn(CommittedBlock committed) {
@@ -51,6 +54,8 @@ public record ProvenReceipt(Receipt receipt, int index, List<Hash> path, CommitP
   /// Returns the approximate heap size of this receipt and its proof.
   public long sizeBytes() {
     return OVERHEAD_BYTES
+        + ROUND_PATH_BYTES
+            * proof.certificate().signatures().stream().filter(ReplicaSignature::isShared).count()
         + PARTICIPANT_BYTES * receipt.participants().size()
         + switch (receipt.vote()) {
           case Decision.Commit yes ->

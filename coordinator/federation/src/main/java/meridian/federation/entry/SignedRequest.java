@@ -2,12 +2,14 @@ package meridian.federation.entry;
 
 import java.util.List;
 import java.util.stream.IntStream;
+import meridian.federation.membership.CachedMerkleTree;
 import meridian.federation.membership.Committee;
+import meridian.federation.membership.ReplicaSignature;
+import meridian.federation.membership.Statement;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
 import meridian.ledger.format.MerkleTree;
-import meridian.ledger.format.Signature;
 import meridian.ledger.format.Signer;
 import meridian.model.NodeId;
 import meridian.model.Value;
@@ -22,32 +24,51 @@ public record SignedRequest(Request request, Value bytes, int index, List<Hash> 
   private static final String PURPOSE = "requests";
 
   /// The signed root of a tree of requests.
-  public record Batch(Hash root, int size, Signature signature) {
+  public record Batch(Hash root, int size, ReplicaSignature signature) {
     public boolean isSigned(Committee committee) {
       return committee.verifies(PURPOSE, root.bytes(), signature);
     }
   }
 
-  /// Signs from 1 to [#BATCH_MAX] requests. They are decoded again from the signed bytes, so that
-  /// the sender sees exactly the same requests as its peers.
+  /// From 1 to [#BATCH_MAX] requests that await their signature.
+  public static final class Unsigned {
+    private final List<byte[]> encoded;
+    private final MerkleTree tree;
+    private final Hash root;
+
+    public Unsigned(List<Request> requests) {
+      encoded = requests.stream().map(request -> Encoder.encode(request::write)).toList();
+      tree = new CachedMerkleTree(encoded.stream().map(MerkleTree::leaf).toList());
+      root = tree.root(0, encoded.size());
+    }
+
+    public Statement statement(Committee committee) {
+      return new Statement(committee, PURPOSE, Value.wrap(root.bytes()));
+    }
+
+    /// Decodes the requests again from the signed bytes, so that the sender sees exactly the same
+    /// requests as its peers.
+    public List<SignedRequest> with(ReplicaSignature signature) {
+      int size = encoded.size();
+      var batch = new Batch(root, size, signature);
+      return IntStream.range(0, size)
+          .mapToObj(
+              i ->
+                  new SignedRequest(
+                      Decoder.decode(encoded.get(i), Request::read),
+                      Value.wrap(encoded.get(i)),
+                      i,
+                      tree.inclusionProof(i, size),
+                      batch))
+          .toList();
+    }
+  }
+
+  /// Signs from 1 to [#BATCH_MAX] requests.
   public static List<SignedRequest> sign(
       List<Request> requests, Committee committee, NodeId server, Signer signer) {
-    int size = requests.size();
-    List<byte[]> encoded =
-        requests.stream().map(request -> Encoder.encode(request::write)).toList();
-    var tree = new CachedMerkleTree(encoded.stream().map(MerkleTree::leaf).toList());
-    Hash root = tree.root(0, size);
-    var batch = new Batch(root, size, committee.sign(server, signer, PURPOSE, root.bytes()));
-    return IntStream.range(0, size)
-        .mapToObj(
-            i ->
-                new SignedRequest(
-                    Decoder.decode(encoded.get(i), Request::read),
-                    Value.wrap(encoded.get(i)),
-                    i,
-                    tree.inclusionProof(i, size),
-                    batch))
-        .toList();
+    var batch = new Unsigned(requests);
+    return batch.with(batch.statement(committee).signAlone(server, signer));
   }
 
   public NodeId server() {
@@ -66,7 +87,7 @@ public record SignedRequest(Request request, Value bytes, int index, List<Hash> 
         Value.wrap(bytes),
         in.u8(),
         in.list(MerkleTree.PATH_MAX, Hash::read),
-        new Batch(Hash.read(in), in.u8(), Signature.read(in)));
+        new Batch(Hash.read(in), in.u8(), ReplicaSignature.read(in)));
   }
 
   void writeFields(Encoder out) {

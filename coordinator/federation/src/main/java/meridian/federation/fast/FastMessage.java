@@ -3,12 +3,12 @@ package meridian.federation.fast;
 import meridian.entry.Decision;
 import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.TxnFormats;
+import meridian.federation.membership.ReplicaSignature;
 import meridian.federation.membership.View;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
 import meridian.ledger.format.InvalidChain;
-import meridian.ledger.format.Signature;
 
 /// The messages of the fast path. A request is named by the hash of its signed bytes.
 public sealed interface FastMessage {
@@ -16,7 +16,8 @@ public sealed interface FastMessage {
   record FastRequest(SignedRequest request) implements FastMessage {}
 
   /// Promises that the sender votes tentatively for no conflicting request in this view (rule Y1).
-  record TentativeVote(View view, Hash request, Signature signature) implements FastMessage {}
+  record TentativeVote(View view, Hash request, ReplicaSignature signature)
+      implements FastMessage {}
 
   /// The vote that the chain will contain, provided that a quorum sends an equal one (rules Y2,
   /// Y3).
@@ -39,7 +40,7 @@ public sealed interface FastMessage {
   static FastMessage read(Decoder in) {
     return switch (in.u8()) {
       case 1 -> new FastRequest(FastPathCandidate.readRequest(in));
-      case 2 -> new TentativeVote(View.read(in), Hash.read(in), Signature.read(in));
+      case 2 -> new TentativeVote(View.read(in), Hash.read(in), ReplicaSignature.read(in));
       case 3 ->
           new FastVote(
               View.read(in),
@@ -55,7 +56,7 @@ public sealed interface FastMessage {
   default void write(Encoder out) {
     switch (this) {
       case FastRequest(SignedRequest request) -> out.u8(1).bytes(Encoder.encode(request::write));
-      case TentativeVote(View view, Hash request, Signature signature) -> {
+      case TentativeVote(View view, Hash request, ReplicaSignature signature) -> {
         view.write(out.u8(2));
         signature.write(out.hash(request));
       }

@@ -4,6 +4,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import meridian.federation.block.BlockContents;
+import meridian.federation.membership.CodecSupport;
+import meridian.federation.membership.Committee;
 import meridian.federation.membership.View;
 import meridian.federation.validate.BlockBuilder;
 import meridian.federation.validate.SubmissionVerifier;
@@ -32,7 +34,7 @@ public final class FastVoteRecovery {
     BlockBuilder block = validator.beginNewView(time);
     Set<Hash> seen = new LinkedHashSet<>();
     for (Value attachment : attachments) {
-      for (FastPathCandidate candidate : decode(attachment)) {
+      for (FastPathCandidate candidate : decode(attachment, admission.committee())) {
         Hash hash = candidate.hash();
         if (candidate.view().equals(certifiedIn)
             && !seen.contains(hash)
@@ -55,11 +57,18 @@ public final class FastVoteRecovery {
     return Value.wrap(new Encoder().list(candidates, FastPathCandidate::write).toBytes());
   }
 
-  private static List<FastPathCandidate> decode(Value attachment) {
+  private static List<FastPathCandidate> decode(Value attachment, Committee committee) {
     try {
-      return Decoder.decode(
-          attachment.unsafeBytes(),
-          in -> in.list(BlockContents.ENTRIES_MAX, FastPathCandidate::read));
+      List<FastPathCandidate> candidates =
+          Decoder.decode(
+              attachment.unsafeBytes(),
+              in -> in.list(BlockContents.ENTRIES_MAX, FastPathCandidate::read));
+      // Release 0.3.0 cannot decode a shared signature, and must derive the same block (rule A7).
+      CodecSupport.require(
+          committee.configuration().sharesSignatures()
+              || candidates.stream().noneMatch(FastPathCandidate::hasSharedSignature),
+          "shared signatures require `rules: 2`");
+      return candidates;
     } catch (InvalidChain malformed) {
       // Only a faulty replica sends a malformed attachment. Treating it as empty is safe, because
       // that replica could just as well have sent an empty one.

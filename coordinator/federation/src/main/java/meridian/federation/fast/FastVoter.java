@@ -11,9 +11,10 @@ import meridian.federation.entry.SignedRequest;
 import meridian.federation.fast.FastMessage.FastVote;
 import meridian.federation.fast.FastMessage.TentativeVote;
 import meridian.federation.membership.Committee;
+import meridian.federation.membership.ReplicaSignature;
+import meridian.federation.membership.Statement;
 import meridian.federation.validate.Validator;
 import meridian.ledger.format.Hash;
-import meridian.ledger.format.Signature;
 import meridian.model.Limits;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
@@ -66,13 +67,11 @@ public final class FastVoter {
       candidates.put(candidate);
       hasNewCandidates = true;
       Hash hash = candidate.hash();
-      Signature signature =
-          committee.sign(
-              host.self(),
-              host.signer(),
-              FastPathCandidate.PURPOSE,
-              FastPathCandidate.statement(candidate.view(), hash));
-      host.broadcast(committee, new TentativeVote(candidate.view(), hash, signature));
+      Value promise = Value.wrap(FastPathCandidate.statement(candidate.view(), hash));
+      host.sign(
+          new Statement(committee, FastPathCandidate.PURPOSE, promise),
+          signature ->
+              host.broadcast(committee, new TentativeVote(candidate.view(), hash, signature)));
     }
   }
 
@@ -128,7 +127,7 @@ public final class FastVoter {
   }
 
   private void castFastVote(FastPathCandidate candidate, Decision.Commit yes, Committee committee) {
-    Optional<List<Signature>> quorum = tally.quorumFor(candidate, committee);
+    Optional<List<ReplicaSignature>> quorum = tally.quorumFor(candidate, committee);
     if (quorum.isPresent()) {
       candidates.put(new FastPathCandidate(candidate.view(), candidate.request(), quorum.get()));
       host.send(

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
 import meridian.entry.Decision;
@@ -24,15 +25,18 @@ final class PreparedEntries {
   /// Limits the range reads examined, since each may be compared with every key of every candidate.
   private static final int RANGES_MAX = 256;
 
-  private final Map<Header, List<Entry>> blocks = new LinkedHashMap<>();
+  private final SequencedMap<Header, List<Entry>> blocks = new LinkedHashMap<>();
 
   /// Replaces the tracked blocks with `prepared`, and returns whether they changed.
   boolean update(List<Block> prepared) {
-    boolean hasChanged =
-        blocks.keySet().retainAll(prepared.stream().map(Block::header).toList())
-            || blocks.size() < prepared.size();
+    // The blocks form a chain, so the last one identifies the others.
+    if (blocks.size() == prepared.size()
+        && (blocks.isEmpty() || blocks.lastEntry().getKey().equals(prepared.getLast().header()))) {
+      return false;
+    }
+    blocks.keySet().retainAll(prepared.stream().map(Block::header).toList());
     prepared.forEach(block -> blocks.computeIfAbsent(block.header(), _ -> decode(block)));
-    return hasChanged;
+    return true;
   }
 
   /// Returns the candidates' YES votes that would not change if a view change discarded the entries

@@ -67,9 +67,9 @@ final class TentativeVoteStore {
     int used =
         all().stream()
             .filter(other -> other.request().server().equals(server))
-            .mapToInt(FastPathCandidate::weightBytes)
+            .mapToInt(other -> other.weightBytes(committee))
             .sum();
-    return used + candidate.weightBytes()
+    return used + candidate.weightBytes(committee)
         <= ViewChange.attachmentBytesMax(committee) / committee.replicas().size();
   }
 

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import meridian.federation.agreement.AgreementMessage.ViewChange;
 import meridian.federation.fast.FastMessage.TentativeVote;
 import meridian.federation.membership.Committee;
+import meridian.federation.membership.ReplicaSignature;
 import meridian.ledger.format.Hash;
-import meridian.ledger.format.Signature;
 import meridian.model.NodeId;
 
 /// The latest tentative votes of each replica. They may arrive before their request, and are
@@ -38,9 +38,9 @@ final class TentativeVoteTally {
     }
   }
 
-  Optional<List<Signature>> quorumFor(FastPathCandidate candidate, Committee committee) {
+  Optional<List<ReplicaSignature>> quorumFor(FastPathCandidate candidate, Committee committee) {
     Hash request = candidate.hash();
-    List<Signature> offered =
+    List<ReplicaSignature> offered =
         byReplica.values().stream()
             .flatMap(votes -> Stream.ofNullable(votes.get(request)))
             .filter(vote -> vote.view().equals(candidate.view()))
@@ -50,8 +50,8 @@ final class TentativeVoteTally {
       return Optional.empty();
     }
     byte[] statement = FastPathCandidate.statement(candidate.view(), request);
-    List<Signature> valid = new ArrayList<>();
-    for (Signature signature : offered) {
+    List<ReplicaSignature> valid = new ArrayList<>();
+    for (ReplicaSignature signature : offered) {
       if (signature.server().equals(self)
           || committee.verifies(FastPathCandidate.PURPOSE, statement, signature)) {
         valid.add(signature);

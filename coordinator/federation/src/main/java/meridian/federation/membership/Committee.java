@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import meridian.ledger.format.Encoder;
 import meridian.ledger.format.PublicKey;
-import meridian.ledger.format.Signature;
 import meridian.ledger.format.Signer;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -74,22 +73,38 @@ public final class Committee {
   }
 
   /// Whether one of the replicas has signed a statement about this shard.
-  public boolean verifies(String purpose, byte[] statement, Signature signature) {
-    return keyOf(signature.server())
-        .filter(key -> domain.verifies(key, purpose, scoped(statement), signature.bytes()))
-        .isPresent();
+  public boolean verifies(String purpose, byte[] statement, ReplicaSignature signature) {
+    Optional<PublicKey> key = keyOf(signature.server());
+    if (key.isEmpty()) {
+      return false;
+    }
+    if (!signature.isShared()) {
+      return domain.verifies(key.get(), purpose, scoped(statement), signature.bytes());
+    }
+    return configuration.sharesSignatures()
+        && signature
+            .path()
+            .flatMap(path -> path.statementAbove(message(purpose, statement)))
+            .filter(
+                round -> domain.verifies(key.get(), RoundPath.PURPOSE, round, signature.bytes()))
+            .isPresent();
   }
 
   /// Whether all signatures are valid and come from a quorum of distinct replicas.
-  public boolean verifiesQuorum(String purpose, byte[] statement, List<Signature> signatures) {
+  public boolean verifiesQuorum(
+      String purpose, byte[] statement, List<ReplicaSignature> signatures) {
     return signatures.size() >= quorum()
-        && signatures.stream().map(Signature::server).distinct().count() == signatures.size()
+        && signatures.stream().map(ReplicaSignature::server).distinct().count() == signatures.size()
         && signatures.stream().allMatch(signature -> verifies(purpose, statement, signature));
   }
 
   /// Signs a statement about this shard.
-  public Signature sign(NodeId replica, Signer signer, String purpose, byte[] statement) {
-    return new Signature(replica, domain.sign(signer, purpose, scoped(statement)));
+  public ReplicaSignature sign(NodeId replica, Signer signer, String purpose, byte[] statement) {
+    return new ReplicaSignature(replica, domain.sign(signer, purpose, scoped(statement)));
+  }
+
+  byte[] message(String purpose, byte[] statement) {
+    return domain.message(purpose, scoped(statement));
   }
 
   private byte[] scoped(byte[] statement) {

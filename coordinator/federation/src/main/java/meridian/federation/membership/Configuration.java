@@ -134,6 +134,11 @@ public record Configuration(
     return (members.size() + faultsMax()) / 2 + 1;
   }
 
+  /// Whether one signature may cover several statements (rule A7).
+  public boolean sharesSignatures() {
+    return rulesVersion >= 2;
+  }
+
   /// Returns the voting member with the given number.
   public Optional<Member> member(int memberNumber) {
     return members.stream().filter(member -> member.number() == memberNumber).findFirst();

@@ -8,7 +8,8 @@ import meridian.ledger.format.PublicKey;
 import meridian.model.Value;
 
 /// Caches the signatures that a server has recently made or verified. One shard's commit votes
-/// recur in the receipts for the server's other shards, and its own requests recur in blocks.
+/// recur in the receipts for the server's other shards, and its own requests recur in blocks. The
+/// signature of a round recurs with each of its statements.
 public final class SignatureCache {
   static final int ENTRIES_MAX = 4_096;
 

@@ -1,46 +1,22 @@
 package meridian.federation.membership;
 
-import java.util.Arrays;
-import meridian.ledger.format.Ed25519Signer;
-import meridian.ledger.format.Hash;
 import meridian.ledger.format.PublicKey;
 import meridian.ledger.format.Signer;
 import meridian.model.Value;
-import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
-/// Creates signers and verifies signatures. One library verifies all of them, so that replicas
-/// cannot disagree on validity (rule A6).
-public enum SignatureScheme {
-  ED25519,
+/// Creates signers and verifies signatures. Every implementation of Ed25519 must give the verdicts
+/// of [#ED25519], so that replicas cannot disagree on validity (rule A6).
+public interface SignatureScheme {
+  SignatureScheme ED25519 = PortableScheme.ED25519;
 
   /// A hash of public key and message, which is trivial to forge. For simulations only.
-  SIMULATED;
-
-  private record SimulatedSigner(PublicKey publicKey) implements Signer {
-    @Override
-    public Value sign(byte[] message) {
-      Hash hash = Hash.of(publicKey.bytes().unsafeBytes(), message);
-      return Value.wrap(Arrays.copyOf(hash.bytes(), Ed25519.SIGNATURE_SIZE));
-    }
-  }
+  SignatureScheme SIMULATED = PortableScheme.SIMULATED;
 
   /// The signer for a secret of 32 bytes.
-  public Signer signer(byte[] secret) {
-    return switch (this) {
-      case ED25519 -> new Ed25519Signer(secret);
-      case SIMULATED -> new SimulatedSigner(new PublicKey(Value.wrap(Hash.of(secret).bytes())));
-    };
-  }
+  Signer signer(byte[] secret);
 
-  public boolean verifies(PublicKey key, byte[] message, Value signature) {
-    return switch (this) {
-      case ED25519 -> key.hasSigned(message, signature);
-      case SIMULATED -> new SimulatedSigner(key).sign(message).equals(signature);
-    };
-  }
+  boolean verifies(PublicKey key, byte[] message, Value signature);
 
   /// Whether a key lies outside the subgroup of prime order, so that its signatures prove nothing.
-  public boolean isWeak(PublicKey key) {
-    return this == ED25519 && !Ed25519.validatePublicKeyFull(key.bytes().unsafeBytes(), 0);
-  }
+  boolean isWeak(PublicKey key);
 }

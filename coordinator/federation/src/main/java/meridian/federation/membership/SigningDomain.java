@@ -41,7 +41,7 @@ public record SigningDomain(
         : scheme.verifies(key, message, signature);
   }
 
-  private byte[] message(String purpose, byte[] statement) {
+  byte[] message(String purpose, byte[] statement) {
     var out = new Encoder().raw(PREFIX).hash(federation);
     return out.bytes(CodecSupport.utf8(purpose)).hash(Hash.of(statement)).toBytes();
   }

@@ -32,6 +32,8 @@ import meridian.federation.replica.ConfigurationLog;
 import meridian.federation.replica.FederatedReplica;
 import meridian.federation.replica.MemoryBudget;
 import meridian.federation.replica.ReplicaMessage;
+import meridian.federation.replica.RoundPacer;
+import meridian.federation.replica.SigningRounds;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -68,6 +70,7 @@ public final class FederatedNode implements Node {
   private final DurableClock clock;
   private final RandomGenerator random;
   private final ConfigurationSync sync;
+  private final SigningRounds rounds;
   private final Coordinator coordinator;
   private final SortedMap<ShardId, FederatedReplica> replicas = new TreeMap<>();
   private final SortedMap<ShardId, RequestProxy> proxies = new TreeMap<>();
@@ -85,7 +88,8 @@ public final class FederatedNode implements Node {
   private int retiredKeys;
   private long rejected;
 
-  /// @param random a generator whose seed differs at each start of the server
+  /// @param random a generator whose seed differs at each start of the server, and that other
+  ///   members cannot predict
   public FederatedNode(
       ServerIdentity identity,
       RecordStore store,
@@ -109,6 +113,7 @@ public final class FederatedNode implements Node {
     this.records = new BufferedRecords(store);
     this.clock = new DurableClock(records);
     this.random = random;
+    this.rounds = new SigningRounds(identity.self(), identity.signer(), replicas.values(), random);
     this.sync = new ConfigurationSync(identity, seed, configurations());
     this.policy = new ClientPolicy(identity.first(), identity.member().number());
     this.authenticated = sync.contacts();
@@ -125,7 +130,10 @@ public final class FederatedNode implements Node {
               records,
               state,
               budget,
-              (entry, out) -> proxy(shard).ifPresent(proxy -> proxy.applied(entry, out)));
+              (entry, out) -> {
+                rounds.pacer().applied(entry);
+                proxy(shard).ifPresent(proxy -> proxy.applied(entry, out));
+              });
       replicas.put(shard, replica);
     }
     useMemberNumber(identity.member().number());
@@ -156,10 +164,20 @@ public final class FederatedNode implements Node {
       case Input.Flushed flushed -> replica(flushed.shard()).ifPresent(FederatedReplica::flushed);
       case Input.Measured(NodeId peer, long micros)
           when peer.isServer() && identity.member().server(peer).isEmpty() ->
-          replicas.values().forEach(replica -> replica.measured(peer, micros));
+          measured(peer, micros);
       case Input.Tick _, Input.Measured _ -> coordinator.step(input, now, out);
       case Input.Mapped _, Input.Receiving _, Input.Down _, Input.RoomLeft _ -> {}
     }
+  }
+
+  /// Reports a round trip to a server of another member.
+  public void measured(NodeId peer, long micros) {
+    replicas.values().forEach(replica -> replica.measured(peer, micros));
+    rounds.pacer().measured(peer, micros);
+  }
+
+  public RoundPacer pacer() {
+    return rounds.pacer();
   }
 
   private void deliver(Input.Deliver deliver, Now now, Effects out) {
@@ -227,14 +245,21 @@ public final class FederatedNode implements Node {
     coordinator.finish(now, out);
     sync.endTurn(replicas.values(), now, out);
     forgetRetiredKeys(now);
-    for (FederatedReplica replica : replicas.values()) {
-      replica.endTurn(now, out);
-      followKeys(replica, now);
-    }
+    boolean awaitsRound =
+        rounds.endTurn(
+            replica -> {
+              replica.endTurn(now, out);
+              followKeys(replica, now);
+            },
+            now,
+            out);
     proxies.values().forEach(proxy -> proxy.endTurn(now, out));
     followConfiguration();
     clock.endTurn(coordinator.inFlight() > 0, now);
-    records.drain().forEach(out::write);
+    // Writes that nothing waits for share the sync of the next round.
+    if (!awaitsRound || !out.sends().isEmpty() || !out.flushes().isEmpty()) {
+      records.drain().forEach(out::write);
+    }
     EnvelopeCodec.wrapAll(out.sendsAhead(), identity.self());
     EnvelopeCodec.wrapAll(out.sends(), identity.self());
   }

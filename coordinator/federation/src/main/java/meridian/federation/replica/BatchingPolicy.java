@@ -10,7 +10,7 @@ import meridian.node.Now;
 /// V8). Throughput is then limited by the CPU cost of each block's signatures, not by the network.
 /// Pipelining would only spread the same requests over more blocks, and so cost more signatures.
 final class BatchingPolicy {
-  private static final long NEAR_MICROS = 3_000;
+  static final long NEAR_MICROS = 3_000;
 
   /// The longest that a leader delays a block. Stale or falsified round-trip times can make a
   /// leader wait for a quorum that is in fact distant. The limit is far below the view-change
@@ -20,6 +20,7 @@ final class BatchingPolicy {
   private static final long BATCH_INTERVAL_MICROS_MAX = 50_000;
 
   private final NodeId self;
+  private final SigningQueue signing;
   private final NearbyServers nearby = new NearbyServers(NEAR_MICROS, Collections.emptySortedMap());
 
   private long blockDueMicros;
@@ -28,7 +29,8 @@ final class BatchingPolicy {
   /// The certified height when this server last signed requests.
   private long batchHeight;
 
-  BatchingPolicy(NodeId self) {
+  BatchingPolicy(NodeId self, SigningQueue signing) {
+    this.signing = signing;
     this.self = self;
   }
 
@@ -36,8 +38,11 @@ final class BatchingPolicy {
     nearby.measured(peer, roundTripMicros);
   }
 
-  /// Whether the leader waits for its previous block to commit.
+  /// Whether the leader waits for its previous block to commit, or for its server's next round.
   boolean delaysBlock(Agreement agreement, long tipHeight, Now now) {
+    if (!signing.plan(agreement.committee()).proposes()) {
+      return true;
+    }
     return tipHeight > agreement.applied().height()
         && now.monotonicMicros() < blockDueMicros
         && hasNearbyQuorum(agreement);
@@ -50,6 +55,20 @@ final class BatchingPolicy {
   /// Whether this server waits to sign its requests. A follower sends one batch with each commit
   /// vote, which is just in time for the next block.
   boolean delaysRequests(Agreement agreement, long tipHeight, Now now) {
+    return switch (signing.plan(agreement.committee()).requests()) {
+      case NOW -> false;
+      case LATER -> true;
+      case WHEN_DUE -> awaitsBlock(agreement, tipHeight, now);
+    };
+  }
+
+  /// Whether requests get a signature of their own, so that this turn's block can contain them.
+  boolean signsRequestsAlone(Agreement agreement) {
+    return agreement.leader().equals(self)
+        && signing.plan(agreement.committee()).requests() == RoundPlan.Requests.WHEN_DUE;
+  }
+
+  private boolean awaitsBlock(Agreement agreement, long tipHeight, Now now) {
     if (now.monotonicMicros() >= batchDueMicros) {
       return false;
     }

@@ -109,6 +109,9 @@ public final class FederatedReplica {
             new VersionStore(shard, stored.isPresent() ? reader : new EmptyStateReader()),
             manifest.tables());
     isStarted = false;
+    // The records of a vote that is still unsigned may have been discarded (rule A8).
+    host.signing().clear();
+
     return new RunningReplica(
         first,
         new Validator(domain, state, new ChainIndex(records, shard), manifest.validator()),
@@ -155,7 +158,16 @@ public final class FederatedReplica {
     step(now, out, () -> running.agreement().requestViewChange(now));
   }
 
-  private void step(Now now, Effects out, Runnable action) {
+  SigningQueue signing() {
+    return host.signing();
+  }
+
+  long tipHeight() {
+    return running.validator().tipHeight();
+  }
+
+  /// Runs an action unless the replica is stopped, and releases its records and messages.
+  void step(Now now, Effects out, Runnable action) {
     host.beginStep(now, out);
     if (!isRecovering()) {
       try {

@@ -5,21 +5,26 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import meridian.federation.agreement.AgreementHost;
 import meridian.federation.agreement.AgreementMessage;
 import meridian.federation.agreement.AgreementRecord;
 import meridian.federation.agreement.BlockStore;
 import meridian.federation.archive.ArchiveMessage;
 import meridian.federation.block.Block;
+import meridian.federation.block.BlockVote;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.block.Evidence;
 import meridian.federation.block.Header;
+import meridian.federation.block.Phase;
 import meridian.federation.entry.Request;
 import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.Submission;
 import meridian.federation.fast.FastMessage;
 import meridian.federation.fast.FastPathHost;
 import meridian.federation.membership.Committee;
+import meridian.federation.membership.ReplicaSignature;
+import meridian.federation.membership.Statement;
 import meridian.federation.transfer.Query;
 import meridian.federation.transfer.StateRecovery;
 import meridian.federation.transfer.TransferMemoryBudget;
@@ -43,6 +48,7 @@ final class ReplicaHost implements AgreementHost, FastPathHost, StateRecovery.En
   private final ShardId shard;
   private final NodeId self;
   private final Signer signer;
+  private final SigningQueue signing;
   private final BlockStore blocks;
   private final RecordTable evidence;
   private final MemoryBudget budget;
@@ -59,6 +65,7 @@ final class ReplicaHost implements AgreementHost, FastPathHost, StateRecovery.En
     this.shard = shard;
     this.self = self;
     this.signer = signer;
+    this.signing = new SigningQueue(self, signer);
     this.blocks = new BlockStore(records, shard);
     this.evidence = records.table(shard, 'E');
   }
@@ -201,7 +208,21 @@ final class ReplicaHost implements AgreementHost, FastPathHost, StateRecovery.En
   }
 
   @Override
-  public Signer signer() {
+  public void sign(Committee committee, BlockVote vote, Consumer<ReplicaSignature> whenSigned) {
+    signing.add(
+        new SigningQueue.Item(vote.statement(committee), vote.phase() == Phase.COMMIT, whenSigned));
+  }
+
+  @Override
+  public void sign(Statement statement, Consumer<ReplicaSignature> whenSigned) {
+    signing.add(new SigningQueue.Item(statement, false, whenSigned));
+  }
+
+  SigningQueue signing() {
+    return signing;
+  }
+
+  Signer signer() {
     return signer;
   }
 

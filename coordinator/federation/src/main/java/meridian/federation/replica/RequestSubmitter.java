@@ -5,10 +5,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import meridian.federation.agreement.Agreement;
 import meridian.federation.entry.Request;
 import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.Submission;
+import meridian.federation.membership.Committee;
+import meridian.federation.membership.ReplicaSignature;
 import meridian.federation.validate.Validator;
 import meridian.ledger.format.Hash;
 import meridian.model.AbortReason;
@@ -106,33 +109,49 @@ final class RequestSubmitter {
     hasNewLeader = true;
   }
 
-  /// Sends new and overdue requests to the leader, and returns those sent for the first time.
-  List<SignedRequest> send(Agreement agreement, Now now) {
-    NodeId leader = agreement.leader();
+  /// Sends new and overdue requests to the leader, and reports those sent for the first time.
+  void send(Agreement agreement, Now now, Consumer<List<SignedRequest>> whenSent) {
     renewClaim(now);
-    resend(leader, now);
+    resend(agreement.leader(), now);
     if (unsigned.isEmpty() || batching.delaysRequests(agreement, validator.tipHeight(), now)) {
-      return List.of();
+      return;
     }
     batching.signed(agreement, now);
     List<Request> requests = List.copyOf(unsigned.values());
-    List<SignedRequest> signed = new ArrayList<>();
+    unsigned.clear();
+    unsignedBytes = 0;
+    Committee committee = validator.admission().committee();
     for (int i = 0; i < requests.size(); i += SignedRequest.BATCH_MAX) {
-      signed.addAll(
-          SignedRequest.sign(
-              requests.subList(i, Math.min(requests.size(), i + SignedRequest.BATCH_MAX)),
-              validator.admission().committee(),
-              host.self(),
-              host.signer()));
+      var batch =
+          new SignedRequest.Unsigned(
+              requests.subList(i, Math.min(requests.size(), i + SignedRequest.BATCH_MAX)));
+      Consumer<ReplicaSignature> whenSigned =
+          signature ->
+              whenSent.accept(
+                  dispatch(
+                      stillAdmitted(batch.with(signature), committee), agreement.leader(), now));
+      if (batching.signsRequestsAlone(agreement)) {
+        whenSigned.accept(batch.statement(committee).signAlone(host.self(), host.signer()));
+      } else {
+        host.sign(batch.statement(committee), whenSigned);
+      }
     }
+  }
+
+  /// Checks requests again if the configuration has changed while they waited for their signature.
+  private List<SignedRequest> stillAdmitted(List<SignedRequest> signed, Committee checkedBy) {
+    return checkedBy.equals(validator.admission().committee())
+        ? signed
+        : signed.stream().filter(validator.admission()::admits).toList();
+  }
+
+  private List<SignedRequest> dispatch(List<SignedRequest> signed, NodeId leader, Now now) {
     for (SignedRequest one : signed) {
       var item = new SubmissionQueue.Item(one, sizeBytes(one.request()), now);
       var _ = item.trySend(leader, now); // Records the first send, which is always allowed.
       pool.add(item, queue());
     }
     host.send(List.of(leader), false, signed);
-    unsigned.clear();
-    unsignedBytes = 0;
     return signed;
   }
 

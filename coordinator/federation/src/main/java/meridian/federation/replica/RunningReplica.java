@@ -54,7 +54,7 @@ final class RunningReplica {
     this.listener = listener;
     this.pool = new SubmissionPool(validator, budget);
     budget.register(host.shard(), pool);
-    this.batching = new BatchingPolicy(host.self());
+    this.batching = new BatchingPolicy(host.self(), host.signing());
     this.own = new RequestSubmitter(validator, pool, batching, host);
     this.headers = new HeaderTree(records, host.shard());
     this.configurations = new ConfigurationLog(records);
@@ -126,7 +126,7 @@ final class RunningReplica {
 
   void advance(Now now) {
     pool.dropExpired(now);
-    fastPath.submitted(own.send(agreement, now), agreement.leader());
+    own.send(agreement, now, sent -> fastPath.submitted(sent, agreement.leader()));
     agreement.tick(now);
     fastPath.advance(agreement, pool, own, now);
     relays.tick(agreement.leader(), now);

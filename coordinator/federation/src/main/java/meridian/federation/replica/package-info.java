@@ -2,5 +2,6 @@
 /// and the validator. The entry class is [FederatedReplica]. [RequestSubmitter] signs requests and
 /// sends them to the leader, where they wait in the [SubmissionPool] until [BlockFiller] adds them
 /// to a block. After the block is applied, [ReceiptRelay] sends its receipts to other shards, and
-/// [StateFlusher] stores the state. Pure: no clock, thread, socket or file.
+/// [StateFlusher] stores the state. [SigningRounds] signs for all replicas of a server. Pure: no
+/// clock, thread, socket or file.
 package meridian.federation.replica;

@@ -22,11 +22,11 @@ import meridian.federation.block.Header;
 import meridian.federation.block.Phase;
 import meridian.federation.block.QuorumCertificate;
 import meridian.federation.block.SignedVote;
+import meridian.federation.membership.ReplicaSignature;
 import meridian.federation.membership.TestFederation;
 import meridian.federation.membership.View;
 import meridian.ledger.format.Hash;
 import meridian.ledger.format.MerkleTree;
-import meridian.ledger.format.Signature;
 import meridian.model.Value;
 
 /// Rewrites the messages of a Byzantine replica, and signs them with that replica's key only.
@@ -48,7 +48,7 @@ final class Forger {
             sign(from, BlockVote.of(Phase.PREPARE, proposal.view(), block.header())).signature(),
             proposal.viewChanges().stream().skip(random.nextInt(2)).toList());
       }
-      case Prepare(SignedVote signed, Signature leader) ->
+      case Prepare(SignedVote signed, ReplicaSignature leader) ->
           random.nextBoolean()
               ? new Prepare(sign(from, vary(signed.vote())), leader)
               : new Commit(

@@ -39,9 +39,9 @@ import meridian.federation.block.QuorumCertificate;
 import meridian.federation.block.SignedVote;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.Configuration;
+import meridian.federation.membership.ReplicaSignature;
 import meridian.federation.membership.TestFederation;
 import meridian.federation.membership.View;
-import meridian.ledger.format.Signature;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -188,7 +188,8 @@ class ReplicaTest {
   @Test
   void aSignatureHoldsForOneFederationShardAndPurpose() {
     byte[] statement = {1};
-    Signature signature = COMMITTEE.sign(new NodeId(1), TestFederation.signer(1), "one", statement);
+    ReplicaSignature signature =
+        COMMITTEE.sign(new NodeId(1), TestFederation.signer(1), "one", statement);
     assertTrue(COMMITTEE.verifies("one", statement, signature));
     assertFalse(COMMITTEE.verifies("two", statement, signature));
     assertFalse(

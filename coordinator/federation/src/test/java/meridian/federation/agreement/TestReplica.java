@@ -5,16 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.federation.agreement.AgreementRecord.Accepted;
 import meridian.federation.agreement.AgreementRecord.Committed;
 import meridian.federation.agreement.AgreementRecord.VotingState;
 import meridian.federation.block.Block;
+import meridian.federation.block.BlockVote;
 import meridian.federation.block.ChainHead;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.block.Evidence;
 import meridian.federation.block.Header;
+import meridian.federation.membership.Committee;
 import meridian.federation.membership.Configuration;
+import meridian.federation.membership.ReplicaSignature;
 import meridian.federation.membership.TestFederation;
 import meridian.ledger.format.Signer;
 import meridian.model.NodeId;
@@ -33,6 +37,9 @@ final class TestReplica implements AgreementHost {
   final List<CommittedBlock> chain = new ArrayList<>();
   ListApplication application = new ListApplication();
   Agreement agreement;
+
+  /// Decides when a vote is signed.
+  Consumer<Runnable> signing = Runnable::run;
 
   private final Configuration first;
   private final Signer signer;
@@ -111,6 +118,11 @@ final class TestReplica implements AgreementHost {
   @Override
   public void send(NodeId to, AgreementMessage message) {
     (message.waitsForDisk() ? held : outbox).add(new Sent(to, message));
+  }
+
+  @Override
+  public void sign(Committee committee, BlockVote vote, Consumer<ReplicaSignature> whenSigned) {
+    signing.accept(() -> whenSigned.accept(vote.sign(committee, id, signer)));
   }
 
   @Override

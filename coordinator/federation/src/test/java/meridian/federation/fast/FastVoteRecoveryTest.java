@@ -8,11 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Optional;
 import meridian.federation.block.BlockContents;
 import meridian.federation.entry.Entry;
 import meridian.federation.entry.Receipt;
 import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.Submission;
+import meridian.federation.membership.ReplicaSignature;
+import meridian.federation.membership.RoundPath;
 import meridian.federation.membership.View;
 import meridian.federation.validate.TestParts;
 import meridian.federation.validate.Validator;
@@ -56,6 +59,15 @@ class FastVoteRecoveryTest {
     assertEquals(
         List.of(request),
         adopted(shard.time(), FIRST, new FastPathCandidate(FIRST, copy, fast.quorum()), fast));
+  }
+
+  @Test
+  void underTheFirstRulesASharedSignatureSpoilsItsWholeAttachment() {
+    var path = new RoundPath(Value.wrap(new byte[16]), 0, 2, List.of());
+    var shared = new ReplicaSignature(new NodeId(2), Value.wrap(new byte[64]), Optional.of(path));
+    assertEquals(
+        List.of(),
+        adopted(shard.time(), FIRST, fast, new FastPathCandidate(FIRST, request, List.of(shared))));
   }
 
   @Test

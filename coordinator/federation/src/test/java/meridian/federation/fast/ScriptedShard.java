@@ -32,6 +32,7 @@ import meridian.federation.entry.Submission;
 import meridian.federation.fast.FastMessage.FastRequest;
 import meridian.federation.fast.FastMessage.TentativeVote;
 import meridian.federation.membership.Committee;
+import meridian.federation.membership.ReplicaSignature;
 import meridian.federation.membership.TestFederation;
 import meridian.federation.membership.View;
 import meridian.federation.replica.FederatedReplica;
@@ -43,7 +44,6 @@ import meridian.federation.validate.TestChain;
 import meridian.federation.validate.TestParts;
 import meridian.federation.validate.Validator;
 import meridian.ledger.format.Decoder;
-import meridian.ledger.format.Signature;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
@@ -184,7 +184,7 @@ final class ScriptedShard {
   }
 
   void tentativeVotes(SignedRequest request, int... signers) {
-    for (Signature signature : certified(view, request, signers).quorum()) {
+    for (ReplicaSignature signature : certified(view, request, signers).quorum()) {
       receive(
           signature.server().number(),
           new TentativeVote(view, FastPathCandidate.hashOf(request), signature));

@@ -60,6 +60,9 @@ final class FederatedCluster {
 
   private Node wrap(FederatedNode honest, Machine.Boot boot) {
     reportRoundTrips(honest, boot);
+    if (plan.isSwarm() && plan.seed() % 3 != 0) {
+      honest.pacer().paceAlways();
+    }
     Node node =
         isHonest(boot.id())
             ? honest
@@ -81,7 +84,7 @@ final class FederatedCluster {
     boolean isUnderstated = plan.isSwarm() && plan.seed() % 5 == 0;
     for (NodeId peer : servers()) {
       long micros = isUnderstated ? 0 : 2 * plan.oneWayMicros(boot.id(), peer);
-      node.replicas().forEach(replica -> replica.measured(peer, micros));
+      node.measured(peer, micros);
     }
   }
 

@@ -8,9 +8,9 @@ import meridian.federation.agreement.AgreementMessage;
 import meridian.federation.agreement.AgreementMessage.PrePrepare;
 import meridian.federation.block.BlockVote;
 import meridian.federation.block.Phase;
+import meridian.federation.membership.ReplicaSignature;
 import meridian.federation.node.ByzantineFault;
 import meridian.federation.replica.ReplicaMessage;
-import meridian.ledger.format.Signature;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -52,7 +52,8 @@ final class Equivocation implements Attack {
   }
 
   /// Sends a peer votes for whichever block that peer has voted for.
-  private void support(NodeId peer, ShardId shard, BlockVote vote, Signature leaderSignature) {
+  private void support(
+      NodeId peer, ShardId shard, BlockVote vote, ReplicaSignature leaderSignature) {
     if (supported.add(List.of(peer, vote))) {
       attacker.count(AttackKind.EQUIVOCATION);
       var commit = new BlockVote(Phase.COMMIT, vote.view(), vote.height(), vote.block());

@@ -25,12 +25,12 @@ import meridian.federation.entry.SignedRequest;
 import meridian.federation.fast.FastMessage;
 import meridian.federation.fast.FastMessage.FastRequest;
 import meridian.federation.fast.FastMessage.FastVote;
+import meridian.federation.membership.ReplicaSignature;
 import meridian.federation.membership.View;
 import meridian.federation.proxy.HeightMessage;
 import meridian.federation.replica.ReplicaMessage;
 import meridian.federation.transfer.PieceReply;
 import meridian.ledger.format.Hash;
-import meridian.ledger.format.Signature;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -188,7 +188,7 @@ final class Forgery implements Attack {
   /// Forges a quorum certificate by repeating this server's signature, under its own name or those
   /// of all replicas.
   private QuorumCertificate certify(View view, Header header) {
-    Signature own =
+    ReplicaSignature own =
         attacker.sign(header.shard(), BlockVote.of(Phase.COMMIT, view, header)).signature();
     boolean impersonates = chance.flip();
     return new QuorumCertificate(
@@ -196,7 +196,7 @@ final class Forgery implements Attack {
         view,
         header,
         attacker.committee(header.shard()).replicas().stream()
-            .map(replica -> impersonates ? new Signature(replica, own.bytes()) : own)
+            .map(replica -> impersonates ? new ReplicaSignature(replica, own.bytes()) : own)
             .toList());
   }
 }

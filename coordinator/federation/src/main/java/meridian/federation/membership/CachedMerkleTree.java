@@ -1,4 +1,4 @@
-package meridian.federation.entry;
+package meridian.federation.membership;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,13 +7,13 @@ import meridian.ledger.format.Hash;
 import meridian.ledger.format.MerkleTree;
 
 /// A Merkle tree that hashes each node once, however many paths are taken from it.
-final class CachedMerkleTree implements MerkleTree {
+public final class CachedMerkleTree implements MerkleTree {
   private record Node(long from, long to) {}
 
   private final List<Hash> leaves;
   private final Map<Node, Hash> roots = new LinkedHashMap<>();
 
-  CachedMerkleTree(List<Hash> leaves) {
+  public CachedMerkleTree(List<Hash> leaves) {
     this.leaves = leaves;
   }
 

@@ -1,0 +1,47 @@
+package meridian.federation.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import meridian.federation.membership.TestFederation;
+import meridian.federation.testbed.FederatedDisk;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.simulate.kernel.SimClock;
+import meridian.storage.CorruptRecord;
+import meridian.storage.records.BufferedRecords;
+import org.junit.jupiter.api.Test;
+
+class SigningQueueTest {
+  @Test
+  void aRestartedReplicaSignsOnlyTheVotesOnItsDisk() {
+    var first = TestFederation.configuration(4).withRules(2);
+    var shard = new ShardId(1);
+    var disk = new FederatedDisk();
+    var leader =
+        new FederatedReplica(
+            TestFederation.domain(first),
+            first,
+            shard,
+            new NodeId(2),
+            TestFederation.signer(2),
+            new BufferedRecords(disk.openLog()),
+            disk.openState(),
+            new MemoryBudget(),
+            (_, _) -> {});
+    var now = new Now(0, SimClock.EPOCH_MICROS);
+    leader.signing().follow(RoundPlan.NOTHING);
+    leader.endTurn(now, new Effects());
+    assertFalse(leader.signing().isEmpty());
+
+    leader.damaged(new CorruptRecord(shard, Key.utf8("a"), Timestamp.ZERO, "a bit has flipped"));
+    leader.endTurn(now, new Effects());
+    assertTrue(leader.isAvailable());
+    assertEquals(1, leader.signing().takeDue(RoundPlan.EVERYTHING).size());
+  }
+}
