@@ -38,6 +38,14 @@
       <artifactId>meridian-harness</artifactId>
     </dependency>
     <dependency>
+      <!-- Faster signatures for federations. A server loads it by name, and works without it. -->
+      <groupId>software.amazon.cryptools</groupId>
+      <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+      <version>2.5.0</version>
+      <classifier>linux-x86_64</classifier>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.commonmark</groupId>
       <artifactId>commonmark</artifactId>
       <version>0.33.0</version>

@@ -8,6 +8,7 @@ import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import meridian.cert.PrivateFile;
+import meridian.federation.membership.SignatureScheme;
 import meridian.files.DirectorySync;
 import meridian.ledger.format.Ed25519Signer;
 import meridian.ledger.format.Signer;
@@ -27,11 +28,15 @@ public final class KeyFile {
   }
 
   public static Signer read(Path file) throws IOException {
+    return read(file, SignatureScheme.ED25519);
+  }
+
+  static Signer read(Path file, SignatureScheme scheme) throws IOException {
     String text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
     if (!text.matches("[0-9a-f]{64}")) {
       throw new IOException(
           file + " is not a key of `meridian federation init`: expected 64 hexadecimal digits");
     }
-    return new Ed25519Signer(HexFormat.of().parseHex(text));
+    return scheme.signer(HexFormat.of().parseHex(text));
   }
 }
