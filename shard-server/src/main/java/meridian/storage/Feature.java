@@ -121,7 +121,10 @@ public enum Feature {
 
   /// Leaderless votes and reads that rely on commits outside the log. An earlier release would
   /// record the votes out of order, and accept such reads unchecked.
-  LEADERLESS_DEPENDENCIES("leaderless-dependencies", true);
+  LEADERLESS_DEPENDENCIES("leaderless-dependencies", true),
+
+  /// The journal of a federated server. An earlier release would forget the votes in it.
+  RECORD_JOURNAL("record-journal", false);
 
   private final String label;
   private final boolean isAutomatic;

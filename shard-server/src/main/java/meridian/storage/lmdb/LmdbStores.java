@@ -110,18 +110,25 @@ public final class LmdbStores {
           () -> directory.uses(Feature.SEGMENT_LOG));
     } catch (LogStore.NoSpace | LogFiles.Failure failure) {
       files.close();
-      try {
-        files.checkReadable();
-      } catch (IOException | LogFiles.Failure another) {
-        failure.addSuppressed(another);
-      }
-      throw new StoreUnusable(
-          "Cannot open the log ("
-              + failure.getMessage()
-              + "). Check that the disk is mounted for writing, has free space, and that this user"
-              + " owns the directory.",
-          failure);
+      throw unopenable(files, failure);
     }
+  }
+
+  /// Explains an I/O error during recovery.
+  ///
+  /// @throws StoreUnusable if the cause is an unreadable file
+  static StoreUnusable unopenable(DiskLogFiles files, RuntimeException failure) {
+    try {
+      files.checkReadable();
+    } catch (IOException | LogFiles.Failure another) {
+      failure.addSuppressed(another);
+    }
+    return new StoreUnusable(
+        "Cannot open the log ("
+            + failure.getMessage()
+            + "). Check that the disk is mounted for writing, has free space, and that this user"
+            + " owns the directory.",
+        failure);
   }
 
   /// Refuses a directory that has log segments although `FORMAT` does not list the segment log. No

@@ -66,6 +66,16 @@ public final class MemoryLogFiles implements LogFiles {
     restart();
   }
 
+  /// Returns an independent directory in which the visible content of this one is durable.
+  public MemoryLogFiles copy() {
+    var copy = new MemoryLogFiles(random);
+    visible.forEach(
+        (name, file) ->
+            copy.visible.computeIfAbsent(name, _ -> new Inode()).cached = file.cached.clone());
+    copy.syncDirectory();
+    return copy;
+  }
+
   /// Limits the total size of all files.
   public void setCapacity(long bytes) {
     capacityBytes = bytes;

@@ -2,6 +2,7 @@ package meridian.storage.wal;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
@@ -21,13 +22,13 @@ final class LogImport implements LegacyLog.Sink {
   /// Copies a legacy log, and returns the segment log that replaces it.
   ///
   /// @throws LogStore.NoSpace if the copy does not fit; the legacy log remains valid
-  static SegmentLog copy(LegacyLog legacy, LogFiles files, LogOptions options) {
+  static SegmentLog copy(Consumer<LegacyLog.Sink> legacy, LogFiles files, LogOptions options) {
     files.syncDirectory(); // The files of an interrupted attempt become spares.
     SegmentIndex index = new SegmentIndex(options.budgetBytes());
     Appender appender = new Appender(files, options, index, Optional.empty());
     try {
       LogImport sink = new LogImport(appender);
-      legacy.exportTo(sink);
+      legacy.accept(sink);
       appender.append(sink.batch);
       appender.activate();
       return new SegmentLog(files, options.format(), index, appender);

@@ -77,7 +77,7 @@ public final class MigratingLog implements LogStore, LogArchive {
 
   private void migrate(LegacyLog legacy) {
     try {
-      current.set(LogImport.copy(legacy, files, options));
+      current.set(LogImport.copy(legacy::exportTo, files, options));
     } catch (NoSpace full) {
       commitsUntilRetry = RETRY_COMMITS;
       return;

@@ -82,7 +82,10 @@ public final class SegmentLog implements LogStore {
       return;
     }
     writes.forEach(new LogWriteValidator(index)::check);
-    Batch batch = Batch.of(writes, format);
+    append(Batch.of(writes, format));
+  }
+
+  void append(Batch batch) {
     writing(() -> appender.append(batch));
     recentBytes += batch.bytes();
     recovered = Optional.empty();

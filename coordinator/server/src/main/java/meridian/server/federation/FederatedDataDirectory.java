@@ -8,7 +8,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.client.Version;
 import meridian.federation.entry.Rekey;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.SignatureScheme;
 import meridian.federation.membership.SigningDomain;
 import meridian.federation.node.ServerIdentity;
 import meridian.files.DirectorySync;
@@ -20,6 +23,7 @@ import meridian.ledger.format.Signer;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.runtime.CachedStateStore;
+import meridian.storage.Feature;
 import meridian.storage.StoreUnusable;
 import meridian.storage.lmdb.DataDirectory;
 import meridian.storage.lmdb.LmdbRecords;
@@ -108,13 +112,13 @@ public record FederatedDataDirectory(
   }
 
   /// Reads the server's key.
-  public static Signer signer(Path data) throws IOException {
+  public static Signer signer(Path data, SignatureScheme scheme) throws IOException {
     if (!exists(data)) {
       throw new StoreUnusable(
           data
               + " is not the data directory of a federated server. Create one with `meridian federation init`, or replace a lost one with `meridian federation rekey`.");
     }
-    return KeyFile.read(data.resolve(KEY));
+    return KeyFile.read(data.resolve(KEY), scheme);
   }
 
   static FederatedDataDirectory open(Path data, Hash federation, NodeId self) throws IOException {
@@ -124,7 +128,7 @@ public record FederatedDataDirectory(
         DataDirectory.open(data.resolve(name, STORES), new DataDirectory.Identity(name, self));
     Optional<RecordStore> records = Optional.empty();
     try {
-      records = Optional.of(openRecords(data, name));
+      records = Optional.of(openRecords(data, name, directory));
       return new FederatedDataDirectory(
           directory,
           records.get(),
@@ -156,7 +160,8 @@ public record FederatedDataDirectory(
     }
   }
 
-  private static RecordStore openRecords(Path data, String name) throws IOException {
+  private static RecordStore openRecords(Path data, String name, DataDirectory directory)
+      throws IOException {
     Path folder = data.resolve(name, RECORDS);
     if (!Files.readAllLines(data.resolve(FEDERATIONS)).contains(name)) {
       if (!DataDirectory.isUnused(data.resolve(name, STORES))) {
@@ -171,7 +176,15 @@ public record FederatedDataDirectory(
           StandardOpenOption.APPEND,
           StandardOpenOption.SYNC);
     }
-    return LmdbRecords.open(folder);
+    return LmdbRecords.openWithJournal(folder, () -> directory.uses(Feature.RECORD_JOURNAL));
+  }
+
+  /// Starts the journal once the members have left the rules of release 0.3.0, which then refuses
+  /// this directory. Until then the server can return to that release.
+  void followRules(int version) {
+    if (version > Configuration.RULES_FIRST && !directory.uses(Feature.RECORD_JOURNAL)) {
+      directory.use(Feature.RECORD_JOURNAL, Version.CURRENT);
+    }
   }
 
   /// If the failure reports a damaged store, replaces its advice with that of creating a new server

@@ -66,6 +66,7 @@ import meridian.storage.StoreUnusable;
 public final class FederatedServer implements AutoCloseable {
   private static final long FOLLOW_MILLIS = 100;
   private static final long ROUND_TRIP_MILLIS = 500;
+  private static final long JOURNAL_MILLIS = 1_000;
 
   private final NodeConfig config;
   private final ServerIdentity identity;
@@ -124,13 +125,14 @@ public final class FederatedServer implements AutoCloseable {
     this.closers = closers;
     FederatedConfig own = config.federation().orElseThrow();
     Path data = config.data().orElseThrow();
+    SignatureScheme scheme = NativeEd25519.orPortable();
     identity =
         new ServerIdentity(
             own.first(),
-            SignatureScheme.ED25519,
+            scheme,
             own.member(),
             own.self().id(),
-            FederatedDataDirectory.signer(data));
+            FederatedDataDirectory.signer(data, scheme));
     refuseKeyOfAnotherServer(own.seed(), data);
     Optional<Rekey> rekey = FederatedDataDirectory.rekey(data, identity);
     FederatedDataDirectory stores =
@@ -179,6 +181,7 @@ public final class FederatedServer implements AutoCloseable {
             new Telemetry.Sources(List::of, Optional.of(stores.state())),
             (_, _) -> 0L);
     closers.push(telemetry::close);
+    repeat(vertx, JOURNAL_MILLIS, () -> startJournal(stores));
     var authenticator =
         new PeerAuthenticator(
             own.first().hash(),
@@ -265,6 +268,14 @@ public final class FederatedServer implements AutoCloseable {
   private void repeat(Vertx vertx, long millis, Runnable action) {
     long timer = server.loop().setPeriodic(millis, _ -> action.run());
     closers.push(() -> vertx.cancelTimer(timer));
+  }
+
+  private void startJournal(FederatedDataDirectory stores) {
+    try {
+      stores.followRules(access.view().configuration().rulesVersion());
+    } catch (StoreUnusable unwritable) {
+      // Commits work without the journal and report a failing disk. The next call tries again.
+    }
   }
 
   private void reportRoundTrips() {

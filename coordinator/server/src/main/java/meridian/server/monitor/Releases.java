@@ -33,6 +33,7 @@ public final class Releases {
       case IDLE_SHARDS -> "idle shards share their heartbeats";
       case LARGE_CLUSTERS ->
           "unused shards become dormant, and a large shard map is stored in pages";
+      case RECORD_JOURNAL -> "a federated server writes its votes to a journal";
       case MAP_PAGES -> "the directory stores the shard map in pages";
       case WITHDRAWALS -> "splits can be cancelled";
       case MERGE_WITHDRAWALS -> "merges can be cancelled";

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import meridian.federation.membership.SignatureScheme;
 import meridian.ledger.format.Hash;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -33,7 +34,7 @@ class FederatedDataDirectoryTest {
   void aKeyNeverStartsWithoutItsRecords() throws IOException {
     assertEquals(
         FederatedDataDirectory.create(data).publicKey(),
-        FederatedDataDirectory.signer(data).publicKey());
+        FederatedDataDirectory.signer(data, SignatureScheme.ED25519).publicKey());
     assertThrows(StoreUnusable.class, () -> FederatedDataDirectory.create(data));
     FederatedDataDirectory.open(data, Hash.ZERO, SELF).close();
     Files.move(data.resolve("0".repeat(16)), data.resolve("gone"));

@@ -22,7 +22,9 @@ import meridian.simulate.kernel.SimClock;
 import meridian.simulate.kernel.SimDisk;
 import meridian.simulate.kernel.World;
 import meridian.storage.LogStore;
+import meridian.storage.LogWrite;
 import meridian.storage.StateStore;
+import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.records.RecordStore;
 
 /// The machine of a federated server, with a replaceable disk.
@@ -38,6 +40,7 @@ final class FederatedMachine implements SimDisk.Stores {
   }
 
   private final Machine machine;
+  private final SeededRandom journalChance;
   private final List<Call> calls = new ArrayList<>();
   private ServerIdentity identity;
   private FederatedDisk disk = new FederatedDisk();
@@ -46,6 +49,7 @@ final class FederatedMachine implements SimDisk.Stores {
   FederatedMachine(World world, NodeId id, ServerIdentity identity, Wrapper wrapper) {
     SeededRandom clock = world.chance("clock of " + id);
     this.identity = identity;
+    this.journalChance = world.chance("journal of " + id);
     this.machine =
         world.add(
             id,
@@ -126,7 +130,17 @@ final class FederatedMachine implements SimDisk.Stores {
 
   @Override
   public LogStore openLog() {
+    disk.records().losePower();
+    // A disk gets its journal at a random start, so that runs cover the migration.
+    if (journalChance.flip()) {
+      disk.records().useJournal(new WireRecordFormat(), journalChance);
+    }
     return disk.openLog();
+  }
+
+  @Override
+  public void tearLog(List<LogWrite> batch) {
+    disk.records().tear(batch);
   }
 
   @Override
