@@ -108,7 +108,7 @@ class FederationRulesTest {
 
   private void refuseUnsupportedCommands() throws IOException {
     String at = " --connect " + address(1);
-    contains("change capture is not supported", run(ExitCode.USAGE, "changes --snapshot" + at));
+    contains("--feed is not supported", run(ExitCode.USAGE, "changes --feed search" + at));
     Path rows =
         Files.writeString(
             folder.resolve("rows.csv"),

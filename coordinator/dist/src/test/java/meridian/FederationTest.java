@@ -321,7 +321,7 @@ class FederationTest {
     refused(unsupported, () -> first.leases().grant(Duration.ofMinutes(1)));
     refused(unsupported, () -> first.deleteRange(KeyRange.prefix(OWN)));
     refused(unsupported, () -> first.get(OWN, ReadOptions.NOW));
-    refused(unsupported, () -> first.watch(KeyRange.ALL, From.now()));
+    refused(unsupported, () -> first.feeds().find("search"));
     refused(unsupported, () -> first.procedures().remove("pay"));
     refused(unsupported, () -> first.changeAccess("ada", List.of()));
   }

@@ -48,6 +48,7 @@ import meridian.storage.ShardMetadata;
 import meridian.storage.StateReader;
 import meridian.watch.replica.ChangeRequestHandler;
 import meridian.watch.replica.IndexMemory;
+import meridian.watch.replica.WatchedReplica;
 
 /// One shard on one node. Connects the Paxos replica, the participant that applies its log, and the
 /// state on disk, which [StateFlusher] writes and [StateSynchronizer] transfers and repairs.
@@ -169,7 +170,7 @@ public final class ShardReplica implements StateMachine {
 
   private ChangeRequestHandler newChangeReads() {
     return new ChangeRequestHandler(
-        group,
+        new WatchedReplica.OfGroup(group),
         shardState(),
         indexMemory,
         () -> indexMemory.bytesMax() / Math.max(1, layout.replicasOn(group.self())));

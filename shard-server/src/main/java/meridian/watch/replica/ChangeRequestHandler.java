@@ -22,7 +22,6 @@ import meridian.model.TxnPart;
 import meridian.model.Write;
 import meridian.node.Effects;
 import meridian.node.Now;
-import meridian.participant.group.Group;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
 
@@ -46,7 +45,7 @@ public final class ChangeRequestHandler {
 
   private record Id(NodeId coordinator, long number) {}
 
-  private final Group group;
+  private final WatchedReplica replica;
   private final ShardState state;
   private final ChangeIndex.Budget budget;
   private final ClosedTimestampRequester hints;
@@ -67,13 +66,12 @@ public final class ChangeRequestHandler {
   ///
   /// @param indexBytesMax supplies this replica's share of the node's memory for change indexes
   public ChangeRequestHandler(
-      Group group, ShardState state, IndexMemory memory, LongSupplier indexBytesMax) {
-    this.group = group;
+      WatchedReplica replica, ShardState state, IndexMemory memory, LongSupplier indexBytesMax) {
+    this.replica = replica;
     this.state = state;
     this.budget =
-        new ChangeIndex.Budget(
-            indexBytesMax, memory, group.currentSettings().budgets().indexPositionsMin());
-    this.hints = new ClosedTimestampRequester(group);
+        new ChangeIndex.Budget(indexBytesMax, memory, replica.limits().indexPositionsMin());
+    this.hints = new ClosedTimestampRequester(replica);
     state.versions().observe(this::written, () -> !subscriptions.isEmpty());
   }
 
@@ -212,7 +210,7 @@ public final class ChangeRequestHandler {
   }
 
   private boolean canServe(KeyRange range) {
-    return state.isComplete() && group.keys().covers(range);
+    return state.isComplete() && replica.keys().covers(range);
   }
 
   /// Drops subscriptions that could miss changes (rule W3). After a transfer or a repair that has
@@ -281,7 +279,7 @@ public final class ChangeRequestHandler {
   }
 
   private int keysMax() {
-    return group.currentSettings().budgets().scanKeysMax();
+    return replica.limits().scanKeysMax();
   }
 
   private boolean isStale(Now now) {
@@ -313,8 +311,8 @@ public final class ChangeRequestHandler {
   }
 
   private void refuse(ChangesRequest request, NodeId coordinator, Timestamp horizon, Effects out) {
-    if (!group.keys().covers(request.spec().range())) {
-      group.sendMap(coordinator, out);
+    if (!replica.keys().covers(request.spec().range())) {
+      replica.redirect(coordinator, out);
     }
     out.send(
         coordinator, new CoordinatorMessage.ChangesRefused(state.shard(), request.id(), horizon));

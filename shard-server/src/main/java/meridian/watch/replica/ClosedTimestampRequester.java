@@ -8,7 +8,6 @@ import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.node.Effects;
 import meridian.node.Now;
-import meridian.participant.group.Group;
 
 /// Notifies the leader of the ranges that are watched at this replica and the timestamps that they
 /// await, so that it closes those early (rule W8). A lost hint only delays changes until the next
@@ -16,23 +15,23 @@ import meridian.participant.group.Group;
 final class ClosedTimestampRequester {
   private static final long REPEAT_MICROS = 15_000_000;
 
-  private final Group group;
+  private final WatchedReplica replica;
   private final Set<KeyRange> announced = new LinkedHashSet<>();
   private Ballot ballot = Ballot.ZERO;
   private long repeatMicros;
   private Timestamp requested = Timestamp.ZERO;
 
-  ClosedTimestampRequester(Group group) {
-    this.group = group;
+  ClosedTimestampRequester(WatchedReplica replica) {
+    this.replica = replica;
   }
 
   void send(Subscription subscription, Timestamp closed, Now now, Effects out) {
-    if (!subscription.request.spec().isPrompt() || !group.promised().leader().isServer()) {
+    if (!subscription.request.spec().isPrompt() || !replica.closingLeader().leader().isServer()) {
       return;
     }
-    if (now.monotonicMicros() >= repeatMicros || !ballot.equals(group.promised())) {
+    if (now.monotonicMicros() >= repeatMicros || !ballot.equals(replica.closingLeader())) {
       repeatMicros = now.monotonicMicros() + REPEAT_MICROS;
-      ballot = group.promised();
+      ballot = replica.closingLeader();
       announced.clear();
     }
     boolean isNew = announced.add(subscription.range());

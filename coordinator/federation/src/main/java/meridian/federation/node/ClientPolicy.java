@@ -59,8 +59,7 @@ final class ClientPolicy implements RequestAuthorizer {
       case ClientMessage.Resolve resolve -> invalidId(resolve.token().txn());
       case ClientMessage.Read read when read.mode() == Reading.Mode.NOW ->
           unsupported("reads by the clock", "use a strict read");
-      case ClientMessage.Poll _, ClientMessage.FeedRequest _ ->
-          unsupported("watches and change feeds", "read the keys periodically");
+      case ClientMessage.FeedRequest _ -> unsupported("change feeds", "use a watch, and resume it from its token");
       case ClientMessage.ChangeAccess _ ->
           unsupported("users and grants", "the configuration has each member's rights");
       case ClientMessage.CreateProcedure create when agreed(create.procedure()).isPresent() ->
@@ -73,7 +72,7 @@ final class ClientPolicy implements RequestAuthorizer {
           unsupported("restored users, settings and procedures", "restore only the data");
       case ClientMessage.Hello _,
           ClientMessage.Read _,
-          ClientMessage.KeepSnapshot _,
+          ClientMessage.Poll _, ClientMessage.KeepSnapshot _,
           ClientMessage.KeepTurns _,
           ClientMessage.FindProcedure _,
           ClientMessage.ListProcedures _,

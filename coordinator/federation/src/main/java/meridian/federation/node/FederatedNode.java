@@ -1,5 +1,7 @@
 package meridian.federation.node;
 
+import meridian.federation.proxy.WatchProxy;
+
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -59,7 +61,7 @@ public final class FederatedNode implements Node {
           Feature.BOUNDED_BATCHES,
           Feature.HANDING_ON,
           Feature.PROCEDURES,
-          Feature.COMPUTED_TUPLES);
+          Feature.COMPUTED_TUPLES, Feature.WATCHES);
 
   /// After a malformed or forged envelope, the sender's envelopes are dropped undecoded for this
   /// long.
@@ -74,7 +76,8 @@ public final class FederatedNode implements Node {
   private final Coordinator coordinator;
   private final SortedMap<ShardId, FederatedReplica> replicas = new TreeMap<>();
   private final SortedMap<ShardId, RequestProxy> proxies = new TreeMap<>();
-  private final Map<NodeId, Long> mutedUntilMicros = new TreeMap<>();
+  private final WatchProxy watches = new WatchProxy();
+private final Map<NodeId, Long> mutedUntilMicros = new TreeMap<>();
 
   /// The member numbers that this server's organization had in earlier configurations.
   private final Set<Integer> numbers = new TreeSet<>();
@@ -150,7 +153,7 @@ public final class FederatedNode implements Node {
             new CoordinatorHost(
                 FEATURES::contains,
                 node -> node,
-                () -> 0,
+                domain.federation()::first,
                 new OrganizationIdAuthorizer(
                     identity.member(), (client, request) -> policy.refusal(client, request)),
                 (request, _) -> Optional.of(policy.answer(request))));
@@ -165,7 +168,11 @@ public final class FederatedNode implements Node {
       case Input.Measured(NodeId peer, long micros)
           when peer.isServer() && identity.member().server(peer).isEmpty() ->
           measured(peer, micros);
-      case Input.Tick _, Input.Measured _ -> coordinator.step(input, now, out);
+      case Input.Tick _ -> {
+        coordinator.step(input, now, out);
+        watches.tick(now, out);
+      }
+      case Input.Measured _ -> coordinator.step(input, now, out);
       case Input.Mapped _, Input.Receiving _, Input.Down _, Input.RoomLeft _ -> {}
     }
   }
@@ -233,7 +240,8 @@ public final class FederatedNode implements Node {
     switch (deliver.message()) {
       case ParticipantMessage.KeepPast keep ->
           replicas.values().forEach(replica -> replica.keep(keep.at()));
-      case ParticipantMessage request ->
+      case ParticipantMessage.ChangesRequest request -> replica(request.shard()).ifPresent(replica -> watches.on(request, replica, deliver.from(), now, out));
+case ParticipantMessage request ->
           proxy(request.shard()).ifPresent(proxy -> proxy.on(request, deliver.from(), now, out));
       case CoordinatorMessage _, SequencerMessage _ -> coordinator.step(deliver, now, out);
       default -> fromReplica(deliver.message(), deliver.from(), now, out);
@@ -254,6 +262,7 @@ public final class FederatedNode implements Node {
             now,
             out);
     proxies.values().forEach(proxy -> proxy.endTurn(now, out));
+    watches.endTurn(now, out);
     followConfiguration();
     clock.endTurn(coordinator.inFlight() > 0, now);
     // Writes that nothing waits for share the sync of the next round.

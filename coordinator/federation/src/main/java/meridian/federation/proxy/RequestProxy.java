@@ -86,7 +86,7 @@ public final class RequestProxy {
         case ParticipantMessage.ReadRequest read -> reads().on(read, from, now, out);
         case ParticipantMessage.WhoLeads probe ->
             out.send(from, new CoordinatorMessage.PromisedTo(probe.shard(), probe.id(), ballot));
-        default -> {} // The other messages concern leader placement, migrations and watches.
+        default -> {} // The other messages concern leader placement and migrations.
       }
     } catch (CorruptRecord damaged) {
       replica.damaged(damaged);

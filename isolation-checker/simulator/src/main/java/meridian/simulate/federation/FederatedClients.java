@@ -1,5 +1,13 @@
 package meridian.simulate.federation;
 
+import meridian.model.ShardMap;
+
+import meridian.simulate.workload.SimWatcher;
+
+import meridian.simulate.oracle.WatchOracle;
+
+import meridian.federation.proxy.RequestProxy;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +45,7 @@ final class FederatedClients implements Observer {
   private static final long LIVES_MAX = 1_000_000;
 
   private final World world;
-  private final Workload workload;
+  private final FederatedPlan plan; private final WatchOracle watches; private final Workload workload;
   private final Workload register = new HotRegisterWorkload();
   private final SimClient.SharedContext context;
   private final List<NodeId> ids = new ArrayList<>();
@@ -48,7 +56,7 @@ final class FederatedClients implements Observer {
 
   private boolean runsWorkload = true;
 
-  FederatedClients(FederatedCluster cluster, Workload workload, SimClient.SharedContext context) {
+  FederatedClients(FederatedCluster cluster, Workload workload, WatchOracle watches, SimClient.SharedContext context) { this.plan = cluster.plan(); this.watches = watches;
     this.world = cluster.world();
     this.workload = workload;
     this.context = context;
@@ -82,7 +90,11 @@ final class FederatedClients implements Observer {
             context,
             boot.chance().split("client"),
             boot.id().equals(ids.getFirst()));
-    running.put(boot.id(), client);
+    SeededRandom watching = boot.chance().split("watcher");
+if (watching.flip()) {
+ShardMap map = RequestProxy.layout(plan.first(), member).map();
+client.add(new SimWatcher(session, watches, () -> map, world.tally(), watching)); }
+running.put(boot.id(), client);
     return client;
   }
 

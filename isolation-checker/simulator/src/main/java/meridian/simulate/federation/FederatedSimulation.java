@@ -1,5 +1,7 @@
 package meridian.simulate.federation;
 
+import meridian.simulate.oracle.WatchOracle;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -47,7 +49,7 @@ public final class FederatedSimulation {
   private final ClientHistory history = new ClientHistory(noLosses);
   private final VersionOracle versions = new VersionOracle(noLosses);
   private final IsolationOracle isolationOracle = new IsolationOracle(versions, noLosses);
-  private final FederatedOutcomeOracle outcomes;
+  private final WatchOracle watches = new WatchOracle(versions); private final FederatedOutcomeOracle outcomes;
   private final FederatedChainOracle chains;
   private final FederatedVoteOracle votes;
   private final FederatedNoteChecks notes;
@@ -70,7 +72,7 @@ public final class FederatedSimulation {
         new FederatedClients(
             cluster,
             workload,
-            new SimClient.SharedContext(
+            watches, new SimClient.SharedContext(
                 phases,
                 history,
                 outcomes,
@@ -166,7 +168,7 @@ public final class FederatedSimulation {
 
   private void applied(ShardId shard, LogEntry entry) {
     outcomes.applied(shard, entry.command());
-    versions.chosen(shard, entry);
+    versions.chosen(shard, entry); watches.chosen(entry.command());
   }
 
   private Optional<String> unfinished() {
@@ -202,7 +204,7 @@ public final class FederatedSimulation {
                       site.id(), replica.state(), plan.first().range(replica.state().shard())));
     }
     Optional<String> complaint =
-        history.violation().or(isolationOracle::violation).or(workload::violation);
+        history.violation().or(isolationOracle::violation).or(watches::violation).or(workload::violation);
     Invariant.check(complaint.isEmpty(), "isolation: %s", complaint.orElse(""));
   }
 

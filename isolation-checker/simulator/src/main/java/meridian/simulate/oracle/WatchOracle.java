@@ -33,11 +33,11 @@ public final class WatchOracle implements Observer {
   /// The latest horizon that each replica has stored.
   private final SortedMap<ShardId, SortedMap<NodeId, Timestamp>> storedHorizons = new TreeMap<>();
 
-  WatchOracle(VersionOracle versions) {
+  public WatchOracle(VersionOracle versions) {
     this.versions = versions;
   }
 
-  void chosen(Command command) {
+  public void chosen(Command command) {
     if (command instanceof Command.Collect collect) {
       loggedHorizon = Timestamp.max(loggedHorizon, collect.horizon());
     } else if (command instanceof Command.Import piece) {
@@ -84,7 +84,7 @@ public final class WatchOracle implements Observer {
             deliveries.reversed().get((int) chance.skewed(deliveries.size() - 1L)).event().token());
   }
 
-  Optional<String> violation() {
+  public Optional<String> violation() {
     return deliveries.stream()
         .filter(one -> !isWhole(one) || !one.event().changes().equals(expected(one)))
         .findFirst()

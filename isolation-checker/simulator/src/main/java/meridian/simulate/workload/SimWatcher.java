@@ -2,13 +2,16 @@ package meridian.simulate.workload;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import meridian.model.ErrorReason;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.WatchSpec;
 import meridian.simulate.cluster.SimulatedCluster;
+import meridian.simulate.kernel.EventCounters;
 import meridian.simulate.kernel.SeededRandom;
 import meridian.simulate.oracle.WatchOracle;
 import meridian.txn.CallbackResult;
@@ -31,7 +34,8 @@ public final class SimWatcher implements ClientTask {
   private static final long SECONDS = 1_000_000;
 
   private final Session session;
-  private final SimulatedCluster cluster;
+  private final EventCounters tally;
+  private final Supplier<ShardMap> map;
   private final WatchOracle history;
   private final SeededRandom chance;
 
@@ -43,9 +47,24 @@ public final class SimWatcher implements ClientTask {
   private long closeMicros;
 
   public SimWatcher(Session session, SimulatedCluster cluster, SeededRandom chance) {
+    this(
+        session,
+        cluster.oracles().watches(),
+        () -> cluster.map().shardMap(),
+        cluster.world().tally(),
+        chance);
+  }
+
+  public SimWatcher(
+      Session session,
+      WatchOracle history,
+      Supplier<ShardMap> map,
+      EventCounters tally,
+      SeededRandom chance) {
     this.session = session;
-    this.cluster = cluster;
-    this.history = cluster.oracles().watches();
+    this.history = history;
+    this.map = map;
+    this.tally = tally;
     this.chance = chance;
   }
 
@@ -129,7 +148,7 @@ public final class SimWatcher implements ClientTask {
   private void received(WatchEvent event, long nowMicros) {
     history.received(spec, position, event);
     position = event.token();
-    cluster.world().tally().count(RECEIVED, event.changes().size());
+    tally.count(RECEIVED, event.changes().size());
     if (chance.percent(2)) {
       stalledUntilMicros = nowMicros + chance.skewed(6 * SECONDS);
     }
@@ -145,8 +164,8 @@ public final class SimWatcher implements ClientTask {
       return watcher.isEmpty(); // A watch may time out only while it starts.
     }
     if (refusal.reason() == ErrorReason.SNAPSHOT_TOO_OLD) {
-      cluster.world().tally().count("watches too old");
-      return history.isTooOld(position.cursor(), cluster.map().shardMap());
+      tally.count("watches too old");
+      return history.isTooOld(position.cursor(), map.get());
     }
     // A coordinator with a slow clock rejects the start timestamp as being in the future.
     return (watcher.isEmpty() || position.isInSnapshot())

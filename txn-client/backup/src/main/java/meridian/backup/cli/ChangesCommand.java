@@ -156,8 +156,9 @@ public final class ChangesCommand implements Callable<Integer> {
         "--rotate must be at least 1, and requires --to and --feed");
     Optional<WatchToken> start = after.map(ChangesCommand::position);
     try (Database database = connection.open(err)) {
-      FederationChecks.refuse(
-          database, "change capture", "use export, or read the keys periodically");
+      if (feedName.isPresent()) {
+        FederationChecks.refuse(database, "--feed", "use --follow, and resume with --after");
+      }
       Optional<ChangeFeed> feed = feedName.map(name -> feed(database, name));
       KeyRange keys = keys(feed, err);
       Optional<WatchToken> first =
