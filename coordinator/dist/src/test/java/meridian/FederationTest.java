@@ -421,8 +421,7 @@ class FederationTest {
     try (var callers = new CallerConnectionPool((_, _) -> first.newSession());
         var server = KeyValueServer.start(vertx, options, callers, MessageBudget.ofHeap());
         var client = HttpClient.newHttpClient()) {
-      contains(
-          "request ids are not supported", submit(client, server, JsonObject.of("requestId", "1")));
+      
       contains("\"version\"", submit(client, server, JsonObject.of()));
       assertEquals(Optional.of(Value.utf8("x")), first.get(Key.utf8("job/1")));
     } finally {

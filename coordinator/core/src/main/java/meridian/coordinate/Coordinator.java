@@ -30,7 +30,6 @@ import meridian.coordinate.routing.DirectorySearch;
 import meridian.coordinate.routing.LoadReporter;
 import meridian.coordinate.routing.ReplicaProber;
 import meridian.coordinate.routing.Router;
-import meridian.model.ClusterEpoch;
 import meridian.model.Complaint;
 import meridian.model.Hlc;
 import meridian.model.Key;
@@ -367,7 +366,7 @@ public final class Coordinator implements Node {
                   gate.organization() == 0
                       && !client.equals(NodeId.DIRECTORY_CLIENT)
                       && !client.equals(NodeId.REAPER_CLIENT),
-                  new ClusterEpoch(clusterIdentity.getAsLong(), gate.epochNumber())));
+                  gate.epoch(clusterIdentity.getAsLong())));
       case ClientMessage.Read m -> {
         if (client.equals(NodeId.DIRECTORY_CLIENT)) {
           search.began(now);

@@ -1,6 +1,7 @@
 package meridian.rights;
 
 import java.util.Optional;
+import meridian.model.ClusterEpoch;
 import meridian.model.Complaint;
 import meridian.model.NodeId;
 import meridian.model.TxnId;
@@ -40,6 +41,11 @@ public interface RequestAuthorizer {
   /// The number of the cluster's epoch, which increases with each recovery.
   default int epochNumber() {
     return 0;
+  }
+
+  /// The epoch that clients are told, given the cluster's identity.
+  default ClusterEpoch epoch(long cluster) {
+    return new ClusterEpoch(cluster, epochNumber());
   }
 
   /// Whether a recovery may have lost a vote on a client's transaction.

@@ -17,6 +17,7 @@ import meridian.ledger.format.Ed25519Signer;
 import meridian.ledger.format.Hash;
 import meridian.ledger.format.PublicKey;
 import meridian.model.Key;
+import meridian.model.Write;
 import meridian.net.HostPort;
 import meridian.server.ClusterJoin;
 import meridian.server.federation.FederatedDataDirectory;
@@ -91,7 +92,7 @@ class FederationSectionTest {
             SqlKeyLayout.index(1, 300),
             SqlKeyLayout.statistics(1),
             SqlKeyLayout.counter(2))) {
-      assertEquals(Optional.empty(), rights.refusal(1, key));
+      assertEquals(Optional.empty(), rights.refusal(1, new Write.Delete(key)));
     }
     for (Key key :
         List.of(
@@ -102,7 +103,7 @@ class FederationSectionTest {
             SqlKeyLayout.stamp(1),
             SqlKeyLayout.statistics(10),
             SqlKeyLayout.counter(1))) {
-      assertTrue(rights.refusal(1, key).isPresent(), key::toString);
+      assertTrue(rights.refusal(1, new Write.Delete(key)).isPresent(), key::toString);
     }
     refuses(cluster().replace("write: [a/]", "tables: [account]"), "", "federation tables");
     refuses(cluster().replace("write: [a/]", "tables: [0]"), "", "federation tables");

@@ -8,6 +8,7 @@ import meridian.model.Key;
 import meridian.model.LeaseSpace;
 import meridian.model.Lifetime;
 import meridian.model.Limits;
+import meridian.model.RequestResults;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 
@@ -26,9 +27,12 @@ public record Row(Key key, Optional<Value> value, Optional<Timestamp> deadline) 
   }
 
   /// Converts a version of a key to a backup row. Leases and their keys count as deleted, because
-  /// no holder would renew them in a restored cluster.
+  /// no holder would renew them in a restored cluster. So do a federation's request results, which
+  /// have no deadline, and which only their own members may write.
   public static Row of(Key key, Optional<Value> value, Lifetime lifetime) {
-    return lifetime instanceof Lifetime.Leased || LeaseSpace.contains(key)
+    return lifetime instanceof Lifetime.Leased
+            || LeaseSpace.contains(key)
+            || (lifetime.isNone() && RequestResults.ALL.contains(key))
         ? new Row(key, Optional.empty())
         : new Row(key, value, lifetime.deadline());
   }

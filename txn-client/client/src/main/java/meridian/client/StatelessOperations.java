@@ -34,6 +34,11 @@ public final class StatelessOperations {
     }
   }
 
+  /// Returns the organization that serves this connection in a federation; otherwise 0.
+  public int organization() {
+    return driver.query(Session::organization);
+  }
+
   /// Returns a number that differs between transactions. Unlike a random one, it is repeatable in
   /// the simulator.
   public static long uniqueNumber(ReadTransaction tx) {

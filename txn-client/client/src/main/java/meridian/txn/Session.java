@@ -453,6 +453,11 @@ public final class Session {
     return organization != 0;
   }
 
+  /// The organization that serves this session in a federation; otherwise 0.
+  public int organization() {
+    return organization;
+  }
+
   /// Whether the session's only endpoint is a learner.
   public boolean isOnLearner() {
     return requests.endpoints().isLoneLearner();

@@ -188,6 +188,11 @@ public record Configuration(
     return rulesVersion > RULES_FIRST;
   }
 
+  /// Whether each member has its own keys for the results of requests (rules U7 to U9).
+  public boolean storesRequestResults() {
+    return RULES_FIRST < rulesVersion;
+  }
+
   public Configuration withRules(int version) {
     return new Configuration(
         cluster, number, version, members, learners, procedures, splits, dispersed, partBytesMax);

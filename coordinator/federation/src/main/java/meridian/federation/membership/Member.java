@@ -42,6 +42,12 @@ public record Member(
         servers.size() <= SERVERS_MAX, name + " has more than " + SERVERS_MAX + " servers");
   }
 
+  /// Identifies the organization to its clients by the id of its first server, which never changes.
+  /// Its member number can change when it joins.
+  public int organization() {
+    return Math.toIntExact(servers.getFirst().id().number());
+  }
+
   /// The server that holds this member's replica of a shard.
   public Server serverOf(ShardId shard) {
     return servers.get(Math.floorMod(shard.number(), servers.size()));

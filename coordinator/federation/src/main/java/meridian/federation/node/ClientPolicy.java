@@ -4,17 +4,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import meridian.federation.entry.MemberTxnIds;
 import meridian.federation.membership.Configuration;
 import meridian.federation.validate.WriteRights;
 import meridian.model.AbortReason;
 import meridian.model.Complaint;
 import meridian.model.ErrorReason;
+import meridian.model.Key;
 import meridian.model.LeaseSpace;
+import meridian.model.Loops;
 import meridian.model.NodeId;
+import meridian.model.RequestResults;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
-import meridian.model.UserSpace;
 import meridian.model.Write;
 import meridian.program.Procedure;
 import meridian.rights.RequestAuthorizer;
@@ -51,15 +54,20 @@ final class ClientPolicy implements RequestAuthorizer {
   public Optional<Complaint> refusal(NodeId client, ClientMessage.Request request) {
     return switch (request) {
       case ClientMessage.Commit commit ->
-          invalidId(commit.txn()).or(() -> forbidden(commit.writes()));
+          invalidId(commit.txn())
+              .or(() -> prematureRequestId(commit.writes().stream().map(Write::key)))
+              .or(() -> forbidden(commit.writes()));
       case ClientMessage.Execute execute when execute.call().program().expiresKeys() ->
           withoutExpiry();
       case ClientMessage.Execute execute ->
-          invalidId(execute.txn()).or(() -> denial(rights.refusal(member, execute.call())));
+          invalidId(execute.txn())
+              .or(() -> prematureRequestId(execute.call().footprint().writes().stream()))
+              .or(() -> denial(rights.refusal(member, execute.call())));
       case ClientMessage.Resolve resolve -> invalidId(resolve.token().txn());
       case ClientMessage.Read read when read.mode() == Reading.Mode.NOW ->
           unsupported("reads by the clock", "use a strict read");
-      case ClientMessage.FeedRequest _ -> unsupported("change feeds", "use a watch, and resume it from its token");
+      case ClientMessage.FeedRequest _ ->
+          unsupported("change feeds", "use a watch, and resume it from its token");
       case ClientMessage.ChangeAccess _ ->
           unsupported("users and grants", "the configuration has each member's rights");
       case ClientMessage.CreateProcedure create when agreed(create.procedure()).isPresent() ->
@@ -72,7 +80,8 @@ final class ClientPolicy implements RequestAuthorizer {
           unsupported("restored users, settings and procedures", "restore only the data");
       case ClientMessage.Hello _,
           ClientMessage.Read _,
-          ClientMessage.Poll _, ClientMessage.KeepSnapshot _,
+          ClientMessage.Poll _,
+          ClientMessage.KeepSnapshot _,
           ClientMessage.KeepTurns _,
           ClientMessage.FindProcedure _,
           ClientMessage.ListProcedures _,
@@ -81,14 +90,20 @@ final class ClientPolicy implements RequestAuthorizer {
     };
   }
 
+  private Optional<Complaint> prematureRequestId(Stream<Key> written) {
+    return !configuration.storesRequestResults() && written.anyMatch(RequestResults.ALL::contains)
+        ? Optional.of(
+            Complaint.invalid(
+                "request ids require `rules: 2` in a federation: approve that, or omit the id"))
+        : Optional.empty();
+  }
+
   private Optional<Complaint> forbidden(List<Write> writes) {
-    // Reject request ids (idempotency ids), which a federation does not support, before checking
-    // rights. A procedure that is called with a request id runs without the procedure's own write
-    // rights. The check below could then report a permission error, and hide the real cause.
-    for (Write write : writes) {
-      if (write.key().startsWith(UserSpace.RECEIPTS.root())) {
-        return unsupported("request ids", "omit the id, and make retries safe with a condition");
-      }
+    // Check this before the rights, whose error would hide the cause. Locks write such keys too.
+    if (Loops.any(
+        writes, write -> write.setsLifetime() && RequestResults.ALL.contains(write.key()))) {
+      return unsupported(
+          "locks, and the request ids of release 0.3.0,", "for request ids, upgrade the gateway");
     }
     for (Write write : writes) {
       if (write.setsLifetime() || LeaseSpace.contains(write.key())) {
@@ -97,7 +112,7 @@ final class ClientPolicy implements RequestAuthorizer {
       Optional<Complaint> complaint =
           write instanceof Write.DeleteRange
               ? unsupported("range deletions", "delete the keys one by one")
-              : denial(rights.refusal(member, write.key()));
+              : denial(rights.refusal(member, write));
       if (complaint.isPresent()) {
         return complaint;
       }

@@ -1,7 +1,5 @@
 package meridian.federation.node;
 
-import meridian.federation.proxy.WatchProxy;
-
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -30,6 +28,7 @@ import meridian.federation.membership.Server;
 import meridian.federation.membership.SigningDomain;
 import meridian.federation.proxy.HeightMessage;
 import meridian.federation.proxy.RequestProxy;
+import meridian.federation.proxy.WatchProxy;
 import meridian.federation.replica.ConfigurationLog;
 import meridian.federation.replica.FederatedReplica;
 import meridian.federation.replica.MemoryBudget;
@@ -61,7 +60,8 @@ public final class FederatedNode implements Node {
           Feature.BOUNDED_BATCHES,
           Feature.HANDING_ON,
           Feature.PROCEDURES,
-          Feature.COMPUTED_TUPLES, Feature.WATCHES);
+          Feature.COMPUTED_TUPLES,
+          Feature.WATCHES);
 
   /// After a malformed or forged envelope, the sender's envelopes are dropped undecoded for this
   /// long.
@@ -77,7 +77,7 @@ public final class FederatedNode implements Node {
   private final SortedMap<ShardId, FederatedReplica> replicas = new TreeMap<>();
   private final SortedMap<ShardId, RequestProxy> proxies = new TreeMap<>();
   private final WatchProxy watches = new WatchProxy();
-private final Map<NodeId, Long> mutedUntilMicros = new TreeMap<>();
+  private final Map<NodeId, Long> mutedUntilMicros = new TreeMap<>();
 
   /// The member numbers that this server's organization had in earlier configurations.
   private final Set<Integer> numbers = new TreeSet<>();
@@ -155,7 +155,9 @@ private final Map<NodeId, Long> mutedUntilMicros = new TreeMap<>();
                 node -> node,
                 domain.federation()::first,
                 new OrganizationIdAuthorizer(
-                    identity.member(), (client, request) -> policy.refusal(client, request)),
+                    identity.member(),
+                    () -> memberNumber,
+                    (client, request) -> policy.refusal(client, request)),
                 (request, _) -> Optional.of(policy.answer(request))));
     followConfiguration();
   }
@@ -240,8 +242,10 @@ private final Map<NodeId, Long> mutedUntilMicros = new TreeMap<>();
     switch (deliver.message()) {
       case ParticipantMessage.KeepPast keep ->
           replicas.values().forEach(replica -> replica.keep(keep.at()));
-      case ParticipantMessage.ChangesRequest request -> replica(request.shard()).ifPresent(replica -> watches.on(request, replica, deliver.from(), now, out));
-case ParticipantMessage request ->
+      case ParticipantMessage.ChangesRequest request ->
+          replica(request.shard())
+              .ifPresent(replica -> watches.on(request, replica, deliver.from(), now, out));
+      case ParticipantMessage request ->
           proxy(request.shard()).ifPresent(proxy -> proxy.on(request, deliver.from(), now, out));
       case CoordinatorMessage _, SequencerMessage _ -> coordinator.step(deliver, now, out);
       default -> fromReplica(deliver.message(), deliver.from(), now, out);

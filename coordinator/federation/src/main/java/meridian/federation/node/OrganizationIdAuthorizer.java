@@ -1,7 +1,9 @@
 package meridian.federation.node;
 
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import meridian.federation.membership.Member;
+import meridian.model.ClusterEpoch;
 import meridian.model.Complaint;
 import meridian.model.NodeId;
 import meridian.model.TxnId;
@@ -13,18 +15,25 @@ import meridian.txn.OrganizationIds;
 /// their requests, so it could report an abort for a transaction that commits later.
 final class OrganizationIdAuthorizer implements RequestAuthorizer {
   private final Member member;
+  private final IntSupplier number;
   private final RequestAuthorizer next;
 
-  OrganizationIdAuthorizer(Member member, RequestAuthorizer next) {
+  OrganizationIdAuthorizer(Member member, IntSupplier number, RequestAuthorizer next) {
+    this.number = number;
     this.member = member;
     this.next = next;
   }
 
-  /// Identifies the organization by the id of its first server, which never changes. Its member
-  /// number can change when it joins.
   @Override
   public int organization() {
-    return Math.toIntExact(member.servers().getFirst().id().number());
+    return member.organization();
+  }
+
+  /// Gives each member number its own epoch. Another member, or this one after a readmission, lacks
+  /// the results of earlier requests, and must refuse to repeat them (rule U7).
+  @Override
+  public ClusterEpoch epoch(long cluster) {
+    return new ClusterEpoch(cluster + number.getAsInt(), 0);
   }
 
   @Override

@@ -35,6 +35,7 @@ public final class RequestProxy {
   private final ReadHeightQuorum quorum;
   private final ReadHeightResponder heights;
   private final ReadOnlyTxnSubmitter readVotes;
+  private final ResultSweeper results;
   private ReadProxy reads;
   private long reviewedMicros;
 
@@ -45,6 +46,7 @@ public final class RequestProxy {
     long incarnation = random.nextLong(Long.MAX_VALUE / 2);
     this.quorum = new ReadHeightQuorum(incarnation);
     this.readVotes = new ReadOnlyTxnSubmitter(replica, member, incarnation);
+    this.results = new ResultSweeper(replica, member, incarnation + 1);
     this.heights = new ReadHeightResponder(replica);
     this.reads = new ReadProxy(replica, quorum, readVotes);
   }
@@ -113,6 +115,7 @@ public final class RequestProxy {
     try {
       reads.applied(entry, out);
       votes.applied(entry, out);
+      results.applied(entry);
     } catch (CorruptRecord damaged) {
       replica.damaged(damaged);
     }
@@ -123,6 +126,9 @@ public final class RequestProxy {
       reviewedMicros = now.monotonicMicros();
       votes.expire(now);
       reads.changed();
+      if (replica.isAvailable()) {
+        results.step(now);
+      }
     }
     if (replica.isAvailable()) {
       replica

@@ -143,7 +143,7 @@ final class RequestChecks {
 
   private Optional<AbortReason> checkRights(int member, TxnPart part) {
     for (Write write : part.writes()) {
-      Optional<AbortReason> refusal = rights.refusal(member, write.key());
+      Optional<AbortReason> refusal = rights.refusal(member, write);
       if (refusal.isPresent()) {
         return refusal;
       }

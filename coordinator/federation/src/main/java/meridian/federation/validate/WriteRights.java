@@ -5,22 +5,29 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
 import meridian.model.AbortReason;
 import meridian.model.Key;
+import meridian.model.RequestResults;
 import meridian.model.Value;
+import meridian.model.Write;
 import meridian.program.Procedure;
 import meridian.program.ProgramCall;
+import meridian.program.RecordedCalls;
 import meridian.program.Step;
 
 /// Checks which keys a member may write, directly or through an agreed procedure, so that it cannot
-/// modify keys outside the granted prefixes (rule J3).
+/// modify keys outside the granted prefixes (rule J3). No prefix grants another member's
+/// [RequestResults] (rule U7).
 public final class WriteRights {
   /// A parameter of this name must hold the name of the calling member.
   public static final String CALLER = "caller";
 
-  private record Agreed(Procedure procedure, List<Key> writable) {}
+  /// @param isRecorded whether this is the form that stores its result (rule U8)
+  private record Agreed(Procedure procedure, List<Key> writable, boolean isRecorded) {}
 
   private final Configuration configuration;
 
@@ -32,9 +39,10 @@ public final class WriteRights {
     for (var agreed : configuration.procedures()) {
       try {
         Procedure parsed = Procedure.parse(agreed.source().toUtf8());
-        procedures
-            .computeIfAbsent(parsed.program().steps(), _ -> new ArrayList<>())
-            .add(new Agreed(parsed, agreed.writable()));
+        add(parsed.program().steps(), new Agreed(parsed, agreed.writable(), false));
+        if (configuration.storesRequestResults()) {
+          add(RecordedCalls.steps(parsed.program()), new Agreed(parsed, agreed.writable(), true));
+        }
       } catch (IllegalArgumentException unreadable) {
         // An unparsable procedure grants no rights. Throwing would stop every replica at the block
         // that logs it.
@@ -42,17 +50,47 @@ public final class WriteRights {
     }
   }
 
+  private void add(List<Step> steps, Agreed agreed) {
+    procedures.computeIfAbsent(steps, _ -> new ArrayList<>()).add(agreed);
+  }
+
   /// The agreed procedures that can be called.
   public List<Procedure> procedures() {
-    return procedures.values().stream().flatMap(List::stream).map(Agreed::procedure).toList();
+    return procedures.values().stream()
+        .flatMap(List::stream)
+        .filter(agreed -> !agreed.isRecorded)
+        .map(Agreed::procedure)
+        .toList();
   }
 
   /// Returns the reason why a member may not write a key directly, or empty if it may.
-  public Optional<AbortReason> refusal(int member, Key key) {
+  public Optional<AbortReason> refusal(int member, Write write) {
     Optional<Member> writer = configuration.member(member);
-    return writer.isPresent()
-        ? outside(writer.get().writable(), writer.get().name(), key)
-        : invalid("only the voting members of a federation may write");
+    if (writer.isEmpty()) {
+      return invalid("only the voting members of a federation may write");
+    }
+    return write instanceof Write.Delete && isAbandonedResult(write.key())
+        ? Optional.empty()
+        : refusalOfKey(writer.get(), write.key());
+  }
+
+  private Optional<AbortReason> refusalOfKey(Member writer, Key key) {
+    return isResultOf(writer, key)
+        ? Optional.empty()
+        : outside(writer.writable(), writer.name(), key);
+  }
+
+  private boolean isResult(Key key) {
+    return configuration.storesRequestResults() && RequestResults.ALL.contains(key);
+  }
+
+  private boolean isResultOf(Member member, Key key) {
+    return isResult(key) && RequestResults.of(member.organization()).contains(key);
+  }
+
+  /// Whether a result belongs to no current member, so that any may delete it (rule U9).
+  private boolean isAbandonedResult(Key key) {
+    return isResult(key) && configuration.members().stream().noneMatch(one -> isResultOf(one, key));
   }
 
   /// Returns the reason why a member may not run a program, or empty if it may.
@@ -64,7 +102,7 @@ public final class WriteRights {
     if (caller.isEmpty()) {
       return invalid("only the voting members of a federation may run programs");
     }
-    Optional<AbortReason> refusal = outside(caller.get().writable(), caller.get().name(), call);
+    Optional<AbortReason> refusal = firstRefusal(call, key -> refusalOfKey(caller.get(), key));
     for (Agreed agreed : procedures.getOrDefault(call.program().steps(), List.of())) {
       if (refusal.isPresent()) {
         refusal = refusalOfCall(agreed, caller.get(), call);
@@ -73,10 +111,20 @@ public final class WriteRights {
     return refusal;
   }
 
-  private static Optional<AbortReason> refusalOfCall(
-      Agreed agreed, Member caller, ProgramCall call) {
+  private Optional<AbortReason> refusalOfCall(Agreed agreed, Member caller, ProgramCall call) {
+    Map<String, Value> arguments = new TreeMap<>(call.arguments());
+    if (agreed.isRecorded) {
+      // The caller chooses what is stored under this key, so the procedure's rights must not apply.
+      Key resultKey =
+          Key.wrap(arguments.getOrDefault(RecordedCalls.KEY, Value.EMPTY).unsafeBytes());
+      if (!isResultOf(caller, resultKey)) {
+        return invalid("a call must store its result among those of its own member");
+      }
+      arguments.remove(RecordedCalls.KEY);
+      arguments.remove(RecordedCalls.CONTENT);
+    }
     try {
-      agreed.procedure.check(call.arguments());
+      agreed.procedure.check(arguments);
     } catch (IllegalArgumentException mismatch) {
       return invalid(String.valueOf(mismatch.getMessage()));
     }
@@ -86,17 +134,27 @@ public final class WriteRights {
           "the argument caller of %s must be the calling member's name: pass '%s'"
               .formatted(agreed.procedure.name(), caller.name()));
     }
-    return outside(agreed.writable, "the procedure " + agreed.procedure.name(), call);
+    return firstRefusal(
+        call,
+        key ->
+            agreed.isRecorded && isResultOf(caller, key)
+                ? Optional.empty()
+                : outside(agreed.writable, "the procedure " + agreed.procedure.name(), key));
   }
 
-  private static Optional<AbortReason> outside(
-      List<Key> prefixes, String writer, ProgramCall call) {
-    return call.footprint().writes().stream()
-        .flatMap(key -> outside(prefixes, writer, key).stream())
-        .findFirst();
+  private static Optional<AbortReason> firstRefusal(
+      ProgramCall call, Function<Key, Optional<AbortReason>> check) {
+    return call.footprint().writes().stream().map(check).flatMap(Optional::stream).findFirst();
   }
 
-  private static Optional<AbortReason> outside(List<Key> prefixes, String writer, Key key) {
+  private Optional<AbortReason> outside(List<Key> prefixes, String writer, Key key) {
+    if (isResult(key)) {
+      return Optional.of(
+          AbortReason.at(
+              AbortReason.Kind.INVALID,
+              key,
+              writer + " may not write this key: it is reserved for a member's request ids"));
+    }
     for (Key prefix : prefixes) {
       if (key.startsWith(prefix)) {
         return Optional.empty();

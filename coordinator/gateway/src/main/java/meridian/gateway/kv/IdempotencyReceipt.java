@@ -23,6 +23,7 @@ import meridian.client.Transaction;
 import meridian.client.UnknownOutcomeException;
 import meridian.model.ClusterEpoch;
 import meridian.model.Key;
+import meridian.model.RequestResults;
 import meridian.model.Timestamp;
 import meridian.model.UserSpace;
 import meridian.model.Value;
@@ -41,12 +42,15 @@ import meridian.txn.Entry;
 /// message.
 ///
 /// @param firstEpoch present if an earlier copy of the request may have committed
-record IdempotencyReceipt(Key key, ByteString requestHash, Optional<ClusterEpoch> firstEpoch) {
+/// @param isFederated whether the cluster is a federation, whose servers delete old receipts
+///   because keys cannot expire (rule U9)
+record IdempotencyReceipt(
+    Key key, ByteString requestHash, Optional<ClusterEpoch> firstEpoch, boolean isFederated) {
   /// The version in a stored response whose program may have shared its commit with later ones
   /// (rule Q17).
   private static final long SHARED_COMMIT = -1;
 
-  private static final Duration LIFETIME = Duration.ofHours(1);
+  private static final Duration LIFETIME = Duration.ofMillis(RequestResults.LIFETIME_MILLIS);
   private static final ByteString SUCCEEDED = ByteString.copyFromUtf8("s");
   private static final ByteString FAILED = ByteString.copyFromUtf8("f");
 
@@ -59,7 +63,7 @@ record IdempotencyReceipt(Key key, ByteString requestHash, Optional<ClusterEpoch
   private record Stored(ByteString result, Optional<Timestamp> earlier) {}
 
   /// The receipt of a request that has an id.
-  static Optional<IdempotencyReceipt> of(String user, Message request) {
+  static Optional<IdempotencyReceipt> of(Database db, String user, Message request) {
     Optional<ClusterEpoch> firstEpoch =
         MessageFields.text(request, "first_epoch").map(EpochToken::parse);
     Optional<String> requestId = MessageFields.text(request, "request_id");
@@ -67,12 +71,18 @@ record IdempotencyReceipt(Key key, ByteString requestHash, Optional<ClusterEpoch
       throw CallFailure.invalid(
           "firstEpoch needs a requestId: without one, a write is not safe to repeat");
     }
-    return requestId.map(
-        id ->
-            new IdempotencyReceipt(
-                UserSpace.RECEIPTS.key(user, MessageFields.id("requestId", id)),
-                hash(request),
-                firstEpoch));
+    return requestId
+        .map(id -> MessageFields.id("requestId", id))
+        .map(
+            id -> {
+              int organization = db.stateless().organization();
+              boolean isFederated = organization != 0;
+              Key key =
+                  isFederated
+                      ? RequestResults.key(organization, user, id)
+                      : UserSpace.RECEIPTS.key(user, id);
+              return new IdempotencyReceipt(key, hash(request), firstEpoch, isFederated);
+            });
   }
 
   private static ByteString hash(Message request) {
@@ -97,6 +107,15 @@ record IdempotencyReceipt(Key key, ByteString requestHash, Optional<ClusterEpoch
   ///
   /// @param type the default instance of the response
   WriteCallResult execute(Database db, Message type, Function<Transaction, Message> work) {
+    return execute(db, type, work, _ -> type);
+  }
+
+  /// @param rest reads the fields of an earlier response that are stored outside its receipt
+  WriteCallResult execute(
+      Database db,
+      Message type,
+      Function<Transaction, Message> work,
+      Function<Transaction, Message> rest) {
     Result<Stored> result;
     try {
       result =
@@ -104,7 +123,9 @@ record IdempotencyReceipt(Key key, ByteString requestHash, Optional<ClusterEpoch
               tx -> {
                 Optional<Entry> receipt = tx.getEntry(key);
                 firstEpoch.ifPresent(first -> requireEpoch(db, first));
-                return receipt.map(this::read).orElseGet(() -> write(tx, work));
+                return receipt
+                    .map(found -> read(found, rest.apply(tx)))
+                    .orElseGet(() -> write(tx, work));
               });
     } catch (UnknownOutcomeException unknown) {
       throw unknownOutcome();
@@ -121,7 +142,7 @@ record IdempotencyReceipt(Key key, ByteString requestHash, Optional<ClusterEpoch
 
   /// Refuses a repeat if a recovery may have separated the receipt from its writes (rule N32). This
   /// must follow the read of the receipt: a later rebuild then invalidates that read (rule N14).
-  private static void requireEpoch(Database db, ClusterEpoch first) {
+  static void requireEpoch(Database db, ClusterEpoch first) {
     ClusterEpoch current = db.epoch();
     if (current.mayHaveLostCommitsOf(first)) {
       throw CallFailure.epochEnded(EpochToken.format(current));
@@ -130,10 +151,21 @@ record IdempotencyReceipt(Key key, ByteString requestHash, Optional<ClusterEpoch
 
   /// Like [#tryProgram], for steps that return nothing.
   Optional<WriteCallResult> tryUpdate(Database db, List<Step> work, Message type) {
-    Message stored =
-        type.toBuilder().setField(MessageFields.field(type, "version"), SHARED_COMMIT).build();
-    return tryProgram(db, work, Syntax.value(Value.wrap(stored.toByteArray())))
+
+    return tryProgram(db, work, Syntax.value(Value.wrap(ofSharedCommit(type).toByteArray())))
         .map(result -> new WriteCallResult(type, result));
+  }
+
+  /// Returns the receipt of a successful program, without the values that it returns.
+  Value ofProgram(Message type) {
+    return Value.wrap(requestHash.concat(SUCCEEDED).concat(ofSharedCommit(type)).toByteArray());
+  }
+
+  private static ByteString ofSharedCommit(Message type) {
+    return type.toBuilder()
+        .setField(MessageFields.field(type, "version"), SHARED_COMMIT)
+        .build()
+        .toByteString();
   }
 
   /// Runs `work` as a program on the servers and stores its response, unless the request has been
@@ -152,7 +184,9 @@ record IdempotencyReceipt(Key key, ByteString requestHash, Optional<ClusterEpoch
         Syntax.put(
             key,
             Syntax.value(Value.wrap(requestHash.concat(SUCCEEDED).toByteArray())).join(response)));
-    steps.add(Syntax.expire(key, LIFETIME));
+    if (!isFederated) {
+      steps.add(Syntax.expire(key, LIFETIME));
+    }
     try {
       return Optional.of(db.execute(new Program(Program.VERSION, steps), Map.of()));
     } catch (UnknownOutcomeException unknown) {
@@ -165,20 +199,22 @@ record IdempotencyReceipt(Key key, ByteString requestHash, Optional<ClusterEpoch
   /// Returns the failure for an unknown outcome. It omits the outcome token, with which a caller
   /// could ask whether the transaction committed. The answer would mislead: if a precondition
   /// fails, the transaction still commits, in order to store that failure in the receipt.
-  private static CallFailure unknownOutcome() {
+  static CallFailure unknownOutcome() {
     return new CallFailure(
             FailureReason.OUTCOME_UNKNOWN,
             "the request may or may not have taken effect: send it again with the same requestId, and with firstEpoch set to the epoch of a response from before the first attempt")
         .resendable();
   }
 
-  private Stored read(Entry receipt) {
+  private Stored read(Entry receipt, Message rest) {
     ByteString value = ByteString.copyFrom(receipt.value().unsafeBytes());
     if (!value.startsWith(requestHash)) {
       throw CallFailure.invalid(
           "this requestId was used for a different request within the last hour: use a new one");
     }
-    return new Stored(value.substring(SequenceHasher.BYTES), receipt.version());
+    // Concatenation merges protobuf messages.
+    return new Stored(
+        value.substring(SequenceHasher.BYTES).concat(rest.toByteString()), receipt.version());
   }
 
   private Stored write(Transaction tx, Function<Transaction, Message> work) {
@@ -190,7 +226,12 @@ record IdempotencyReceipt(Key key, ByteString requestHash, Optional<ClusterEpoch
       tx.undoTo(start);
       result = FAILED.concat(CallFailure.of(failure, false).toMessage().toByteString());
     }
-    tx.put(key, Value.wrap(requestHash.concat(result).toByteArray()), LIFETIME);
+    Value value = Value.wrap(requestHash.concat(result).toByteArray());
+    if (isFederated) {
+      tx.put(key, value);
+    } else {
+      tx.put(key, value, LIFETIME);
+    }
     return new Stored(result, Optional.empty());
   }
 

@@ -60,7 +60,7 @@ record WriteCallHandler(Database db, String user) {
           commit.applyTo(tx);
           return response;
         };
-    return IdempotencyReceipt.of(user, request)
+    return IdempotencyReceipt.of(db, user, request)
         .map(
             receipt ->
                 commit
@@ -85,7 +85,7 @@ record WriteCallHandler(Database db, String user) {
 
   Message add(AddRequest request) {
     Mutation.Add add = Mutation.add(request);
-    return IdempotencyReceipt.of(user, request)
+    return IdempotencyReceipt.of(db, user, request)
         .map(receipt -> new IdempotentAdd(db, add, receipt).execute())
         .orElseGet(() -> execute(ProgramCall.of(add.program(), Map.of()), IdempotentAdd::response))
         .complete(db);
@@ -138,15 +138,8 @@ record WriteCallHandler(Database db, String user) {
   ///   may have been removed
   private Message execute(
       Message request, Supplier<ProgramCall> source, Function<Returned, Message> respond) {
-    return IdempotencyReceipt.of(user, request)
-        .map(
-            receipt ->
-                receipt.execute(
-                    db,
-                    ProgramResponse.getDefaultInstance(),
-                    tx ->
-                        respond.apply(
-                            LocalPrograms.run(tx, source.get(), Mutation::checkWritable))))
+    return IdempotencyReceipt.of(db, user, request)
+        .map(receipt -> new IdempotentProgram(db, receipt, source, respond).execute())
         .orElseGet(() -> execute(source.get(), respond))
         .complete(db);
   }

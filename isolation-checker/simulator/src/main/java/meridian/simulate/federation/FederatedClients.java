@@ -1,25 +1,20 @@
 package meridian.simulate.federation;
 
-import meridian.model.ShardMap;
-
-import meridian.simulate.workload.SimWatcher;
-
-import meridian.simulate.oracle.WatchOracle;
-
-import meridian.federation.proxy.RequestProxy;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import meridian.federation.membership.Member;
 import meridian.federation.membership.Server;
+import meridian.federation.proxy.RequestProxy;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.Loops;
 import meridian.model.NodeId;
+import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.node.Input;
@@ -33,8 +28,10 @@ import meridian.simulate.kernel.SeededRandom;
 import meridian.simulate.kernel.SimClock;
 import meridian.simulate.kernel.SimDisk;
 import meridian.simulate.kernel.World;
+import meridian.simulate.oracle.WatchOracle;
 import meridian.simulate.workload.RecordingTransaction;
 import meridian.simulate.workload.SimClient;
+import meridian.simulate.workload.SimWatcher;
 import meridian.simulate.workload.Workload;
 import meridian.txn.Session;
 import meridian.txn.SessionConfig;
@@ -45,7 +42,9 @@ final class FederatedClients implements Observer {
   private static final long LIVES_MAX = 1_000_000;
 
   private final World world;
-  private final FederatedPlan plan; private final WatchOracle watches; private final Workload workload;
+  private final FederatedPlan plan;
+  private final WatchOracle watches;
+  private final Workload workload;
   private final Workload register = new HotRegisterWorkload();
   private final SimClient.SharedContext context;
   private final List<NodeId> ids = new ArrayList<>();
@@ -56,7 +55,13 @@ final class FederatedClients implements Observer {
 
   private boolean runsWorkload = true;
 
-  FederatedClients(FederatedCluster cluster, Workload workload, WatchOracle watches, SimClient.SharedContext context) { this.plan = cluster.plan(); this.watches = watches;
+  FederatedClients(
+      FederatedCluster cluster,
+      Workload workload,
+      WatchOracle watches,
+      SimClient.SharedContext context) {
+    this.plan = cluster.plan();
+    this.watches = watches;
     this.world = cluster.world();
     this.workload = workload;
     this.context = context;
@@ -86,15 +91,22 @@ final class FederatedClients implements Observer {
             session,
             name,
             servers,
-            new Mix(boot.id(), new PaymentWorkload(member.name())),
+            new Mix(
+                boot.id(),
+                new PaymentWorkload(
+                    member.name(),
+                    plan.first().storesRequestResults()
+                        ? OptionalInt.of(member.organization())
+                        : OptionalInt.empty())),
             context,
             boot.chance().split("client"),
             boot.id().equals(ids.getFirst()));
     SeededRandom watching = boot.chance().split("watcher");
-if (watching.flip()) {
-ShardMap map = RequestProxy.layout(plan.first(), member).map();
-client.add(new SimWatcher(session, watches, () -> map, world.tally(), watching)); }
-running.put(boot.id(), client);
+    if (watching.flip()) {
+      ShardMap map = RequestProxy.layout(plan.first(), member).map();
+      client.add(new SimWatcher(session, watches, () -> map, world.tally(), watching));
+    }
+    running.put(boot.id(), client);
     return client;
   }
 

@@ -106,7 +106,10 @@ final class FederatedFaults {
     schedule(25, 2, endMicros, this::flushAndCorrupt);
     schedule(plan.toleratesLoss() ? 50 : 0, 2, endMicros, this::transferState);
     schedule(
-        15, 4, endMicros, () -> cluster.skipTime(chance.pick(List.of(100, 599, 700)) * SECONDS));
+        15,
+        4,
+        endMicros,
+        () -> cluster.skipTime(chance.pick(List.of(100, 599, 700, 3_700)) * SECONDS));
   }
 
   private void schedule(int percentOfRuns, int timesMax, long endMicros, Runnable fault) {

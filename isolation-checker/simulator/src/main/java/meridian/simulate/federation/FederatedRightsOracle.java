@@ -8,11 +8,13 @@ import meridian.federation.membership.Member;
 import meridian.model.BatchedProgram;
 import meridian.model.Invariant;
 import meridian.model.Key;
+import meridian.model.RequestResults;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.program.ProgramCall;
+import meridian.program.RecordedCalls;
 import meridian.simulate.federation.byzantine.SharedKeys;
 import meridian.wire.BadMessage;
 import meridian.wire.ProgramCodec;
@@ -28,7 +30,9 @@ record FederatedRightsOracle(FederatedCluster cluster) {
     if (signed.request() instanceof Request.Vote(TxnPart part)) {
       for (Write write : part.writes()) {
         Invariant.check(
-            write instanceof Write.Computed || mayWrite(member, write.key()),
+            write instanceof Write.Computed
+                || mayWrite(member, write.key())
+                || (write instanceof Write.Delete && isAbandonedResult(configuration, write.key())),
             "rights: %s writes %s",
             member.name(),
             write.key());
@@ -41,7 +45,8 @@ record FederatedRightsOracle(FederatedCluster cluster) {
     checkId(member, program.txn());
     ProgramCall call = decode(program);
     boolean isAgreed =
-        call.program().steps().equals(SharedKeys.PAY_PROGRAM.steps())
+        (call.program().steps().equals(SharedKeys.PAY_PROGRAM.steps())
+                || call.program().steps().equals(RecordedCalls.steps(SharedKeys.PAY_PROGRAM)))
             && Value.utf8(member.name())
                 .equals(call.arguments().getOrDefault("caller", Value.EMPTY));
     if (isAgreed) {
@@ -65,7 +70,13 @@ record FederatedRightsOracle(FederatedCluster cluster) {
   }
 
   private static boolean mayWrite(Member member, Key key) {
-    return member.writable().stream().anyMatch(key::startsWith);
+    return member.writable().stream().anyMatch(key::startsWith)
+        || RequestResults.of(member.organization()).contains(key);
+  }
+
+  private static boolean isAbandonedResult(Configuration configuration, Key key) {
+    return RequestResults.ALL.contains(key)
+        && configuration.members().stream().noneMatch(member -> mayWrite(member, key));
   }
 
   private static ProgramCall decode(BatchedProgram program) {

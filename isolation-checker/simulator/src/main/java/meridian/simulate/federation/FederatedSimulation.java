@@ -1,5 +1,7 @@
 package meridian.simulate.federation;
 
+import java.util.OptionalInt;
+
 import meridian.simulate.oracle.WatchOracle;
 
 import java.util.List;
@@ -116,7 +118,7 @@ public final class FederatedSimulation {
     }
     await(clients::waiting);
     await(outcomes.heldLocks());
-    phases.finish(List.of(workload, new PaymentWorkload("auditor")));
+    phases.finish(List.of(workload, new PaymentWorkload("auditor", OptionalInt.empty())));
     await(
         () -> unless(phases.phase() == WorkloadPhases.Phase.OVER, "the last reads do not commit"));
     // The final checks need a moment without locks.
@@ -194,7 +196,7 @@ public final class FederatedSimulation {
   }
 
   private void check() {
-    outcomes.check();
+    outcomes.check(); new FederatedResultOracle(cluster, versions).check();
     votes.checkStoredEvidence();
     for (FederatedMachine site : cluster.honest()) {
       site.replicas()

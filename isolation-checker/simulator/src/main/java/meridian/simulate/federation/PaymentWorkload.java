@@ -3,11 +3,15 @@ package meridian.simulate.federation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import meridian.model.Invariant;
+import meridian.model.Key;
+import meridian.model.RequestResults;
 import meridian.model.Value;
 import meridian.program.Program;
 import meridian.program.ProgramCall;
 import meridian.program.ProgramEnd;
+import meridian.program.RecordedCalls;
 import meridian.simulate.federation.byzantine.SharedKeys;
 import meridian.simulate.kernel.SeededRandom;
 import meridian.simulate.oracle.ClientHistory;
@@ -16,7 +20,9 @@ import meridian.simulate.workload.Workload;
 
 /// A workload that makes payments with the procedure [SharedKeys#PAY], and audits the account
 /// balances. Byzantine members use the same accounts.
-record PaymentWorkload(String caller) implements Workload {
+///
+/// @param organization present if some payments have request ids
+record PaymentWorkload(String caller, OptionalInt organization) implements Workload {
   @Override
   public String name() {
     return "payments";
@@ -33,6 +39,11 @@ record PaymentWorkload(String caller) implements Workload {
             chance.pick(SharedKeys.ACCOUNTS),
             chance.pick(SharedKeys.ACCOUNTS),
             chance.between(1, 99));
+    if (organization.isPresent() && chance.flip()) {
+      Key result =
+          RequestResults.key(organization.getAsInt(), "", Long.toString(chance.nextLong()));
+      call = RecordedCalls.of(call, result, Value.EMPTY);
+    }
     return new Payment(call.program(), call.arguments());
   }
 

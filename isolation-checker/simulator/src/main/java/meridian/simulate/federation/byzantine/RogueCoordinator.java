@@ -19,10 +19,12 @@ import meridian.model.KeyRange;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.Observed;
+import meridian.model.RequestResults;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
+import meridian.model.Value;
 import meridian.model.Write;
 import meridian.program.ProgramCall;
 import meridian.simulate.kernel.SeededRandom;
@@ -38,6 +40,7 @@ final class RogueCoordinator implements Attack {
     HALF_PAYMENT,
     FALSE_CALLER,
     THEFT,
+    FOREIGN_RESULT,
     CANCELLATION,
     CONFLICTS,
     REUSED_PROGRAM,
@@ -113,6 +116,13 @@ final class RogueCoordinator implements Attack {
                   List.of(first),
                   List.of(),
                   new Write.Add(SharedKeys.ACCOUNTS.getFirst(), 1)));
+      case FOREIGN_RESULT -> {
+        Key key =
+            RequestResults.key(
+                chance.pick(attacker.node().configuration().members()).organization(), "", "1");
+        Write write = chance.flip() ? new Write.Delete(key) : new Write.Put(key, Value.EMPTY);
+        yield List.of(part(txn, last, List.of(last), List.of(), write));
+      }
       case CANCELLATION -> {
         attacker.broadcast(
             attacker.submission(

@@ -1,0 +1,100 @@
+package meridian.gateway.kv;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import dev.meridian.v1.ProgramResponse;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import meridian.client.Database;
+import meridian.client.LocalPrograms;
+import meridian.client.PermanentException;
+import meridian.client.Result;
+import meridian.client.Returned;
+import meridian.client.Transaction;
+import meridian.client.UnknownOutcomeException;
+import meridian.model.ErrorReason;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Value;
+import meridian.program.ProgramCall;
+import meridian.program.RecordedCalls;
+import meridian.txn.Entry;
+
+/// The calls Run and Call with a request id. They normally run as a transaction in the gateway. A
+/// federation's procedure has its own rights only if the servers run it, so there the program
+/// itself writes the [IdempotencyReceipt] (rule U8).
+record IdempotentProgram(
+    Database db,
+    IdempotencyReceipt receipt,
+    Supplier<ProgramCall> source,
+    Function<Returned, Message> respond) {
+  private static final Message TYPE = ProgramResponse.getDefaultInstance();
+
+  WriteCallResult execute() {
+    if (!receipt.isFederated()) {
+      return receipt.execute(db, TYPE, tx -> runIn(tx, source.get()));
+    }
+    ProgramCall call;
+    try {
+      call = source.get();
+      call.footprint().writes().forEach(Mutation::checkWritable);
+    } catch (CallFailure | PermanentException refused) {
+      return replayOrFail(refused);
+    }
+    if (call.mayStray()) {
+      // Only a transaction can refuse reserved keys that are computed from stored values.
+      try {
+        return transact(tx -> runIn(tx, call));
+      } catch (PermanentException refused) {
+        if (refused.errorReason() != ErrorReason.PERMISSION_DENIED) {
+          throw refused;
+        }
+      }
+    }
+    return runOnServers(RecordedCalls.of(call, receipt.key(), receipt.ofProgram(TYPE)));
+  }
+
+  private Message runIn(Transaction tx, ProgramCall call) {
+    return respond.apply(LocalPrograms.run(tx, call, Mutation::checkWritable));
+  }
+
+  private WriteCallResult runOnServers(ProgramCall recorded) {
+    // A federation has no rebuilds, so this check need not follow the read of the receipt.
+    receipt.firstEpoch().ifPresent(first -> IdempotencyReceipt.requireEpoch(db, first));
+    try {
+      Result<Returned> result = db.execute(recorded.program(), recorded.arguments());
+      return new WriteCallResult(respond.apply(result.value()), result);
+    } catch (UnknownOutcomeException unknown) {
+      throw IdempotencyReceipt.unknownOutcome();
+    } catch (PermanentException noEffect) {
+      return replayOrFail(noEffect);
+    }
+  }
+
+  /// Returns the result of another copy of the request, if there is one. Otherwise the failure
+  /// becomes the result, so that a delayed copy cannot succeed after the program has given up.
+  private WriteCallResult replayOrFail(RuntimeException failure) {
+    return transact(
+        _ -> {
+          throw failure;
+        });
+  }
+
+  private WriteCallResult transact(Function<Transaction, Message> work) {
+    return receipt.execute(db, TYPE, work, this::storedValues);
+  }
+
+  private Message storedValues(Transaction tx) {
+    Key prefix = RecordedCalls.valuePrefix(receipt.key());
+    SequencedMap<String, Value> values = new LinkedHashMap<>();
+    for (Entry row : tx.scan(KeyRange.prefix(prefix)).list()) {
+
+      values.put(
+          ByteString.copyFrom(row.key().unsafeBytes()).substring(prefix.size()).toStringUtf8(),
+          row.value());
+    }
+    return respond.apply(new Returned(values, 0));
+  }
+}
