@@ -544,6 +544,15 @@ public final class Routes {
           Request.None.class,
           ResponseFormat.BASE64,
           "The configurations after the first with their certificates, in Base64");
+  public static final Route<FederationRequest.Blocks, byte[]> FEDERATION_BLOCKS =
+      add(
+          "GET",
+          "/federation/blocks",
+          RouteAccess.PEER_READER,
+          READ_ONLY,
+          FederationRequest.Blocks.class,
+          ResponseFormat.BINARY,
+          "Certified blocks, for learners; empty if the server has none from that height");
   public static final Route<FederationRequest.Depose, String> FEDERATION_DEPOSE =
       add(
           "POST",

@@ -114,8 +114,7 @@ public final class FederationSection {
             .flatMap(one -> member(one, rights(one)).stream())
             .toList();
     if (!section.subsections("learners").isEmpty()) {
-      section.addError(
-          "learners", "learners are not supported in a federation: use `meridian ledger export`");
+      section.addError("learners", "learners need no entry: run `meridian learner --cluster FILE`");
     }
     List<Procedure> procedures =
         section.subsections("procedures").stream().flatMap(one -> procedure(one).stream()).toList();

@@ -131,7 +131,7 @@ class FederationSectionTest {
           """
       .*org4.*       | ''                          | 4 to 16 members
       member: org4   | member: org5                | is not a member
-      archive: whole | learners: [{name: x}]       | learners are not supported
+      archive: whole | learners: [{name: x}]       | learners need no entry
       127.0.0.1      | a.example                   | has no authority
       7102           | 9101                        | must be valid, and unique
       ed25519:       | rsa:                        | 64 hexadecimal digits

@@ -6,14 +6,8 @@ import meridian.ledger.dispersal.ShareRequest;
 
 /// A learner's network and log. Each request gets exactly one callback after the call has returned.
 /// The answer is empty after a failure or a timeout.
-public interface LearnerHost {
+public interface LearnerHost extends LearnerLog {
   void requestOffer(String address, Consumer<Optional<byte[]>> callback);
 
   void requestShare(String address, ShareRequest request, Consumer<Optional<byte[]>> callback);
-
-  /// Reports a server that has sent data that no correct server sends.
-  void faulty(String server, String evidence);
-
-  /// Reports a problem that may stall the learner. Called repeatedly while the problem lasts.
-  void warn(String subject, String problem);
 }

@@ -29,11 +29,11 @@ public final class LearnerReads {
   /// A client's request to retain a snapshot.
   private record Claim(Timestamp at, long expiresMicros) {}
 
-  private final LearnerState state;
+  private final LearnerCopy copy;
   private final SortedMap<NodeId, Claim> claims = new TreeMap<>();
 
-  public LearnerReads(LearnerState state) {
-    this.state = state;
+  public LearnerReads(LearnerCopy copy) {
+    this.copy = copy;
   }
 
   public Optional<ClientMessage.Reply> answer(
@@ -75,12 +75,12 @@ public final class LearnerReads {
   /// Retains the snapshots that clients still claim. Call it periodically.
   public void tick(Now now) {
     Timestamp limit =
-        state.snapshot().orElse(Timestamp.ZERO).minusMillis(Limits.SNAPSHOT_KEPT_MILLIS_MAX);
+        copy.snapshot().orElse(Timestamp.ZERO).minusMillis(Limits.SNAPSHOT_KEPT_MILLIS_MAX);
     claims
         .values()
         .removeIf(
             claim -> claim.expiresMicros() < now.monotonicMicros() || claim.at().isBefore(limit));
-    state.retainFrom(claims.values().stream().map(Claim::at).reduce(Timestamp.MAX, Timestamp::min));
+    copy.retainFrom(claims.values().stream().map(Claim::at).reduce(Timestamp.MAX, Timestamp::min));
   }
 
   private Optional<Complaint> complaintAbout(ClientMessage.Read read, Timestamp clock) {
@@ -90,13 +90,13 @@ public final class LearnerReads {
           Complaint.invalid(
               "a learner cannot serve current data: remove it from the address list or, for stale reads, make it the only address of an up-to-date client"));
     }
-    if (state.view().isEmpty()) {
+    if (copy.view().isEmpty()) {
       return Optional.of(
           new Complaint(
               ErrorReason.UNAVAILABLE,
               "the learner has no complete snapshot yet: wait, or check its log"));
     }
-    ReadView view = state.view().get();
+    ReadView view = copy.view().get();
     if (read.at().isAfter(view.newest())) {
       return Optional.of(
           new Complaint(
@@ -104,7 +104,7 @@ public final class LearnerReads {
               "the learner is %d ms behind and has not reached %s: wait, or read an older snapshot"
                   .formatted(clock.millis() - view.newest().millis(), read.at())));
     }
-    Timestamp oldest = Timestamp.max(view.oldest(), state.store().horizon());
+    Timestamp oldest = Timestamp.max(view.oldest(), copy.store().horizon());
     if (!wantsNewest && read.at().isBefore(oldest)) {
       return Optional.of(
           new Complaint(
@@ -130,7 +130,7 @@ public final class LearnerReads {
 
   /// Reads one page of each range until the answer is full. The client asks for the rest.
   private ClientMessage.Reply read(ClientMessage.Read read, Timestamp clock) {
-    ReadView view = state.view().orElseThrow();
+    ReadView view = copy.view().orElseThrow();
     Timestamp at = read.mode() == Reading.Mode.NOW ? view.newest() : read.at();
     List<ClientMessage.RangeResult> results = new ArrayList<>();
     long bytes = 0;
@@ -145,7 +145,7 @@ public final class LearnerReads {
       int limit =
           range.limit() == 0 ? Limits.PAGE_ROWS_MAX : Math.min(range.limit(), Limits.PAGE_ROWS_MAX);
       LearnerStore.Slice slice =
-          state.store().firstRows(piece.shard(), part, range.reverse(), at, limit);
+          copy.store().firstRows(piece.shard(), part, range.reverse(), at, limit);
       KeyRange covered =
           slice
               .last()

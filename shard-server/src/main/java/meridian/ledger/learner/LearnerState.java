@@ -19,9 +19,7 @@ import meridian.model.Invariant;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
-import meridian.model.Value;
 import meridian.model.Write;
-import meridian.state.ShardState;
 import meridian.storage.StateStore;
 
 /// Applies certified blocks to a learner's durable copy.
@@ -36,25 +34,18 @@ public final class LearnerState {
   private static final String ORIGIN = "origin";
 
   private final LearnerStore store;
-  private final long retentionMillis;
+  private final LearnerCopy copy;
   private final SortedMap<ShardId, ShardProgress> shards = new TreeMap<>();
-  private Optional<ReadView> view;
-  private Timestamp oldestInUse = Timestamp.MAX;
 
-  /// Loads a learner's state from its store.
-  ///
-  /// @param retentionMillis how far before the newest snapshot clients can read
-  /// @param admitReads a callback that runs often during a long change; it may answer reads, but
-  ///   must not apply blocks
+  /// Loads a learner's state from its store. The parameters are those of [LearnerCopy].
   public LearnerState(StateStore disk, long retentionMillis, Runnable admitReads) {
-    this.store = new LearnerStore(disk, admitReads);
-    this.retentionMillis = retentionMillis;
+    this.copy = new LearnerCopy(disk, retentionMillis, admitReads);
+    this.store = copy.store();
     for (byte[] bytes : store.metadata(PROGRESS)) {
       ShardProgress progress = Decoder.decode(bytes, ShardProgress::read);
       shards.put(progress.shard(), progress);
     }
-    view =
-        ReadView.of(shards.values()).filter(stored -> !stored.newest().isBefore(store.horizon()));
+    ReadView.of(shards.values()).ifPresent(copy::publish);
   }
 
   /// Whether the first trusted heads have been pinned.
@@ -81,23 +72,15 @@ public final class LearnerState {
 
   /// The newest timestamp at which all keys can be read.
   public Optional<Timestamp> snapshot() {
-    return view.map(ReadView::newest);
+    return copy.snapshot();
   }
 
-  Optional<ReadView> view() {
-    return view;
-  }
-
-  LearnerStore store() {
-    return store;
+  public LearnerCopy copy() {
+    return copy;
   }
 
   SortedMap<ShardId, ShardProgress> shards() {
     return Collections.unmodifiableSortedMap(shards);
-  }
-
-  void retainFrom(Timestamp ts) {
-    oldestInUse = ts;
   }
 
   Heads pinned() {
@@ -130,9 +113,7 @@ public final class LearnerState {
     }
     record(progress);
     store.flush();
-    ReadView.of(shards.values())
-        .filter(next -> !next.newest().isBefore(snapshot().orElse(store.horizon())))
-        .ifPresent(this::publish);
+    ReadView.of(shards.values()).ifPresent(copy::publish);
   }
 
   private ShardProgress apply(ChainRecord record, ShardProgress progress) {
@@ -140,12 +121,7 @@ public final class LearnerState {
     Timestamp afterAllViews = progress.position().closed().next();
     switch (record) {
       case ChainRecord.Written r -> store.put(shard, r.key(), r.ts(), Rank.WRITE, r.value());
-      case ChainRecord.Added r -> {
-        Optional<Value> sum =
-            ShardState.result(
-                new Write.Add(r.key(), r.delta()), store.before(shard, r.key(), r.ts()));
-        store.put(shard, r.key(), r.ts(), Rank.WRITE, sum);
-      }
+      case ChainRecord.Added r -> copy.write(shard, new Write.Add(r.key(), r.delta()), r.ts());
       case ChainRecord.RangeDeleted r -> store.deleteRange(shard, r.range(), r.ts());
       case ChainRecord.Row r -> {
         // After a migration, the source deletes its copies with old timestamps. Give those
@@ -179,10 +155,5 @@ public final class LearnerState {
   private void record(ShardProgress progress) {
     shards.put(progress.shard(), progress);
     store.putMetadata(PROGRESS + progress.shard(), Encoder.encode(progress::write));
-  }
-
-  private void publish(ReadView next) {
-    view = Optional.of(next);
-    store.collectBefore(Timestamp.min(oldestInUse, next.newest().minusMillis(retentionMillis)));
   }
 }

@@ -114,7 +114,7 @@ final class LearnerStore {
         ts,
         rows -> {
           rows.forEach(row -> add(stored(shard, row.key()), deletion));
-          if (pendingBytes > PENDING_BYTES_MAX) {
+          if (needsFlush()) {
             flush();
           }
           admitReads.run();
@@ -166,6 +166,15 @@ final class LearnerStore {
     add(key, new Version(previous.next(), 0, Optional.of(Value.wrap(content))));
   }
 
+  /// Deletes a flushed metadata value, and returns whether it existed.
+  boolean deleteMetadata(String name) {
+    Key key = stored(ShardId.DIRECTORY, Key.utf8(name));
+    Optional<Version> last =
+        store.version(SPACE, key, Timestamp.MAX).filter(version -> version.value().isPresent());
+    last.ifPresent(version -> add(key, new Version(version.ts().next(), 0, Optional.empty())));
+    return last.isPresent();
+  }
+
   List<byte[]> metadata(String prefix) {
     List<byte[]> contents = new ArrayList<>();
     forEachPage(
@@ -174,6 +183,10 @@ final class LearnerStore {
         LATEST,
         rows -> rows.forEach(row -> contents.add(row.value().unsafeBytes())));
     return contents;
+  }
+
+  boolean needsFlush() {
+    return pendingBytes > PENDING_BYTES_MAX;
   }
 
   /// Makes all changes durable, atomically.

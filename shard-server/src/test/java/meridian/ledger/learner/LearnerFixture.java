@@ -118,7 +118,8 @@ final class LearnerFixture implements LearnerHost {
       var request =
           new ClientMessage.Read(
               1, List.of(new Reading.Range(rest.get(), 1, reverse)), mode, 1, at, allowsStale);
-      var reply = new LearnerReads(state).answer(NodeId.NONE, request, new Now(0, 0)).orElseThrow();
+      var reply =
+          new LearnerReads(state.copy()).answer(NodeId.NONE, request, new Now(0, 0)).orElseThrow();
       if (reply instanceof ClientMessage.Refused refused) {
         return refused.reason().name();
       }

@@ -132,7 +132,7 @@ class LearnerTest {
   @Test
   void oldVersionsAreCollectedUnlessAClientClaimsThem() {
     TestChain chain = fixture.chain(1, KeyRange.ALL);
-    var reads = new LearnerReads(fixture.state);
+    var reads = new LearnerReads(fixture.state.copy());
     reads.answer(NodeId.NONE, new ClientMessage.KeepSnapshot(1, ts(1)), new Now(0, 0));
     reads.tick(new Now(0, 0));
     chain.put("a", "1");
@@ -149,7 +149,12 @@ class LearnerTest {
     assertEquals("a=2", readAt(4_500));
     assertEquals(
         List.of(),
-        fixture.state.store().firstRows(new ShardId(1), KeyRange.ALL, false, ts(1), 1).rows());
+        fixture
+            .state
+            .copy()
+            .store()
+            .firstRows(new ShardId(1), KeyRange.ALL, false, ts(1), 1)
+            .rows());
   }
 
   @Test
@@ -253,6 +258,7 @@ class LearnerTest {
         () -> {
           if (!fixture
               .state
+              .copy()
               .store()
               .firstRows(new ShardId(1), HIGH, false, ts(2), 1)
               .rows()

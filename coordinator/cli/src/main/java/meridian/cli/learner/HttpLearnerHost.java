@@ -7,6 +7,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -15,20 +16,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import meridian.admin.FederationRequest;
 import meridian.admin.Routes;
 import meridian.admin.ShareQuery;
 import meridian.admin.client.AdminClient;
+import meridian.federation.archive.ChainPage;
+import meridian.federation.audit.ConfigurationHistory;
+import meridian.federation.learner.FederatedLearnerHost;
 import meridian.ledger.dispersal.HeadsAdvertisement;
 import meridian.ledger.dispersal.Share;
 import meridian.ledger.dispersal.ShareRequest;
 import meridian.ledger.learner.LearnerHost;
+import meridian.model.ShardId;
 import meridian.net.HostPort;
 import meridian.tls.Certificates;
 import meridian.tls.Credentials;
 
 /// Sends a learner's requests to the servers' admin API. The size and duration of each response are
 /// bounded. Confined to the thread of its executor.
-final class HttpLearnerHost implements LearnerHost, AutoCloseable {
+final class HttpLearnerHost implements LearnerHost, FederatedLearnerHost, AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
 
@@ -77,6 +83,34 @@ final class HttpLearnerHost implements LearnerHost, AutoCloseable {
   public void requestShare(
       String address, ShareRequest request, Consumer<Optional<byte[]>> callback) {
     get(address, Routes.LEDGER_SHARE.uri(ShareQuery.of(request)), Share.BYTES_MAX, callback);
+  }
+
+  @Override
+  public void requestConfigurations(String address, Consumer<Optional<byte[]>> callback) {
+    get(
+        address,
+        Routes.FEDERATION_LINEAGE.path(),
+        ConfigurationHistory.FILE_BYTES_MAX,
+        answer -> callback.accept(answer.flatMap(text -> decodeBase64(address, text))));
+  }
+
+  private Optional<byte[]> decodeBase64(String address, byte[] text) {
+    try {
+      return Optional.of(Base64.getMimeDecoder().decode(text));
+    } catch (IllegalArgumentException malformed) {
+      faulty(address, "sent malformed configurations");
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public void requestBlocks(
+      String address, ShardId shard, long from, Consumer<Optional<byte[]>> callback) {
+    get(
+        address,
+        Routes.FEDERATION_BLOCKS.uri(new FederationRequest.Blocks(shard.number(), from)),
+        ChainPage.BYTES_MAX,
+        callback);
   }
 
   @Override

@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import meridian.cli.ledger.FederationOption;
 import meridian.cli.ledger.TrustOptions;
 import meridian.client.Login;
 import meridian.exit.ExitCode;
+import meridian.ledger.audit.AuditException;
 import meridian.ledger.format.InvalidChain;
 import meridian.net.HostPort;
 import meridian.server.Logging;
@@ -30,7 +32,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "learner",
     description = {
-      "Keeps a verified, read-only copy of a cluster that has a ledger.",
+      "Keeps a verified, read-only copy of a federation, or of a cluster that has a ledger.",
       "",
       "A learner trusts no single replica, and serves snapshot reads and SQL queries to ordinary clients. It logs in with MERIDIAN_USER and MERIDIAN_PASSWORD, and requires the right to read all keys. SIGTERM stops it."
     },
@@ -42,17 +44,20 @@ import picocli.CommandLine.Spec;
       "65:the head file or the stored copy is damaged",
       "69:the port is in use",
       "73:the data directory cannot be created, is in use, or is not a learner's",
-      "74:a file cannot be read, or the disk is full or has failed"
+      "74:a file cannot be read, or the disk is full or has failed",
+      "78:the cluster file is invalid"
     },
     exitCodeOnInvalidInput = ExitCode.USAGE,
     footerHeading = "%nExamples:%n",
     footer = {
       "  meridian learner --connect db1:7101,db2:7101,db3:7101 --head first.head --data copy",
+      "  meridian learner --connect a.example:7101 --cluster first.yaml --tls acme/admin --data copy",
       "  meridian sql --connect localhost:7201"
     })
 public final class LearnerCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private TrustOptions trust;
+  @Mixin private FederationOption federation;
 
   @Option(
       names = "--connect",
@@ -60,7 +65,7 @@ public final class LearnerCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "HOST:PORT",
       description =
-          "Servers of the cluster. The learner finds the others through a majority of these.")
+          "Servers of the cluster. The learner finds the others through a majority of these. In a federation it uses only these.")
   private List<String> seeds = new ArrayList<>();
 
   @Option(
@@ -74,7 +79,7 @@ public final class LearnerCommand implements Callable<Integer> {
       names = "--head",
       paramLabel = "FILE",
       description =
-          "The head file to trust, from `ledger verify --save-head`. Required on the first start.")
+          "The head file to trust, from `ledger verify --save-head`. Required on the first start, except in a federation.")
   private Optional<Path> head = Optional.empty();
 
   @Option(
@@ -112,11 +117,18 @@ public final class LearnerCommand implements Callable<Integer> {
     Runtime.getRuntime().addShutdownHook(onSignal);
     try {
       Logging.toStandardError();
-      new LearnerProcess(config(), this::log).run();
+      var process = new LearnerProcess(config(), this::log);
+      if (federation.isPresent()) {
+        process.followFederation(federation.trusted());
+      } else {
+        process.followLedger();
+      }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (IllegalArgumentException invalid) {
       return fail(ExitCode.USAGE, invalid, "");
+    } catch (AuditException invalid) {
+      return fail(invalid.exitCode(), invalid, "");
     } catch (InvalidChain damaged) {
       return fail(ExitCode.DATA, damaged, "");
     } catch (CorruptRecord damaged) {

@@ -3,6 +3,7 @@ package meridian.cli.learner;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -11,9 +12,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import meridian.cli.ledger.TrustOptions;
+import meridian.federation.audit.CertifiedHeads;
+import meridian.federation.audit.ConfigurationHistory;
+import meridian.federation.learner.FederatedLearner;
+import meridian.federation.learner.LearnedChains;
+import meridian.ledger.audit.AuditFiles;
 import meridian.ledger.format.Heads;
 import meridian.ledger.learner.Learner;
+import meridian.ledger.learner.LearnerCopy;
 import meridian.ledger.learner.LearnerReads;
 import meridian.ledger.learner.LearnerState;
 import meridian.model.NodeId;
@@ -52,7 +61,7 @@ final class LearnerProcess {
   }
 
   /// Runs until it fails or is interrupted.
-  void run() throws IOException, InterruptedException {
+  void followLedger() throws IOException, InterruptedException {
     Heads trusted = TrustOptions.read(config.head());
     if (DataDirectory.isUnused(config.data())) {
       requireHead();
@@ -68,8 +77,38 @@ final class LearnerProcess {
             config.data()
                 + " was started with another head: omit --head, or use a new data directory");
       }
-      serve(state);
+      serve(
+          state.copy(),
+          state::appliedBlocks,
+          host -> new Learner(state, addresses(), config.acceptedSigners(), host)::poll);
     }
+  }
+
+  /// Runs until it fails or is interrupted.
+  void followFederation(ConfigurationHistory first) throws IOException, InterruptedException {
+    if (!config.acceptedSigners().isEmpty()) {
+      throw new IllegalArgumentException(
+          "a federation certifies its own signers: omit --accept-signers");
+    }
+    Optional<CertifiedHeads> heads =
+        config.head().isEmpty()
+            ? Optional.empty()
+            : Optional.of(AuditFiles.readHeads(config.head().get(), first));
+    var identity =
+        new DataDirectory.Identity("learner-" + first.domain().federation(), NodeId.NONE);
+    try (DataDirectory directory = DataDirectory.open(config.data(), identity);
+        StateStore disk = LmdbStores.openState(directory, MapLimits.DEFAULT)) {
+      var copy = new LearnerCopy(disk, RETENTION.toMillis(), this::admitReads);
+      var chains = new LearnedChains(copy, first, heads);
+      serve(
+          copy,
+          chains::appliedBlocks,
+          host -> new FederatedLearner(chains, addresses(), host)::poll);
+    }
+  }
+
+  private List<String> addresses() {
+    return config.seeds().stream().map(HostPort::toString).toList();
   }
 
   private void admitReads() {
@@ -80,24 +119,22 @@ final class LearnerProcess {
   private void requireHead() {
     if (config.head().isEmpty()) {
       throw new IllegalArgumentException(
-          "the first start requires --head: save one with `meridian ledger verify --save-head`");
+          "the first start requires --head: save one with `meridian ledger verify --save-head`; a federation requires --cluster instead");
     }
   }
 
-  private void serve(LearnerState state) throws IOException, InterruptedException {
+  /// @param start creates the learner, and returns its periodic task
+  private void serve(
+      LearnerCopy copy, LongSupplier appliedBlocks, Function<HttpLearnerHost, Runnable> start)
+      throws IOException, InterruptedException {
     try (var host = new HttpLearnerHost(config, tasks::add, log);
-        var port = new ClientPort(config, new LearnerReads(state), lock, this::fail)) {
-      var learner =
-          new Learner(
-              state,
-              config.seeds().stream().map(HostPort::toString).toList(),
-              config.acceptedSigners(),
-              host);
+        var port = new ClientPort(config, new LearnerReads(copy), lock, this::fail)) {
+      Runnable learner = start.apply(host);
       log.accept(
           "learner listens on "
               + new HostPort(config.listen().host(), port.port())
               + (config.listenTls().isPresent() ? ", with TLS" : ", without TLS"));
-      tasks.add(() -> poll(learner, state, host));
+      tasks.add(() -> poll(learner, copy, appliedBlocks, host));
       while (true) {
         Runnable task = tasks.take();
         lock.lock();
@@ -110,9 +147,10 @@ final class LearnerProcess {
     }
   }
 
-  private void poll(Learner learner, LearnerState state, HttpLearnerHost host) {
-    learner.poll();
-    Optional<Instant> snapshot = state.snapshot().map(ts -> Instant.ofEpochMilli(ts.millis()));
+  private void poll(
+      Runnable learner, LearnerCopy copy, LongSupplier appliedBlocks, HttpLearnerHost host) {
+    learner.run();
+    Optional<Instant> snapshot = copy.snapshot().map(ts -> Instant.ofEpochMilli(ts.millis()));
     boolean wasCurrent = isCurrent;
     isCurrent = snapshot.filter(Instant.now().minus(LAG_WARNING)::isBefore).isPresent();
     if (isCurrent && !wasCurrent) {
@@ -125,11 +163,12 @@ final class LearnerProcess {
             "the learner",
             "is behind: it has applied %d blocks, and its snapshot is %s"
                 .formatted(
-                    state.appliedBlocks(), snapshot.map(at -> "of " + at).orElse("incomplete")));
+                    appliedBlocks.getAsLong(),
+                    snapshot.map(at -> "of " + at).orElse("incomplete")));
       }
     }
     CompletableFuture.delayedExecutor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, tasks::add)
-        .execute(() -> poll(learner, state, host));
+        .execute(() -> poll(learner, copy, appliedBlocks, host));
   }
 
   private void fail(Throwable why) {

@@ -16,18 +16,18 @@ import meridian.ledger.audit.FederatedExport;
 import picocli.CommandLine.Option;
 
 /// Selects a federation's ledger, and names the keys to trust.
-final class FederationOption {
+public final class FederationOption {
   @Option(
       names = "--cluster",
       paramLabel = "FILE",
       description = "Required for a federation: its original cluster file.")
   private Optional<Path> file = Optional.empty();
 
-  boolean isPresent() {
+  public boolean isPresent() {
     return file.isPresent();
   }
 
-  ConfigurationHistory trusted() {
+  public ConfigurationHistory trusted() {
     Path path = file.orElseThrow();
     try {
       return new ConfigurationHistory(

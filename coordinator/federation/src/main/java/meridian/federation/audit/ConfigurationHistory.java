@@ -61,6 +61,10 @@ public final class ConfigurationHistory {
     return first;
   }
 
+  public Configuration latest() {
+    return get(changes.size());
+  }
+
   public boolean has(int number) {
     return 0 <= number && number <= changes.size();
   }

@@ -1,6 +1,8 @@
 package meridian.federation.replica;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import meridian.federation.entry.ProvenConfiguration;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
@@ -33,5 +35,12 @@ public final class ConfigurationLog {
     if (number == lastNumber() + 1) {
       byNumber.put(number, Encoder.encode(proven::writeFields));
     }
+  }
+
+  /// Returns the configurations after the first, in order.
+  public List<ProvenConfiguration> all() {
+    return IntStream.rangeClosed(1, lastNumber())
+        .mapToObj(number -> get(number).orElseThrow())
+        .toList();
   }
 }

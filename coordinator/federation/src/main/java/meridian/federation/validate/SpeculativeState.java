@@ -38,8 +38,8 @@ import meridian.validation.LogTail;
 /// checking them. No result depends on how many of the blocks are applied, or replicas would
 /// disagree on verdicts (rule J1).
 final class SpeculativeState {
-  private static final long CLOSED_LAG_MILLIS = 300;
-  private static final long CLOSE_MILLIS = 100;
+  static final long CLOSED_LAG_MILLIS = 300;
+  static final long CLOSE_MILLIS = 100;
 
   /// A finished block, with the state after it.
   record Executed(

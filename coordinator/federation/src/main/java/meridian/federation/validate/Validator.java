@@ -46,6 +46,12 @@ public final class Validator {
     this.settlement = tip.settlement();
   }
 
+  /// Returns a timestamp that is closed after any block with this time (rule J5).
+  public static Timestamp closedAfter(Timestamp blockTime) {
+    return blockTime.minusMillis(
+        SpeculativeState.CLOSED_LAG_MILLIS + SpeculativeState.CLOSE_MILLIS);
+  }
+
   public BlockBuilder begin(Timestamp time) {
     return new BlockBuilder(tip, time, false);
   }

@@ -10,6 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import meridian.admin.FederationStatus;
 import meridian.federation.block.Evidence;
+import meridian.federation.node.ByzantineFault;
+import meridian.federation.node.ByzantineNode;
 import meridian.federation.node.FederatedNode;
 import meridian.node.Effects;
 import meridian.node.ForwardingNode;
@@ -45,6 +47,11 @@ public final class FederatedNodeHandle implements ForwardingNode {
 
   public FederatedView view() {
     return view;
+  }
+
+  /// Returns the fault that a test has injected. Only an [Action] may call this.
+  public ByzantineFault fault() {
+    return driven instanceof ByzantineNode lying ? lying.fault().get() : ByzantineFault.OFF;
   }
 
   /// Sets the listener that closes a peer's connections when its key is replaced. The listener runs

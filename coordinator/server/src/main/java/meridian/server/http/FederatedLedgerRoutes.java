@@ -3,13 +3,11 @@ package meridian.server.http;
 import io.vertx.core.Future;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import meridian.admin.AdminException;
 import meridian.admin.Routes;
 import meridian.federation.archive.Segment;
 import meridian.federation.audit.ConfigurationHistory;
 import meridian.federation.node.FederatedNode;
-import meridian.federation.replica.ConfigurationLog;
 import meridian.model.ErrorReason;
 import meridian.model.ShardId;
 import meridian.server.federation.FederatedServer;
@@ -30,16 +28,12 @@ record FederatedLedgerRoutes(FederatedServer server) {
                 : segment(new ShardId(request.shard()), request.from(), System.nanoTime()));
     handlers.refuseUnhandled(
         "/ledger",
-        "learners and pruning are not supported in a federation, and the other ledger commands require --cluster");
+        "pruning is not supported in a federation, and learners and the other ledger commands require --cluster");
   }
 
   private static byte[] lineage(FederatedNode node) {
-    ConfigurationLog log = node.configurations();
     return ConfigurationHistory.encode(
-        node.identity().domain().federation(),
-        IntStream.rangeClosed(1, log.lastNumber())
-            .mapToObj(number -> log.get(number).orElseThrow())
-            .toList());
+        node.identity().domain().federation(), node.configurations().all());
   }
 
   /// Polls, once per tick of the node, for the segment that contains `height`.

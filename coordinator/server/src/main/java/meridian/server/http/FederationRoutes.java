@@ -96,6 +96,8 @@ public final class FederationRoutes {
     var approvals = new ApprovalRoutes(node);
     handlers.async(Routes.FEDERATION_APPROVALS, (_, _) -> approvals.list());
     handlers.async(Routes.FEDERATION_APPROVE, (_, request) -> approvals.submit(request.approval()));
+    handlers.async(
+        Routes.FEDERATION_BLOCKS, (_, request) -> new LearnerRoute(node).blocks(request));
     new FederatedLedgerRoutes(node).register(handlers);
     handlers.refuseUnhandled(
         "/", "this operation is not supported in a federation: see `meridian federation --help`");

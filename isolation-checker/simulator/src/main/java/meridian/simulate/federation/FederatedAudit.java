@@ -4,13 +4,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import meridian.federation.archive.Segment;
 import meridian.federation.audit.CertifiedHeads;
 import meridian.federation.audit.ChainAuditor;
 import meridian.federation.audit.ChainSource;
 import meridian.federation.audit.ConfigurationHistory;
-import meridian.federation.entry.ProvenConfiguration;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.SignatureScheme;
 import meridian.federation.node.FederatedNode;
@@ -71,13 +69,10 @@ record FederatedAudit(FederatedCluster cluster) implements ChainSource {
             .map(FederatedNode::configurations)
             .max(Comparator.comparingInt(ConfigurationLog::lastNumber))
             .orElseThrow();
-    List<ProvenConfiguration> changes =
-        IntStream.rangeClosed(1, log.lastNumber())
-            .mapToObj(number -> log.get(number).orElseThrow())
-            .toList();
+
     Configuration first = cluster.plan().first();
     return Decoder.decode(
-        ConfigurationHistory.encode(first.hash(), changes),
+        ConfigurationHistory.encode(first.hash(), log.all()),
         new ConfigurationHistory(first, SignatureScheme.SIMULATED)::read);
   }
 

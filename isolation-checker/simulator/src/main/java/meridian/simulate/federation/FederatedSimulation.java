@@ -1,11 +1,8 @@
 package meridian.simulate.federation;
 
-import java.util.OptionalInt;
-
-import meridian.simulate.oracle.WatchOracle;
-
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import meridian.entry.LogEntry;
@@ -24,6 +21,7 @@ import meridian.simulate.oracle.ClientHistory;
 import meridian.simulate.oracle.IsolationOracle;
 import meridian.simulate.oracle.RebuildLosses;
 import meridian.simulate.oracle.VersionOracle;
+import meridian.simulate.oracle.WatchOracle;
 import meridian.simulate.report.SimulationFailed;
 import meridian.simulate.report.Summary;
 import meridian.simulate.workload.SimClient;
@@ -51,10 +49,12 @@ public final class FederatedSimulation {
   private final ClientHistory history = new ClientHistory(noLosses);
   private final VersionOracle versions = new VersionOracle(noLosses);
   private final IsolationOracle isolationOracle = new IsolationOracle(versions, noLosses);
-  private final WatchOracle watches = new WatchOracle(versions); private final FederatedOutcomeOracle outcomes;
+  private final WatchOracle watches = new WatchOracle(versions);
+  private final FederatedOutcomeOracle outcomes;
   private final FederatedChainOracle chains;
   private final FederatedVoteOracle votes;
   private final FederatedNoteChecks notes;
+  private final FederatedLearnerChecks learner;
   private final FederatedOperator operator;
   private final FederatedClients clients;
 
@@ -70,11 +70,13 @@ public final class FederatedSimulation {
     this.votes = new FederatedVoteOracle(cluster, chains);
     this.operator = new FederatedOperator(cluster);
     this.notes = new FederatedNoteChecks(cluster);
+    this.learner = new FederatedLearnerChecks(cluster, versions);
     this.clients =
         new FederatedClients(
             cluster,
             workload,
-            watches, new SimClient.SharedContext(
+            watches,
+            new SimClient.SharedContext(
                 phases,
                 history,
                 outcomes,
@@ -123,7 +125,7 @@ public final class FederatedSimulation {
         () -> unless(phases.phase() == WorkloadPhases.Phase.OVER, "the last reads do not commit"));
     // The final checks need a moment without locks.
     cluster.attacks().remove(AttackKind.ROGUE_COORDINATOR);
-    await(() -> unfinished().or(this::laggingReplica));
+    await(() -> unfinished().or(this::laggingReplica).or(learner::lag));
     check();
     if (!plan.isSwarm()
         || plan.seed() % 4 == 1) { // Audit few swarm runs: an audit revalidates every block.
@@ -170,7 +172,8 @@ public final class FederatedSimulation {
 
   private void applied(ShardId shard, LogEntry entry) {
     outcomes.applied(shard, entry.command());
-    versions.chosen(shard, entry); watches.chosen(entry.command());
+    versions.chosen(shard, entry);
+    watches.chosen(entry.command());
   }
 
   private Optional<String> unfinished() {
@@ -196,8 +199,10 @@ public final class FederatedSimulation {
   }
 
   private void check() {
-    outcomes.check(); new FederatedResultOracle(cluster, versions).check();
+    outcomes.check();
+    new FederatedResultOracle(cluster, versions).check();
     votes.checkStoredEvidence();
+    learner.check();
     for (FederatedMachine site : cluster.honest()) {
       site.replicas()
           .forEach(
@@ -206,7 +211,11 @@ public final class FederatedSimulation {
                       site.id(), replica.state(), plan.first().range(replica.state().shard())));
     }
     Optional<String> complaint =
-        history.violation().or(isolationOracle::violation).or(watches::violation).or(workload::violation);
+        history
+            .violation()
+            .or(isolationOracle::violation)
+            .or(watches::violation)
+            .or(workload::violation);
     Invariant.check(complaint.isEmpty(), "isolation: %s", complaint.orElse(""));
   }
 

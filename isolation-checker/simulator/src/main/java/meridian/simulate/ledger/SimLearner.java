@@ -167,7 +167,8 @@ final class SimLearner {
               Reading.Mode.NEAREST,
               1,
               at);
-      var reply = new LearnerReads(state).answer(NodeId.NONE, read, new Now(0, 0)).orElseThrow();
+      var reply =
+          new LearnerReads(state.copy()).answer(NodeId.NONE, read, new Now(0, 0)).orElseThrow();
       if (!(reply instanceof ClientMessage.ReadDone done)) {
         Invariant.check(
             at.isBefore(state.snapshot().orElseThrow()),
