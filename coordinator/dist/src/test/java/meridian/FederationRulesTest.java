@@ -108,6 +108,7 @@ class FederationRulesTest {
 
   private void refuseUnsupportedCommands() throws IOException {
     String at = " --connect " + address(1);
+    contains("continue with --after", run(0, "changes --snapshot" + at));
     contains("--feed is not supported", run(ExitCode.USAGE, "changes --feed search" + at));
     Path rows =
         Files.writeString(

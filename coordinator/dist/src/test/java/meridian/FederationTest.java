@@ -25,7 +25,6 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import meridian.client.Database;
-import meridian.client.From;
 import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.client.PermanentException;
@@ -421,9 +420,14 @@ class FederationTest {
     try (var callers = new CallerConnectionPool((_, _) -> first.newSession());
         var server = KeyValueServer.start(vertx, options, callers, MessageBudget.ofHeap());
         var client = HttpClient.newHttpClient()) {
-      
+
       contains("\"version\"", submit(client, server, JsonObject.of()));
       assertEquals(Optional.of(Value.utf8("x")), first.get(Key.utf8("job/1")));
+      for (boolean isRepeat : List.of(false, true)) {
+        contains(
+            "\"replayed\":" + isRepeat, submit(client, server, JsonObject.of("requestId", "1")));
+      }
+      assertEquals(2, first.scan(KeyRange.prefix(Key.utf8("job/"))).list().size());
     } finally {
       vertx.close().await();
     }

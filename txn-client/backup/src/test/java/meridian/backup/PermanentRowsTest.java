@@ -7,12 +7,21 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import meridian.model.Key;
+import meridian.model.Lifetime;
+import meridian.model.RequestResults;
 import meridian.model.Timestamp;
 import meridian.model.UserSpace;
 import meridian.model.Value;
 import org.junit.jupiter.api.Test;
 
 class PermanentRowsTest {
+  @Test
+  void aBackupOmitsAFederationsRequestResults() {
+    Key result = RequestResults.key(1, "ada", "1");
+    assertEquals(
+        Optional.empty(), Row.of(result, Optional.of(Value.EMPTY), Lifetime.none()).value());
+  }
+
   private static final Optional<Value> VALUE = Optional.of(Value.utf8("v"));
 
   @Test

@@ -1,8 +1,7 @@
 package meridian.federation.archive;
 
-import java.util.stream.LongStream;
-
 import java.util.Optional;
+import java.util.stream.LongStream;
 import meridian.federation.archive.SegmentStore.Cursor;
 import meridian.federation.block.ChainHead;
 import meridian.federation.block.CommittedBlock;
@@ -80,11 +79,18 @@ public final class Archive {
   }
 
   /// Like [#read], but returns only the blocks from `height` on.
-public Optional<ChainPage> readFrom(long height) {
-if (height < open.from() || height >= open.nextHeight()) { return read(height).map(segment -> ChainPage.restOf(segment, height)); }
-return Optional.of(ChainPage.ofNewest(LongStream.range(height, open.nextHeight()).mapToObj(next -> host.committed(next).orElseThrow()).toList())); }
+  public Optional<ChainPage> readFrom(long height) {
+    if (height < open.from() || height >= open.nextHeight()) {
+      return read(height).map(segment -> ChainPage.restOf(segment, height));
+    }
+    return Optional.of(
+        ChainPage.ofNewest(
+            LongStream.range(height, open.nextHeight())
+                .mapToObj(next -> host.committed(next).orElseThrow())
+                .toList()));
+  }
 
-/// Returns how many applied blocks this replica has yet to archive, whole or as its current
+  /// Returns how many applied blocks this replica has yet to archive, whole or as its current
   /// erasure-coded share.
   public long backlog() {
     long stored = store.get(Cursor.STORED);

@@ -85,7 +85,8 @@ class FederatedLearnerTest {
   }
 
   @Test
-  @Tag("slow") void anUndecidedPartHoldsTheSnapshotAndSurvivesARestart() {
+  @Tag("slow")
+  void anUndecidedPartHoldsTheSnapshotAndSurvivesARestart() {
     federation = new SimulatedFederation(TestFederation.withServerPerShard(Key.utf8("m")));
     learner = learner(Optional.empty(), 1, 11);
     federation.drop(

@@ -71,7 +71,7 @@ final class CallFailure extends RuntimeException {
     return new CallFailure(
         describe(
                 FailureReason.OUTCOME_UNKNOWN,
-                "the cluster was recovered or replaced since firstEpoch, so the request may have taken effect, even in part: check its keys, and do not send it again")
+                "the cluster was recovered or replaced since firstEpoch, or this is another member of a federation, so the request may have taken effect, even in part: check its keys, and do not send it again")
             .setEpoch(current));
   }
 
