@@ -113,6 +113,16 @@ class JournaledRecordsTest {
   }
 
   @Test
+  void aMergedBatchIsNotReplayed() {
+    for (int bytes : List.of(1, 2, 30_000)) {
+      List<LogWrite> batch = List.of(new LogWrite.Put(name(0), Optional.of(new byte[bytes])));
+      store.commit(batch);
+      model = after(batch);
+    }
+    assertSurvivesPowerLoss();
+  }
+
+  @Test
   void theJournalStaysSmall() {
     commit(300);
     assertTrue(files.usedBytes() < 300_000, files.usedBytes() + " bytes");
