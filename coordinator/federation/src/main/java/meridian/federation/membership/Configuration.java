@@ -154,7 +154,12 @@ public record Configuration(
     return Optional.empty();
   }
 
-  /// All shards, beginning with shard 0, which owns no keys and orders the configurations.
+  /// The servers of the voting members.
+public Stream<Server> servers() { return members.stream().flatMap(member -> member.servers().stream()); }
+
+public Optional<Server> server(NodeId id) { return memberOf(id).flatMap(member -> member.server(id)); }
+
+/// All shards, beginning with shard 0, which owns no keys and orders the configurations.
   public List<ShardId> shards() {
     return IntStream.rangeClosed(0, splits.size() + 1).mapToObj(ShardId::new).toList();
   }

@@ -110,7 +110,7 @@ public final class ConfigurationProposals {
     }
   }
 
-  /// Returns why a valid proposal would halt commits: a moved server is unreachable until it
+  /// Returns why a valid proposal would halt commits: a moved server is unreachable while it
   /// restarts, and its shards need a quorum to switch configurations. Servers check this before
   /// they submit an approval; it does not affect which blocks are valid.
   public static Optional<String> excessiveMoves(Configuration current, Configuration proposal) {

@@ -16,7 +16,9 @@ public record Server(NodeId id, PublicKey key, String region, String host, int p
     CodecSupport.require(id.isServer(), "a server's id must be from 1 to " + NodeId.SERVER_MAX);
   }
 
-  public static Server read(Decoder in) {
+  public boolean hasPeerAddressOf(Server other) { return host.equals(other.host) && peerPort == other.peerPort; }
+
+public static Server read(Decoder in) {
     return new Server(
         new NodeId(in.u63()),
         PublicKey.read(in),

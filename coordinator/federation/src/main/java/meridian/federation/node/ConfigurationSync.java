@@ -44,7 +44,10 @@ final class ConfigurationSync {
   /// `latest`. Only members in the cluster file count.
   private final Map<String, Hash> offers = new TreeMap<>();
 
-  private final Configuration seed;
+  /// Each moved server as it was before its last move.
+private final Map<NodeId, Server> beforeMove = new TreeMap<>();
+
+private final Configuration seed;
   private Configuration latest;
 
   /// The newest known configuration. It is ahead of `latest` if a state transfer has skipped
@@ -186,7 +189,8 @@ final class ConfigurationSync {
   private void readLog() {
     int last = log.lastNumber();
     while (last > latest.number()) {
-      latest = log.get(latest.number() + 1).orElseThrow().configuration();
+      Configuration previous = latest; latest = log.get(latest.number() + 1).orElseThrow().configuration();
+previous.servers().filter(this::hasMoved).forEach(old -> beforeMove.put(old.id(), old));
       hasBeenAdmitted |= isAdmitted();
       offers.clear();
       fetchAtMicros = 0;
@@ -194,7 +198,12 @@ final class ConfigurationSync {
     }
   }
 
-  void learnFrom(FederatedReplica replica) {
+  private boolean hasMoved(Server old) { return latest.server(old.id()).filter(agreed -> !agreed.hasPeerAddressOf(old)).isPresent(); }
+
+/// Returns the servers that have moved, with their earlier addresses. A new key ends that, since a stolen server may still run there.
+Stream<Server> formerAddresses() { return beforeMove.values().stream().filter(old -> newest.hasVoter(old.id(), old.key())); }
+
+void learnFrom(FederatedReplica replica) {
     learn(replica.knownConfiguration());
   }
 

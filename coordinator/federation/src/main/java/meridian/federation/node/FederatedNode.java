@@ -372,7 +372,12 @@ public final class FederatedNode implements Node {
     return List.copyOf(inUse.values());
   }
 
-  /// Returns the current lookup while this server may have missed configurations. The caller sends
+  /// Returns the addresses to try if a peer is not at its agreed one (rule D12).
+public List<Server> otherAddresses() {
+ return Stream.concat(sync.formerAddresses(), replica(ShardId.DIRECTORY).stream().flatMap(one -> one.proposedMoves().stream())).toList();
+}
+
+/// Returns the current lookup while this server may have missed configurations. The caller sends
   /// each distinct lookup once, and delivers at most one reply per source.
   public Optional<ConfigurationLookup> lookup() {
     return sync.lookup();

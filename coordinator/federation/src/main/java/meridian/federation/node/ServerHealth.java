@@ -38,28 +38,15 @@ public final class ServerHealth {
                     .map(why -> one.state().shard() + " " + why)
                     .stream())
         .findFirst()
-        .map(why -> why + moveHint(node.identity(), node.configuration()));
-  }
+        .map(why -> why + misplacement(node.identity(), node.configuration()).map(hint -> "; " + hint).orElse(""));
+}
 
-  private static String moveHint(ServerIdentity identity, Configuration latest) {
-    Server started = identity.member().server(identity.self()).orElseThrow();
-    return latest
-        .memberOf(identity.self())
-        .flatMap(member -> member.server(identity.self()))
-        .filter(
-            agreed ->
-                !agreed.host().equals(started.host()) || agreed.peerPort() != started.peerPort())
-        .map(
-            agreed ->
-                "; unlike --cluster, configuration "
-                    + latest.number()
-                    + " has this server on "
-                    + agreed.host()
-                    + " with peer port "
-                    + agreed.peerPort()
-                    + ": run it there")
-        .orElse("");
-  }
+/// Describes a server that was not started at its agreed address.
+public static Optional<String> misplacement(ServerIdentity identity, Configuration latest) {
+ Server started = identity.member().server(identity.self()).orElseThrow();
+ return latest.server(identity.self()).filter(agreed -> !agreed.hasPeerAddressOf(started))
+  .map(agreed -> "unlike --cluster, configuration %d has this server on %s with peer port %d: run it there, or complete the approval of its move".formatted(latest.number(), agreed.host(), agreed.peerPort()));
+}
 
   private static Optional<String> findProblem(
       FederatedReplica replica, Configuration latest, Now now) {

@@ -1,5 +1,7 @@
 package meridian.federation.replica;
 
+import meridian.federation.membership.Server;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -283,7 +285,10 @@ public final class FederatedReplica {
     return running.validator().applied().governance();
   }
 
-  /// Returns the validator's state as of the last applied block.
+  /// Returns servers with the addresses that pending approvals give them (rule D12).
+public List<Server> proposedMoves() { return running.moves().trustedBy(host.self()); }
+
+/// Returns the validator's state as of the last applied block.
   public ValidatorState validatorState() {
     return running.validator().applied();
   }

@@ -33,7 +33,8 @@ final class RunningReplica {
   private final BatchingPolicy batching;
   private final HeaderTree headers;
   private final ConfigurationLog configurations;
-  private final ReceiptRelay relays;
+  private final ProposedMoves moves;
+private final ReceiptRelay relays;
   private final StateFlusher keeper;
   private final StateServer server;
   private final FastPath fastPath;
@@ -57,7 +58,7 @@ final class RunningReplica {
     this.batching = new BatchingPolicy(host.self(), host.signing());
     this.own = new RequestSubmitter(validator, pool, batching, host);
     this.headers = new HeaderTree(records, host.shard());
-    this.configurations = new ConfigurationLog(records);
+    this.configurations = new ConfigurationLog(records); this.moves = new ProposedMoves(validator, records);
     this.relays = new ReceiptRelay(validator, pool, headers, host, budget);
     this.keeper = new StateFlusher(validator, manifests, host, budget.unflushed());
     this.server = new StateServer(validator, records, budget.servedPieces());
@@ -139,7 +140,7 @@ final class RunningReplica {
     if (validator.eligibility(change) == Eligibility.READY
         && pool.find(change.id()).isEmpty()
         && validator.admission().admits(change)) {
-      pool.addProof(authorOf(change), change, now);
+      moves.admitted(change); pool.addProof(authorOf(change), change, now);
       host.send(List.of(agreement.leader()), true, pool.find(change.id()).stream().toList());
     }
   }
@@ -158,7 +159,7 @@ final class RunningReplica {
 
   private void apply(CommittedBlock committed, ChainHead head) {
     BlockEffects effects = validator.apply(head, entry -> listener.applied(entry, host.out()));
-    headers.append(head);
+    headers.append(head); moves.applied(committed.block());
     if (head.header().endsConfiguration()) {
       ProvenConfiguration.in(committed).ifPresent(configurations::append);
       own.configurationChanged();
@@ -170,7 +171,9 @@ final class RunningReplica {
     keeper.applied(head.header(), effects);
   }
 
-  Archive archive() {
+  ProposedMoves moves() { return moves; }
+
+Archive archive() {
     return archive;
   }
 

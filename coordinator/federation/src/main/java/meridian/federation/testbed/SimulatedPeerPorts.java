@@ -1,5 +1,7 @@
 package meridian.federation.testbed;
 
+import java.util.List;
+
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
@@ -49,7 +51,8 @@ public final class SimulatedPeerPorts {
     private final Map<NodeId, Member> peers = new TreeMap<>();
     private final Map<NodeId, Member> lookupSources = new TreeMap<>();
     private Optional<ConfigurationLookup> lookup = Optional.empty();
-    private long followAtMicros;
+    private List<Server> otherAddresses = List.of();
+private long followAtMicros;
     private long resendAtMicros;
 
     Port(FederatedNode federated, Node driven) {
@@ -81,24 +84,24 @@ public final class SimulatedPeerPorts {
       if (hasLookupConnection(sender) && EnvelopeCodec.isOffer(envelope.body())) {
         lookupSources.remove(deliver.from());
         federated.onLookupReply(envelope, now);
-      } else if ((isReachedBy(sender.peers) && admits(sender))
+      } else if ((isReachedBy(sender.peers, sender.otherAddresses) && admits(sender))
           || (sender.hasLookupConnection(this) && sender.isLookupRequest(envelope))) {
         driven.step(deliver, now, out);
       }
     }
 
     private boolean hasLookupConnection(Port source) {
-      return source.isReachedBy(lookupSources) && source.admits(this);
+      return source.isReachedBy(lookupSources, List.of()) && source.admits(this);
     }
 
     private boolean isLookupRequest(Envelope envelope) {
       return Arrays.equals(lookup.orElseThrow().request().body(), envelope.body());
     }
 
-    private boolean isReachedBy(Map<NodeId, Member> directory) {
+    private boolean isReachedBy(Map<NodeId, Member> directory, List<Server> others) {
       Server own = identity.member().server(identity.self()).orElseThrow();
       return entryIn(directory)
-          .filter(known -> known.host().equals(own.host()) && known.peerPort() == own.peerPort())
+          .filter(known -> known.hasPeerAddressOf(own) || others.stream().anyMatch(other -> other.id().equals(own.id()) && other.hasPeerAddressOf(own)))
           .isPresent();
     }
 
@@ -132,7 +135,7 @@ public final class SimulatedPeerPorts {
     }
 
     private void followConfiguration() {
-      peers.clear();
+      otherAddresses = federated.otherAddresses(); peers.clear();
       federated.peerConfigurations().stream()
           .flatMap(configuration -> configuration.members().stream())
           .forEach(member -> member.servers().forEach(server -> peers.put(server.id(), member)));

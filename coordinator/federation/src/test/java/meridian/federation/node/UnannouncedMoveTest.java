@@ -1,5 +1,18 @@
 package meridian.federation.node;
 
+import java.util.Set;
+
+import meridian.federation.entry.Approval;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import meridian.model.NodeId;
+
+import meridian.federation.membership.TestFederation;
+
+import meridian.federation.membership.Member;
+import meridian.federation.membership.Configuration;
+
 import java.util.ArrayList;
 import java.util.List;
 import meridian.federation.agreement.AgreementMessage;
@@ -9,7 +22,7 @@ import meridian.model.Message;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Rule D10: a server restarts at a new address before any peer has applied that change. All
+/// Rules D10 and D12: a server restarts at a new address before any peer has applied that change. All
 /// servers are honest, and only server 4 stays down.
 @Tag("slow")
 class UnannouncedMoveTest {
@@ -30,9 +43,7 @@ class UnannouncedMoveTest {
           return to.number() != 2 && !last.isEmpty() && revealsCommit(message);
         });
     operator.approve(
-        operator.configuration().members().stream()
-            .map(one -> one.number() == 2 ? operator.moved(one) : one)
-            .toList());
+        withMoved(Set.of(2)));
     federation.run(100);
     operator.stop(2);
     operator.updateClusterFile(2);
@@ -41,7 +52,40 @@ class UnannouncedMoveTest {
     operator.assertServes(1);
   }
 
-  private static boolean revealsCommit(Message message) {
+  @Test void anAbsenteeLearnsOfAMoveFromTheServersThatMoved() {
+ operator.stop(3);
+ operator.approve(withMoved(Set.of(1, 2)));
+ for (int server : List.of(1, 2)) { operator.stop(server); operator.updateClusterFile(server); operator.start(server); }
+ operator.awaitHealth();
+ operator.stop(4);
+ operator.start(3);
+ operator.assertServes(3);
+}
+
+@Test void aServerMayMoveBeforeTheLastApproval() {
+ List<Member> members = withMoved(Set.of(2));
+ Configuration next = operator.configuration().successor(members);
+ approve(next, 4);
+ assertEquals(List.of(), federation.node(1).otherAddresses());
+ approve(next, 2);
+ List.of(1, 2, 4).forEach(operator::stop);
+ federation.setSeed(new NodeId(2), next);
+ List.of(1, 2).forEach(operator::start);
+ operator.assertServes(2);
+ operator.approve(members);
+ operator.assertServes(1);
+}
+
+private void approve(Configuration next, int member) {
+ federation.submit(member, List.of(Approval.sign(federation.node(member).identity().domain(), next, member, federation.now(), TestFederation.memberSigner(member))));
+ federation.run(200);
+}
+
+private List<Member> withMoved(Set<Integer> numbers) {
+ return operator.configuration().members().stream().map(one -> numbers.contains(one.number()) ? operator.moved(one) : one).toList();
+}
+
+private static boolean revealsCommit(Message message) {
     return MembershipSchedules.isOffer(message)
         || (message instanceof ReplicaMessage.Consensus(_, AgreementMessage inner)
             && (inner instanceof AgreementMessage.Commit

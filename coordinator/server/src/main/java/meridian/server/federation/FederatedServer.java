@@ -291,7 +291,8 @@ public final class FederatedServer implements AutoCloseable {
       peerPort.setPeers(peersOfAll(inUse));
       inUse.getLast().memberOf(identity.self()).ifPresent(this::dialOwnServers);
     }
-    // Submit a key change that a peer has presented in its handshake. No retry is needed here,
+    peerPort.setOtherAddresses(access.view().otherAddresses());
+// Submit a key change that a peer has presented in its handshake. No retry is needed here,
     // since the peer presents the change again with each connection attempt.
     peerPort
         .takeRekey()

@@ -1,5 +1,7 @@
 package meridian.server.federation;
 
+import meridian.federation.membership.Server;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +25,7 @@ import meridian.server.host.NodeView;
 public record FederatedView(
     long takenMicros,
     Configuration configuration,
-    List<Configuration> peerConfigurations,
+    List<Configuration> peerConfigurations, List<Server> otherAddresses,
     Optional<ConfigurationLookup> lookup,
     List<FederationStatus.Shard> shards,
     List<Evidence> evidence,
@@ -39,7 +41,7 @@ public record FederatedView(
     return new FederatedView(
         now.monotonicMicros(),
         node.configuration(),
-        node.peerConfigurations(),
+        node.peerConfigurations(), node.otherAddresses(),
         node.lookup(),
         agreements.stream().map(FederatedView::shard).toList(),
         node.evidence(),

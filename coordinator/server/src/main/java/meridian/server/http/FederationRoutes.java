@@ -1,5 +1,7 @@
 package meridian.server.http;
 
+import meridian.federation.node.ServerHealth;
+
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
@@ -191,7 +193,7 @@ public final class FederationRoutes {
             });
     HeapEstimate.refusal(view.configuration(), node)
         .ifPresent(why -> warnings.add("this server cannot restart: " + why));
-    return warnings;
+    ServerHealth.misplacement(node.identity(), view.configuration()).ifPresent(warnings::add); return warnings;
   }
 
   public List<FederationStatus.Evidence> evidence() {

@@ -1,5 +1,9 @@
 package meridian.server.federation.peerport;
 
+import meridian.net.HostPort;
+
+import java.util.List;
+
 import io.vertx.core.net.NetClient;
 import java.util.OptionalInt;
 import java.util.function.LongSupplier;
@@ -48,7 +52,9 @@ final class Link {
     return main.rules();
   }
 
-  void tick() {
+  void setOtherAddresses(List<HostPort> others) { main.setOtherAddresses(others); express.setOtherAddresses(others); }
+
+void tick() {
     main.tick();
     dialTicksLeft = Math.max(0, dialTicksLeft - 1);
     if (dialTicksLeft > 0 || express.hasConnection()) {

@@ -1,5 +1,7 @@
 package meridian.server.federation.peerport;
 
+import meridian.net.HostPort;
+
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.ConnectOptions;
 import io.vertx.core.net.NetClient;
@@ -39,7 +41,12 @@ final class OutboundConnection {
   private final LongConsumer whenSettled;
   private final Consumer<byte[]> replies;
   private Optional<Connection> connection = Optional.empty();
-  private boolean isDialling;
+  private List<HostPort> otherAddresses = List.of();
+
+/// The address to dial: 0 for the peer's own, or a position in `otherAddresses` from 1.
+private int addressNumber;
+
+private boolean isDialling;
   private boolean hasGreeted;
   private boolean isClosed;
   private int failures;
@@ -83,7 +90,9 @@ final class OutboundConnection {
     return rules;
   }
 
-  void tick() {
+  void setOtherAddresses(List<HostPort> others) { otherAddresses = others; }
+
+void tick() {
     connection.ifPresent(Connection::closeIfSilent);
     if (--ticksLeft <= 0) {
       if (hasGreeted) {
@@ -99,11 +108,11 @@ final class OutboundConnection {
     if (isDialling || connection.isPresent()) {
       return;
     }
-    isDialling = true;
+    isDialling = true; addressNumber %= 1 + otherAddresses.size(); HostPort address = addressNumber == 0 ? peer.address() : otherAddresses.get(addressNumber - 1);
     var options =
         new ConnectOptions()
-            .setHost(peer.address().host())
-            .setPort(peer.address().port())
+            .setHost(address.host())
+            .setPort(address.port())
             .setTimeout(CONNECT_MILLIS_MAX);
     if (authenticator.certificates().isPresent()) {
       options
@@ -184,6 +193,11 @@ final class OutboundConnection {
     whenSettled.accept(System.nanoTime());
     failures = Math.min(failures + 1, RETRY_TICKS_MAX);
     ticksLeft = failures;
+boolean wasFallback = addressNumber > 0;
+addressNumber++;
+if (wasFallback && !status.connected()) {
+ return; // The status keeps the failure at the peer's own address.
+}
     if (lane == PeerConnectionKind.MAIN && !isClosed && !why.equals(status.trouble())) {
       LOG.log(
           System.Logger.Level.INFO,

@@ -1,5 +1,7 @@
 package meridian.server.federation.peerport;
 
+import meridian.federation.membership.Server;
+
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;
@@ -108,7 +110,12 @@ public final class PeerPort implements Outbox {
     updateTls();
   }
 
-  /// Asks `sources` for the next configuration, replacing any lookups in progress. Without lookups,
+  /// Sets the addresses that are tried in turn while a peer is not at its own. Open connections stay.
+public void setOtherAddresses(List<Server> others) {
+ outbound.forEach((peer, link) -> link.setOtherAddresses(others.stream().filter(other -> other.id().equals(peer)).map(other -> new HostPort(other.host(), other.peerPort())).toList()));
+}
+
+/// Asks `sources` for the next configuration, replacing any lookups in progress. Without lookups,
   /// a server that has missed its peers' key changes could never catch up (rule D10).
   ///
   /// @param replies receives at most one unauthenticated envelope from each source
