@@ -62,7 +62,10 @@ public final class BlockStore {
     return chain.ceiling(RecordTable.name(height)).equals(Optional.of(RecordTable.name(height)));
   }
 
-  /// Returns the height of the last committed block, or 0 if there is none.
+  /// Returns the height of the first stored block at or above `height`.
+public Optional<Long> heightFrom(long height) { return chain.ceiling(RecordTable.name(height)).map(RecordTable::number); }
+
+/// Returns the height of the last committed block, or 0 if there is none.
   public long lastHeight() {
     return chain.last().map(RecordTable::number).orElse(0L);
   }

@@ -25,12 +25,13 @@ public final class Archive {
   private final SegmentFetcher fetcher;
   private final ArchiveReader reader;
   private final SegmentErasureCoder disperser;
-  private OpenSegment open;
+  private final HistoryProver prover;
+private OpenSegment open;
   private long stepAtMicros;
   private long compactAtMicros;
 
   public Archive(ChainHead genesis, BufferedRecords records, ArchiveHost host) {
-    this.host = host;
+    this.host = host; this.prover = new HistoryProver(host);
     this.store = new SegmentStore(records, genesis.header().shard());
     this.fetcher = new SegmentFetcher(store, host);
     this.reader = new ArchiveReader(store, host);
@@ -45,7 +46,9 @@ public final class Archive {
     switch (message) {
       case ArchiveMessage.Stored report -> disperser.receive(from, report);
       case ArchiveMessage.Fetch fetch -> reader.serveStored(from, fetch.from(), now);
-      case ArchiveMessage.Reply(StoredSegment reply) -> {
+      case ArchiveMessage.FetchPath fetch -> prover.request(from, fetch);
+case ArchiveMessage.PathReply reply -> { fetcher.receive(from, reply); disperser.receive(from, reply); }
+case ArchiveMessage.Reply(StoredSegment reply) -> {
         fetcher.receive(from, reply, now);
         reader.receive(from, reply, now);
         disperser.receive(from, reply, now);
@@ -110,11 +113,13 @@ public final class Archive {
         compactAtMicros = now.monotonicMicros() + RETRY_MICROS;
       }
       disperser.tick(now);
-      reader.tick(now);
+      reader.tick(now); prover.tick(this::storedWhole, now);
     }
   }
 
-  private Optional<Segment> nextSegment(Now now) {
+  private Optional<Segment> storedWhole(long height) { return isSealed(height) ? store.containing(height).flatMap(StoredSegment::whole) : read(height); }
+
+private Optional<Segment> nextSegment(Now now) {
     while (!open.isComplete() && open.nextHeight() <= host.applied().height()) {
       Optional<CommittedBlock> next = host.committed(open.nextHeight());
       if (next.isEmpty()) {
@@ -122,7 +127,7 @@ public final class Archive {
         fetched.ifPresent(host::restore);
         return fetched;
       }
-      open.add(next.get());
+      open.add(next.get().block());
     }
     return open.isComplete() && host.budget().tryWrite(open.sizeBytes(), now)
         ? Optional.of(open.toSegment(host))

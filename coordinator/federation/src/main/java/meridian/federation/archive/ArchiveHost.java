@@ -26,7 +26,10 @@ public interface ArchiveHost {
   /// Returns the committed block at `height`, if it is still stored individually.
   Optional<CommittedBlock> committed(long height);
 
-  /// Stores the headers of a segment that a state transfer skipped, and those blocks whose votes
+  /// Returns the first header at or above `height` that is stored individually, or else the applied one.
+Header anchorFor(long height);
+
+/// Stores the headers of a segment that a state transfer skipped, and those blocks whose votes
   /// other shards may still need proof of.
   void restore(Segment segment);
 

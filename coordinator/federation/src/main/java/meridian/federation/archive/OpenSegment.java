@@ -24,7 +24,17 @@ final class OpenSegment {
     this.before = before;
   }
 
-  long from() {
+  /// Whether a segment ends where all replicas end it.
+static boolean isCutCorrectly(Segment segment) {
+ var cut = new OpenSegment(segment.before());
+ for (Block block : segment.blocks()) {
+  if (cut.isComplete) { return false; }
+  cut.add(block);
+ }
+ return cut.isComplete;
+}
+
+long from() {
     return before.size();
   }
 
@@ -40,8 +50,7 @@ final class OpenSegment {
     return isComplete;
   }
 
-  void add(CommittedBlock committed) {
-    Block block = committed.block();
+  void add(Block block) {
     count++;
     bytes += block.sizeBytes();
     isComplete =

@@ -37,7 +37,9 @@ final class SegmentErasureCoder {
     fetcher.receive(from, reply, now);
   }
 
-  void forget(NodeId peer) {
+  void receive(NodeId from, ArchiveMessage.PathReply reply) { fetcher.receive(from, reply); }
+
+void forget(NodeId peer) {
     reports.remove(peer);
     fetcher.forget(peer);
   }

@@ -22,7 +22,8 @@ import meridian.model.Value;
 import meridian.node.Now;
 
 /// Restores one segment at a time from untrusted peers. A certificate is not enough, since retired
-/// keys may have leaked: the segment must match this replica's own summary, or that of f + 1 peers.
+/// keys may have leaked: the segment must match this replica's own summary, or that of f + 1 peers,
+/// or lead to a header that this replica has applied.
 final class SegmentFetcher {
   private static final long RETRY_MICROS = 500_000;
 
@@ -36,6 +37,11 @@ final class SegmentFetcher {
   private long askAtMicros;
   private boolean hasNewReplies;
 
+private final SegmentAuthenticator authenticator;
+
+/// Whether the previous segment had only one holder. If not, paths are requested only with a retry.
+private boolean expectsOneHolder;
+
   /// The peers that have not answered the last request. Other replies are ignored, which bounds the
   /// decoding work.
   private final Set<NodeId> asked = new TreeSet<>();
@@ -45,7 +51,7 @@ final class SegmentFetcher {
 
   SegmentFetcher(SegmentStore store, ArchiveHost host) {
     this.store = store;
-    this.host = host;
+    this.host = host; this.authenticator = new SegmentAuthenticator(host);
   }
 
   void receive(NodeId from, StoredSegment reply, Now now) {
@@ -54,13 +60,15 @@ final class SegmentFetcher {
     }
     if (reply.sizeBytes() <= ShardMemoryUsage.RESERVED_BYTES || host.budget().acquire(this, now)) {
       replies.put(from, reply);
-      hasNewReplies = true;
+      hasNewReplies = true; if (expectsOneHolder) { authenticator.inquire(from, reply); }
     } else {
       postponed.add(from);
     }
   }
 
-  void forget(NodeId peer) {
+  void receive(NodeId from, ArchiveMessage.PathReply reply) { authenticator.receive(from, reply); }
+
+void forget(NodeId peer) {
     replies.remove(peer);
   }
 
@@ -75,10 +83,8 @@ final class SegmentFetcher {
     replies.keySet().retainAll(replicas);
     Optional<Segment> restored = hasNewReplies ? restoreWithOwnShare() : Optional.empty();
     hasNewReplies = false;
-    if (restored.isPresent()) {
-      cancel();
-      return restored;
-    }
+    Optional<Segment> segment = restored.or(this::fromOneHolder);
+if (segment.isPresent()) { expectsOneHolder = restored.isEmpty(); cancel(); return segment; }
     if (awaitsPermit() && host.budget().acquire(this, now)) {
       postponed.clear();
       askAtMicros = 0;
@@ -88,13 +94,17 @@ final class SegmentFetcher {
       asked.clear();
       asked.addAll(replicas);
       asked.remove(host.self());
-      asked.removeAll(postponed);
+      asked.removeAll(postponed); replies.forEach(authenticator::inquire);
       asked.forEach(peer -> host.send(peer, new ArchiveMessage.Fetch(from)));
     }
     return Optional.empty();
   }
 
-  boolean awaitsPermit() {
+  private Optional<Segment> fromOneHolder() {
+return replies.entrySet().stream().flatMap(reply -> authenticator.take(reply.getKey(), reply.getValue()).stream()).findFirst();
+}
+
+boolean awaitsPermit() {
     return !postponed.isEmpty();
   }
 

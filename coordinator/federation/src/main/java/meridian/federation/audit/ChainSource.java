@@ -23,12 +23,7 @@ public interface ChainSource {
       if (last == 0) {
         return header(shard, 1).parent();
       }
-      Segment segment = segment(shard, last);
-      return segment
-          .historyBelow(last)
-          .from(from)
-          .append(segment.block(last).header().hash())
-          .root();
+      return segment(shard, last).root(from, to);
     };
   }
 }

@@ -198,7 +198,10 @@ public Optional<Server> server(NodeId id) { return memberOf(id).flatMap(member -
     return RULES_FIRST < rulesVersion;
   }
 
-  public Configuration withRules(int version) {
+  /// Whether servers may use the recovery procedures and messages that release 0.3.0 lacks.
+public boolean extendsRecovery() { return rulesVersion > RULES_FIRST; }
+
+public Configuration withRules(int version) {
     return new Configuration(
         cluster, number, version, members, learners, procedures, splits, dispersed, partBytesMax);
   }

@@ -66,7 +66,11 @@ record ReplicaArchiveHost(
     return host.committed(height);
   }
 
-  @Override
+  @Override public Header anchorFor(long height) {
+ return host.blocks().heightFrom(height).flatMap(host::committed).map(found -> found.block().header()).orElseGet(this::applied);
+}
+
+@Override
   public void restore(Segment segment) {
     new HeaderTree(records, host.shard()).restore(segment.before(), segment.blocks());
     for (CommittedBlock committed : segment.committed()) {

@@ -111,7 +111,11 @@ final class TestArchives {
       return Optional.ofNullable(blocks.get(height));
     }
 
-    @Override
+    @Override public Header anchorFor(long height) {
+return blocks.tailMap(height).values().stream().map(found -> found.block().header()).findFirst().orElse(applied);
+}
+
+@Override
     public void restore(Segment segment) {}
 
     @Override

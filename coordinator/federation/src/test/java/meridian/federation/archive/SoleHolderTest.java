@@ -1,0 +1,68 @@
+package meridian.federation.archive;
+
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import meridian.federation.block.ChainHead;
+
+import meridian.federation.block.CommittedBlock;
+
+import java.util.List;
+
+import org.junit.jupiter.api.BeforeEach;
+
+import meridian.federation.block.Block;
+
+/// Rule T31: server 4 has skipped blocks, and only server 1 answers.
+class SoleHolderTest {
+  private final TestArchives net = new TestArchives();
+
+  @BeforeEach void leaveOneHolder() {
+    net.configuration = TestArchives.configuration(0, false, 1, 2, 3, 4).withRules(2);
+    net.stop(2);
+    net.stop(3);
+  }
+
+  @Test void oneHolderSuppliesALongChain() {
+    var holder = net.join(1);
+    ChainHead head = TestArchives.GENESIS;
+    while (head.height() < 600) {
+      Block block = TestArchives.child(head, head.height(), List.of());
+      holder.blocks.put(block.height(), new CommittedBlock(block, TestArchives.certify(block.header())));
+      head = head.append(block);
+    }
+    net.applied = head.header();
+    var fresh = net.join(4);
+    fresh.blocks.clear();
+    fresh.blocks.putAll(holder.blocks.tailMap(400L));
+    net.run();
+    assertEquals(0, fresh.archive.backlog());
+    assertEquals(holder.read(), fresh.read());
+  }
+
+  @Test void aChainOfLeakedKeysIsRefused() {
+    assertRefused(segmentOf(TestArchives.chain("signed with leaked keys").subList(0, 1)));
+  }
+
+  @Test void anotherCutIsRefused() { assertRefused(segmentOf(TestArchives.CHAIN.subList(0, 2))); }
+
+  @Test void anotherBodyIsRefused() {
+    StoredSegment truth = segmentOf(TestArchives.CHAIN.subList(0, 1));
+    assertRefused(new StoredSegment(truth.summary(), truth.proof(), segmentOf(TestArchives.chain("false").subList(0, 1)).content()));
+  }
+
+  private void assertRefused(StoredSegment lie) {
+    net.site(1).forges = _ -> lie;
+    var fresh = net.join(4);
+    net.run();
+    assertEquals(3, fresh.archive.backlog());
+    net.site(1).forges = reply -> reply;
+    net.run();
+    assertEquals(0, fresh.archive.backlog());
+  }
+
+  private static StoredSegment segmentOf(List<CommittedBlock> chain) {
+    return StoredSegment.of(new Segment(TestArchives.GENESIS.history(), chain.stream().map(CommittedBlock::block).toList(), chain.getLast().proof()));
+  }
+}
