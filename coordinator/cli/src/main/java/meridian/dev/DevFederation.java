@@ -1,5 +1,9 @@
 package meridian.dev;
 
+import java.time.Duration;
+
+import java.time.Instant;
+
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,6 +39,9 @@ public final class DevFederation implements AutoCloseable {
   private static final long READY_SECONDS_MAX = 30;
   private static final long POLL_MILLIS = 20;
 
+/// Within the servers' period of trust, and too old to affect those that have run recently.
+private static final Duration CHECK_AGE = Duration.ofDays(6);
+
   private final Path folder;
   private final ClusterFile cluster;
   private final NodeDriver.Fatal fatal;
@@ -50,7 +57,8 @@ public final class DevFederation implements AutoCloseable {
     this.vertx = NodeServer.vertx(cluster.nodes().size());
     try {
       for (Cluster.Member server : cluster.nodes()) {
-        start(server.id());
+        // All servers have stopped together, so their keys cannot have changed meanwhile.
+start(server.id(), Map.of(FederatedConfig.CLUSTER_CHECKED, Instant.now().minus(CHECK_AGE).toString()));
       }
     } catch (IOException | BadConfig | RuntimeException failure) {
       close();

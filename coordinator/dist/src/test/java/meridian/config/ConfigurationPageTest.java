@@ -80,6 +80,7 @@ class ConfigurationPageTest {
       delays | emulate latency between regions; loopback only
       rtt | override emulated round trips: `[oregon-taiwan=80ms]`
       first-cluster | in a [federation](../federation/operations.md#changing-the-configuration): its first cluster file | `cluster`
+      cluster-checked | in a [federation](../federation/operations.md#returning-after-an-absence): when you confirmed that `cluster` is current | none
       peer-listen | in a [federation](../federation/operations.md): `HOST:PORT` for other organizations | host of `listen`
       byzantine-fault | for tests of a federation on loopback: file with `twins`, `silent`, `garbage` or `off`
       clock-fault | for tests on loopback: file with a clock error in milliseconds

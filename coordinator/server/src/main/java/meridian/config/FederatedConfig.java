@@ -1,5 +1,9 @@
 package meridian.config;
 
+import meridian.model.Timestamp;
+
+import java.time.Instant;
+
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.Collections;
@@ -18,17 +22,18 @@ import meridian.tls.Pem;
 ///
 /// @param first the federation's first configuration
 /// @param seed the configuration in the cluster file
+/// @param seedChecked when the operator has confirmed that `seed` is current, or zero
 /// @param member the server's own organization
 /// @param faultFile for tests: names the Byzantine fault that the server shows
 public record FederatedConfig(
     Configuration first,
-    Configuration seed,
-    Member member,
+    Configuration seed, Timestamp seedChecked, Member member,
     Server self,
     HostPort peerListen,
     Optional<Path> faultFile) {
   public static final String FIRST_CLUSTER = "first-cluster";
-  public static final String PEER_LISTEN = "peer-listen";
+  public static final String CLUSTER_CHECKED = "cluster-checked";
+public static final String PEER_LISTEN = "peer-listen";
   public static final String FAULT = "byzantine-fault";
   public static final String JOIN_REFUSAL =
       "not supported in a federation: use `meridian federation rekey` or `approve`";
@@ -45,9 +50,9 @@ public record FederatedConfig(
     Optional<Path> faultFile =
         top.has(FAULT) ? top.path(FAULT, "expected a file") : Optional.empty();
     Optional<Configuration> first = top.has(FIRST_CLUSTER) ? readFirst(top) : Optional.empty();
-    Optional<Configuration> seed = cluster.flatMap(ClusterFile::federation);
+    Timestamp checked = top.has(CLUSTER_CHECKED) ? readChecked(top) : Timestamp.ZERO; Optional<Configuration> seed = cluster.flatMap(ClusterFile::federation);
     if (seed.isEmpty()) {
-      Stream.of(FIRST_CLUSTER, PEER_LISTEN, FAULT)
+      Stream.of(FIRST_CLUSTER, CLUSTER_CHECKED, PEER_LISTEN, FAULT)
           .filter(key -> cluster.isPresent() && top.has(key))
           .forEach(key -> top.addError(key, "this key requires a federation: remove it"));
       return Optional.empty();
@@ -63,8 +68,7 @@ public record FederatedConfig(
     var config =
         new FederatedConfig(
             first.orElse(seed.get()),
-            seed.get(),
-            member.get(),
+            seed.get(), checked, member.get(),
             self,
             chosen.orElse(new HostPort(listen.host(), self.peerPort())),
             faultFile);
@@ -72,7 +76,18 @@ public record FederatedConfig(
     return Optional.of(config);
   }
 
-  private static Optional<Configuration> readFirst(ConfigSection top) {
+  private static Timestamp readChecked(ConfigSection top) {
+try {
+ Instant time = Instant.parse(top.text(CLUSTER_CHECKED, ""));
+ if (time.isAfter(Instant.EPOCH) && !time.isAfter(Instant.now())) { return Timestamp.ofMillis(time.toEpochMilli()); }
+ top.addError(CLUSTER_CHECKED, "expected a time between 1970 and now");
+} catch (DateTimeParseException malformed) {
+ top.addError(CLUSTER_CHECKED, "expected a time such as 2026-06-01T09:00:00Z");
+}
+return Timestamp.ZERO;
+}
+
+private static Optional<Configuration> readFirst(ConfigSection top) {
     try {
       return top.path(FIRST_CLUSTER, "expected a cluster file")
           .map(FederatedConfig::configurationIn);

@@ -117,7 +117,13 @@ class FederationSectionTest {
     refuses(file.replace("rules: 2", "rules: 1"), "", "requires `rules: 2`");
   }
 
-  @Test
+  @Test void readsWhenTheClusterFileWasChecked() throws Exception {
+assertEquals(1_000, read(cluster(), "cluster-checked: '1970-01-01T00:00:01Z'").federation().orElseThrow().seedChecked().millis());
+refuses(cluster(), "cluster-checked: '2999-01-01T00:00:00Z'", "between 1970 and now");
+refuses(cluster(), "cluster-checked: today", "expected a time such as");
+}
+
+@Test
   void readsTheServersOwnMember() throws Exception {
     FederatedConfig config = read(cluster(), "").federation().orElseThrow();
     assertEquals(List.of(Key.utf8("a/")), config.member().writable());

@@ -1,5 +1,17 @@
 package meridian.federation.node;
 
+import meridian.federation.replica.ReplicaMessage;
+
+import java.util.NavigableMap;
+
+import meridian.model.Timestamp;
+
+import meridian.federation.membership.Committee;
+
+import meridian.model.Message;
+
+import meridian.federation.node.TrustPeriod.Standing;
+
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -36,6 +48,12 @@ final class ConfigurationSync {
   private final ServerIdentity identity;
   private final ConfigurationLog log;
   private final LookupSchedule lookups;
+private final TrustPeriod trust;
+private final ReplicaQuarantine quarantine = new ReplicaQuarantine();
+private Standing standing = Standing.CURRENT;
+
+/// By number, when each configuration that has retired a key took effect.
+private final NavigableMap<Integer, Timestamp> retirements = new TreeMap<>();
 
   /// The configuration that each peer waits for.
   private final Map<NodeId, Integer> wanted = new TreeMap<>();
@@ -64,7 +82,7 @@ private final Configuration seed;
   private long stepAtMicros;
   private long fetchAtMicros;
 
-  ConfigurationSync(ServerIdentity identity, Configuration seed, ConfigurationLog log) {
+  ConfigurationSync(ServerIdentity identity, Configuration seed, ConfigurationLog log, TrustPeriod trust) { this.trust = trust;
     this.identity = identity;
     this.seed = seed;
     this.log = log;
@@ -86,8 +104,31 @@ private final Configuration seed;
   /// Returns the configuration whose servers to contact. Until this server is admitted, that is the
   /// cluster file, since the servers of older configurations may be gone.
   Configuration contacts() {
-    return hasBeenAdmitted ? newest : seed;
-  }
+    return trustsLog() ? newest : seed; }
+
+private boolean trustsLog() { return hasBeenAdmitted && standing == Standing.CURRENT; }
+
+Standing standing() { return standing; }
+
+/// Updates the [#standing]. Call it before each input from a peer.
+void review(Now now) {
+ boolean expires = hasBeenAdmitted && newest.extendsRecovery();
+ if (trust.standing(expires, now) == Standing.CONFIRMING && hasPeersOf(newest, seed) && hasPeersOf(seed, newest)) { trust.confirmFile(); }
+ standing = trust.standing(expires, now);
+}
+
+private boolean hasPeersOf(Configuration one, Configuration other) {
+ return other.servers().allMatch(peer -> peer.id().equals(identity.self()) || one.hasVoter(peer.id(), peer.key()));
+}
+
+/// Whether a replica may see a peer's message (rule D13).
+boolean admits(FederatedReplica replica, NodeId from, Message message, Now now) {
+ if (standing != Standing.CURRENT) { return false; }
+ var retirement = retirements.higherEntry(replica.knownConfiguration().number());
+ return retirement == null || replica.needsState() || message instanceof ReplicaMessage.StateReply
+   || trust.covers(retirement.getValue(), newest.extendsRecovery(), now)
+   || quarantine.admits(replica, new Committee(replica.agreement().committee().domain(), newest, replica.state().shard()), identity.self(), from, message);
+}
 
   Optional<ConfigurationLookup> lookup() {
     return lookups.lookup(latest.number() + 1, newest);
@@ -114,18 +155,18 @@ private final Configuration seed;
   /// has contained this server's key, a certificate signed with the latest configuration's keys is
   /// sufficient, as it is for blocks (rule A5). Until then, f + 1 members must also offer the same
   /// configuration: a server with a new disk starts verifying from the federation's original keys,
-  /// which may have leaked since.
+  /// which may have leaked since. The same holds after a long absence (rule D13).
   ///
   /// @param witness the member of the cluster file that has authenticated itself as the sender
   /// @return false if the proof was checked and is forged
   boolean handleOffer(ProvenConfiguration proven, Optional<Member> witness, Now now) {
-    if (proven.configuration().number() != latest.number() + 1) {
+    if (standing == Standing.EXPIRED || proven.configuration().number() != latest.number() + 1) {
       return true;
     }
 
     Hash hash = proven.configuration().hash();
     witness.ifPresent(member -> offers.put(member.name(), hash));
-    if (hasBeenAdmitted || Collections.frequency(offers.values(), hash) > seed.faultsMax()) {
+    if (trustsLog() || Collections.frequency(offers.values(), hash) > seed.faultsMax()) {
       if (!proven.follows(identity.domain(), latest)) {
         return false;
       }
@@ -189,7 +230,10 @@ private final Configuration seed;
   private void readLog() {
     int last = log.lastNumber();
     while (last > latest.number()) {
-      Configuration previous = latest; latest = log.get(latest.number() + 1).orElseThrow().configuration();
+      Configuration previous = latest; ProvenConfiguration proven = log.get(latest.number() + 1).orElseThrow();
+latest = proven.configuration();
+trust.confirm(proven.proof().header().time());
+if (!hasPeersOf(latest, previous)) { retirements.put(latest.number(), proven.proof().header().time()); quarantine.clear(); }
 previous.servers().filter(this::hasMoved).forEach(old -> beforeMove.put(old.id(), old));
       hasBeenAdmitted |= isAdmitted();
       offers.clear();
@@ -204,7 +248,7 @@ previous.servers().filter(this::hasMoved).forEach(old -> beforeMove.put(old.id()
 Stream<Server> formerAddresses() { return beforeMove.values().stream().filter(old -> newest.hasVoter(old.id(), old.key())); }
 
 void learnFrom(FederatedReplica replica) {
-    learn(replica.knownConfiguration());
+    learn(replica.knownConfiguration()); trust.confirm(replica.agreement().applied().header().time());
   }
 
   private void learn(Configuration configuration) {
@@ -239,7 +283,7 @@ void learnFrom(FederatedReplica replica) {
   private void update(FederatedReplica replica, Now now, Effects out) {
     replica.learn(newest);
     int applied = replica.agreement().committee().configuration().number();
-    if (replica.needsState() && hasBeenAdmitted) {
+    if (replica.needsState() && trustsLog()) {
       replica.transferState(newest);
     } else if (applied < latest.number()) {
       log.get(applied + 1).ifPresent(next -> replica.submit(next, now, out));

@@ -99,15 +99,16 @@ public final class FederatedNode implements Node {
       StateReader state,
       CoordinatorLimits limits,
       RandomGenerator random) {
-    this(identity, identity.first(), store, state, limits, random);
+    this(identity, identity.first(), Timestamp.ZERO, store, state, limits, random);
   }
 
   /// @param seed the cluster file's configuration. It supplies the peers until the server has
   ///   verified a configuration with its own key, and afterwards only the sources of a
   ///   [ConfigurationLookup]
-  public FederatedNode(
+  /// @param seedChecked when the operator has confirmed that `seed` has the current keys, or zero
+public FederatedNode(
       ServerIdentity identity,
-      Configuration seed,
+      Configuration seed, Timestamp seedChecked,
       RecordStore store,
       StateReader state,
       CoordinatorLimits limits,
@@ -117,7 +118,7 @@ public final class FederatedNode implements Node {
     this.clock = new DurableClock(records);
     this.random = random;
     this.rounds = new SigningRounds(identity.self(), identity.signer(), replicas.values(), random);
-    this.sync = new ConfigurationSync(identity, seed, configurations());
+    this.sync = new ConfigurationSync(identity, seed, configurations(), new TrustPeriod(records, seedChecked));
     this.policy = new ClientPolicy(identity.first(), identity.member().number());
     this.authenticated = sync.contacts();
     var budget = new MemoryBudget();
@@ -137,7 +138,7 @@ public final class FederatedNode implements Node {
                 rounds.pacer().applied(entry);
                 proxy(shard).ifPresent(proxy -> proxy.applied(entry, out));
               });
-      replicas.put(shard, replica);
+      replicas.put(shard, replica); sync.learnFrom(replica);
     }
     useMemberNumber(identity.member().number());
     this.coordinator =
@@ -196,7 +197,7 @@ public final class FederatedNode implements Node {
         coordinator.step(deliver, now, out);
       }
     } else if (deliver.message() instanceof Envelope envelope) {
-      open(envelope, from, now).ifPresent(message -> fromReplica(message, from, now, out));
+      forgetRetiredKeys(now); open(envelope, from, now).ifPresent(message -> fromReplica(message, from, now, out));
     } else if (identity.member().server(from).isPresent()) {
       fromOwnOrganization(deliver, now, out);
     } else {
@@ -223,9 +224,9 @@ public final class FederatedNode implements Node {
 
   private void fromReplica(Message message, NodeId from, Now now, Effects out) {
     if (message instanceof HeightMessage height) {
-      proxy(height.shard()).ifPresent(proxy -> proxy.on(height, from, out));
+      replicaFor(height.shard(), from, message, now).flatMap(_ -> proxy(height.shard())).ifPresent(proxy -> proxy.on(height, from, out));
     } else if (message instanceof ReplicaMessage other) {
-      replica(other.shard())
+      replicaFor(other.shard(), from, message, now)
           .ifPresent(
               replica -> {
                 replica.on(from, other, now, out);
@@ -237,7 +238,11 @@ public final class FederatedNode implements Node {
     }
   }
 
-  private void fromOwnOrganization(Input.Deliver deliver, Now now, Effects out) {
+  private Optional<FederatedReplica> replicaFor(ShardId shard, NodeId from, Message message, Now now) {
+return replica(shard).filter(replica -> sync.admits(replica, from, message, now));
+}
+
+private void fromOwnOrganization(Input.Deliver deliver, Now now, Effects out) {
     var _ = clock.hlc().merge(deliver.sent().clock(), now.wallMicros());
     switch (deliver.message()) {
       case ParticipantMessage.KeepPast keep ->
@@ -289,7 +294,7 @@ public final class FederatedNode implements Node {
   /// the affected servers briefly, since more replies can arrive under the old keys until the peer
   /// port has closed their connections.
   private void forgetRetiredKeys(Now now) {
-    Configuration previous = authenticated;
+    sync.review(now); Configuration previous = authenticated;
     Configuration current = sync.contacts();
     authenticated = current; // Always assign: comparing identical objects is cheap.
     if (current.equals(previous)) {
@@ -353,7 +358,9 @@ public final class FederatedNode implements Node {
     return sync.isAdmitted();
   }
 
-  /// Returns how many peer keys have been replaced since this server started. When the count grows,
+  TrustPeriod.Standing standing() { return sync.standing(); }
+
+/// Returns how many peer keys have been replaced since this server started. When the count grows,
   /// the caller must close the connections that were authenticated with the old keys.
   public int retiredKeys() {
     return retiredKeys;
@@ -362,7 +369,7 @@ public final class FederatedNode implements Node {
   /// Returns the configurations whose servers this server must reach; later ones take precedence.
   /// They include any older configuration that a local replica still uses, because its shard may
   /// need a departing member's vote to commit the switch to the next configuration.
-  public List<Configuration> peerConfigurations() {
+  public List<Configuration> peerConfigurations() { if (standing() != TrustPeriod.Standing.CURRENT) { return List.of(sync.contacts()); }
     SortedMap<Integer, Configuration> inUse = new TreeMap<>();
     replicas.values().stream()
         .filter(replica -> !replica.needsState())
@@ -384,7 +391,7 @@ public List<Server> otherAddresses() {
   }
 
   /// Handles a reply whose sender has not proven its key.
-  public void onLookupReply(Envelope reply, Now now) {
+  public void onLookupReply(Envelope reply, Now now) { sync.review(now);
     boolean isValid =
         EnvelopeCodec.tryOpen(reply)
             .filter(

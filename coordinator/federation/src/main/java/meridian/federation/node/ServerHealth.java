@@ -18,7 +18,13 @@ public final class ServerHealth {
   private ServerHealth() {}
 
   public static Optional<String> findProblem(FederatedNode node, Now now) {
-    if (!node.isAdmitted()) {
+    if (node.standing() == TrustPeriod.Standing.EXPIRED) {
+return Optional.of("it has seen no block for 7 days, and its peers' keys may have been retired: check the clock, confirm with the other members that --cluster has the current servers and keys, and restart with --cluster-checked and the time");
+}
+if (node.standing() == TrustPeriod.Standing.CONFIRMING) {
+return Optional.of("it has not reached a configuration with the server keys of --cluster: check that file and the connections to the other members");
+}
+if (!node.isAdmitted()) {
       return Optional.of(
           "configuration "
               + node.configuration().number()

@@ -65,7 +65,8 @@ public final class SimulatedFederation {
   private final Map<NodeId, List<ConfigurationChange>> changes = new TreeMap<>();
   private final Map<NodeId, Configuration> seeds = new TreeMap<>();
   private final Map<NodeId, FederatedNode> nodes = new TreeMap<>();
-  private final Optional<SimulatedPeerPorts> ports;
+  private final Map<NodeId, Timestamp> checks = new TreeMap<>();
+private final Optional<SimulatedPeerPorts> ports;
   private long lastId;
   private long skippedMicros;
 
@@ -146,9 +147,7 @@ public final class SimulatedFederation {
   private Node start(Machine.Boot boot, ServerIdentity identity, Configuration seed) {
     var node =
         new FederatedNode(
-            identity,
-            seed,
-            (RecordStore) boot.log(),
+            identity, seed, checks.getOrDefault(boot.id(), Timestamp.ZERO), (RecordStore) boot.log(),
             boot.state(),
             CoordinatorLimits.DEFAULT,
             new SplittableRandom(boot.life()));
@@ -196,7 +195,12 @@ public final class SimulatedFederation {
                 old.first(), old.scheme(), seed.memberOf(id).orElseThrow(), id, old.signer()));
   }
 
-  public void submit(int server, List<ConfigurationChange> submitted) {
+  /// Restarts a server with a cluster file that its operator has just checked.
+public void restartChecked(int server, Configuration seed) {
+setSeed(new NodeId(server), seed); checks.put(new NodeId(server), now()); machine(server).crash(); machine(server).boot();
+}
+
+public void submit(int server, List<ConfigurationChange> submitted) {
     changes.put(new NodeId(server), submitted);
   }
 

@@ -143,7 +143,7 @@ public final class FederatedServer implements AutoCloseable {
     var node =
         new FederatedNode(
             identity,
-            own.seed(),
+            own.seed(), own.seedChecked(),
             stores.records(),
             stores.state(),
             config.patience(),

@@ -1,0 +1,116 @@
+package meridian.federation.node;
+
+import meridian.federation.block.ChainHead;
+
+import meridian.federation.block.CommittedBlock;
+
+import org.junit.jupiter.api.Tag;
+
+import meridian.federation.replica.ReplicaMessage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+
+import meridian.federation.agreement.AgreementMessage;
+
+import meridian.model.ShardId;
+
+import meridian.federation.block.BlockContents;
+
+import meridian.federation.membership.Committee;
+
+import org.junit.jupiter.api.Test;
+
+import meridian.federation.entry.ProvenConfiguration;
+
+import meridian.model.Timestamp;
+
+import org.junit.jupiter.api.BeforeEach;
+
+import meridian.federation.block.CommitProof;
+
+import java.util.Optional;
+
+import meridian.federation.validate.TestParts;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import meridian.federation.membership.TestFederation;
+
+import meridian.federation.block.Phase;
+import meridian.federation.membership.View;
+
+import meridian.federation.membership.Configuration;
+
+import meridian.federation.block.Block;
+
+/// Rule D13: server 3 returns after its peers' keys may have leaked.
+@Tag("slow")
+class LongAbsenceTest extends MembershipSchedules {
+  private static final Configuration START = FIRST.withRules(2);
+
+  @BeforeEach void start() {
+    federation = new SimulatedFederation(START);
+    federation.put(1, "old", "a");
+    federation.run(300);
+  }
+
+  @Test void leakedKeysSupplyNeitherBlocksNorConfigurations() {
+    federation.machine(3).crash();
+    federation.add(newcomer(5));
+    Configuration current = changeMembers(1, 3, 4, 5);
+    federation.put(1, "new", "a");
+    for (int i = 0; i < 2; i++) {
+      federation.skip(TrustPeriod.MILLIS * 2 / 3);
+      federation.run(500);
+    }
+    federation.machine(3).boot();
+    federation.run(500);
+    assertForgeriesAreIgnored(List.of(2, 4), 0);
+    assertTrue(federation.trouble(federation.node(3)).orElseThrow().contains("--cluster-checked"));
+
+    federation.drop((to, _) -> to.number() == 3);
+    federation.restartChecked(3, current);
+    federation.run(100);
+    assertForgeriesAreIgnored(List.of(2, 4), 0);
+
+    federation.drop((to, message) -> to.number() == 3 && isForS1(message));
+    federation.run(1_500);
+    assertForgeriesAreIgnored(List.of(4), 1);
+
+    federation.drop((_, _) -> false);
+    federation.run(3_000);
+    assertEquals(List.of("new"), federation.get(3, "a"));
+    assertEquals(Optional.empty(), federation.trouble(federation.node(3)));
+  }
+
+  @Test void aWholeFederationResumesWithCheckedFiles() {
+    federation.skip(TrustPeriod.MILLIS + 1_000);
+    federation.run(500);
+    assertEquals(TrustPeriod.Standing.EXPIRED, federation.node(1).standing());
+    List.of(1, 2, 3).forEach(server -> federation.restartChecked(server, START));
+    federation.run(3_000);
+    federation.put(3, "new", "a");
+  }
+
+  private void assertForgeriesAreIgnored(List<Integer> senders, int configuration) {
+    long height = replica(3).appliedHeight();
+    CommittedBlock block = forgeAfter(replica(3).agreement().applied(), Optional.empty());
+    Configuration fork = START.successor(START.members().reversed());
+    CommitProof proof = forgeAfter(ChainHead.genesis(START, ShardId.DIRECTORY), Optional.of(fork)).proof();
+    for (int sender : senders) {
+      deliver(sender, 3, new ReplicaMessage.Consensus(TestParts.S1, new AgreementMessage.ChainReply(List.of(block))));
+      deliver(sender, 3, new ConfigurationMessage.Offer(new ProvenConfiguration(fork, proof)));
+    }
+    federation.run(100);
+    assertEquals(height, replica(3).appliedHeight());
+    assertEquals(configuration, federation.node(3).configuration().number());
+  }
+
+  private CommittedBlock forgeAfter(ChainHead head, Optional<Configuration> next) {
+    Block block = head.child(View.first(START), false, federation.now(), new BlockContents(Timestamp.ZERO, List.of(), next));
+    var signers = new Committee(TestFederation.domain(START), START, head.header().shard());
+    return new CommittedBlock(block, CommitProof.of(TestFederation.certify(signers, Phase.COMMIT, block.header())));
+  }
+}
