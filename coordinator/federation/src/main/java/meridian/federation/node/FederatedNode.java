@@ -372,8 +372,7 @@ private void fromOwnOrganization(Input.Deliver deliver, Now now, Effects out) {
   public List<Configuration> peerConfigurations() { if (standing() != TrustPeriod.Standing.CURRENT) { return List.of(sync.contacts()); }
     SortedMap<Integer, Configuration> inUse = new TreeMap<>();
     replicas.values().stream()
-        .filter(replica -> !replica.needsState())
-        .map(replica -> replica.agreement().committee().configuration())
+        .flatMap(replica -> replica.configurationInUse().stream())
         .forEach(applied -> inUse.put(applied.number(), applied));
     inUse.putIfAbsent(sync.contacts().number(), sync.contacts());
     return List.copyOf(inUse.values());

@@ -1,5 +1,10 @@
 package meridian.federation.replica;
 
+import meridian.federation.transfer.HandoverCheck;
+
+import meridian.federation.transfer.Query;
+import meridian.federation.transfer.PieceReply;
+
 import meridian.federation.membership.Server;
 
 import java.util.List;
@@ -96,7 +101,8 @@ public final class FederatedReplica {
 
   private RunningReplica load() {
     ShardId shard = host.shard();
-    Optional<Manifest> stored = manifests.load(first);
+    manifests.latestHeader().ifPresent(sources::applied);
+host.committed(host.blocks().lastHeight()).ifPresent(last -> sources.applied(last.block().header())); Optional<Manifest> stored = manifests.load(first);
     if (stored.isEmpty() && transferFrom.isEmpty()) {
       transferFrom = manifests.latestConfiguration().or(() -> Optional.of(first));
     }
@@ -128,7 +134,9 @@ public final class FederatedReplica {
   public void on(NodeId from, ReplicaMessage message, Now now, Effects out) {
     if (message instanceof ReplicaMessage.StateReply state) {
       recovery.ifPresent(current -> current.receive(from, state.reply()));
-    } else if (message instanceof ReplicaMessage.Consensus(_, AgreementMessage.Status status)
+    } else if (message instanceof ReplicaMessage.FetchState(_, Query.StillBefore query, _)) {
+ host.send(from, new ReplicaMessage.StateReply(host.shard(), PieceReply.answer(query, isStillBefore(query.configuration()))));
+} else if (message instanceof ReplicaMessage.Consensus(_, AgreementMessage.Status status)
         && recovery.isPresent()
         && recovery.get() instanceof StateTransfer transfer) {
       transfer.onStatus(from, status, now).ifPresent(reply -> host.send(from, reply));
@@ -136,7 +144,12 @@ public final class FederatedReplica {
     step(now, out, () -> running.receive(from, message, now));
   }
 
-  /// Sends the submitted requests, runs the timers, and lets a leader propose. Call it after each
+  /// A later disk confirms nothing, since it cannot know what its predecessor has applied.
+private boolean isStillBefore(int configuration) {
+ return sources.pendingHandover().map(StateTransferSources.Handover::after).filter(after -> after.number() == configuration && after.hasVoter(host.self(), host.signer().publicKey())).isPresent();
+}
+
+/// Sends the submitted requests, runs the timers, and lets a leader propose. Call it after each
   /// batch of inputs, and at least every 50 ms.
   public void endTurn(Now now, Effects out) {
     host.beginStep(now, out);
@@ -182,7 +195,7 @@ public final class FederatedReplica {
         damaged(damage);
       }
     }
-    if (isRecovering()) {
+    sources.applied(validatorState().head().header()); if (isRecovering()) {
       budget.release(host.shard());
     }
     host.release();
@@ -205,7 +218,7 @@ public final class FederatedReplica {
         transferFrom = Optional.empty();
         isNew = false;
       }
-      budget.receivedPieces().release(host.shard());
+      sources.transferEnded(progress == StateRecovery.Progress.STALLED, host.self()); budget.receivedPieces().release(host.shard());
       recovery = Optional.empty();
       running = load();
     }
@@ -225,7 +238,9 @@ public final class FederatedReplica {
     while (since > 0 && isVoterIn(since - 1)) {
       since--;
     }
-    return new StateTransfer(committee, since, host.self(), reader, records, host, now);
+    var fallback = sources.fallback();
+return new StateTransfer(fallback.map(change -> new Committee(domain, change.before(), host.shard())).orElse(committee),
+ fallback.map(change -> new HandoverCheck(new Committee(domain, change.after(), host.shard()), host)), since, host.self(), reader, records, host, now);
   }
 
   private Optional<Configuration> configuration(int number) {
@@ -269,7 +284,12 @@ public final class FederatedReplica {
     return transferFrom.orElse(running.validator().admission().committee().configuration());
   }
 
-  /// Whether the replica waits for a state transfer, or is in one.
+  /// Returns the configuration whose servers this replica needs beside the newest ones.
+public Optional<Configuration> configurationInUse() {
+ return needsState() ? sources.fallback().map(StateTransferSources.Handover::before) : Optional.of(agreement().committee().configuration());
+}
+
+/// Whether the replica waits for a state transfer, or is in one.
   public boolean needsState() {
     return isNew || transferFrom.isPresent();
   }

@@ -1,22 +1,40 @@
 package meridian.federation.replica;
 
+import meridian.model.NodeId;
+
+import java.util.Optional;
+
+import meridian.federation.block.Header;
+
+import meridian.federation.transfer.HandoverCheck;
+
 import java.util.List;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
 
 /// The members that a replica trusts for its state: only the newest known ones. A departed member
-/// and f faulty ones could otherwise confirm false values (rule D3).
+/// and f faulty ones could otherwise confirm false values (rule D3). If they cannot supply it, every second attempt asks the earlier members, under a [HandoverCheck].
 final class StateTransferSources {
-  private final ConfigurationLog log;
+  /// The configurations on both sides of a change of members.
+record Handover(Configuration before, Configuration after) {}
+
+private final ConfigurationLog log;
   private Configuration newest;
 
   /// The configuration whose replicas the current recovery queries.
   private Configuration chosen;
 
+private Configuration lastLogged;
+private Optional<Handover> lastHandover = Optional.empty();
+private boolean asksEarlierMembers;
+
+/// The configuration of the latest block that this disk has applied.
+private int applied;
+
   StateTransferSources(Configuration first, ConfigurationLog log) {
     this.log = log;
     this.newest = first;
-    this.chosen = first;
+    this.chosen = first; this.lastLogged = first;
   }
 
   void learn(Configuration authentic) {
@@ -43,12 +61,30 @@ final class StateTransferSources {
     return !memberNumbers(newest).equals(memberNumbers(chosen));
   }
 
-  private void readLog() {
-    int last = log.lastNumber();
-    if (last > newest.number()) {
-      newest = log.get(last).orElseThrow().configuration();
-    }
-  }
+  void applied(Header header) { applied = Math.max(applied, header.view().configuration()); }
+
+/// Returns the last change of members, if this replica has applied no block after it.
+Optional<Handover> pendingHandover() {
+ readLog();
+ return lastHandover.filter(change -> applied < change.after.number() && change.after.extendsRecovery() && memberNumbers(change.after).equals(memberNumbers(newest)));
+}
+
+/// Chooses whom the next transfer asks. The earlier members serve only each other.
+void transferEnded(boolean hasStalled, NodeId self) {
+ asksEarlierMembers = hasStalled && !asksEarlierMembers && pendingHandover().flatMap(change -> change.before.server(self)).isPresent();
+}
+
+/// Returns the change whose earlier members the current or next transfer asks.
+Optional<Handover> fallback() { return asksEarlierMembers ? pendingHandover() : Optional.empty(); }
+
+private void readLog() {
+ for (int last = log.lastNumber(); lastLogged.number() < last; ) {
+  Configuration next = log.get(lastLogged.number() + 1).orElseThrow().configuration();
+  if (!memberNumbers(next).equals(memberNumbers(lastLogged))) { lastHandover = Optional.of(new Handover(lastLogged, next)); }
+  lastLogged = next;
+  learn(next);
+ }
+}
 
   private static List<Integer> memberNumbers(Configuration configuration) {
     return configuration.members().stream().map(Member::number).sorted().toList();

@@ -1,5 +1,7 @@
 package meridian.federation.transfer;
 
+import meridian.federation.block.Header;
+
 import java.util.Optional;
 import meridian.federation.membership.Configuration;
 import meridian.federation.validate.ValidatorState;
@@ -64,14 +66,10 @@ public final class ManifestStore {
     return bySlot.last().flatMap(this::get).map(saved -> saved.validator.head().configuration());
   }
 
-  /// Returns the height of the latest state that was flushed or transferred, even partially, or 0.
-  long latestHeight() {
-    return bySlot
-        .last()
-        .flatMap(this::get)
-        .map(saved -> saved.validator.head().height())
-        .orElse(0L);
-  }
+  public Optional<Header> latestHeader() { return bySlot.last().flatMap(this::get).map(saved -> saved.validator.head().header()); }
+
+/// Returns the height of the latest state that was flushed or transferred, even partially, or 0.
+  long latestHeight() { return latestHeader().map(Header::height).orElse(0L); }
 
   private Optional<Saved> get(Key name) {
     return bySlot.get(name).map(bytes -> Decoder.decode(bytes, Saved::read));

@@ -19,7 +19,11 @@ public record PieceReply(Query query, Hash hash, Optional<Value> body) {
     return new PieceReply(query, Hash.ZERO, Optional.empty());
   }
 
-  boolean isRefusal() {
+  public static PieceReply answer(Query.StillBefore query, boolean confirms) {
+return confirms ? new PieceReply(query, query.piece(), Optional.empty()) : refusal(query);
+}
+
+boolean isRefusal() {
     return hash.equals(Hash.ZERO);
   }
 

@@ -112,7 +112,7 @@ public final class StateServer {
                   .outcome(one.txn())
                   .map(found -> new StatePiece().add(StateFormats.encode(found)))
                   .orElseGet(StatePiece::new));
-      case Query.OneVersion _, Query.OneOutcome _ -> Optional.empty();
+      case Query.OneVersion _, Query.OneOutcome _, Query.StillBefore _ -> Optional.empty();
     };
   }
 

@@ -58,8 +58,7 @@ public final class StateTransfer implements StateRecovery {
   ///   newer ones: this shard may be stuck in any of them, waiting for this replica's vote (rule
   ///   D7)
   public StateTransfer(
-      Committee committee,
-      int votingSince,
+      Committee committee, Optional<HandoverCheck> handover, int votingSince,
       NodeId self,
       StateReader reader,
       BufferedRecords records,
@@ -70,7 +69,7 @@ public final class StateTransfer implements StateRecovery {
     this.reader = reader;
     this.records = records;
     this.environment = environment;
-    this.fetcher = new PieceFetcher(committee, self, environment);
+    this.fetcher = new PieceFetcher(committee, handover, self, environment);
     this.viewChanges = new ViewChangeResponder(committee);
     this.issued = Timestamp.ofMicros(now.wallMicros());
     this.next = Optional.of(new Query.ManifestBytes(issued, 0));
