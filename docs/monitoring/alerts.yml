@@ -200,6 +200,13 @@ groups:
         annotations:
           summary: A federated shard keeps changing its leader
           runbook_url: docs/operate/alerts.md#meridianfederationviewchanges
+      - alert: MeridianFederationQuota
+        expr: meridian_federation_quota_used_ratio > 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A member has used most of its daily quota
+          runbook_url: docs/operate/alerts.md#meridianfederationquota
       - alert: MeridianFederationWrongShares
         expr: increase(meridian_federation_wrong_shares_total[1h]) > 0
         for: 1m

@@ -17,7 +17,7 @@ public record FederationStatus(
     Optional<String> trouble,
     List<Server> servers,
     List<Shard> shards,
-    List<String> warnings) {
+    List<String> warnings, List<Quota> quotas) {
   public FederationStatus(
       String cluster,
       String federation,
@@ -26,7 +26,7 @@ public record FederationStatus(
       Optional<String> trouble,
       List<Server> servers,
       List<Shard> shards) {
-    this(cluster, federation, configuration, node, trouble, servers, shards, List.of());
+    this(cluster, federation, configuration, node, trouble, servers, shards, List.of(), List.of());
   }
 
   /// A server of the federation, as the reporting server sees it.
@@ -51,7 +51,10 @@ public record FederationStatus(
   /// @param lag the number of blocks that peers have applied and this replica has not
   public record Shard(int shard, long view, String leader, long height, long lag, boolean voting) {}
 
-  /// Proof that a server has signed two blocks for one height.
+  /// A member's bytes of the current day, in the reporting server's shard where it has added most.
+public record Quota(String member, int shard, long usedBytes, Optional<Long> quotaBytes) {}
+
+/// Proof that a server has signed two blocks for one height.
   ///
   /// @param file the evidence file, in Base64
   public record Evidence(String node, int shard, String view, long height, String file) {}

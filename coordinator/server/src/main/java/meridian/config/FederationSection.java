@@ -1,5 +1,11 @@
 package meridian.config;
 
+import java.util.TreeMap;
+
+import meridian.federation.membership.Quotas;
+
+import java.util.SortedMap;
+
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -46,7 +52,8 @@ public final class FederationSection {
   private final List<String> complaints;
   private final Map<String, List<Server>> serversByMember = new LinkedHashMap<>();
   private final Set<HostPort> addresses = new HashSet<>();
-  private int lastNumber;
+  private final SortedMap<String, Long> quotas = new TreeMap<>();
+private int lastNumber;
 
   FederationSection(ConfigSection top, List<String> complaints) {
     this.top = top;
@@ -125,7 +132,7 @@ public final class FederationSection {
             .map(Long::intValue)
             .orElse(Configuration.RULES_FIRST);
     long partBytes = section.bytes("max-transaction-size", Configuration.PART_BYTES_DEFAULT);
-    String archive = section.text("archive", "whole");
+    quota(section).ifPresent(bytes -> members.forEach(member -> quotas.putIfAbsent(member.name(), bytes))); String archive = section.text("archive", "whole");
     if (!List.of("whole", "dispersed").contains(archive)) {
       section.addError("archive", "expected whole or dispersed");
     }
@@ -144,7 +151,7 @@ public final class FederationSection {
                 procedures,
                 splits,
                 archive.equals("dispersed"),
-                Math.clamp(partBytes, 0, Integer.MAX_VALUE)))
+                Math.clamp(partBytes, 0, Integer.MAX_VALUE), new Quotas(quotas)))
         : Optional.empty();
   }
 
@@ -154,7 +161,7 @@ public final class FederationSection {
       section.addError("name", "expected up to 63 letters, digits, '.', '_' or '-'");
     }
     Optional<PublicKey> key = publicKey(section);
-    Value authority = authority(section);
+    Value authority = authority(section); quota(section).ifPresent(bytes -> name.ifPresent(known -> quotas.put(known, bytes)));
     section.rejectUnknownKeys();
     List<Server> servers = name.map(serversByMember::remove).orElse(List.of());
     int number = ++lastNumber;
@@ -162,7 +169,9 @@ public final class FederationSection {
         known -> key.map(own -> new Member(number, known, own, authority, writable, servers)));
   }
 
-  private static Optional<PublicKey> publicKey(ConfigSection section) {
+  private static Optional<Long> quota(ConfigSection section) { return section.has("quota") ? Optional.of(section.bytes("quota", 1)) : Optional.empty(); }
+
+private static Optional<PublicKey> publicKey(ConfigSection section) {
     String wanted =
         "expected ed25519: and 64 hexadecimal digits, as printed by `meridian federation init`";
     Optional<String> text = section.required("key", wanted);

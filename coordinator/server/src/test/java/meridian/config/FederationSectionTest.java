@@ -123,6 +123,14 @@ refuses(cluster(), "cluster-checked: '2999-01-01T00:00:00Z'", "between 1970 and 
 refuses(cluster(), "cluster-checked: today", "expected a time such as");
 }
 
+@Test void aMembersQuotaOverridesTheCommonOne() throws Exception {
+String file = cluster().replace("archive: whole", "rules: 2\n  quota: 8KiB").replace("name: org2,", "name: org2, quota: 4KiB,");
+assertEquals(Map.of("org1", 8_192L, "org2", 4_096L, "org3", 8_192L, "org4", 8_192L), read(file, "").federation().orElseThrow().first().quotas().bytes());
+refuses(file.replace("4KiB", "1KiB"), "", "quota of org2 must be from 4KiB");
+refuses(file.replace("8KiB", "many"), "", "federation.quota");
+refuses(file.replace("rules: 2", "rules: 1"), "", "requires `rules: 2`");
+}
+
 @Test
   void readsTheServersOwnMember() throws Exception {
     FederatedConfig config = read(cluster(), "").federation().orElseThrow();

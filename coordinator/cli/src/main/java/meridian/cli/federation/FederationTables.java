@@ -1,5 +1,7 @@
 package meridian.cli.federation;
 
+import meridian.config.ConfigSection;
+
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -22,7 +24,11 @@ public final class FederationTables {
                 one.state()));
   }
 
-  public static List<List<String>> shards(FederationStatus status) {
+  static List<List<String>> quotas(FederationStatus status) {
+return table(List.of("member", "busiest shard", "bytes today", "quota"), status.quotas(), one -> Stream.of(one.member(), "s" + one.shard(), one.usedBytes(), one.quotaBytes().map(ConfigSection::formatBytes).orElse("none")));
+}
+
+public static List<List<String>> shards(FederationStatus status) {
     return table(
         List.of("shard", "leader", "view", "height", "lag", "voting"),
         status.shards(),

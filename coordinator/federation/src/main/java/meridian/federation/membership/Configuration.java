@@ -35,7 +35,7 @@ public record Configuration(
     List<Procedure> procedures,
     List<Key> splits,
     boolean dispersed,
-    int partBytesMax) {
+    int partBytesMax, Quotas quotas) {
   public static final int PART_BYTES_DEFAULT = 12 * 1024 * 1024;
 
   /// A lower limit would not help a slow link, since small transactions form blocks of this size.
@@ -77,7 +77,7 @@ public record Configuration(
     CodecSupport.require(
         partBytesMax == PART_BYTES_DEFAULT || rulesVersion > RULES_FIRST,
         "max-transaction-size requires `rules: 2`");
-    List<Member> all = Stream.concat(members.stream(), learners.stream()).toList();
+    CodecSupport.require(quotas.isEmpty() || rulesVersion > RULES_FIRST, "a quota requires `rules: 2`"); List<Member> all = Stream.concat(members.stream(), learners.stream()).toList();
     requireDistinct("name", all.stream().map(Member::name));
     requireDistinct("member number", all.stream().map(Member::number));
     requireDistinct(
@@ -92,7 +92,7 @@ public record Configuration(
     }
   }
 
-  /// Creates a configuration with the default limit on transactions.
+  /// Creates a configuration with the default limit on transactions, and no quotas.
   public Configuration(
       String cluster,
       int number,
@@ -110,8 +110,7 @@ public record Configuration(
         learners,
         procedures,
         splits,
-        dispersed,
-        PART_BYTES_DEFAULT);
+        dispersed, PART_BYTES_DEFAULT, Quotas.NONE);
   }
 
   /// The number of faulty members that the federation tolerates, f.
@@ -184,8 +183,7 @@ public Optional<Server> server(NodeId id) { return memberOf(id).flatMap(member -
         learners,
         procedures,
         splits,
-        dispersed,
-        partBytesMax);
+        dispersed, partBytesMax, quotas);
   }
 
   /// Whether the limits on locks follow one schedule in all shards (rules Z8, Z9).
@@ -201,9 +199,16 @@ public Optional<Server> server(NodeId id) { return memberOf(id).flatMap(member -
   /// Whether servers may use the recovery procedures and messages that release 0.3.0 lacks.
 public boolean extendsRecovery() { return rulesVersion > RULES_FIRST; }
 
+/// Whether the shards count each member's bytes, and can be pruned (rules J10, T32).
+public boolean managesSpace() { return rulesVersion > RULES_FIRST; }
+
+public Configuration withQuotas(Quotas agreed) { return withLimits(partBytesMax, agreed); }
+
+private Configuration withLimits(int partBytes, Quotas agreed) { return new Configuration(cluster, number, rulesVersion, members, learners, procedures, splits, dispersed, partBytes, agreed); }
+
 public Configuration withRules(int version) {
     return new Configuration(
-        cluster, number, version, members, learners, procedures, splits, dispersed, partBytesMax);
+        cluster, number, version, members, learners, procedures, splits, dispersed, partBytesMax, quotas);
   }
 
   /// Returns a cryptographically weak key, if any; the configuration must then be rejected. This
@@ -247,7 +252,8 @@ public Configuration withRules(int version) {
         .list(procedures, Procedure::write)
         .list(splits, (key, to) -> to.key(key))
         .flag(dispersed);
-    // The default is omitted, so that the configurations of release 0.3.0 keep their hashes.
+    // Defaults are omitted, so that the configurations of release 0.3.0 keep their hashes.
+if (!quotas.isEmpty()) { quotas.write(fields.i32(Quotas.TAG)); }
     if (partBytesMax != PART_BYTES_DEFAULT) {
       fields.i32(partBytesMax);
     }
@@ -266,9 +272,15 @@ public Configuration withRules(int version) {
         in.list(Member.NUMBER_MAX, Member::read),
         in.list(Limits.PROCEDURES_MAX, Procedure::read),
         in.list(SHARDS_MAX, Decoder::key),
-        in.flag(),
-        in.hasMore() ? in.count(PART_BYTES_DEFAULT - 1) : PART_BYTES_DEFAULT);
-  }
+        in.flag()).readLimits(in); }
+
+private Configuration readLimits(Decoder in) {
+ if (!in.hasMore()) { return this; }
+ int next = in.i32();
+ if (next == Quotas.TAG && quotas.isEmpty()) { return withQuotas(Quotas.read(in)).readLimits(in); }
+ CodecSupport.require(next != PART_BYTES_DEFAULT, "a configuration spells out a default");
+ return withLimits(next, quotas);
+}
 
   private static Stream<PublicKey> keysOf(Member member) {
     return Stream.concat(Stream.of(member.key()), member.servers().stream().map(Server::key));

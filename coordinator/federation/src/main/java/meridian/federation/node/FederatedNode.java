@@ -138,8 +138,7 @@ public FederatedNode(
                 rounds.pacer().applied(entry);
                 proxy(shard).ifPresent(proxy -> proxy.applied(entry, out));
               });
-      replicas.put(shard, replica); sync.learnFrom(replica);
-    }
+      replicas.put(shard, replica); } replicas.values().forEach(sync::learnFrom);
     useMemberNumber(identity.member().number());
     this.coordinator =
         new Coordinator(
@@ -158,7 +157,7 @@ public FederatedNode(
                 new OrganizationIdAuthorizer(
                     identity.member(),
                     () -> memberNumber,
-                    (client, request) -> policy.refusal(client, request)),
+                    (client, request) -> policy.refusal(client, request).or(() -> MemberQuota.refusal(this, request))),
                 (request, _) -> Optional.of(policy.answer(request))));
     followConfiguration();
   }

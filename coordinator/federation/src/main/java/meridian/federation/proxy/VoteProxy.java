@@ -1,5 +1,7 @@
 package meridian.federation.proxy;
 
+import meridian.federation.validate.QuotaRules;
+
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -96,7 +98,7 @@ final class VoteProxy {
     if (part.participants().size() > TxnFormats.PARTICIPANTS_MAX) {
       // No block can hold this request or its cancellation, so the abort needs no logged NO.
       sendStatus(part.txn(), new TxnStatus.Settled(new Decision.Abort(refusal)), out);
-    } else if (refusal.kind() == AbortReason.Kind.INVALID) {
+    } else if (refusal.kind() == AbortReason.Kind.INVALID || QuotaRules.isRefusal(refusal)) {
       refusals.put(part.txn(), refusal);
       cancel(part.txn(), part.participants(), now);
     } else {

@@ -5,6 +5,6 @@ public enum Eligibility {
   READY,
   /// Only a later block may include the submission.
   NOT_YET,
-  /// The chain already contains the submission, or does not need it.
+  /// The chain already contains the submission, does not need it, or has no quota left for it today.
   OBSOLETE
 }

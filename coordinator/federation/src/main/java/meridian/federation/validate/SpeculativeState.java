@@ -47,7 +47,7 @@ final class SpeculativeState {
       SubmissionVerifier admission,
       Retention retention,
       LockFairnessTracker locks,
-      ReconfigurationState governance,
+      ReconfigurationState governance, QuotaUsage usage,
       SettlementProgress settlement) {}
 
   private final ShardState state;
@@ -57,7 +57,7 @@ final class SpeculativeState {
   private final BoundedReadTimestamps reads = new BoundedReadTimestamps();
   private final Retention retention;
   private final LockFairnessTracker locks;
-  private final ReconfigurationState governance;
+  private final ReconfigurationState governance; private final QuotaUsage usage;
   private final WorkMeter work = new WorkMeter();
   private final Deque<Executed> unapplied = new ArrayDeque<>();
   private final Set<TxnId> ended = new LinkedHashSet<>();
@@ -82,7 +82,7 @@ final class SpeculativeState {
     this.retention = applied.retention().copy();
     this.locks = applied.locks().copy();
     this.governance = applied.governance().copy();
-    this.admission = admission;
+    this.usage = applied.usage().copy(); this.admission = admission;
     this.settlement =
         SettlementProgress.of(
             state.shard(), tables.watermark(), tables.resolved(), locks.undecided());
@@ -245,7 +245,7 @@ final class SpeculativeState {
             admission,
             retention.copy(),
             locks.copy(),
-            governance.copy(),
+            governance.copy(), usage.copy(),
             settlement));
     open = BlockEffects.empty();
     height++;
@@ -354,7 +354,9 @@ final class SpeculativeState {
     return admission.committee().configuration();
   }
 
-  Retention retention() {
+  QuotaRules quotas() { return new QuotaRules(configuration(), shard(), usage, time); }
+
+Retention retention() {
     return retention;
   }
 

@@ -108,12 +108,10 @@ public final class Validator {
 
   /// Makes a child of the tip the new tip. It must be known to be valid.
   public void extend(Block block) {
-    tip.begin(block.header().time(), block.header().opensView());
+    var rebuilt = new BlockBuilder(tip, block.header().time(), block.header().opensView());
     for (Value leaf : block.entries()) {
       if (!Receipt.isReceipt(leaf)) {
-        Entry entry = Entry.decode(leaf);
-        tip.execute(entry);
-        HeapCost.charge(entry, tip);
+        rebuilt.add(Entry.decode(leaf), leaf);
       }
     }
     tip.end();
@@ -134,7 +132,7 @@ public final class Validator {
     settlement = block.settlement();
     applied =
         new ValidatorState(
-            head, admission.previous(), block.retention(), block.locks(), block.governance());
+            head, admission.previous(), block.retention(), block.locks(), block.governance(), block.usage());
     return block.effects();
   }
 

@@ -15,23 +15,23 @@ public record ValidatorState(
     Configuration previous,
     Retention retention,
     LockFairnessTracker locks,
-    ReconfigurationState governance) {
+    ReconfigurationState governance, QuotaUsage usage) {
   public static ValidatorState genesis(Configuration first, ShardId shard) {
     return new ValidatorState(
         ChainHead.genesis(first, shard),
         first,
         new Retention(),
         new LockFairnessTracker(),
-        new ReconfigurationState());
+        new ReconfigurationState(), new QuotaUsage());
   }
 
-  public static ValidatorState read(Decoder in) {
-    return new ValidatorState(
-        ChainHead.read(in),
+  public QuotaRules quotas() { return new QuotaRules(head.configuration(), head.header().shard(), usage, head.header().time()); }
+
+public static ValidatorState read(Decoder in) { ChainHead head = ChainHead.read(in); boolean managesSpace = head.configuration().managesSpace(); return new ValidatorState(head,
         Configuration.read(in),
         Retention.read(in),
         LockFairnessTracker.read(in),
-        ReconfigurationState.read(in));
+        ReconfigurationState.read(in), managesSpace ? QuotaUsage.read(in) : new QuotaUsage());
   }
 
   public void write(Encoder out) {
@@ -39,6 +39,6 @@ public record ValidatorState(
     previous.write(out);
     retention.write(out);
     locks.write(out);
-    governance.write(out);
+    governance.write(out); if (head.configuration().managesSpace()) { usage.write(out); }
   }
 }

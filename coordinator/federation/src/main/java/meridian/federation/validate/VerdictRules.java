@@ -24,7 +24,7 @@ final class VerdictRules {
 
   private VerdictRules() {}
 
-  static Eligibility eligibility(Submission submission, SpeculativeState tip) {
+  static Eligibility eligibility(Submission submission, SpeculativeState tip) { if (!(tip.opensView() || tip.quotas().allows(submission))) { return Eligibility.OBSOLETE; }
     return switch (submission) {
       case SignedRequest signed -> ofRequest(signed, tip);
       case Submission.Decide decide ->

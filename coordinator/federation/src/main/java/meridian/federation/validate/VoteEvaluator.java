@@ -150,7 +150,7 @@ final class VoteEvaluator {
     int member = MemberTxnIds.memberOf(part.txn());
     return isExemptFromShares()
         ? Optional.empty()
-        : exceededShare(member).or(() -> restriction(member)).or(() -> coolingOff(member));
+        : exceededShare(member).or(() -> restriction(member)).or(() -> coolingOff(member)).or(() -> tip.quotas().overcommitment(part, tail.locks(), tip.work()));
   }
 
   private boolean isExemptFromShares() {

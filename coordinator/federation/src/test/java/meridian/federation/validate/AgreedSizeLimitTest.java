@@ -1,5 +1,7 @@
 package meridian.federation.validate;
 
+import meridian.federation.membership.Quotas;
+
 import static meridian.federation.validate.TestParts.CONFIGURATION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -29,7 +31,7 @@ class AgreedSizeLimitTest {
           List.of(),
           CONFIGURATION.splits(),
           false,
-          Configuration.PART_BYTES_MIN);
+          Configuration.PART_BYTES_MIN, Quotas.NONE);
 
   @Test
   void aPartAboveTheAgreedSizeIsRefused() {

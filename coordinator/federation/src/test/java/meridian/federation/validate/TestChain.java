@@ -1,5 +1,7 @@
 package meridian.federation.validate;
 
+import meridian.federation.membership.SigningDomain;
+
 import static meridian.federation.validate.TestParts.CONFIGURATION;
 import static meridian.federation.validate.TestParts.START_MILLIS;
 import static meridian.federation.validate.TestParts.committee;
@@ -45,20 +47,22 @@ public final class TestChain {
   private final ShardId shard;
   private long sequence;
 
-  TestChain(ShardId shard) {
-    this.shard = shard;
-    this.leader = validator(shard);
-    this.follower = validator(shard);
+  TestChain(ShardId shard) { this(CONFIGURATION, shard); }
+
+/// @param rules replaces the first configuration, whose signing domain remains
+TestChain(Configuration rules, ShardId shard) { this.shard = shard; this.leader = validator(TestParts.DOMAIN, rules, shard); this.follower = validator(TestParts.DOMAIN, rules, shard);
   }
 
   public static Validator validator(ShardId shard) {
     return validator(CONFIGURATION, shard);
   }
 
-  public static Validator validator(Configuration first, ShardId shard) {
+  public static Validator validator(Configuration first, ShardId shard) { return validator(TestFederation.domain(first), first, shard); }
+
+private static Validator validator(SigningDomain domain, Configuration first, ShardId shard) {
     var versions = new VersionStore(shard, new MemoryDisk(new WireRecordFormat()).openState());
     return new Validator(
-        TestFederation.domain(first),
+        domain,
         new ShardState(shard, versions, ShardMetadata.empty()),
         new ChainIndex(new BufferedRecords(new MemoryRecordDisk().open()), shard),
         ValidatorState.genesis(first, shard));

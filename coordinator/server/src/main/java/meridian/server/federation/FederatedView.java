@@ -1,5 +1,7 @@
 package meridian.server.federation;
 
+import meridian.federation.node.MemberQuota;
+
 import meridian.federation.membership.Server;
 
 import java.util.List;
@@ -29,7 +31,7 @@ public record FederatedView(
     Optional<ConfigurationLookup> lookup,
     List<FederationStatus.Shard> shards,
     List<Evidence> evidence,
-    List<MemberLocks> locks,
+    List<MemberLocks> locks, List<MemberQuota> quotas,
     Optional<String> trouble,
     long archiveBacklog,
     Map<NodeId, Long> wrongShares,
@@ -45,7 +47,7 @@ public record FederatedView(
         node.lookup(),
         agreements.stream().map(FederatedView::shard).toList(),
         node.evidence(),
-        MemberLocks.allOf(node),
+        MemberLocks.allOf(node), MemberQuota.allOf(node),
         ServerHealth.findProblem(node, now),
         node.replicas().stream().mapToLong(one -> one.archive().backlog()).sum(),
         node.replicas().stream()

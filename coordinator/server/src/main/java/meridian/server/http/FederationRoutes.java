@@ -1,5 +1,7 @@
 package meridian.server.http;
 
+import meridian.federation.node.MemberQuota;
+
 import meridian.federation.node.ServerHealth;
 
 import io.vertx.core.Vertx;
@@ -174,13 +176,13 @@ public final class FederationRoutes {
         trouble(),
         servers,
         view.shards(),
-        warnings(view));
+        warnings(view), view.quotas().stream().map(one -> new FederationStatus.Quota(one.member(), one.shard().number(), one.usedBytes(), one.quotaBytes())).toList());
   }
 
   private List<String> warnings(FederatedView view) {
     List<String> warnings = new ArrayList<>();
     view.locks().forEach(locks -> locks.warning().ifPresent(warnings::add));
-    if (!view.configuration().schedulesLocks()) {
+    view.quotas().forEach(quota -> quota.warning().ifPresent(warnings::add)); if (!view.configuration().schedulesLocks()) {
       warnings.add(
           "one member's locks can stop the others' transactions: once all servers are upgraded, approve a cluster file with `rules: 2`");
     }
@@ -226,7 +228,10 @@ public final class FederationRoutes {
               (peer, count) ->
                   scrape.add(MetricCatalog.FEDERATION_WRONG_SHARES, count, peer.toString()));
       view.shards().forEach(shard -> addShard(scrape, shard));
-      for (MemberLocks locks : view.locks()) {
+      for (MemberQuota quota : view.quotas()) {
+scrape.add(MetricCatalog.FEDERATION_ADDED, quota.usedBytes(), quota.member());
+quota.usedRatio().ifPresent(ratio -> scrape.add(MetricCatalog.FEDERATION_QUOTA, ratio, quota.member()));
+} for (MemberLocks locks : view.locks()) {
         scrape.add(
             MetricCatalog.FEDERATION_SLOW_LOCK,
             (double) locks.slowLockMillis() / 1_000,

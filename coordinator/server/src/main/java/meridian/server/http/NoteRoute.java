@@ -1,5 +1,9 @@
 package meridian.server.http;
 
+import java.util.Optional;
+
+import meridian.model.AbortReason;
+
 import io.vertx.core.Future;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
@@ -35,8 +39,13 @@ final class NoteRoute {
       return invalid("notes belong to s0, which is not on this server: ask " + holder);
     }
     Hash note = Decoder.decode(HexFormat.of().parseHex(sha256), Hash::read);
-    return await(note, System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS));
-  }
+    long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
+return server.access().call((node, _, _) -> exceededQuota(node, note)).compose(refusal -> refusal.isPresent() ? Future.failedFuture(new AdminException(ErrorReason.RESOURCE_EXHAUSTED, refusal.get().detail())) : await(note, deadlineNanos));
+}
+
+private static Optional<AbortReason> exceededQuota(FederatedNode node, Hash note) {
+return node.replica(ShardId.DIRECTORY).filter(replica -> !replica.fastPath().notes().isAccepted(note)).flatMap(replica -> replica.validatorState().quotas().refusal(node.identity().self(), new Request.Note(note)));
+}
 
   /// Polls, once per tick of the node, until the note is accepted or the deadline passes.
   private Future<String> await(Hash note, long deadlineNanos) {

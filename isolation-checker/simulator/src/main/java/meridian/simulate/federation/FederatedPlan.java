@@ -1,5 +1,11 @@
 package meridian.simulate.federation;
 
+import java.util.TreeMap;
+
+import meridian.federation.membership.Quotas;
+
+import java.util.SortedMap;
+
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -80,7 +86,7 @@ record FederatedPlan(
         seed,
         isSwarm,
         configuration(members, chance.percent(80) ? List.of("m") : List.of("i", "r"))
-            .withRules(rules),
+            .withRules(rules).withQuotas(rules > Configuration.RULES_FIRST && seed % 3 == 0 ? quotas(members, faulty) : Quotas.NONE),
         faulty,
         attacks,
         (from, to) ->
@@ -89,7 +95,14 @@ record FederatedPlan(
         chance.percent(30) ? OptionalLong.of(chance.pick(BANDWIDTHS)) : OptionalLong.empty());
   }
 
-  /// Returns a plan with only honest members, in which member `i + 1` leads shard `i`. Shard 1 has
+  /// Returns quotas that only the Byzantine members can use up.
+private static Quotas quotas(List<Member> members, Set<NodeId> faulty) {
+SortedMap<String, Long> bytes = new TreeMap<>();
+members.forEach(member -> bytes.put(member.name(), faulty.contains(new NodeId(member.number())) ? 8L << 10 : 1L << 30));
+return new Quotas(bytes);
+}
+
+/// Returns a plan with only honest members, in which member `i + 1` leads shard `i`. Shard 1 has
   /// the keys that begin with `a`, and so on.
   static FederatedPlan withoutFaults(
       long seed, int size, boolean hasFastPath, SimNetwork.Delays delays) {
