@@ -49,7 +49,11 @@ public record FederationStatus(
   /// The status of the reporting server's replica of a shard.
   ///
   /// @param lag the number of blocks that peers have applied and this replica has not
-  public record Shard(int shard, long view, String leader, long height, long lag, boolean voting) {}
+  /// @param firstHeight the first block that is not pruned
+/// @param prunableBelow the first block that this replica still needs
+public record Shard(int shard, long view, String leader, long height, long lag, boolean voting, Optional<Long> firstHeight, Optional<Long> prunableBelow) {
+public Shard(int shard, long view, String leader, long height, long lag, boolean voting) { this(shard, view, leader, height, lag, voting, Optional.empty(), Optional.empty()); }
+}
 
   /// A member's bytes of the current day, in the reporting server's shard where it has added most.
 public record Quota(String member, int shard, long usedBytes, Optional<Long> quotaBytes) {}

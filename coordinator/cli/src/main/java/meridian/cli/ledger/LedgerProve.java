@@ -246,7 +246,7 @@ final class LedgerProve extends LedgerSubcommand {
                       ExitCode.USAGE,
                       "no block records "
                           + file
-                          + ": it has changed, was not noted, or is too recent"));
+                          + ": it has changed, was not noted, or is too recent or pruned"));
     }
     TxnId txn = parseTxn(subject.txn.orElseThrow());
     String name =

@@ -1,5 +1,9 @@
 package meridian.cli.ledger;
 
+import meridian.federation.audit.CertifiedHeads;
+
+import meridian.ledger.audit.FederatedLedger;
+
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,14 +23,16 @@ import picocli.CommandLine.Option;
     name = "prune",
     description = {
       "Verifies an export, and deletes old blocks that it has from the servers.",
-      "Requires an administrator. The export is then the only copy of those blocks."
+      "Requires an administrator. The export is then the only copy of those blocks.", "In a federation, a quorum of members must run it with the same --before."
     },
     footer = {
       "  meridian ledger prune --at localhost:7101 --archive audit \\",
       "      --before 2026-01-01T00:00:00Z"
     })
 final class LedgerPrune extends VerifyingCommand {
-  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private FederationOption federation = new FederationOption();
+
+@Mixin private ClusterOptions cluster = new ClusterOptions();
 
   @Option(
       names = "--archive",
@@ -50,7 +56,19 @@ final class LedgerPrune extends VerifyingCommand {
     if (before.isBefore(Instant.EPOCH) || before.isAfter(Instant.now())) {
       throw new IllegalArgumentException("--before must be between 1970 and now");
     }
-    var export = new Export(directory);
+    if (federation.isPresent()) { pruneFederation(); } else { pruneCluster(); }
+}
+
+private void pruneFederation() throws IOException {
+ try (FederatedLedger ledger = cluster.federatedLedger(Duration.ZERO, federation.trusted())) {
+  CertifiedHeads verified = verify(federation, directory, (_, _) -> {}).heads();
+  List<Pruner.Step> steps = ledger.planPruning(federation.export(directory).chains(verified), Timestamp.ofMillis(before.toEpochMilli()));
+  show(steps.stream().map(step -> row(step).put("state", isDryRun ? "planned" : ledger.consent(step))).toList());
+  if (isDryRun || steps.isEmpty()) { note("nothing was deleted"); }
+ }
+}
+
+private void pruneCluster() throws IOException { var export = new Export(directory);
     try (ClusterLedger ledger = cluster.ledger(Duration.ZERO, this::warn)) {
       var pruner = new Pruner(ledger, export);
       List<Pruner.Step> steps =

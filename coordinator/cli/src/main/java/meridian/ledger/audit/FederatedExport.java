@@ -97,13 +97,13 @@ public record FederatedExport(Export export, ConfigurationHistory trusted) {
     return chains(AuditFiles.readHeads(export.headFile(), trusted));
   }
 
-  private ChainSource chains(CertifiedHeads heads) throws IOException {
+  public ChainSource chains(CertifiedHeads heads) throws IOException {
     Map<ShardId, long[]> starts = new TreeMap<>();
     for (ShardId shard : trusted.first().shards()) {
       starts.put(shard, export.segmentHeights(shard));
     }
     return new CachedChains(
-        heads, (shard, height) -> read(shard, Objects.requireNonNull(starts.get(shard)), height));
+        heads, _ -> 1, (shard, height) -> read(shard, Objects.requireNonNull(starts.get(shard)), height));
   }
 
   private byte[] read(ShardId shard, long[] starts, long height) {

@@ -1,5 +1,7 @@
 package meridian.ledger.audit;
 
+import java.util.ArrayList;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +35,7 @@ public final class FederatedLedger implements AutoCloseable {
 
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
 
-  private record Holder(String address, long height) {}
+  private record Holder(String address, long height, long firstHeight, long prunableBelow) {}
 
   private final String entry;
   private final String tls;
@@ -85,11 +87,35 @@ public final class FederatedLedger implements AutoCloseable {
         send(
             holders.firstEntry().getValue().address, Routes.FEDERATION_LINEAGE, new Request.None());
     return new CachedChains(
-        new CertifiedHeads(Decoder.decode(lineage, trusted::read), heads),
+        new CertifiedHeads(Decoder.decode(lineage, trusted::read), heads), shard -> Objects.requireNonNull(holders.get(shard)).firstHeight,
         (shard, height) -> fetch(shard, Objects.requireNonNull(holders.get(shard)), height));
   }
 
-  private SortedMap<ShardId, Holder> holders() {
+  /// Plans to prune the segments that end before a time. The result depends only on that time, so that all members ask for the same.
+///
+/// @param export a verified export
+public List<Pruner.Step> planPruning(ChainSource export, Timestamp before) {
+ export.heads().requireContinuedBy(currentChains());
+ List<Pruner.Step> steps = new ArrayList<>();
+ holders().forEach((shard, holder) -> {
+  if (export.heads().of(shard).header().time().isBefore(before)) {
+   throw new IllegalArgumentException("the export of " + shard + " ends earlier than --before: export again");
+  }
+  long below = export.segment(shard, export.heightAt(shard, before)).from();
+  if (below > holder.prunableBelow) {
+   throw new IllegalArgumentException("%s still needs its blocks from %d on, since they are under 15 minutes old or have unsettled transactions: specify an earlier --before".formatted(shard, holder.prunableBelow));
+  }
+  if (below > holder.firstHeight) { steps.add(new Pruner.Step(shard, holder.address, holder.firstHeight, below)); }
+ });
+ return steps;
+}
+
+/// Gives this member's consent, and describes the state of the agreement.
+public String consent(Pruner.Step step) {
+ return send(step.server(), Routes.LEDGER_PRUNE, new LedgerRequest.Prune(Optional.empty(), step.shard().number(), step.below())).strip();
+}
+
+private SortedMap<ShardId, Holder> holders() {
     FederationStatus first = status(entry);
     String member = memberOf(first);
     SortedMap<ShardId, Holder> holders = new TreeMap<>();
@@ -104,7 +130,7 @@ public final class FederatedLedger implements AutoCloseable {
                         new ShardId(shard.shard()),
                         new Holder(
                             address,
-                            Math.max(1, shard.height() + (wait.isZero() ? 0 : shard.lag())))));
+                            Math.max(1, shard.height() + (wait.isZero() ? 0 : shard.lag())), shard.firstHeight().orElse(1L), shard.prunableBelow().orElse(1L))));
       }
     }
     return holders;

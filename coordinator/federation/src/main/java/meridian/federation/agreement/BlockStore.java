@@ -75,7 +75,10 @@ public Optional<Long> heightFrom(long height) { return chain.ceiling(RecordTable
     chain.delete(height);
   }
 
-  /// Returns the records that [Agreement#start] needs. The stream reads them one at a time to limit
+  /// Deletes up to `countMax` blocks below a height, and returns whether none is left.
+public boolean deleteBelow(long height, int countMax) { return chain.deleteBelow(height, countMax); }
+
+/// Returns the records that [Agreement#start] needs. The stream reads them one at a time to limit
   /// memory use, since each failed view may have left an uncommitted block.
   public Stream<AgreementRecord> recover() {
     return Stream.concat(

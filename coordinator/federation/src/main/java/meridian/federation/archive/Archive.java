@@ -28,7 +28,7 @@ public final class Archive {
   private final HistoryProver prover;
 private OpenSegment open;
   private long stepAtMicros;
-  private long compactAtMicros;
+  private long compactAtMicros; private boolean hasDeletedPruned;
 
   public Archive(ChainHead genesis, BufferedRecords records, ArchiveHost host) {
     this.host = host; this.prover = new HistoryProver(host);
@@ -48,6 +48,7 @@ private OpenSegment open;
       case ArchiveMessage.Fetch fetch -> reader.serveStored(from, fetch.from(), now);
       case ArchiveMessage.FetchPath fetch -> prover.request(from, fetch);
 case ArchiveMessage.PathReply reply -> { fetcher.receive(from, reply); disperser.receive(from, reply); }
+case ArchiveMessage.Pruned _ -> {} // The replica answers it with a state transfer.
 case ArchiveMessage.Reply(StoredSegment reply) -> {
         fetcher.receive(from, reply, now);
         reader.receive(from, reply, now);
@@ -65,7 +66,7 @@ case ArchiveMessage.Reply(StoredSegment reply) -> {
 
   /// Sends a peer the blocks starting at `height`, if that height is in a sealed segment.
   public void serveChain(NodeId peer, long height, Now now) {
-    if (isSealed(height) && host.committee().contains(peer)) {
+    if (0 < height && height < firstHeight()) { host.send(peer, new ArchiveMessage.Pruned(firstHeight())); } else if (isSealed(height) && host.committee().contains(peer)) {
       reader.serveChain(peer, height, now);
     }
   }
@@ -76,14 +77,14 @@ case ArchiveMessage.Reply(StoredSegment reply) -> {
     if (isSealed(height)) {
       return reader.read(height);
     }
-    return open.from() <= height && height < open.nextHeight()
+    return !isOpenPruned() && open.from() <= height && height < open.nextHeight()
         ? Optional.of(open.toSegment(host))
         : Optional.empty();
   }
 
   /// Like [#read], but returns only the blocks from `height` on.
   public Optional<ChainPage> readFrom(long height) {
-    if (height < open.from() || height >= open.nextHeight()) {
+    if (isOpenPruned() || height < open.from() || height >= open.nextHeight()) {
       return read(height).map(segment -> ChainPage.restOf(segment, height));
     }
     return Optional.of(
@@ -98,17 +99,32 @@ case ArchiveMessage.Reply(StoredSegment reply) -> {
   public long backlog() {
     long stored = store.get(Cursor.STORED);
     return Math.max(
-        0, host.applied().height() - (isSealed(stored + 1) ? stored : open.nextHeight() - 1));
+        0, host.applied().height() - (isSealed(stored + 1) ? stored : Math.max(open.nextHeight(), firstHeight()) - 1));
   }
 
-  private boolean isSealed(long height) {
-    return 0 < height && height < open.from();
+  /// Returns the height of the first block that is not pruned.
+public long firstHeight() { return store.firstHeight(); }
+
+/// Whether this replica may consent to pruning below a height. No other shard needs compacted blocks, and a new disk can start only with a sealed segment (rule T32).
+public boolean mayPruneBelow(long height) { return height <= store.get(Cursor.COMPACTED) + 1 && store.exists(height); }
+
+/// Returns the greatest height for which [#mayPruneBelow] holds, or else [#firstHeight].
+public long prunableBelow() { return store.startOf(store.get(Cursor.COMPACTED) + 1).filter(this::isSealed).orElse(firstHeight()); }
+
+private boolean isOpenPruned() { return open.from() < firstHeight(); }
+
+private void prune() {
+ if (host.agreedFirstHeight() > firstHeight()) { store.pruneBelow(host.agreedFirstHeight()); hasDeletedPruned = false; }
+ if (firstHeight() > 1 && !hasDeletedPruned) { hasDeletedPruned = store.deletePruned() && host.tryDeleteBelow(firstHeight()); }
+}
+
+private boolean isSealed(long height) { return firstHeight() <= height && height < open.from();
   }
 
   public void tick(Now now) {
     if (now.monotonicMicros() >= stepAtMicros && host.committee().contains(host.self())) {
       stepAtMicros = now.monotonicMicros() + STEP_MICROS;
-      nextSegment(now).ifPresent(segment -> open = new OpenSegment(store.append(segment)));
+      prune(); nextSegment(now).ifPresent(segment -> open = new OpenSegment(store.append(segment)));
       if (now.monotonicMicros() >= compactAtMicros && !compactNext()) {
         compactAtMicros = now.monotonicMicros() + RETRY_MICROS;
       }
@@ -119,13 +135,15 @@ case ArchiveMessage.Reply(StoredSegment reply) -> {
 
   private Optional<Segment> storedWhole(long height) { return isSealed(height) ? store.containing(height).flatMap(StoredSegment::whole) : read(height); }
 
-private Optional<Segment> nextSegment(Now now) {
+private Optional<Segment> fetch(long from, Now now) {
+Optional<Segment> fetched = fetcher.fetch(from, now); fetched.ifPresent(host::restore); return fetched;
+}
+
+private Optional<Segment> nextSegment(Now now) { if (isOpenPruned()) { return fetch(firstHeight(), now); }
     while (!open.isComplete() && open.nextHeight() <= host.applied().height()) {
       Optional<CommittedBlock> next = host.committed(open.nextHeight());
       if (next.isEmpty()) {
-        Optional<Segment> fetched = fetcher.fetch(open.from(), now);
-        fetched.ifPresent(host::restore);
-        return fetched;
+        return fetch(open.from(), now);
       }
       open.add(next.get().block());
     }

@@ -36,7 +36,13 @@ Header anchorFor(long height);
   /// Deletes the individual blocks of a segment, unless a restart or another shard may need them.
   boolean tryRelease(Segment segment);
 
-  void send(NodeId to, ArchiveMessage message);
+  /// Returns the first height that the members have agreed to keep.
+long agreedFirstHeight();
+
+/// Deletes some individual blocks below a height, unless a restart may need them. Returns whether none is left.
+boolean tryDeleteBelow(long height);
+
+void send(NodeId to, ArchiveMessage message);
 
   /// Answers a replica that is catching up.
   void sendChain(NodeId to, List<CommittedBlock> chain);

@@ -26,6 +26,9 @@ record FetchPath(long height, long anchor) implements ArchiveMessage {}
 
 record PathReply(FetchPath request, List<Hash> path) implements ArchiveMessage {}
 
+/// Answers a request for blocks below the first that the sender keeps.
+record Pruned(long firstHeight) implements ArchiveMessage {}
+
 static ArchiveMessage read(Decoder in) {
     return switch (in.u8()) {
       case 1 -> new Stored(in.i32(), in.u63());
@@ -33,7 +36,7 @@ static ArchiveMessage read(Decoder in) {
       case 3 -> new Reply(StoredSegment.read(in));
       case 40 -> new FetchPath(in.u63(), in.u63());
 case 41 -> new PathReply(new FetchPath(in.u63(), in.u63()), in.list(MerkleTree.PATH_MAX, Hash::read));
-default -> throw new InvalidChain("unknown type of archive message");
+case 42 -> new Pruned(in.u63()); default -> throw new InvalidChain("unknown type of archive message");
     };
   }
 
@@ -43,7 +46,7 @@ default -> throw new InvalidChain("unknown type of archive message");
       case Fetch fetch -> out.u8(2).i64(fetch.from);
       case Reply reply -> reply.segment.write(out.u8(3));
 case FetchPath fetch -> out.u8(40).i64(fetch.height).i64(fetch.anchor);
-case PathReply reply -> out.u8(41).i64(reply.request.height).i64(reply.request.anchor).list(reply.path, Hash::write);
+case PathReply reply -> out.u8(41).i64(reply.request.height).i64(reply.request.anchor).list(reply.path, Hash::write); case Pruned pruned -> out.u8(42).i64(pruned.firstHeight);
     }
   }
 }

@@ -41,7 +41,7 @@ public sealed interface Claim {
     }
     return switch (signed.request()) {
       case Request.Note(Hash file) -> List.of(new Noted(file));
-      case Request.Retain _ -> List.of();
+      case Request.Retain _, Request.Prune _ -> List.of();
       case Request.Vote(TxnPart part)
           when last.verdict().orElse(null) instanceof Decision.Commit commit ->
           effects(part, commit, owned).stream().<Claim>map(Effect::new).toList();

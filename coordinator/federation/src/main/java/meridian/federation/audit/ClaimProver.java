@@ -1,5 +1,7 @@
 package meridian.federation.audit;
 
+import meridian.model.Limits;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,8 +64,13 @@ public record ClaimProver(
             txn.begin(),
             shards,
             isOutcome.and(claim -> !(claim instanceof Claim.Effect(ChainRecord.Aborted _))))
-        .or(() -> findAround(txn.begin(), shards, isOutcome));
-  }
+        .or(() -> shards.stream().anyMatch(shard -> mayHavePruned(shard, txn)) ? Optional.empty() : findAround(txn.begin(), shards, isOutcome)); }
+
+/// Whether a pruned block may have a vote on a transaction. An abort elsewhere then proves nothing.
+private boolean mayHavePruned(ShardId shard, TxnId txn) {
+ long first = chains.firstHeight(shard);
+ return first > 1 && !txn.begin().isAfter(chains.header(shard, first).time().plusMillis(Limits.TXN_MILLIS_MAX + SEARCH_WINDOW_MILLIS));
+}
 
   /// Proves the value that the program committed at `ts` read from a key. The chain records the
   /// values that programs read, so that record serves as the proof, and replicas need not maintain
@@ -95,7 +102,7 @@ public record ClaimProver(
             shard ->
                 scan(
                     shard,
-                    heightAt(shard, likely.minusMillis(SEARCH_WINDOW_MILLIS)),
+                    chains.heightAt(shard, likely.minusMillis(SEARCH_WINDOW_MILLIS)),
                     likely.plusMillis(SEARCH_WINDOW_MILLIS),
                     isWanted)
                     .stream())
@@ -103,23 +110,10 @@ public record ClaimProver(
         .or(
             () ->
                 shards.stream()
-                    .flatMap(shard -> scan(shard, 1, Timestamp.MAX, isWanted).stream())
+                    .flatMap(shard -> scan(shard, chains.firstHeight(shard), Timestamp.MAX, isWanted).stream())
                     .findFirst());
   }
 
-  private long heightAt(ShardId shard, Timestamp time) {
-    long low = 1;
-    long high = chains.heads().of(shard).header().height();
-    while (low < high) {
-      long middle = (low + high) >>> 1;
-      if (chains.header(shard, middle).time().isBefore(time)) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
-  }
 
   private Optional<ClaimProof> scan(
       ShardId shard, long from, Timestamp through, Predicate<Claim> isWanted) {

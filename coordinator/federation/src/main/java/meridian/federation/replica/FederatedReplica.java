@@ -1,5 +1,7 @@
 package meridian.federation.replica;
 
+import meridian.federation.archive.ArchiveMessage;
+
 import meridian.federation.transfer.HandoverCheck;
 
 import meridian.federation.transfer.Query;
@@ -134,7 +136,9 @@ host.committed(host.blocks().lastHeight()).ifPresent(last -> sources.applied(las
   public void on(NodeId from, ReplicaMessage message, Now now, Effects out) {
     if (message instanceof ReplicaMessage.StateReply state) {
       recovery.ifPresent(current -> current.receive(from, state.reply()));
-    } else if (message instanceof ReplicaMessage.FetchState(_, Query.StillBefore query, _)) {
+    } else if (message instanceof ReplicaMessage.Archival(_, ArchiveMessage.Pruned(long kept)) && isAvailable() && sources.havePruned(from, kept, validatorState().head().header())) {
+ transferState(knownConfiguration());
+} else if (message instanceof ReplicaMessage.FetchState(_, Query.StillBefore query, _)) {
  host.send(from, new ReplicaMessage.StateReply(host.shard(), PieceReply.answer(query, isStillBefore(query.configuration()))));
 } else if (message instanceof ReplicaMessage.Consensus(_, AgreementMessage.Status status)
         && recovery.isPresent()
@@ -218,7 +222,7 @@ private boolean isStillBefore(int configuration) {
         transferFrom = Optional.empty();
         isNew = false;
       }
-      sources.transferEnded(progress == StateRecovery.Progress.STALLED, host.self()); budget.receivedPieces().release(host.shard());
+      sources.transferEnded(progress == StateRecovery.Progress.STALLED, host.self(), now); budget.receivedPieces().release(host.shard());
       recovery = Optional.empty();
       running = load();
     }
@@ -238,7 +242,7 @@ private boolean isStillBefore(int configuration) {
     while (since > 0 && isVoterIn(since - 1)) {
       since--;
     }
-    var fallback = sources.fallback();
+    sources.transferBegan(now); var fallback = sources.fallback();
 return new StateTransfer(fallback.map(change -> new Committee(domain, change.before(), host.shard())).orElse(committee),
  fallback.map(change -> new HandoverCheck(new Committee(domain, change.after(), host.shard()), host)), since, host.self(), reader, records, host, now);
   }

@@ -31,7 +31,9 @@ record ReplicaArchiveHost(
     ReplicaHost host,
     ArchiveBudget budget)
     implements ArchiveHost {
-  @Override
+  private static final int DELETIONS_PER_STEP = 256;
+
+@Override
   public NodeId self() {
     return host.self();
   }
@@ -94,7 +96,11 @@ record ReplicaArchiveHost(
     return true;
   }
 
-  /// Returns the height of the durably flushed state. Returns 0 while a flush is in progress, since
+  @Override public long agreedFirstHeight() { return validator.applied().pruning().firstHeight(); }
+
+@Override public boolean tryDeleteBelow(long height) { return flushedHeight() >= height && host.blocks().deleteBelow(height, DELETIONS_PER_STEP); }
+
+/// Returns the height of the durably flushed state. Returns 0 while a flush is in progress, since
   /// the store may show the new state before it is durable.
   private long flushedHeight() {
     return host.isFlushing()

@@ -76,7 +76,7 @@ public record QuotaRules(Configuration configuration, ShardId shard, QuotaUsage 
   private boolean allows(NodeId server, Request request) {
     return switch (request) {
       case Request.Vote _, Request.Note _ -> !isExhausted(server);
-      case Request.Cancel _ -> bytesLeft(configuration.memberOf(server)) > -RESERVE_BYTES;
+      case Request.Cancel _, Request.Prune _ -> bytesLeft(configuration.memberOf(server)) > -RESERVE_BYTES;
       case Request.Retain _ -> true;
     };
   }

@@ -47,7 +47,7 @@ final class SpeculativeState {
       SubmissionVerifier admission,
       Retention retention,
       LockFairnessTracker locks,
-      ReconfigurationState governance, QuotaUsage usage,
+      ReconfigurationState governance, QuotaUsage usage, PruningConsent pruning,
       SettlementProgress settlement) {}
 
   private final ShardState state;
@@ -64,7 +64,7 @@ final class SpeculativeState {
   private final Map<Key, ChainIndex.Row> indexed = new LinkedHashMap<>();
   private BlockEffects open = BlockEffects.empty();
   private Optional<Configuration> next = Optional.empty();
-  private SubmissionVerifier admission;
+  private PruningConsent pruning; private SubmissionVerifier admission;
   private SettlementProgress settlement;
   private Timestamp time;
   private boolean opensView;
@@ -82,7 +82,7 @@ final class SpeculativeState {
     this.retention = applied.retention().copy();
     this.locks = applied.locks().copy();
     this.governance = applied.governance().copy();
-    this.usage = applied.usage().copy(); this.admission = admission;
+    this.usage = applied.usage().copy(); this.pruning = applied.pruning(); this.admission = admission;
     this.settlement =
         SettlementProgress.of(
             state.shard(), tables.watermark(), tables.resolved(), locks.undecided());
@@ -107,7 +107,7 @@ final class SpeculativeState {
             return vote(request, entry.verdict().orElseThrow());
           }
           case Request.Note note -> addToIndex(ChainIndex.note(note.hash()), List.of());
-          case Request.Retain request -> retain(signed.server(), request);
+          case Request.Retain request -> retain(signed.server(), request); case Request.Prune request -> pruning = pruning.with(signed.server(), request, admission.committee());
         }
       }
       case Submission.Decide decide -> decide(decide.txn(), entry.verdict().orElseThrow());
@@ -245,7 +245,7 @@ final class SpeculativeState {
             admission,
             retention.copy(),
             locks.copy(),
-            governance.copy(), usage.copy(),
+            governance.copy(), usage.copy(), pruning,
             settlement));
     open = BlockEffects.empty();
     height++;
@@ -355,6 +355,8 @@ final class SpeculativeState {
   }
 
   QuotaRules quotas() { return new QuotaRules(configuration(), shard(), usage, time); }
+
+PruningConsent pruning() { return pruning; }
 
 Retention retention() {
     return retention;

@@ -15,14 +15,14 @@ public record ValidatorState(
     Configuration previous,
     Retention retention,
     LockFairnessTracker locks,
-    ReconfigurationState governance, QuotaUsage usage) {
+    ReconfigurationState governance, QuotaUsage usage, PruningConsent pruning) {
   public static ValidatorState genesis(Configuration first, ShardId shard) {
     return new ValidatorState(
         ChainHead.genesis(first, shard),
         first,
         new Retention(),
         new LockFairnessTracker(),
-        new ReconfigurationState(), new QuotaUsage());
+        new ReconfigurationState(), new QuotaUsage(), PruningConsent.NONE);
   }
 
   public QuotaRules quotas() { return new QuotaRules(head.configuration(), head.header().shard(), usage, head.header().time()); }
@@ -31,7 +31,7 @@ public static ValidatorState read(Decoder in) { ChainHead head = ChainHead.read(
         Configuration.read(in),
         Retention.read(in),
         LockFairnessTracker.read(in),
-        ReconfigurationState.read(in), managesSpace ? QuotaUsage.read(in) : new QuotaUsage());
+        ReconfigurationState.read(in), managesSpace ? QuotaUsage.read(in) : new QuotaUsage(), managesSpace ? PruningConsent.read(in) : PruningConsent.NONE);
   }
 
   public void write(Encoder out) {
@@ -39,6 +39,6 @@ public static ValidatorState read(Decoder in) { ChainHead head = ChainHead.read(
     previous.write(out);
     retention.write(out);
     locks.write(out);
-    governance.write(out); if (head.configuration().managesSpace()) { usage.write(out); }
+    governance.write(out); if (head.configuration().managesSpace()) { usage.write(out); pruning.write(out); }
   }
 }

@@ -56,7 +56,7 @@ final class VerdictRules {
           tip.tail().locks().hasProgram(request.txn()) ? Eligibility.NOT_YET : Eligibility.READY;
       case Request.OfTxn _ -> Eligibility.OBSOLETE;
       case Request.Note note -> readyIf(!tip.isIndexed(ChainIndex.note(note.hash())));
-      case Request.Retain retain ->
+      case Request.Prune prune -> readyIf(tip.pruning().accepts(signed.server(), prune)); case Request.Retain retain ->
           readyIf(tip.retention().accepts(signed.server(), retain, tip.time()));
     };
   }
@@ -92,7 +92,7 @@ final class VerdictRules {
           switch (signed.request()) {
             case Request.Vote vote -> Optional.of(new VoteEvaluator(vote.part(), tip).cast());
             case Request.Cancel _ -> Optional.of(CANCELLED);
-            case Request.Note _, Request.Retain _ -> Optional.empty();
+            case Request.Note _, Request.Retain _, Request.Prune _ -> Optional.empty();
           };
       case Submission.Decide decide -> Optional.of(DecisionRules.of(decide, tip.tail()));
       case Submission.Fence fence -> {

@@ -115,6 +115,10 @@ final class TestArchives {
 return blocks.tailMap(height).values().stream().map(found -> found.block().header()).findFirst().orElse(applied);
 }
 
+@Override public long agreedFirstHeight() { return firstHeight; }
+
+@Override public boolean tryDeleteBelow(long height) { blocks.headMap(height).clear(); return true; }
+
 @Override
     public void restore(Segment segment) {}
 
@@ -153,7 +157,7 @@ return blocks.tailMap(height).values().stream().map(found -> found.block().heade
     }
   }
 
-  Configuration configuration = FIRST;
+  Configuration configuration = FIRST; long firstHeight = 1;
   Header applied = CHAIN.getLast().block().header();
   Now now = new Now(0, 0);
   private final SortedMap<NodeId, Site> sites = new TreeMap<>();

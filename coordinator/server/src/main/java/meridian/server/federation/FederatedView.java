@@ -39,13 +39,13 @@ public record FederatedView(
     long rejectedMessages) {
 
   static FederatedView of(FederatedNode node, Now now) {
-    List<Agreement> agreements = node.replicas().stream().map(FederatedReplica::agreement).toList();
+    
     return new FederatedView(
         now.monotonicMicros(),
         node.configuration(),
         node.peerConfigurations(), node.otherAddresses(),
         node.lookup(),
-        agreements.stream().map(FederatedView::shard).toList(),
+        node.replicas().stream().map(FederatedView::shard).toList(),
         node.evidence(),
         MemberLocks.allOf(node), MemberQuota.allOf(node),
         ServerHealth.findProblem(node, now),
@@ -58,7 +58,7 @@ public record FederatedView(
         node.rejectedMessages());
   }
 
-  private static FederationStatus.Shard shard(Agreement agreement) {
+  private static FederationStatus.Shard shard(FederatedReplica replica) { Agreement agreement = replica.agreement();
     long height = agreement.applied().height();
     return new FederationStatus.Shard(
         agreement.committee().shard().number(),
@@ -66,6 +66,6 @@ public record FederatedView(
         agreement.leader().toString(),
         height,
         Math.max(0, agreement.peerHeight() - height),
-        agreement.isVoting());
+        agreement.isVoting(), Optional.of(replica.archive().firstHeight()), Optional.of(replica.archive().prunableBelow()));
   }
 }

@@ -1,5 +1,7 @@
 package meridian.server.http;
 
+import meridian.federation.replica.FederatedReplica;
+
 import io.vertx.core.Future;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -26,9 +28,9 @@ record FederatedLedgerRoutes(FederatedServer server) {
                 ? Future.failedFuture(
                     new IllegalArgumentException("a federated server does not forward: omit node"))
                 : segment(new ShardId(request.shard()), request.from(), System.nanoTime()));
-    handlers.refuseUnhandled(
+    handlers.async(Routes.LEDGER_PRUNE, (_, request) -> new PruningRoute(server).consent(request)); handlers.refuseUnhandled(
         "/ledger",
-        "pruning is not supported in a federation, and learners and the other ledger commands require --cluster");
+"learners and the ledger commands require --cluster in a federation");
   }
 
   private static byte[] lineage(FederatedNode node) {
@@ -38,6 +40,9 @@ record FederatedLedgerRoutes(FederatedServer server) {
 
   /// Polls, once per tick of the node, for the segment that contains `height`.
   private Future<byte[]> segment(ShardId shard, long height, long startNanos) {
+if (height > 0 && server.access().view().shards().stream().anyMatch(one -> one.shard() == shard.number() && height < one.firstHeight().orElseThrow())) {
+ return Future.failedFuture(new AdminException(ErrorReason.SNAPSHOT_TOO_OLD, "block %d of %s is pruned: use or extend a copy of a member's export".formatted(height, shard)));
+}
     if (System.nanoTime() - startNanos > TimeUnit.SECONDS.toNanos(WAIT_SECONDS)) {
       return Future.failedFuture(
           new AdminException(
@@ -59,9 +64,7 @@ record FederatedLedgerRoutes(FederatedServer server) {
     if (height < 1) {
       throw new IllegalArgumentException("from must be at least 1");
     }
-    return node.replica(shard)
-        .orElseThrow(() -> new IllegalArgumentException("this server has no shard " + shard))
-        .archive()
-        .read(height);
-  }
+    return replica(node, shard).archive().read(height); }
+
+static FederatedReplica replica(FederatedNode node, ShardId shard) { return node.replica(shard).orElseThrow(() -> new IllegalArgumentException("this server has no shard " + shard)); }
 }
