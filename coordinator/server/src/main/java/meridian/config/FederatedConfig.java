@@ -1,5 +1,7 @@
 package meridian.config;
 
+import java.time.format.DateTimeParseException;
+
 import meridian.model.Timestamp;
 
 import java.time.Instant;
@@ -119,7 +121,7 @@ private static Optional<Configuration> readFirst(ConfigSection top) {
         top.addError(key, JOIN_REFUSAL);
       }
     }
-    if (faultFile.isPresent() && !isOnLoopback) {
+    checkNodeCount(top); if (faultFile.isPresent() && !isOnLoopback) {
       top.addError(FAULT, "Byzantine faults are for testing: listen on loopback, or omit this key");
     }
     if (tls.certificates().isEmpty() && (!isOnLoopback || member.authority().size() > 0)) {
@@ -132,7 +134,15 @@ private static Optional<Configuration> readFirst(ConfigSection top) {
         .ifPresent(error -> top.addError(TlsConfig.FILES, error));
   }
 
-  private Optional<String> certificateError(Certificates ours) {
+  private void checkNodeCount(ConfigSection top) {
+NodeCount count = NodeCount.read(top);
+if (count.isAutomatic() || count.nodes() == 1) { return; }
+String problem = "a server of a federation runs one node: remove this key, and give a member several servers to use more cores";
+if (seed.rulesVersion() > Configuration.RULES_FIRST) { top.addError(NodeCount.KEY, problem); }
+else { System.getLogger("meridian.federation").log(System.Logger.Level.WARNING, NodeCount.KEY + " is ignored: " + problem); }
+}
+
+private Optional<String> certificateError(Certificates ours) {
     if (member.authority().size() == 0) {
       return Optional.of("TLS requires an authority for each member in the cluster file");
     }

@@ -131,6 +131,13 @@ refuses(file.replace("8KiB", "many"), "", "federation.quota");
 refuses(file.replace("rules: 2", "rules: 1"), "", "requires `rules: 2`");
 }
 
+@Test void severalNodesPerServerAreRefusedUnderTheLaterRules() throws Exception {
+String later = cluster().replace("archive: whole", "rules: 2");
+refuses(later, "nodes-per-server: 2", "runs one node");
+assertEquals(NodeCount.ONE, read(later, "nodes-per-server: auto").nodeCount());
+assertEquals(NodeCount.ONE, read(cluster(), "nodes-per-server: 2").nodeCount());
+}
+
 @Test
   void readsTheServersOwnMember() throws Exception {
     FederatedConfig config = read(cluster(), "").federation().orElseThrow();
