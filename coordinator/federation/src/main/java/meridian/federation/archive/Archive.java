@@ -125,7 +125,8 @@ private boolean isSealed(long height) { return firstHeight() <= height && height
     if (now.monotonicMicros() >= stepAtMicros && host.committee().contains(host.self())) {
       stepAtMicros = now.monotonicMicros() + STEP_MICROS;
       prune(); nextSegment(now).ifPresent(segment -> open = new OpenSegment(store.append(segment)));
-      if (now.monotonicMicros() >= compactAtMicros && !compactNext()) {
+      // Flushes have the same period as retries, and could otherwise make each of them fail.
+if (now.monotonicMicros() >= compactAtMicros && !host.isFlushing() && !compactNext()) {
         compactAtMicros = now.monotonicMicros() + RETRY_MICROS;
       }
       disperser.tick(now);

@@ -42,6 +42,9 @@ long agreedFirstHeight();
 /// Deletes some individual blocks below a height, unless a restart may need them. Returns whether none is left.
 boolean tryDeleteBelow(long height);
 
+/// Whether the state is being flushed, so that no blocks can be released.
+boolean isFlushing();
+
 void send(NodeId to, ArchiveMessage message);
 
   /// Answers a replica that is catching up.

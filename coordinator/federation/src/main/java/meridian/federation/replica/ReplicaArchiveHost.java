@@ -100,6 +100,8 @@ record ReplicaArchiveHost(
 
 @Override public boolean tryDeleteBelow(long height) { return flushedHeight() >= height && host.blocks().deleteBelow(height, DELETIONS_PER_STEP); }
 
+@Override public boolean isFlushing() { return host.isFlushing(); }
+
 /// Returns the height of the durably flushed state. Returns 0 while a flush is in progress, since
   /// the store may show the new state before it is durable.
   private long flushedHeight() {

@@ -119,6 +119,8 @@ return blocks.tailMap(height).values().stream().map(found -> found.block().heade
 
 @Override public boolean tryDeleteBelow(long height) { blocks.headMap(height).clear(); return true; }
 
+@Override public boolean isFlushing() { return false; }
+
 @Override
     public void restore(Segment segment) {}
 

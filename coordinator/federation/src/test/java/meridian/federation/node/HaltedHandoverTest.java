@@ -27,7 +27,7 @@ import meridian.federation.membership.Configuration;
 class HaltedHandoverTest extends MembershipSchedules {
   private static final Configuration START = FIRST.withRules(2);
 
-  @Test void aDepartingMemberSuppliesAShardThatHasHalted() {
+  @Tag("extended") @Test void aDepartingMemberSuppliesAShardThatHasHalted() {
     federation = SimulatedFederation.withPeerPorts(START);
     federation.put(1, "old", "a");
     federation.drop((to, message) -> (to.number() == 3 || to.number() == 4) && isForS1(message));
