@@ -1,5 +1,7 @@
 package meridian.cli;
 
+import java.time.Instant;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -115,8 +117,12 @@ public final class ServerCommand implements Callable<Integer> {
       description = "In a federation, its first cluster file, if --cluster names a later one.")
   private Optional<String> firstCluster = Optional.empty();
 
-@Option(names = "--cluster-checked", paramLabel = "TIME", description = "In a federation, when you confirmed that --cluster has the current servers and keys. Required after 7 days of absence.")
-private Optional<String> clusterChecked = Optional.empty();
+  @Option(
+      names = "--cluster-checked",
+      paramLabel = "TIME",
+      description =
+          "In a federation, when you confirmed that --cluster has the current servers and keys. Required after a long absence.")
+  private Optional<Instant> clusterChecked = Optional.empty();
 
   @Option(
       names = "--peer-listen",
@@ -142,7 +148,8 @@ private Optional<String> clusterChecked = Optional.empty();
                   Map.entry("data", data),
                   Map.entry(NodeCount.KEY, nodeCount),
                   Map.entry("clock-fault", clockFault),
-                  Map.entry(FederatedConfig.FIRST_CLUSTER, firstCluster), Map.entry(FederatedConfig.CLUSTER_CHECKED, clusterChecked),
+                  Map.entry(FederatedConfig.FIRST_CLUSTER, firstCluster),
+                  Map.entry(FederatedConfig.CLUSTER_CHECKED, clusterChecked.map(Instant::toString)),
                   Map.entry(FederatedConfig.PEER_LISTEN, peerListen),
                   Map.entry(FederatedConfig.FAULT, byzantineFault),
                   Map.entry(JoinOptions.JOIN, join),
