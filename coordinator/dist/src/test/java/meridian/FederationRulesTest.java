@@ -1,11 +1,5 @@
 package meridian;
 
-import meridian.model.ErrorReason;
-
-import meridian.client.MeridianException;
-
-import java.time.Instant;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -23,6 +17,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -31,11 +26,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.client.Batch;
 import meridian.client.Database;
+import meridian.client.MeridianException;
 import meridian.client.Options;
 import meridian.client.PermanentException;
 import meridian.dev.DevFederation;
 import meridian.dev.FederationPlan;
 import meridian.exit.ExitCode;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
@@ -94,51 +91,69 @@ class FederationRulesTest {
     assertEquals(List.of(), crashes);
   }
 
-  @Test void membersLimitAndPruneTheChain() throws Exception {
-new FederationPlan(4, 1, List.of("local"), Optional.empty(), false, List.of()).create(folder);
-Path cluster = folder.resolve("cluster.yaml");
-String file = Files.readString(cluster);
-try (var started = new DevFederation(folder, crashes::add)) {
- federation = started;
- assertEquals(Optional.empty(), federation.awaitReady());
- enact(file.replace("rules: 2", "rules: 2\n  quota: 4KiB"), 1);
- try (Database first = federation.connect(FIRST, Options.defaults().withTimeout(PATIENCE))) {
-  first.put(Key.utf8("a"), Value.wrap(new byte[5_000]));
-  var refusal = assertThrows(MeridianException.class, () -> first.put(Key.utf8("a"), Value.EMPTY));
-  assertEquals(ErrorReason.RESOURCE_EXHAUSTED, refusal.errorReason());
-  contains("org1 has used its quota of 4096 bytes", refusal.toString());
-  contains("of today's quota in s1", run(0, "federation status --at " + address(2)));
-  contains("meridian_federation_quota_used_ratio{member=\"org1\"} 1.", federation.api(FIRST).metrics());
-  run(0, "ledger note %s --at %s".formatted(cluster, address(2)));
-  Instant before = Instant.now();
-  enact(file, 2);
-  first.put(Key.utf8("a"), Value.EMPTY);
-  prune(cluster, before);
- }
-}
-assertEquals(List.of(), crashes);
-}
+  @Test
+  void membersLimitAndPruneTheChain() throws Exception {
+    new FederationPlan(4, 1, List.of("local"), Optional.empty(), false, List.of()).create(folder);
+    Path cluster = folder.resolve("cluster.yaml");
+    String file = Files.readString(cluster);
+    try (var started = new DevFederation(folder, crashes::add)) {
+      federation = started;
+      assertEquals(Optional.empty(), federation.awaitReady());
+      enact(file.replace("rules: 2", "rules: 2\n  quota: 4KiB"), 1);
+      try (Database first = federation.connect(FIRST, Options.defaults().withTimeout(PATIENCE))) {
+        first.put(Key.utf8("a"), Value.wrap(new byte[5_000]));
+        var refusal =
+            assertThrows(MeridianException.class, () -> first.put(Key.utf8("a"), Value.EMPTY));
+        assertEquals(ErrorReason.RESOURCE_EXHAUSTED, refusal.errorReason());
+        contains("org1 has used its quota of 4096 bytes", refusal.toString());
+        contains("of today's quota in s1", run(0, "federation status --at " + address(2)));
+        contains(
+            "meridian_federation_quota_used_ratio{member=\"org1\"} 1.",
+            federation.api(FIRST).metrics());
+        run(0, "ledger note %s --at %s".formatted(cluster, address(2)));
+        Instant before = Instant.now();
+        enact(file, 2);
+        first.put(Key.utf8("a"), Value.EMPTY);
+        prune(cluster, before);
+      }
+    }
+    assertEquals(List.of(), crashes);
+  }
 
-private void prune(Path cluster, Instant before) {
- Path audit = folder.resolve("audit");
- String at = " --cluster %s --at ".formatted(cluster);
- String prune = "ledger prune --archive %s --before %s".formatted(audit, before) + at;
- run(0, "ledger export --out " + audit + at + address(1));
- contains("still needs its blocks", run(ExitCode.USAGE, prune + address(1)));
- federation.running().forEach(id -> federation.server(id).server().clock().setWallOffsetMicros(1_000_000_000));
- await(server -> server.access().view().shards().stream().allMatch(shard -> shard.prunableBelow().orElseThrow() > 1));
- contains("planned", run(0, prune + address(4) + " --dry-run"));
- contains("pending: 1 of 3", run(0, prune + address(1)));
- contains("pending: 2 of 3", run(0, prune + address(2)));
- contains("agreed", run(0, prune + address(3)));
- await(server -> server.access().view().shards().stream().allMatch(shard -> shard.firstHeight().orElseThrow() > 1));
- contains("is pruned", run(ExitCode.GONE, "ledger export --out " + folder.resolve("late") + at + address(4)));
- run(0, "ledger export --out " + audit + at + address(4));
- run(0, "ledger verify %s --cluster %s".formatted(audit, cluster));
- run(0, "ledger prove --note %s --out %s".formatted(cluster, folder.resolve("proof")) + at + address(4));
-}
+  private void prune(Path cluster, Instant before) {
+    Path audit = folder.resolve("audit");
+    String at = " --cluster %s --at ".formatted(cluster);
+    String prune = "ledger prune --archive %s --before %s".formatted(audit, before) + at;
+    run(0, "ledger export --out " + audit + at + address(1));
+    contains("still needs its blocks", run(ExitCode.USAGE, prune + address(1)));
+    federation
+        .running()
+        .forEach(id -> federation.server(id).server().clock().setWallOffsetMicros(1_000_000_000));
+    await(
+        server ->
+            server.access().view().shards().stream()
+                .allMatch(shard -> shard.prunableBelow().orElseThrow() > 1));
+    contains("planned", run(0, prune + address(4) + " --dry-run"));
+    contains("pending: 1 of 3", run(0, prune + address(1)));
+    contains("pending: 2 of 3", run(0, prune + address(2)));
+    contains("agreed", run(0, prune + address(3)));
+    await(
+        server ->
+            server.access().view().shards().stream()
+                .allMatch(shard -> shard.firstHeight().orElseThrow() > 1));
+    contains(
+        "is pruned",
+        run(ExitCode.GONE, "ledger export --out " + folder.resolve("late") + at + address(4)));
+    run(0, "ledger export --out " + audit + at + address(4));
+    run(0, "ledger verify %s --cluster %s".formatted(audit, cluster));
+    run(
+        0,
+        "ledger prove --note %s --out %s".formatted(cluster, folder.resolve("proof"))
+            + at
+            + address(4));
+  }
 
-private void upgradeRules(String upgraded) throws Exception {
+  private void upgradeRules(String upgraded) throws Exception {
     contains("warning: one member's locks", run(0, "federation status --at " + address(1)));
     contains(
         "moves the servers of",

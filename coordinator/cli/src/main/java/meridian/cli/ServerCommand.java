@@ -1,9 +1,8 @@
 package meridian.cli;
 
-import java.time.Instant;
-
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

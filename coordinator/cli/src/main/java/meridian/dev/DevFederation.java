@@ -1,13 +1,11 @@
 package meridian.dev;
 
-import java.time.Duration;
-
-import java.time.Instant;
-
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,8 +37,8 @@ public final class DevFederation implements AutoCloseable {
   private static final long READY_SECONDS_MAX = 30;
   private static final long POLL_MILLIS = 20;
 
-/// Within the servers' period of trust, and too old to affect those that have run recently.
-private static final Duration CHECK_AGE = Duration.ofDays(6);
+  /// Within the servers' period of trust, and too old to affect those that have run recently.
+  private static final Duration CHECK_AGE = Duration.ofDays(6);
 
   private final Path folder;
   private final ClusterFile cluster;
@@ -58,7 +56,9 @@ private static final Duration CHECK_AGE = Duration.ofDays(6);
     try {
       for (Cluster.Member server : cluster.nodes()) {
         // All servers have stopped together, so their keys cannot have changed meanwhile.
-start(server.id(), Map.of(FederatedConfig.CLUSTER_CHECKED, Instant.now().minus(CHECK_AGE).toString()));
+        start(
+            server.id(),
+            Map.of(FederatedConfig.CLUSTER_CHECKED, Instant.now().minus(CHECK_AGE).toString()));
       }
     } catch (IOException | BadConfig | RuntimeException failure) {
       close();

@@ -17,7 +17,8 @@ public record FederationStatus(
     Optional<String> trouble,
     List<Server> servers,
     List<Shard> shards,
-    List<String> warnings, List<Quota> quotas) {
+    List<String> warnings,
+    List<Quota> quotas) {
   public FederationStatus(
       String cluster,
       String federation,
@@ -50,15 +51,25 @@ public record FederationStatus(
   ///
   /// @param lag the number of blocks that peers have applied and this replica has not
   /// @param firstHeight the first block that is not pruned
-/// @param prunableBelow the first block that this replica still needs
-public record Shard(int shard, long view, String leader, long height, long lag, boolean voting, Optional<Long> firstHeight, Optional<Long> prunableBelow) {
-public Shard(int shard, long view, String leader, long height, long lag, boolean voting) { this(shard, view, leader, height, lag, voting, Optional.empty(), Optional.empty()); }
-}
+  /// @param prunableBelow the first block that this replica still needs
+  public record Shard(
+      int shard,
+      long view,
+      String leader,
+      long height,
+      long lag,
+      boolean voting,
+      Optional<Long> firstHeight,
+      Optional<Long> prunableBelow) {
+    public Shard(int shard, long view, String leader, long height, long lag, boolean voting) {
+      this(shard, view, leader, height, lag, voting, Optional.empty(), Optional.empty());
+    }
+  }
 
   /// A member's bytes of the current day, in the reporting server's shard where it has added most.
-public record Quota(String member, int shard, long usedBytes, Optional<Long> quotaBytes) {}
+  public record Quota(String member, int shard, long usedBytes, Optional<Long> quotaBytes) {}
 
-/// Proof that a server has signed two blocks for one height.
+  /// Proof that a server has signed two blocks for one height.
   ///
   /// @param file the evidence file, in Base64
   public record Evidence(String node, int shard, String view, long height, String file) {}

@@ -1,13 +1,9 @@
 package meridian.config;
 
-import java.time.format.DateTimeParseException;
-
-import meridian.model.Timestamp;
-
-import java.time.Instant;
-
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +12,7 @@ import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
 import meridian.federation.membership.Server;
 import meridian.model.NodeId;
+import meridian.model.Timestamp;
 import meridian.net.HostPort;
 import meridian.tls.Certificates;
 import meridian.tls.Pem;
@@ -29,13 +26,15 @@ import meridian.tls.Pem;
 /// @param faultFile for tests: names the Byzantine fault that the server shows
 public record FederatedConfig(
     Configuration first,
-    Configuration seed, Timestamp seedChecked, Member member,
+    Configuration seed,
+    Timestamp seedChecked,
+    Member member,
     Server self,
     HostPort peerListen,
     Optional<Path> faultFile) {
   public static final String FIRST_CLUSTER = "first-cluster";
   public static final String CLUSTER_CHECKED = "cluster-checked";
-public static final String PEER_LISTEN = "peer-listen";
+  public static final String PEER_LISTEN = "peer-listen";
   public static final String FAULT = "byzantine-fault";
   public static final String JOIN_REFUSAL =
       "not supported in a federation: use `meridian federation rekey` or `approve`";
@@ -52,7 +51,8 @@ public static final String PEER_LISTEN = "peer-listen";
     Optional<Path> faultFile =
         top.has(FAULT) ? top.path(FAULT, "expected a file") : Optional.empty();
     Optional<Configuration> first = top.has(FIRST_CLUSTER) ? readFirst(top) : Optional.empty();
-    Timestamp checked = top.has(CLUSTER_CHECKED) ? readChecked(top) : Timestamp.ZERO; Optional<Configuration> seed = cluster.flatMap(ClusterFile::federation);
+    Timestamp checked = top.has(CLUSTER_CHECKED) ? readChecked(top) : Timestamp.ZERO;
+    Optional<Configuration> seed = cluster.flatMap(ClusterFile::federation);
     if (seed.isEmpty()) {
       Stream.of(FIRST_CLUSTER, CLUSTER_CHECKED, PEER_LISTEN, FAULT)
           .filter(key -> cluster.isPresent() && top.has(key))
@@ -70,7 +70,9 @@ public static final String PEER_LISTEN = "peer-listen";
     var config =
         new FederatedConfig(
             first.orElse(seed.get()),
-            seed.get(), checked, member.get(),
+            seed.get(),
+            checked,
+            member.get(),
             self,
             chosen.orElse(new HostPort(listen.host(), self.peerPort())),
             faultFile);
@@ -79,17 +81,19 @@ public static final String PEER_LISTEN = "peer-listen";
   }
 
   private static Timestamp readChecked(ConfigSection top) {
-try {
- Instant time = Instant.parse(top.text(CLUSTER_CHECKED, ""));
- if (time.isAfter(Instant.EPOCH) && !time.isAfter(Instant.now())) { return Timestamp.ofMillis(time.toEpochMilli()); }
- top.addError(CLUSTER_CHECKED, "expected a time between 1970 and now");
-} catch (DateTimeParseException malformed) {
- top.addError(CLUSTER_CHECKED, "expected a time such as 2026-06-01T09:00:00Z");
-}
-return Timestamp.ZERO;
-}
+    try {
+      Instant time = Instant.parse(top.text(CLUSTER_CHECKED, ""));
+      if (time.isAfter(Instant.EPOCH) && !time.isAfter(Instant.now())) {
+        return Timestamp.ofMillis(time.toEpochMilli());
+      }
+      top.addError(CLUSTER_CHECKED, "expected a time between 1970 and now");
+    } catch (DateTimeParseException malformed) {
+      top.addError(CLUSTER_CHECKED, "expected a time such as 2026-06-01T09:00:00Z");
+    }
+    return Timestamp.ZERO;
+  }
 
-private static Optional<Configuration> readFirst(ConfigSection top) {
+  private static Optional<Configuration> readFirst(ConfigSection top) {
     try {
       return top.path(FIRST_CLUSTER, "expected a cluster file")
           .map(FederatedConfig::configurationIn);
@@ -121,7 +125,8 @@ private static Optional<Configuration> readFirst(ConfigSection top) {
         top.addError(key, JOIN_REFUSAL);
       }
     }
-    checkNodeCount(top); if (faultFile.isPresent() && !isOnLoopback) {
+    checkNodeCount(top);
+    if (faultFile.isPresent() && !isOnLoopback) {
       top.addError(FAULT, "Byzantine faults are for testing: listen on loopback, or omit this key");
     }
     if (tls.certificates().isEmpty() && (!isOnLoopback || member.authority().size() > 0)) {
@@ -135,14 +140,21 @@ private static Optional<Configuration> readFirst(ConfigSection top) {
   }
 
   private void checkNodeCount(ConfigSection top) {
-NodeCount count = NodeCount.read(top);
-if (count.isAutomatic() || count.nodes() == 1) { return; }
-String problem = "a server of a federation runs one node: remove this key, and give a member several servers to use more cores";
-if (seed.rulesVersion() > Configuration.RULES_FIRST) { top.addError(NodeCount.KEY, problem); }
-else { System.getLogger("meridian.federation").log(System.Logger.Level.WARNING, NodeCount.KEY + " is ignored: " + problem); }
-}
+    NodeCount count = NodeCount.read(top);
+    if (count.isAutomatic() || count.nodes() == 1) {
+      return;
+    }
+    String problem =
+        "a server of a federation runs one node: remove this key, and give a member several servers to use more cores";
+    if (seed.rulesVersion() > Configuration.RULES_FIRST) {
+      top.addError(NodeCount.KEY, problem);
+    } else {
+      System.getLogger("meridian.federation")
+          .log(System.Logger.Level.WARNING, NodeCount.KEY + " is ignored: " + problem);
+    }
+  }
 
-private Optional<String> certificateError(Certificates ours) {
+  private Optional<String> certificateError(Certificates ours) {
     if (member.authority().size() == 0) {
       return Optional.of("TLS requires an authority for each member in the cluster file");
     }

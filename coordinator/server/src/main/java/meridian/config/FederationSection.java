@@ -1,11 +1,5 @@
 package meridian.config;
 
-import java.util.TreeMap;
-
-import meridian.federation.membership.Quotas;
-
-import java.util.SortedMap;
-
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,11 +16,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import meridian.federation.membership.CodecSupport;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
 import meridian.federation.membership.Procedure;
+import meridian.federation.membership.Quotas;
 import meridian.federation.membership.Server;
 import meridian.federation.membership.SignatureScheme;
 import meridian.ledger.format.InvalidChain;
@@ -53,7 +50,7 @@ public final class FederationSection {
   private final Map<String, List<Server>> serversByMember = new LinkedHashMap<>();
   private final Set<HostPort> addresses = new HashSet<>();
   private final SortedMap<String, Long> quotas = new TreeMap<>();
-private int lastNumber;
+  private int lastNumber;
 
   FederationSection(ConfigSection top, List<String> complaints) {
     this.top = top;
@@ -132,7 +129,9 @@ private int lastNumber;
             .map(Long::intValue)
             .orElse(Configuration.RULES_FIRST);
     long partBytes = section.bytes("max-transaction-size", Configuration.PART_BYTES_DEFAULT);
-    quota(section).ifPresent(bytes -> members.forEach(member -> quotas.putIfAbsent(member.name(), bytes))); String archive = section.text("archive", "whole");
+    quota(section)
+        .ifPresent(bytes -> members.forEach(member -> quotas.putIfAbsent(member.name(), bytes)));
+    String archive = section.text("archive", "whole");
     if (!List.of("whole", "dispersed").contains(archive)) {
       section.addError("archive", "expected whole or dispersed");
     }
@@ -151,7 +150,8 @@ private int lastNumber;
                 procedures,
                 splits,
                 archive.equals("dispersed"),
-                Math.clamp(partBytes, 0, Integer.MAX_VALUE), new Quotas(quotas)))
+                Math.clamp(partBytes, 0, Integer.MAX_VALUE),
+                new Quotas(quotas)))
         : Optional.empty();
   }
 
@@ -161,7 +161,8 @@ private int lastNumber;
       section.addError("name", "expected up to 63 letters, digits, '.', '_' or '-'");
     }
     Optional<PublicKey> key = publicKey(section);
-    Value authority = authority(section); quota(section).ifPresent(bytes -> name.ifPresent(known -> quotas.put(known, bytes)));
+    Value authority = authority(section);
+    quota(section).ifPresent(bytes -> name.ifPresent(known -> quotas.put(known, bytes)));
     section.rejectUnknownKeys();
     List<Server> servers = name.map(serversByMember::remove).orElse(List.of());
     int number = ++lastNumber;
@@ -169,9 +170,11 @@ private int lastNumber;
         known -> key.map(own -> new Member(number, known, own, authority, writable, servers)));
   }
 
-  private static Optional<Long> quota(ConfigSection section) { return section.has("quota") ? Optional.of(section.bytes("quota", 1)) : Optional.empty(); }
+  private static Optional<Long> quota(ConfigSection section) {
+    return section.has("quota") ? Optional.of(section.bytes("quota", 1)) : Optional.empty();
+  }
 
-private static Optional<PublicKey> publicKey(ConfigSection section) {
+  private static Optional<PublicKey> publicKey(ConfigSection section) {
     String wanted =
         "expected ed25519: and 64 hexadecimal digits, as printed by `meridian federation init`";
     Optional<String> text = section.required("key", wanted);

@@ -117,28 +117,42 @@ class FederationSectionTest {
     refuses(file.replace("rules: 2", "rules: 1"), "", "requires `rules: 2`");
   }
 
-  @Test void readsWhenTheClusterFileWasChecked() throws Exception {
-assertEquals(1_000, read(cluster(), "cluster-checked: '1970-01-01T00:00:01Z'").federation().orElseThrow().seedChecked().millis());
-refuses(cluster(), "cluster-checked: '2999-01-01T00:00:00Z'", "between 1970 and now");
-refuses(cluster(), "cluster-checked: today", "expected a time such as");
-}
+  @Test
+  void readsWhenTheClusterFileWasChecked() throws Exception {
+    assertEquals(
+        1_000,
+        read(cluster(), "cluster-checked: '1970-01-01T00:00:01Z'")
+            .federation()
+            .orElseThrow()
+            .seedChecked()
+            .millis());
+    refuses(cluster(), "cluster-checked: '2999-01-01T00:00:00Z'", "between 1970 and now");
+    refuses(cluster(), "cluster-checked: today", "expected a time such as");
+  }
 
-@Test void aMembersQuotaOverridesTheCommonOne() throws Exception {
-String file = cluster().replace("archive: whole", "rules: 2\n  quota: 8KiB").replace("name: org2,", "name: org2, quota: 4KiB,");
-assertEquals(Map.of("org1", 8_192L, "org2", 4_096L, "org3", 8_192L, "org4", 8_192L), read(file, "").federation().orElseThrow().first().quotas().bytes());
-refuses(file.replace("4KiB", "1KiB"), "", "quota of org2 must be from 4KiB");
-refuses(file.replace("8KiB", "many"), "", "federation.quota");
-refuses(file.replace("rules: 2", "rules: 1"), "", "requires `rules: 2`");
-}
+  @Test
+  void aMembersQuotaOverridesTheCommonOne() throws Exception {
+    String file =
+        cluster()
+            .replace("archive: whole", "rules: 2\n  quota: 8KiB")
+            .replace("name: org2,", "name: org2, quota: 4KiB,");
+    assertEquals(
+        Map.of("org1", 8_192L, "org2", 4_096L, "org3", 8_192L, "org4", 8_192L),
+        read(file, "").federation().orElseThrow().first().quotas().bytes());
+    refuses(file.replace("4KiB", "1KiB"), "", "quota of org2 must be from 4KiB");
+    refuses(file.replace("8KiB", "many"), "", "federation.quota");
+    refuses(file.replace("rules: 2", "rules: 1"), "", "requires `rules: 2`");
+  }
 
-@Test void severalNodesPerServerAreRefusedUnderTheLaterRules() throws Exception {
-String later = cluster().replace("archive: whole", "rules: 2");
-refuses(later, "nodes-per-server: 2", "runs one node");
-assertEquals(NodeCount.ONE, read(later, "nodes-per-server: auto").nodeCount());
-assertEquals(NodeCount.ONE, read(cluster(), "nodes-per-server: 2").nodeCount());
-}
+  @Test
+  void severalNodesPerServerAreRefusedUnderTheLaterRules() throws Exception {
+    String later = cluster().replace("archive: whole", "rules: 2");
+    refuses(later, "nodes-per-server: 2", "runs one node");
+    assertEquals(NodeCount.ONE, read(later, "nodes-per-server: auto").nodeCount());
+    assertEquals(NodeCount.ONE, read(cluster(), "nodes-per-server: 2").nodeCount());
+  }
 
-@Test
+  @Test
   void readsTheServersOwnMember() throws Exception {
     FederatedConfig config = read(cluster(), "").federation().orElseThrow();
     assertEquals(List.of(Key.utf8("a/")), config.member().writable());

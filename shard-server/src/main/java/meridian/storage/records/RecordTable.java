@@ -52,14 +52,18 @@ public final class RecordTable {
     delete(name(number));
   }
 
-  /// Deletes up to `countMax` records whose numbers are below a limit, and returns whether none is left.
-public boolean deleteBelow(long limit, int countMax) {
- Optional<Key> next = lower(name(limit));
- for (int i = 0; i < countMax && next.isPresent(); i++) { delete(next.get()); next = lower(next.get()); }
- return next.isEmpty();
-}
+  /// Deletes up to `countMax` records whose numbers are below a limit, and returns whether none is
+  /// left.
+  public boolean deleteBelow(long limit, int countMax) {
+    Optional<Key> next = lower(name(limit));
+    for (int i = 0; i < countMax && next.isPresent(); i++) {
+      delete(next.get());
+      next = lower(next.get());
+    }
+    return next.isEmpty();
+  }
 
-public Optional<byte[]> get(Key name) {
+  public Optional<byte[]> get(Key name) {
     return records.get(qualified(name));
   }
 

@@ -45,7 +45,13 @@ final class ConfigurationDiff {
     facts.add("rules " + configuration.rulesVersion());
     facts.add("max-transaction-size " + ConfigSection.formatBytes(configuration.partBytesMax()));
     facts.add("archive " + (configuration.dispersed() ? "dispersed" : "whole"));
-    configuration.quotas().bytes().forEach((member, bytes) -> facts.add("member " + member + " has quota " + ConfigSection.formatBytes(bytes))); return facts;
+    configuration
+        .quotas()
+        .bytes()
+        .forEach(
+            (member, bytes) ->
+                facts.add("member " + member + " has quota " + ConfigSection.formatBytes(bytes)));
+    return facts;
   }
 
   private static void describe(String title, Member member, Set<String> facts) {

@@ -1,11 +1,10 @@
 package meridian.cli.federation;
 
-import meridian.config.ConfigSection;
-
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.admin.FederationStatus;
+import meridian.config.ConfigSection;
 
 /// The tables that the commands and the `dev` shell show. The first row has the titles.
 public final class FederationTables {
@@ -25,10 +24,18 @@ public final class FederationTables {
   }
 
   static List<List<String>> quotas(FederationStatus status) {
-return table(List.of("member", "busiest shard", "bytes today", "quota"), status.quotas(), one -> Stream.of(one.member(), "s" + one.shard(), one.usedBytes(), one.quotaBytes().map(ConfigSection::formatBytes).orElse("none")));
-}
+    return table(
+        List.of("member", "busiest shard", "bytes today", "quota"),
+        status.quotas(),
+        one ->
+            Stream.of(
+                one.member(),
+                "s" + one.shard(),
+                one.usedBytes(),
+                one.quotaBytes().map(ConfigSection::formatBytes).orElse("none")));
+  }
 
-public static List<List<String>> shards(FederationStatus status) {
+  public static List<List<String>> shards(FederationStatus status) {
     return table(
         List.of("shard", "leader", "view", "height", "lag", "voting"),
         status.shards(),

@@ -31,7 +31,11 @@ final class StatusCommand extends FederationSubcommand {
             "federation %s (%.16s), configuration %d%n%n",
             status.cluster(), status.federation(), status.configuration());
         TableLayout.print(FederationTables.servers(status), out);
-        out.println(); if (!status.quotas().isEmpty()) { TableLayout.print(FederationTables.quotas(status), out); out.println(); }
+        out.println();
+        if (!status.quotas().isEmpty()) {
+          TableLayout.print(FederationTables.quotas(status), out);
+          out.println();
+        }
       }
       format.print(
           Routes.FEDERATION.answer().writer().apply(status), FederationTables.shards(status), spec);

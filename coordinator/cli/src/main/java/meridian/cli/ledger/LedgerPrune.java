@@ -1,17 +1,15 @@
 package meridian.cli.ledger;
 
-import meridian.federation.audit.CertifiedHeads;
-
-import meridian.ledger.audit.FederatedLedger;
-
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import meridian.federation.audit.CertifiedHeads;
 import meridian.ledger.audit.ClusterLedger;
 import meridian.ledger.audit.Export;
+import meridian.ledger.audit.FederatedLedger;
 import meridian.ledger.audit.Pruner;
 import meridian.model.Timestamp;
 import picocli.CommandLine.Command;
@@ -23,7 +21,8 @@ import picocli.CommandLine.Option;
     name = "prune",
     description = {
       "Verifies an export, and deletes old blocks that it has from the servers.",
-      "Requires an administrator. The export is then the only copy of those blocks.", "In a federation, a quorum of members must run it with the same --before."
+      "Requires an administrator. The export is then the only copy of those blocks.",
+      "In a federation, a quorum of members must run it with the same --before."
     },
     footer = {
       "  meridian ledger prune --at localhost:7101 --archive audit \\",
@@ -32,7 +31,7 @@ import picocli.CommandLine.Option;
 final class LedgerPrune extends VerifyingCommand {
   @Mixin private FederationOption federation = new FederationOption();
 
-@Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private ClusterOptions cluster = new ClusterOptions();
 
   @Option(
       names = "--archive",
@@ -56,19 +55,32 @@ final class LedgerPrune extends VerifyingCommand {
     if (before.isBefore(Instant.EPOCH) || before.isAfter(Instant.now())) {
       throw new IllegalArgumentException("--before must be between 1970 and now");
     }
-    if (federation.isPresent()) { pruneFederation(); } else { pruneCluster(); }
-}
+    if (federation.isPresent()) {
+      pruneFederation();
+    } else {
+      pruneCluster();
+    }
+  }
 
-private void pruneFederation() throws IOException {
- try (FederatedLedger ledger = cluster.federatedLedger(Duration.ZERO, federation.trusted())) {
-  CertifiedHeads verified = verify(federation, directory, (_, _) -> {}).heads();
-  List<Pruner.Step> steps = ledger.planPruning(federation.export(directory).chains(verified), Timestamp.ofMillis(before.toEpochMilli()));
-  show(steps.stream().map(step -> row(step).put("state", isDryRun ? "planned" : ledger.consent(step))).toList());
-  if (isDryRun || steps.isEmpty()) { note("nothing was deleted"); }
- }
-}
+  private void pruneFederation() throws IOException {
+    try (FederatedLedger ledger = cluster.federatedLedger(Duration.ZERO, federation.trusted())) {
+      CertifiedHeads verified = verify(federation, directory, (_, _) -> {}).heads();
+      List<Pruner.Step> steps =
+          ledger.planPruning(
+              federation.export(directory).chains(verified),
+              Timestamp.ofMillis(before.toEpochMilli()));
+      show(
+          steps.stream()
+              .map(step -> row(step).put("state", isDryRun ? "planned" : ledger.consent(step)))
+              .toList());
+      if (isDryRun || steps.isEmpty()) {
+        note("nothing was deleted");
+      }
+    }
+  }
 
-private void pruneCluster() throws IOException { var export = new Export(directory);
+  private void pruneCluster() throws IOException {
+    var export = new Export(directory);
     try (ClusterLedger ledger = cluster.ledger(Duration.ZERO, this::warn)) {
       var pruner = new Pruner(ledger, export);
       List<Pruner.Step> steps =

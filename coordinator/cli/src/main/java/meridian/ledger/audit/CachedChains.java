@@ -1,9 +1,8 @@
 package meridian.ledger.audit;
 
-import java.util.function.ToLongFunction;
-
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.ToLongFunction;
 import meridian.federation.archive.Segment;
 import meridian.federation.audit.CertifiedHeads;
 import meridian.federation.audit.ChainSource;
@@ -14,16 +13,24 @@ import meridian.model.ShardId;
 /// Loads segments of a federation's chains, checks their certificates, and caches the most recently
 /// loaded segment.
 final class CachedChains implements ChainSource {
-  private final CertifiedHeads heads; private final ToLongFunction<ShardId> firstHeights;
+  private final CertifiedHeads heads;
+  private final ToLongFunction<ShardId> firstHeights;
   private final BiFunction<ShardId, Long, byte[]> source;
   private Optional<Segment> last = Optional.empty();
 
-  CachedChains(CertifiedHeads heads, ToLongFunction<ShardId> firstHeights, BiFunction<ShardId, Long, byte[]> source) {
+  CachedChains(
+      CertifiedHeads heads,
+      ToLongFunction<ShardId> firstHeights,
+      BiFunction<ShardId, Long, byte[]> source) {
     this.heads = heads;
-    this.firstHeights = firstHeights; this.source = source;
+    this.firstHeights = firstHeights;
+    this.source = source;
   }
 
-@Override public long firstHeight(ShardId shard) { return firstHeights.applyAsLong(shard); }
+  @Override
+  public long firstHeight(ShardId shard) {
+    return firstHeights.applyAsLong(shard);
+  }
 
   @Override
   public CertifiedHeads heads() {

@@ -103,7 +103,9 @@ public record FederatedExport(Export export, ConfigurationHistory trusted) {
       starts.put(shard, export.segmentHeights(shard));
     }
     return new CachedChains(
-        heads, _ -> 1, (shard, height) -> read(shard, Objects.requireNonNull(starts.get(shard)), height));
+        heads,
+        _ -> 1,
+        (shard, height) -> read(shard, Objects.requireNonNull(starts.get(shard)), height));
   }
 
   private byte[] read(ShardId shard, long[] starts, long height) {

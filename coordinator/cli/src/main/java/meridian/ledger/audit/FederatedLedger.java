@@ -1,8 +1,7 @@
 package meridian.ledger.audit;
 
-import java.util.ArrayList;
-
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -87,35 +86,48 @@ public final class FederatedLedger implements AutoCloseable {
         send(
             holders.firstEntry().getValue().address, Routes.FEDERATION_LINEAGE, new Request.None());
     return new CachedChains(
-        new CertifiedHeads(Decoder.decode(lineage, trusted::read), heads), shard -> Objects.requireNonNull(holders.get(shard)).firstHeight,
+        new CertifiedHeads(Decoder.decode(lineage, trusted::read), heads),
+        shard -> Objects.requireNonNull(holders.get(shard)).firstHeight,
         (shard, height) -> fetch(shard, Objects.requireNonNull(holders.get(shard)), height));
   }
 
-  /// Plans to prune the segments that end before a time. The result depends only on that time, so that all members ask for the same.
-///
-/// @param export a verified export
-public List<Pruner.Step> planPruning(ChainSource export, Timestamp before) {
- export.heads().requireContinuedBy(currentChains());
- List<Pruner.Step> steps = new ArrayList<>();
- holders().forEach((shard, holder) -> {
-  if (export.heads().of(shard).header().time().isBefore(before)) {
-   throw new IllegalArgumentException("the export of " + shard + " ends earlier than --before: export again");
+  /// Plans to prune the segments that end before a time. The result depends only on that time, so
+  /// that all members ask for the same.
+  ///
+  /// @param export a verified export
+  public List<Pruner.Step> planPruning(ChainSource export, Timestamp before) {
+    export.heads().requireContinuedBy(currentChains());
+    List<Pruner.Step> steps = new ArrayList<>();
+    holders()
+        .forEach(
+            (shard, holder) -> {
+              if (export.heads().of(shard).header().time().isBefore(before)) {
+                throw new IllegalArgumentException(
+                    "the export of " + shard + " ends earlier than --before: export again");
+              }
+              long below = export.segment(shard, export.heightAt(shard, before)).from();
+              if (below > holder.prunableBelow) {
+                throw new IllegalArgumentException(
+                    "%s still needs its blocks from %d on, since they are under 15 minutes old or have unsettled transactions: specify an earlier --before"
+                        .formatted(shard, holder.prunableBelow));
+              }
+              if (below > holder.firstHeight) {
+                steps.add(new Pruner.Step(shard, holder.address, holder.firstHeight, below));
+              }
+            });
+    return steps;
   }
-  long below = export.segment(shard, export.heightAt(shard, before)).from();
-  if (below > holder.prunableBelow) {
-   throw new IllegalArgumentException("%s still needs its blocks from %d on, since they are under 15 minutes old or have unsettled transactions: specify an earlier --before".formatted(shard, holder.prunableBelow));
+
+  /// Gives this member's consent, and describes the state of the agreement.
+  public String consent(Pruner.Step step) {
+    return send(
+            step.server(),
+            Routes.LEDGER_PRUNE,
+            new LedgerRequest.Prune(Optional.empty(), step.shard().number(), step.below()))
+        .strip();
   }
-  if (below > holder.firstHeight) { steps.add(new Pruner.Step(shard, holder.address, holder.firstHeight, below)); }
- });
- return steps;
-}
 
-/// Gives this member's consent, and describes the state of the agreement.
-public String consent(Pruner.Step step) {
- return send(step.server(), Routes.LEDGER_PRUNE, new LedgerRequest.Prune(Optional.empty(), step.shard().number(), step.below())).strip();
-}
-
-private SortedMap<ShardId, Holder> holders() {
+  private SortedMap<ShardId, Holder> holders() {
     FederationStatus first = status(entry);
     String member = memberOf(first);
     SortedMap<ShardId, Holder> holders = new TreeMap<>();
@@ -130,7 +142,9 @@ private SortedMap<ShardId, Holder> holders() {
                         new ShardId(shard.shard()),
                         new Holder(
                             address,
-                            Math.max(1, shard.height() + (wait.isZero() ? 0 : shard.lag())), shard.firstHeight().orElse(1L), shard.prunableBelow().orElse(1L))));
+                            Math.max(1, shard.height() + (wait.isZero() ? 0 : shard.lag())),
+                            shard.firstHeight().orElse(1L),
+                            shard.prunableBelow().orElse(1L))));
       }
     }
     return holders;

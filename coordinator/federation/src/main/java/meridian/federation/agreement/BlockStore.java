@@ -63,9 +63,11 @@ public final class BlockStore {
   }
 
   /// Returns the height of the first stored block at or above `height`.
-public Optional<Long> heightFrom(long height) { return chain.ceiling(RecordTable.name(height)).map(RecordTable::number); }
+  public Optional<Long> heightFrom(long height) {
+    return chain.ceiling(RecordTable.name(height)).map(RecordTable::number);
+  }
 
-/// Returns the height of the last committed block, or 0 if there is none.
+  /// Returns the height of the last committed block, or 0 if there is none.
   public long lastHeight() {
     return chain.last().map(RecordTable::number).orElse(0L);
   }
@@ -76,9 +78,11 @@ public Optional<Long> heightFrom(long height) { return chain.ceiling(RecordTable
   }
 
   /// Deletes up to `countMax` blocks below a height, and returns whether none is left.
-public boolean deleteBelow(long height, int countMax) { return chain.deleteBelow(height, countMax); }
+  public boolean deleteBelow(long height, int countMax) {
+    return chain.deleteBelow(height, countMax);
+  }
 
-/// Returns the records that [Agreement#start] needs. The stream reads them one at a time to limit
+  /// Returns the records that [Agreement#start] needs. The stream reads them one at a time to limit
   /// memory use, since each failed view may have left an uncommitted block.
   public Stream<AgreementRecord> recover() {
     return Stream.concat(

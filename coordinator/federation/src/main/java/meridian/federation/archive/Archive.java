@@ -26,12 +26,14 @@ public final class Archive {
   private final ArchiveReader reader;
   private final SegmentErasureCoder disperser;
   private final HistoryProver prover;
-private OpenSegment open;
+  private OpenSegment open;
   private long stepAtMicros;
-  private long compactAtMicros; private boolean hasDeletedPruned;
+  private long compactAtMicros;
+  private boolean hasDeletedPruned;
 
   public Archive(ChainHead genesis, BufferedRecords records, ArchiveHost host) {
-    this.host = host; this.prover = new HistoryProver(host);
+    this.host = host;
+    this.prover = new HistoryProver(host);
     this.store = new SegmentStore(records, genesis.header().shard());
     this.fetcher = new SegmentFetcher(store, host);
     this.reader = new ArchiveReader(store, host);
@@ -47,9 +49,12 @@ private OpenSegment open;
       case ArchiveMessage.Stored report -> disperser.receive(from, report);
       case ArchiveMessage.Fetch fetch -> reader.serveStored(from, fetch.from(), now);
       case ArchiveMessage.FetchPath fetch -> prover.request(from, fetch);
-case ArchiveMessage.PathReply reply -> { fetcher.receive(from, reply); disperser.receive(from, reply); }
-case ArchiveMessage.Pruned _ -> {} // The replica answers it with a state transfer.
-case ArchiveMessage.Reply(StoredSegment reply) -> {
+      case ArchiveMessage.PathReply reply -> {
+        fetcher.receive(from, reply);
+        disperser.receive(from, reply);
+      }
+      case ArchiveMessage.Pruned _ -> {} // The replica answers it with a state transfer.
+      case ArchiveMessage.Reply(StoredSegment reply) -> {
         fetcher.receive(from, reply, now);
         reader.receive(from, reply, now);
         disperser.receive(from, reply, now);
@@ -66,7 +71,9 @@ case ArchiveMessage.Reply(StoredSegment reply) -> {
 
   /// Sends a peer the blocks starting at `height`, if that height is in a sealed segment.
   public void serveChain(NodeId peer, long height, Now now) {
-    if (0 < height && height < firstHeight()) { host.send(peer, new ArchiveMessage.Pruned(firstHeight())); } else if (isSealed(height) && host.committee().contains(peer)) {
+    if (0 < height && height < firstHeight()) {
+      host.send(peer, new ArchiveMessage.Pruned(firstHeight()));
+    } else if (isSealed(height) && host.committee().contains(peer)) {
       reader.serveChain(peer, height, now);
     }
   }
@@ -99,48 +106,77 @@ case ArchiveMessage.Reply(StoredSegment reply) -> {
   public long backlog() {
     long stored = store.get(Cursor.STORED);
     return Math.max(
-        0, host.applied().height() - (isSealed(stored + 1) ? stored : Math.max(open.nextHeight(), firstHeight()) - 1));
+        0,
+        host.applied().height()
+            - (isSealed(stored + 1) ? stored : Math.max(open.nextHeight(), firstHeight()) - 1));
   }
 
   /// Returns the height of the first block that is not pruned.
-public long firstHeight() { return store.firstHeight(); }
+  public long firstHeight() {
+    return store.firstHeight();
+  }
 
-/// Whether this replica may consent to pruning below a height. No other shard needs compacted blocks, and a new disk can start only with a sealed segment (rule T32).
-public boolean mayPruneBelow(long height) { return height <= store.get(Cursor.COMPACTED) + 1 && store.exists(height); }
+  /// Whether this replica may consent to pruning below a height. No other shard needs compacted
+  /// blocks, and a new disk can start only with a sealed segment (rule T32).
+  public boolean mayPruneBelow(long height) {
+    return height <= store.get(Cursor.COMPACTED) + 1 && store.exists(height);
+  }
 
-/// Returns the greatest height for which [#mayPruneBelow] holds, or else [#firstHeight].
-public long prunableBelow() { return store.startOf(store.get(Cursor.COMPACTED) + 1).filter(this::isSealed).orElse(firstHeight()); }
+  /// Returns the greatest height for which [#mayPruneBelow] holds, or else [#firstHeight].
+  public long prunableBelow() {
+    return store
+        .startOf(store.get(Cursor.COMPACTED) + 1)
+        .filter(this::isSealed)
+        .orElse(firstHeight());
+  }
 
-private boolean isOpenPruned() { return open.from() < firstHeight(); }
+  private boolean isOpenPruned() {
+    return open.from() < firstHeight();
+  }
 
-private void prune() {
- if (host.agreedFirstHeight() > firstHeight()) { store.pruneBelow(host.agreedFirstHeight()); hasDeletedPruned = false; }
- if (firstHeight() > 1 && !hasDeletedPruned) { hasDeletedPruned = store.deletePruned() && host.tryDeleteBelow(firstHeight()); }
-}
+  private void prune() {
+    if (host.agreedFirstHeight() > firstHeight()) {
+      store.pruneBelow(host.agreedFirstHeight());
+      hasDeletedPruned = false;
+    }
+    if (firstHeight() > 1 && !hasDeletedPruned) {
+      hasDeletedPruned = store.deletePruned() && host.tryDeleteBelow(firstHeight());
+    }
+  }
 
-private boolean isSealed(long height) { return firstHeight() <= height && height < open.from();
+  private boolean isSealed(long height) {
+    return firstHeight() <= height && height < open.from();
   }
 
   public void tick(Now now) {
     if (now.monotonicMicros() >= stepAtMicros && host.committee().contains(host.self())) {
       stepAtMicros = now.monotonicMicros() + STEP_MICROS;
-      prune(); nextSegment(now).ifPresent(segment -> open = new OpenSegment(store.append(segment)));
+      prune();
+      nextSegment(now).ifPresent(segment -> open = new OpenSegment(store.append(segment)));
       // Flushes have the same period as retries, and could otherwise make each of them fail.
-if (now.monotonicMicros() >= compactAtMicros && !host.isFlushing() && !compactNext()) {
+      if (now.monotonicMicros() >= compactAtMicros && !host.isFlushing() && !compactNext()) {
         compactAtMicros = now.monotonicMicros() + RETRY_MICROS;
       }
       disperser.tick(now);
-      reader.tick(now); prover.tick(this::storedWhole, now);
+      reader.tick(now);
+      prover.tick(this::storedWhole, now);
     }
   }
 
-  private Optional<Segment> storedWhole(long height) { return isSealed(height) ? store.containing(height).flatMap(StoredSegment::whole) : read(height); }
+  private Optional<Segment> storedWhole(long height) {
+    return isSealed(height) ? store.containing(height).flatMap(StoredSegment::whole) : read(height);
+  }
 
-private Optional<Segment> fetch(long from, Now now) {
-Optional<Segment> fetched = fetcher.fetch(from, now); fetched.ifPresent(host::restore); return fetched;
-}
+  private Optional<Segment> fetch(long from, Now now) {
+    Optional<Segment> fetched = fetcher.fetch(from, now);
+    fetched.ifPresent(host::restore);
+    return fetched;
+  }
 
-private Optional<Segment> nextSegment(Now now) { if (isOpenPruned()) { return fetch(firstHeight(), now); }
+  private Optional<Segment> nextSegment(Now now) {
+    if (isOpenPruned()) {
+      return fetch(firstHeight(), now);
+    }
     while (!open.isComplete() && open.nextHeight() <= host.applied().height()) {
       Optional<CommittedBlock> next = host.committed(open.nextHeight());
       if (next.isEmpty()) {

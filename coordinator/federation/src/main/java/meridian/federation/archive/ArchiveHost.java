@@ -26,10 +26,11 @@ public interface ArchiveHost {
   /// Returns the committed block at `height`, if it is still stored individually.
   Optional<CommittedBlock> committed(long height);
 
-  /// Returns the first header at or above `height` that is stored individually, or else the applied one.
-Header anchorFor(long height);
+  /// Returns the first header at or above `height` that is stored individually, or else the applied
+  /// one.
+  Header anchorFor(long height);
 
-/// Stores the headers of a segment that a state transfer skipped, and those blocks whose votes
+  /// Stores the headers of a segment that a state transfer skipped, and those blocks whose votes
   /// other shards may still need proof of.
   void restore(Segment segment);
 
@@ -37,15 +38,16 @@ Header anchorFor(long height);
   boolean tryRelease(Segment segment);
 
   /// Returns the first height that the members have agreed to keep.
-long agreedFirstHeight();
+  long agreedFirstHeight();
 
-/// Deletes some individual blocks below a height, unless a restart may need them. Returns whether none is left.
-boolean tryDeleteBelow(long height);
+  /// Deletes some individual blocks below a height, unless a restart may need them. Returns whether
+  /// none is left.
+  boolean tryDeleteBelow(long height);
 
-/// Whether the state is being flushed, so that no blocks can be released.
-boolean isFlushing();
+  /// Whether the state is being flushed, so that no blocks can be released.
+  boolean isFlushing();
 
-void send(NodeId to, ArchiveMessage message);
+  void send(NodeId to, ArchiveMessage message);
 
   /// Answers a replica that is catching up.
   void sendChain(NodeId to, List<CommittedBlock> chain);

@@ -25,16 +25,18 @@ final class OpenSegment {
   }
 
   /// Whether a segment ends where all replicas end it.
-static boolean isCutCorrectly(Segment segment) {
- var cut = new OpenSegment(segment.before());
- for (Block block : segment.blocks()) {
-  if (cut.isComplete) { return false; }
-  cut.add(block);
- }
- return cut.isComplete;
-}
+  static boolean isCutCorrectly(Segment segment) {
+    var cut = new OpenSegment(segment.before());
+    for (Block block : segment.blocks()) {
+      if (cut.isComplete) {
+        return false;
+      }
+      cut.add(block);
+    }
+    return cut.isComplete;
+  }
 
-long from() {
+  long from() {
     return before.size();
   }
 

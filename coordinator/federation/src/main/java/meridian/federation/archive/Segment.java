@@ -61,11 +61,16 @@ public record Segment(MerkleFrontier before, List<Block> blocks, CommitProof pro
     return history;
   }
 
-  /// Returns a node of the tree of headers whose last leaf is in this segment, or that is a peak of `before`.
-public Hash root(long from, long to) {
-if (to <= before.size()) { return before.peaks().get(Long.bitCount(from)); } return historyBelow(to - 1).from(from).append(block(to - 1).header().hash()).root(); }
+  /// Returns a node of the tree of headers whose last leaf is in this segment, or that is a peak of
+  /// `before`.
+  public Hash root(long from, long to) {
+    if (to <= before.size()) {
+      return before.peaks().get(Long.bitCount(from));
+    }
+    return historyBelow(to - 1).from(from).append(block(to - 1).header().hash()).root();
+  }
 
-/// The blocks, each with a proof of its own.
+  /// The blocks, each with a proof of its own.
   public List<CommittedBlock> committed() {
     var tree = new SegmentTree(this);
     return blocks.stream()

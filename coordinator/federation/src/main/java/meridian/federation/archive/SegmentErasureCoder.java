@@ -37,9 +37,11 @@ final class SegmentErasureCoder {
     fetcher.receive(from, reply, now);
   }
 
-  void receive(NodeId from, ArchiveMessage.PathReply reply) { fetcher.receive(from, reply); }
+  void receive(NodeId from, ArchiveMessage.PathReply reply) {
+    fetcher.receive(from, reply);
+  }
 
-void forget(NodeId peer) {
+  void forget(NodeId peer) {
     reports.remove(peer);
     fetcher.forget(peer);
   }

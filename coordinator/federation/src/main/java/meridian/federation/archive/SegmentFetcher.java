@@ -37,10 +37,11 @@ final class SegmentFetcher {
   private long askAtMicros;
   private boolean hasNewReplies;
 
-private final SegmentAuthenticator authenticator;
+  private final SegmentAuthenticator authenticator;
 
-/// Whether the previous segment had only one holder. If not, paths are requested only with a retry.
-private boolean expectsOneHolder;
+  /// Whether the previous segment had only one holder. If not, paths are requested only with a
+  /// retry.
+  private boolean expectsOneHolder;
 
   /// The peers that have not answered the last request. Other replies are ignored, which bounds the
   /// decoding work.
@@ -51,7 +52,8 @@ private boolean expectsOneHolder;
 
   SegmentFetcher(SegmentStore store, ArchiveHost host) {
     this.store = store;
-    this.host = host; this.authenticator = new SegmentAuthenticator(host);
+    this.host = host;
+    this.authenticator = new SegmentAuthenticator(host);
   }
 
   void receive(NodeId from, StoredSegment reply, Now now) {
@@ -60,15 +62,20 @@ private boolean expectsOneHolder;
     }
     if (reply.sizeBytes() <= ShardMemoryUsage.RESERVED_BYTES || host.budget().acquire(this, now)) {
       replies.put(from, reply);
-      hasNewReplies = true; if (expectsOneHolder) { authenticator.inquire(from, reply); }
+      hasNewReplies = true;
+      if (expectsOneHolder) {
+        authenticator.inquire(from, reply);
+      }
     } else {
       postponed.add(from);
     }
   }
 
-  void receive(NodeId from, ArchiveMessage.PathReply reply) { authenticator.receive(from, reply); }
+  void receive(NodeId from, ArchiveMessage.PathReply reply) {
+    authenticator.receive(from, reply);
+  }
 
-void forget(NodeId peer) {
+  void forget(NodeId peer) {
     replies.remove(peer);
   }
 
@@ -84,7 +91,11 @@ void forget(NodeId peer) {
     Optional<Segment> restored = hasNewReplies ? restoreWithOwnShare() : Optional.empty();
     hasNewReplies = false;
     Optional<Segment> segment = restored.or(this::fromOneHolder);
-if (segment.isPresent()) { expectsOneHolder = restored.isEmpty(); cancel(); return segment; }
+    if (segment.isPresent()) {
+      expectsOneHolder = restored.isEmpty();
+      cancel();
+      return segment;
+    }
     if (awaitsPermit() && host.budget().acquire(this, now)) {
       postponed.clear();
       askAtMicros = 0;
@@ -94,17 +105,20 @@ if (segment.isPresent()) { expectsOneHolder = restored.isEmpty(); cancel(); retu
       asked.clear();
       asked.addAll(replicas);
       asked.remove(host.self());
-      asked.removeAll(postponed); replies.forEach(authenticator::inquire);
+      asked.removeAll(postponed);
+      replies.forEach(authenticator::inquire);
       asked.forEach(peer -> host.send(peer, new ArchiveMessage.Fetch(from)));
     }
     return Optional.empty();
   }
 
   private Optional<Segment> fromOneHolder() {
-return replies.entrySet().stream().flatMap(reply -> authenticator.take(reply.getKey(), reply.getValue()).stream()).findFirst();
-}
+    return replies.entrySet().stream()
+        .flatMap(reply -> authenticator.take(reply.getKey(), reply.getValue()).stream())
+        .findFirst();
+  }
 
-boolean awaitsPermit() {
+  boolean awaitsPermit() {
     return !postponed.isEmpty();
   }
 

@@ -29,26 +29,37 @@ final class SegmentStore {
   }
 
   private static final char HISTORY = 'h';
-  private static final char LAYOUT = 'l'; private static final char PRUNED = 'p'; private static final int DELETIONS_PER_STEP = 16;
+  private static final char LAYOUT = 'l';
+  private static final char PRUNED = 'p';
+  private static final int DELETIONS_PER_STEP = 16;
 
   /// The segments, keyed by their first height.
   private final RecordTable segments;
 
   private final RecordTable progress;
 
-/// The last height that is deleted, or about to be. No cursor is below it.
-private long pruned;
+  /// The last height that is deleted, or about to be. No cursor is below it.
+  private long pruned;
 
   SegmentStore(BufferedRecords records, ShardId shard) {
     segments = records.table(shard, 'S');
-    progress = records.table(shard, 'P'); pruned = height(PRUNED); }
+    progress = records.table(shard, 'P');
+    pruned = height(PRUNED);
+  }
 
-long firstHeight() { return pruned + 1; }
+  long firstHeight() {
+    return pruned + 1;
+  }
 
-void pruneBelow(long height) { pruned = height - 1; progress.put(PRUNED, new Encoder().i64(pruned).toBytes()); }
+  void pruneBelow(long height) {
+    pruned = height - 1;
+    progress.put(PRUNED, new Encoder().i64(pruned).toBytes());
+  }
 
-/// Deletes some pruned segments, and returns whether none is left.
-boolean deletePruned() { return segments.deleteBelow(firstHeight(), DELETIONS_PER_STEP); }
+  /// Deletes some pruned segments, and returns whether none is left.
+  boolean deletePruned() {
+    return segments.deleteBelow(firstHeight(), DELETIONS_PER_STEP);
+  }
 
   /// Returns the segment that starts at height `from`. If it is damaged, returns empty and rewinds
   /// the cursors, so that it is fetched and dispersed again (rule T4).
@@ -78,10 +89,13 @@ boolean deletePruned() { return segments.deleteBelow(firstHeight(), DELETIONS_PE
   /// @param height the height of a block in a sealed segment
   /// @return empty if the segment is damaged
   Optional<StoredSegment> containing(long height) {
-    return startOf(height).flatMap(this::startingAt).filter(stored -> stored.through() >= height); }
+    return startOf(height).flatMap(this::startingAt).filter(stored -> stored.through() >= height);
+  }
 
-/// Returns the last height up to `height` at which a segment starts.
-Optional<Long> startOf(long height) { return segments.lower(RecordTable.name(height + 1)).map(RecordTable::number); }
+  /// Returns the last height up to `height` at which a segment starts.
+  Optional<Long> startOf(long height) {
+    return segments.lower(RecordTable.name(height + 1)).map(RecordTable::number);
+  }
 
   Optional<StoredSegment> after(Cursor cursor) {
     return startingAt(get(cursor) + 1);
@@ -107,9 +121,12 @@ Optional<Long> startOf(long height) { return segments.lower(RecordTable.name(hei
     return progress.get(HISTORY).map(bytes -> Decoder.decode(bytes, MerkleFrontier::read));
   }
 
-  long get(Cursor cursor) { return Math.max(pruned, height(cursor.code)); }
+  long get(Cursor cursor) {
+    return Math.max(pruned, height(cursor.code));
+  }
 
-private long height(char code) { return progress.get(code).map(bytes -> Decoder.decode(bytes, Decoder::u63)).orElse(0L);
+  private long height(char code) {
+    return progress.get(code).map(bytes -> Decoder.decode(bytes, Decoder::u63)).orElse(0L);
   }
 
   void set(Cursor cursor, long height) {

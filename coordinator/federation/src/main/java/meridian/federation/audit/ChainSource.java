@@ -1,11 +1,10 @@
 package meridian.federation.audit;
 
-import meridian.model.Timestamp;
-
 import meridian.federation.archive.Segment;
 import meridian.federation.block.Header;
 import meridian.ledger.format.MerkleTree;
 import meridian.model.ShardId;
+import meridian.model.Timestamp;
 
 /// The chains of a federation, from a server or an export.
 public interface ChainSource {
@@ -15,9 +14,11 @@ public interface ChainSource {
   Segment segment(ShardId shard, long height);
 
   /// Returns the height of the first block that is not pruned.
-default long firstHeight(ShardId shard) { return 1; }
+  default long firstHeight(ShardId shard) {
+    return 1;
+  }
 
-default Header header(ShardId shard, long height) {
+  default Header header(ShardId shard, long height) {
     return segment(shard, height).block(height).header();
   }
 
@@ -36,7 +37,7 @@ default Header header(ShardId shard, long height) {
     return low;
   }
 
-/// Returns the Merkle tree of a shard's headers. Computing a node reads one segment.
+  /// Returns the Merkle tree of a shard's headers. Computing a node reads one segment.
   default MerkleTree tree(ShardId shard) {
     return (from, to) -> segment(shard, Math.max(to - 1, firstHeight(shard))).root(from, to);
   }

@@ -1,7 +1,5 @@
 package meridian.federation.audit;
 
-import meridian.model.Limits;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +19,7 @@ import meridian.ledger.format.Hash;
 import meridian.ledger.format.MerkleTree;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Limits;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
@@ -64,13 +63,25 @@ public record ClaimProver(
             txn.begin(),
             shards,
             isOutcome.and(claim -> !(claim instanceof Claim.Effect(ChainRecord.Aborted _))))
-        .or(() -> shards.stream().anyMatch(shard -> mayHavePruned(shard, txn)) ? Optional.empty() : findAround(txn.begin(), shards, isOutcome)); }
+        .or(
+            () ->
+                shards.stream().anyMatch(shard -> mayHavePruned(shard, txn))
+                    ? Optional.empty()
+                    : findAround(txn.begin(), shards, isOutcome));
+  }
 
-/// Whether a pruned block may have a vote on a transaction. An abort elsewhere then proves nothing.
-private boolean mayHavePruned(ShardId shard, TxnId txn) {
- long first = chains.firstHeight(shard);
- return first > 1 && !txn.begin().isAfter(chains.header(shard, first).time().plusMillis(Limits.TXN_MILLIS_MAX + SEARCH_WINDOW_MILLIS));
-}
+  /// Whether a pruned block may have a vote on a transaction. An abort elsewhere then proves
+  /// nothing.
+  private boolean mayHavePruned(ShardId shard, TxnId txn) {
+    long first = chains.firstHeight(shard);
+    return first > 1
+        && !txn.begin()
+            .isAfter(
+                chains
+                    .header(shard, first)
+                    .time()
+                    .plusMillis(Limits.TXN_MILLIS_MAX + SEARCH_WINDOW_MILLIS));
+  }
 
   /// Proves the value that the program committed at `ts` read from a key. The chain records the
   /// values that programs read, so that record serves as the proof, and replicas need not maintain
@@ -110,10 +121,12 @@ private boolean mayHavePruned(ShardId shard, TxnId txn) {
         .or(
             () ->
                 shards.stream()
-                    .flatMap(shard -> scan(shard, chains.firstHeight(shard), Timestamp.MAX, isWanted).stream())
+                    .flatMap(
+                        shard ->
+                            scan(shard, chains.firstHeight(shard), Timestamp.MAX, isWanted)
+                                .stream())
                     .findFirst());
   }
-
 
   private Optional<ClaimProof> scan(
       ShardId shard, long from, Timestamp through, Predicate<Claim> isWanted) {

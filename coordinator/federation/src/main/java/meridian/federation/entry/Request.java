@@ -49,10 +49,11 @@ public sealed interface Request {
   ///   D3)
   record Retain(Timestamp issued, Timestamp from, boolean checkpoint) implements Request {}
 
-  /// Consents to deleting the blocks below a height. It replaces the member's previous consent (rule T32).
-record Prune(Timestamp issued, long below) implements Request {}
+  /// Consents to deleting the blocks below a height. It replaces the member's previous consent
+  /// (rule T32).
+  record Prune(Timestamp issued, long below) implements Request {}
 
-/// Returns the latest timestamp in the request. Replicas use it to keep requests from the future
+  /// Returns the latest timestamp in the request. Replicas use it to keep requests from the future
   /// out of blocks (rule J5).
   default Timestamp time() {
     return switch (this) {
@@ -66,7 +67,8 @@ record Prune(Timestamp issued, long below) implements Request {}
       }
       case Cancel cancel -> timeOf(cancel.txn);
       case Note _ -> Timestamp.ZERO;
-      case Retain retain -> retain.issued; case Prune prune -> prune.issued;
+      case Retain retain -> retain.issued;
+      case Prune prune -> prune.issued;
     };
   }
 
@@ -83,7 +85,8 @@ record Prune(Timestamp issued, long below) implements Request {}
     switch (this) {
       case Vote vote -> out.u8('V').txn(vote.txn());
       case Cancel cancel -> out.u8('C').txn(cancel.txn);
-      case Prune prune -> out.u8('P').i64(server.number()).timestamp(prune.issued); case Note note -> out.u8('N').hash(note.hash);
+      case Prune prune -> out.u8('P').i64(server.number()).timestamp(prune.issued);
+      case Note note -> out.u8('N').hash(note.hash);
       case Retain retain -> out.u8('R').i64(server.number()).timestamp(retain.issued);
     }
     return Hash.of(out.toBytes());
@@ -95,7 +98,8 @@ record Prune(Timestamp issued, long below) implements Request {}
       case 2 -> new Cancel(TxnFormats.readTxn(in), TxnFormats.readShards(in));
       case 3 -> new Note(Hash.read(in));
       case 4 -> new Retain(in.timestamp(), in.timestamp(), in.flag());
-      case 40 -> new Prune(in.timestamp(), in.u63()); default -> throw new InvalidChain("unknown type of request");
+      case 40 -> new Prune(in.timestamp(), in.u63());
+      default -> throw new InvalidChain("unknown type of request");
     };
   }
 
@@ -105,7 +109,8 @@ record Prune(Timestamp issued, long below) implements Request {}
       case Cancel cancel -> TxnFormats.writeShards(cancel.participants, out.u8(2).txn(cancel.txn));
       case Note note -> out.u8(3).hash(note.hash);
       case Retain retain ->
-          out.u8(4).timestamp(retain.issued).timestamp(retain.from).flag(retain.checkpoint); case Prune prune -> out.u8(40).timestamp(prune.issued).i64(prune.below);
+          out.u8(4).timestamp(retain.issued).timestamp(retain.from).flag(retain.checkpoint);
+      case Prune prune -> out.u8(40).timestamp(prune.issued).i64(prune.below);
     }
   }
 }

@@ -61,7 +61,8 @@ public final class FastVoter {
             .time()
             .isAfter(Timestamp.ofMicros(now.wallMicros()).plusMillis(AHEAD_MILLIS_MAX))
         && candidates.hasCapacityFor(candidate, committee)
-        && validator.applied().quotas().allows(request) && validator.admission().admits(request)
+        && validator.applied().quotas().allows(request)
+        && validator.admission().admits(request)
         && candidates.conflicts(candidate.part()).isEmpty()
         && !TentativeVoteStore.isUsed(candidate.part().txn(), validator.state())) {
       candidates.put(candidate);

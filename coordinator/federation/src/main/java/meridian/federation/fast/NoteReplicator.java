@@ -1,13 +1,5 @@
 package meridian.federation.fast;
 
-import meridian.federation.validate.QuotaRules;
-
-import meridian.federation.validate.QuotaUsage;
-
-import java.util.stream.Stream;
-
-import meridian.federation.membership.Configuration;
-
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,10 +8,14 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import meridian.federation.fast.FastMessage.NoteStored;
 import meridian.federation.fast.FastMessage.StoreNote;
 import meridian.federation.membership.Committee;
+import meridian.federation.membership.Configuration;
 import meridian.federation.validate.ChainIndex;
+import meridian.federation.validate.QuotaRules;
+import meridian.federation.validate.QuotaUsage;
 import meridian.federation.validate.Validator;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
@@ -36,13 +32,14 @@ public final class NoteReplicator {
   private static final int STORED_PER_REPLICA_MAX = 64;
   private static final int OFFERS_MAX = 1_024;
 
-/// An upper bound for the entry of a note.
-private static final long NOTE_BYTES = 1_024;
+  /// An upper bound for the entry of a note.
+  private static final long NOTE_BYTES = 1_024;
 
-/// The notes that this server may have to sign for all members together use at most this fraction of a quota.
-private static final int RELAYED_SHARE = 4;
+  /// The notes that this server may have to sign for all members together use at most this fraction
+  /// of a quota.
+  private static final int RELAYED_SHARE = 4;
 
-private final QuotaUsage relayed = new QuotaUsage();
+  private final QuotaUsage relayed = new QuotaUsage();
 
   private final Validator validator;
   private final FastPathHost host;
@@ -76,7 +73,8 @@ private final QuotaUsage relayed = new QuotaUsage();
 
   public void onStore(NodeId from, Hash note) {
     if (!isLogged(note) && !stored.containsKey(note)) {
-      if (Collections.frequency(stored.values(), from) >= STORED_PER_REPLICA_MAX || !tryCharge(from)) {
+      if (Collections.frequency(stored.values(), from) >= STORED_PER_REPLICA_MAX
+          || !tryCharge(from)) {
         return;
       }
       stored.put(note, from);
@@ -85,18 +83,28 @@ private final QuotaUsage relayed = new QuotaUsage();
     host.send(from, new NoteStored(note));
   }
 
-  /// Limits the notes of a sender, which would otherwise spend this member's quota in place of its own (rule J10). Further ones are accepted once the chain has them.
-private boolean tryCharge(NodeId sender) {
- QuotaRules rules = validator.applied().quotas();
- Configuration configuration = rules.configuration();
- int member = configuration.memberOf(sender).orElseThrow().number();
- long quota = Stream.of(sender, host.self()).flatMap(server -> configuration.memberOf(server).flatMap(configuration.quotas()::of).stream()).reduce(Long.MAX_VALUE, Math::min);
- if (rules.isExhausted(sender) || relayed.bytesOf(member, rules.time()) + NOTE_BYTES > quota / RELAYED_SHARE / configuration.members().size()) { return false; }
- relayed.charge(member, NOTE_BYTES, rules.time());
- return true;
-}
+  /// Limits the notes of a sender, which would otherwise spend this member's quota in place of its
+  /// own (rule J10). Further ones are accepted once the chain has them.
+  private boolean tryCharge(NodeId sender) {
+    QuotaRules rules = validator.applied().quotas();
+    Configuration configuration = rules.configuration();
+    int member = configuration.memberOf(sender).orElseThrow().number();
+    long quota =
+        Stream.of(sender, host.self())
+            .flatMap(
+                server ->
+                    configuration.memberOf(server).flatMap(configuration.quotas()::of).stream())
+            .reduce(Long.MAX_VALUE, Math::min);
+    if (rules.isExhausted(sender)
+        || relayed.bytesOf(member, rules.time()) + NOTE_BYTES
+            > quota / RELAYED_SHARE / configuration.members().size()) {
+      return false;
+    }
+    relayed.charge(member, NOTE_BYTES, rules.time());
+    return true;
+  }
 
-public void onStored(NodeId from, Hash note) {
+  public void onStored(NodeId from, Hash note) {
     Optional.ofNullable(offers.get(note)).ifPresent(holders -> holders.add(from));
   }
 

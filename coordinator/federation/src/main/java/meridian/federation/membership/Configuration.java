@@ -35,7 +35,8 @@ public record Configuration(
     List<Procedure> procedures,
     List<Key> splits,
     boolean dispersed,
-    int partBytesMax, Quotas quotas) {
+    int partBytesMax,
+    Quotas quotas) {
   public static final int PART_BYTES_DEFAULT = 12 * 1024 * 1024;
 
   /// A lower limit would not help a slow link, since small transactions form blocks of this size.
@@ -77,7 +78,9 @@ public record Configuration(
     CodecSupport.require(
         partBytesMax == PART_BYTES_DEFAULT || rulesVersion > RULES_FIRST,
         "max-transaction-size requires `rules: 2`");
-    CodecSupport.require(quotas.isEmpty() || rulesVersion > RULES_FIRST, "a quota requires `rules: 2`"); List<Member> all = Stream.concat(members.stream(), learners.stream()).toList();
+    CodecSupport.require(
+        quotas.isEmpty() || rulesVersion > RULES_FIRST, "a quota requires `rules: 2`");
+    List<Member> all = Stream.concat(members.stream(), learners.stream()).toList();
     requireDistinct("name", all.stream().map(Member::name));
     requireDistinct("member number", all.stream().map(Member::number));
     requireDistinct(
@@ -110,7 +113,9 @@ public record Configuration(
         learners,
         procedures,
         splits,
-        dispersed, PART_BYTES_DEFAULT, Quotas.NONE);
+        dispersed,
+        PART_BYTES_DEFAULT,
+        Quotas.NONE);
   }
 
   /// The number of faulty members that the federation tolerates, f.
@@ -154,11 +159,15 @@ public record Configuration(
   }
 
   /// The servers of the voting members.
-public Stream<Server> servers() { return members.stream().flatMap(member -> member.servers().stream()); }
+  public Stream<Server> servers() {
+    return members.stream().flatMap(member -> member.servers().stream());
+  }
 
-public Optional<Server> server(NodeId id) { return memberOf(id).flatMap(member -> member.server(id)); }
+  public Optional<Server> server(NodeId id) {
+    return memberOf(id).flatMap(member -> member.server(id));
+  }
 
-/// All shards, beginning with shard 0, which owns no keys and orders the configurations.
+  /// All shards, beginning with shard 0, which owns no keys and orders the configurations.
   public List<ShardId> shards() {
     return IntStream.rangeClosed(0, splits.size() + 1).mapToObj(ShardId::new).toList();
   }
@@ -183,7 +192,9 @@ public Optional<Server> server(NodeId id) { return memberOf(id).flatMap(member -
         learners,
         procedures,
         splits,
-        dispersed, partBytesMax, quotas);
+        dispersed,
+        partBytesMax,
+        quotas);
   }
 
   /// Whether the limits on locks follow one schedule in all shards (rules Z8, Z9).
@@ -197,18 +208,45 @@ public Optional<Server> server(NodeId id) { return memberOf(id).flatMap(member -
   }
 
   /// Whether servers may use the recovery procedures and messages that release 0.3.0 lacks.
-public boolean extendsRecovery() { return rulesVersion > RULES_FIRST; }
+  public boolean extendsRecovery() {
+    return rulesVersion > RULES_FIRST;
+  }
 
-/// Whether the shards count each member's bytes, and can be pruned (rules J10, T32).
-public boolean managesSpace() { return rulesVersion > RULES_FIRST; }
+  /// Whether the shards count each member's bytes, and can be pruned (rules J10, T32).
+  public boolean managesSpace() {
+    return rulesVersion > RULES_FIRST;
+  }
 
-public Configuration withQuotas(Quotas agreed) { return withLimits(partBytesMax, agreed); }
+  public Configuration withQuotas(Quotas agreed) {
+    return withLimits(partBytesMax, agreed);
+  }
 
-private Configuration withLimits(int partBytes, Quotas agreed) { return new Configuration(cluster, number, rulesVersion, members, learners, procedures, splits, dispersed, partBytes, agreed); }
-
-public Configuration withRules(int version) {
+  private Configuration withLimits(int partBytes, Quotas agreed) {
     return new Configuration(
-        cluster, number, version, members, learners, procedures, splits, dispersed, partBytesMax, quotas);
+        cluster,
+        number,
+        rulesVersion,
+        members,
+        learners,
+        procedures,
+        splits,
+        dispersed,
+        partBytes,
+        agreed);
+  }
+
+  public Configuration withRules(int version) {
+    return new Configuration(
+        cluster,
+        number,
+        version,
+        members,
+        learners,
+        procedures,
+        splits,
+        dispersed,
+        partBytesMax,
+        quotas);
   }
 
   /// Returns a cryptographically weak key, if any; the configuration must then be rejected. This
@@ -253,7 +291,9 @@ public Configuration withRules(int version) {
         .list(splits, (key, to) -> to.key(key))
         .flag(dispersed);
     // Defaults are omitted, so that the configurations of release 0.3.0 keep their hashes.
-if (!quotas.isEmpty()) { quotas.write(fields.i32(Quotas.TAG)); }
+    if (!quotas.isEmpty()) {
+      quotas.write(fields.i32(Quotas.TAG));
+    }
     if (partBytesMax != PART_BYTES_DEFAULT) {
       fields.i32(partBytesMax);
     }
@@ -265,22 +305,28 @@ if (!quotas.isEmpty()) { quotas.write(fields.i32(Quotas.TAG)); }
 
   private static Configuration readFields(Decoder in) {
     return new Configuration(
-        CodecSupport.readText(in),
-        in.i32(),
-        in.i32(),
-        in.list(MEMBERS_MAX, Member::read),
-        in.list(Member.NUMBER_MAX, Member::read),
-        in.list(Limits.PROCEDURES_MAX, Procedure::read),
-        in.list(SHARDS_MAX, Decoder::key),
-        in.flag()).readLimits(in); }
+            CodecSupport.readText(in),
+            in.i32(),
+            in.i32(),
+            in.list(MEMBERS_MAX, Member::read),
+            in.list(Member.NUMBER_MAX, Member::read),
+            in.list(Limits.PROCEDURES_MAX, Procedure::read),
+            in.list(SHARDS_MAX, Decoder::key),
+            in.flag())
+        .readLimits(in);
+  }
 
-private Configuration readLimits(Decoder in) {
- if (!in.hasMore()) { return this; }
- int next = in.i32();
- if (next == Quotas.TAG && quotas.isEmpty()) { return withQuotas(Quotas.read(in)).readLimits(in); }
- CodecSupport.require(next != PART_BYTES_DEFAULT, "a configuration spells out a default");
- return withLimits(next, quotas);
-}
+  private Configuration readLimits(Decoder in) {
+    if (!in.hasMore()) {
+      return this;
+    }
+    int next = in.i32();
+    if (next == Quotas.TAG && quotas.isEmpty()) {
+      return withQuotas(Quotas.read(in)).readLimits(in);
+    }
+    CodecSupport.require(next != PART_BYTES_DEFAULT, "a configuration spells out a default");
+    return withLimits(next, quotas);
+  }
 
   private static Stream<PublicKey> keysOf(Member member) {
     return Stream.concat(Stream.of(member.key()), member.servers().stream().map(Server::key));

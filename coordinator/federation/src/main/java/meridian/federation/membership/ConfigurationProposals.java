@@ -58,7 +58,8 @@ public final class ConfigurationProposals {
         proposal.procedures(),
         proposal.splits(),
         proposal.dispersed(),
-        proposal.partBytesMax(), proposal.quotas());
+        proposal.partBytesMax(),
+        proposal.quotas());
   }
 
   private static Member withCurrentKeys(Configuration current, Member member) {
@@ -99,7 +100,10 @@ public final class ConfigurationProposals {
         next.partBytesMax() == Configuration.PART_BYTES_DEFAULT
             || current.rulesVersion() > Configuration.RULES_FIRST,
         "max-transaction-size requires `rules: 2` to be in force: approve that first");
-    CodecSupport.require(next.quotas().isEmpty() || current.managesSpace(), "a quota requires `rules: 2` to be in force: approve that first"); CodecSupport.require(
+    CodecSupport.require(
+        next.quotas().isEmpty() || current.managesSpace(),
+        "a quota requires `rules: 2` to be in force: approve that first");
+    CodecSupport.require(
         usesTls(next) == usesTls(current),
         "a federation cannot turn TLS on or off: start a new one from a backup");
     CodecSupport.require(

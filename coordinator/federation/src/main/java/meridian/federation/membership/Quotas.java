@@ -1,15 +1,10 @@
 package meridian.federation.membership;
 
-import java.util.TreeMap;
-
-import java.util.Optional;
-
-import java.util.SortedMap;
-
-import meridian.ledger.format.Decoder;
-
 import java.util.Collections;
-
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
 
 /// How many bytes members may add to each shard in a day (rule J10).
@@ -26,18 +21,27 @@ public record Quotas(SortedMap<String, Long> bytes) {
 
   public Quotas {
     bytes = Collections.unmodifiableSortedMap(new TreeMap<>(bytes));
-    bytes.forEach((member, quota) -> CodecSupport.require(quota >= BYTES_MIN && quota <= BYTES_MAX, "the quota of " + member + " must be from 4KiB to 1024TiB"));
+    bytes.forEach(
+        (member, quota) ->
+            CodecSupport.require(
+                quota >= BYTES_MIN && quota <= BYTES_MAX,
+                "the quota of " + member + " must be from 4KiB to 1024TiB"));
   }
 
-  public Optional<Long> of(Member member) { return Optional.ofNullable(bytes.get(member.name())); }
+  public Optional<Long> of(Member member) {
+    return Optional.ofNullable(bytes.get(member.name()));
+  }
 
-  public boolean isEmpty() { return bytes.isEmpty(); }
+  public boolean isEmpty() {
+    return bytes.isEmpty();
+  }
 
   static Quotas read(Decoder in) {
     SortedMap<String, Long> bytes = new TreeMap<>();
     for (int left = in.count(Configuration.MEMBERS_MAX); left > 0; left--) {
       String member = CodecSupport.readText(in);
-      CodecSupport.require(bytes.tailMap(member).isEmpty(), "quotas are not in the order of their names");
+      CodecSupport.require(
+          bytes.tailMap(member).isEmpty(), "quotas are not in the order of their names");
       bytes.put(member, in.u63());
     }
     CodecSupport.require(!bytes.isEmpty(), "a list of quotas is empty");
@@ -46,6 +50,10 @@ public record Quotas(SortedMap<String, Long> bytes) {
 
   void write(Encoder out) {
     out.i32(bytes.size());
-    bytes.forEach((member, quota) -> { CodecSupport.writeText(member, out); out.i64(quota); });
+    bytes.forEach(
+        (member, quota) -> {
+          CodecSupport.writeText(member, out);
+          out.i64(quota);
+        });
   }
 }

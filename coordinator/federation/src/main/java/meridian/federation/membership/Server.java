@@ -16,9 +16,11 @@ public record Server(NodeId id, PublicKey key, String region, String host, int p
     CodecSupport.require(id.isServer(), "a server's id must be from 1 to " + NodeId.SERVER_MAX);
   }
 
-  public boolean hasPeerAddressOf(Server other) { return host.equals(other.host) && peerPort == other.peerPort; }
+  public boolean hasPeerAddressOf(Server other) {
+    return host.equals(other.host) && peerPort == other.peerPort;
+  }
 
-public static Server read(Decoder in) {
+  public static Server read(Decoder in) {
     return new Server(
         new NodeId(in.u63()),
         PublicKey.read(in),

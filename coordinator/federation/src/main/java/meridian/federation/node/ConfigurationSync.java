@@ -1,33 +1,27 @@
 package meridian.federation.node;
 
-import meridian.federation.replica.ReplicaMessage;
-
-import java.util.NavigableMap;
-
-import meridian.model.Timestamp;
-
-import meridian.federation.membership.Committee;
-
-import meridian.model.Message;
-
-import meridian.federation.node.TrustPeriod.Standing;
-
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import meridian.federation.entry.ProvenConfiguration;
+import meridian.federation.membership.Committee;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
 import meridian.federation.membership.Server;
+import meridian.federation.node.TrustPeriod.Standing;
 import meridian.federation.replica.ConfigurationLog;
 import meridian.federation.replica.FederatedReplica;
+import meridian.federation.replica.ReplicaMessage;
 import meridian.ledger.format.Hash;
+import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.model.Timestamp;
 import meridian.node.Effects;
 import meridian.node.Now;
 
@@ -48,12 +42,12 @@ final class ConfigurationSync {
   private final ServerIdentity identity;
   private final ConfigurationLog log;
   private final LookupSchedule lookups;
-private final TrustPeriod trust;
-private final ReplicaQuarantine quarantine = new ReplicaQuarantine();
-private Standing standing = Standing.CURRENT;
+  private final TrustPeriod trust;
+  private final ReplicaQuarantine quarantine = new ReplicaQuarantine();
+  private Standing standing = Standing.CURRENT;
 
-/// By number, when each configuration that has retired a key took effect.
-private final NavigableMap<Integer, Timestamp> retirements = new TreeMap<>();
+  /// By number, when each configuration that has retired a key took effect.
+  private final NavigableMap<Integer, Timestamp> retirements = new TreeMap<>();
 
   /// The configuration that each peer waits for.
   private final Map<NodeId, Integer> wanted = new TreeMap<>();
@@ -63,9 +57,9 @@ private final NavigableMap<Integer, Timestamp> retirements = new TreeMap<>();
   private final Map<String, Hash> offers = new TreeMap<>();
 
   /// Each moved server as it was before its last move.
-private final Map<NodeId, Server> beforeMove = new TreeMap<>();
+  private final Map<NodeId, Server> beforeMove = new TreeMap<>();
 
-private final Configuration seed;
+  private final Configuration seed;
   private Configuration latest;
 
   /// The newest known configuration. It is ahead of `latest` if a state transfer has skipped
@@ -82,7 +76,9 @@ private final Configuration seed;
   private long stepAtMicros;
   private long fetchAtMicros;
 
-  ConfigurationSync(ServerIdentity identity, Configuration seed, ConfigurationLog log, TrustPeriod trust) { this.trust = trust;
+  ConfigurationSync(
+      ServerIdentity identity, Configuration seed, ConfigurationLog log, TrustPeriod trust) {
+    this.trust = trust;
     this.identity = identity;
     this.seed = seed;
     this.log = log;
@@ -104,31 +100,52 @@ private final Configuration seed;
   /// Returns the configuration whose servers to contact. Until this server is admitted, that is the
   /// cluster file, since the servers of older configurations may be gone.
   Configuration contacts() {
-    return trustsLog() ? newest : seed; }
+    return trustsLog() ? newest : seed;
+  }
 
-private boolean trustsLog() { return hasBeenAdmitted && standing == Standing.CURRENT; }
+  private boolean trustsLog() {
+    return hasBeenAdmitted && standing == Standing.CURRENT;
+  }
 
-Standing standing() { return standing; }
+  Standing standing() {
+    return standing;
+  }
 
-/// Updates the [#standing]. Call it before each input from a peer.
-void review(Now now) {
- boolean expires = hasBeenAdmitted && newest.extendsRecovery();
- if (trust.standing(expires, now) == Standing.CONFIRMING && hasPeersOf(newest, seed) && hasPeersOf(seed, newest)) { trust.confirmFile(); }
- standing = trust.standing(expires, now);
-}
+  /// Updates the [#standing]. Call it before each input from a peer.
+  void review(Now now) {
+    boolean expires = hasBeenAdmitted && newest.extendsRecovery();
+    if (trust.standing(expires, now) == Standing.CONFIRMING
+        && hasPeersOf(newest, seed)
+        && hasPeersOf(seed, newest)) {
+      trust.confirmFile();
+    }
+    standing = trust.standing(expires, now);
+  }
 
-private boolean hasPeersOf(Configuration one, Configuration other) {
- return other.servers().allMatch(peer -> peer.id().equals(identity.self()) || one.hasVoter(peer.id(), peer.key()));
-}
+  private boolean hasPeersOf(Configuration one, Configuration other) {
+    return other
+        .servers()
+        .allMatch(peer -> peer.id().equals(identity.self()) || one.hasVoter(peer.id(), peer.key()));
+  }
 
-/// Whether a replica may see a peer's message (rule D13).
-boolean admits(FederatedReplica replica, NodeId from, Message message, Now now) {
- if (standing != Standing.CURRENT) { return false; }
- var retirement = retirements.higherEntry(replica.knownConfiguration().number());
- return retirement == null || replica.needsState() || message instanceof ReplicaMessage.StateReply
-   || trust.covers(retirement.getValue(), newest.extendsRecovery(), now)
-   || quarantine.admits(replica, new Committee(replica.agreement().committee().domain(), newest, replica.state().shard()), identity.self(), from, message);
-}
+  /// Whether a replica may see a peer's message (rule D13).
+  boolean admits(FederatedReplica replica, NodeId from, Message message, Now now) {
+    if (standing != Standing.CURRENT) {
+      return false;
+    }
+    var retirement = retirements.higherEntry(replica.knownConfiguration().number());
+    return retirement == null
+        || replica.needsState()
+        || message instanceof ReplicaMessage.StateReply
+        || trust.covers(retirement.getValue(), newest.extendsRecovery(), now)
+        || quarantine.admits(
+            replica,
+            new Committee(
+                replica.agreement().committee().domain(), newest, replica.state().shard()),
+            identity.self(),
+            from,
+            message);
+  }
 
   Optional<ConfigurationLookup> lookup() {
     return lookups.lookup(latest.number() + 1, newest);
@@ -230,11 +247,15 @@ boolean admits(FederatedReplica replica, NodeId from, Message message, Now now) 
   private void readLog() {
     int last = log.lastNumber();
     while (last > latest.number()) {
-      Configuration previous = latest; ProvenConfiguration proven = log.get(latest.number() + 1).orElseThrow();
-latest = proven.configuration();
-trust.confirm(proven.proof().header().time());
-if (!hasPeersOf(latest, previous)) { retirements.put(latest.number(), proven.proof().header().time()); quarantine.clear(); }
-previous.servers().filter(this::hasMoved).forEach(old -> beforeMove.put(old.id(), old));
+      Configuration previous = latest;
+      ProvenConfiguration proven = log.get(latest.number() + 1).orElseThrow();
+      latest = proven.configuration();
+      trust.confirm(proven.proof().header().time());
+      if (!hasPeersOf(latest, previous)) {
+        retirements.put(latest.number(), proven.proof().header().time());
+        quarantine.clear();
+      }
+      previous.servers().filter(this::hasMoved).forEach(old -> beforeMove.put(old.id(), old));
       hasBeenAdmitted |= isAdmitted();
       offers.clear();
       fetchAtMicros = 0;
@@ -242,13 +263,19 @@ previous.servers().filter(this::hasMoved).forEach(old -> beforeMove.put(old.id()
     }
   }
 
-  private boolean hasMoved(Server old) { return latest.server(old.id()).filter(agreed -> !agreed.hasPeerAddressOf(old)).isPresent(); }
+  private boolean hasMoved(Server old) {
+    return latest.server(old.id()).filter(agreed -> !agreed.hasPeerAddressOf(old)).isPresent();
+  }
 
-/// Returns the servers that have moved, with their earlier addresses. A new key ends that, since a stolen server may still run there.
-Stream<Server> formerAddresses() { return beforeMove.values().stream().filter(old -> newest.hasVoter(old.id(), old.key())); }
+  /// Returns the servers that have moved, with their earlier addresses. A new key ends that, since
+  /// a stolen server may still run there.
+  Stream<Server> formerAddresses() {
+    return beforeMove.values().stream().filter(old -> newest.hasVoter(old.id(), old.key()));
+  }
 
-void learnFrom(FederatedReplica replica) {
-    learn(replica.knownConfiguration()); trust.confirm(replica.agreement().applied().header().time());
+  void learnFrom(FederatedReplica replica) {
+    learn(replica.knownConfiguration());
+    trust.confirm(replica.agreement().applied().header().time());
   }
 
   private void learn(Configuration configuration) {

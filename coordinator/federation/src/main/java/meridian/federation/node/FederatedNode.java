@@ -106,9 +106,10 @@ public final class FederatedNode implements Node {
   ///   verified a configuration with its own key, and afterwards only the sources of a
   ///   [ConfigurationLookup]
   /// @param seedChecked when the operator has confirmed that `seed` has the current keys, or zero
-public FederatedNode(
+  public FederatedNode(
       ServerIdentity identity,
-      Configuration seed, Timestamp seedChecked,
+      Configuration seed,
+      Timestamp seedChecked,
       RecordStore store,
       StateReader state,
       CoordinatorLimits limits,
@@ -118,7 +119,9 @@ public FederatedNode(
     this.clock = new DurableClock(records);
     this.random = random;
     this.rounds = new SigningRounds(identity.self(), identity.signer(), replicas.values(), random);
-    this.sync = new ConfigurationSync(identity, seed, configurations(), new TrustPeriod(records, seedChecked));
+    this.sync =
+        new ConfigurationSync(
+            identity, seed, configurations(), new TrustPeriod(records, seedChecked));
     this.policy = new ClientPolicy(identity.first(), identity.member().number());
     this.authenticated = sync.contacts();
     var budget = new MemoryBudget();
@@ -138,7 +141,9 @@ public FederatedNode(
                 rounds.pacer().applied(entry);
                 proxy(shard).ifPresent(proxy -> proxy.applied(entry, out));
               });
-      replicas.put(shard, replica); } replicas.values().forEach(sync::learnFrom);
+      replicas.put(shard, replica);
+    }
+    replicas.values().forEach(sync::learnFrom);
     useMemberNumber(identity.member().number());
     this.coordinator =
         new Coordinator(
@@ -157,7 +162,10 @@ public FederatedNode(
                 new OrganizationIdAuthorizer(
                     identity.member(),
                     () -> memberNumber,
-                    (client, request) -> policy.refusal(client, request).or(() -> MemberQuota.refusal(this, request))),
+                    (client, request) ->
+                        policy
+                            .refusal(client, request)
+                            .or(() -> MemberQuota.refusal(this, request))),
                 (request, _) -> Optional.of(policy.answer(request))));
     followConfiguration();
   }
@@ -196,7 +204,8 @@ public FederatedNode(
         coordinator.step(deliver, now, out);
       }
     } else if (deliver.message() instanceof Envelope envelope) {
-      forgetRetiredKeys(now); open(envelope, from, now).ifPresent(message -> fromReplica(message, from, now, out));
+      forgetRetiredKeys(now);
+      open(envelope, from, now).ifPresent(message -> fromReplica(message, from, now, out));
     } else if (identity.member().server(from).isPresent()) {
       fromOwnOrganization(deliver, now, out);
     } else {
@@ -223,7 +232,9 @@ public FederatedNode(
 
   private void fromReplica(Message message, NodeId from, Now now, Effects out) {
     if (message instanceof HeightMessage height) {
-      replicaFor(height.shard(), from, message, now).flatMap(_ -> proxy(height.shard())).ifPresent(proxy -> proxy.on(height, from, out));
+      replicaFor(height.shard(), from, message, now)
+          .flatMap(_ -> proxy(height.shard()))
+          .ifPresent(proxy -> proxy.on(height, from, out));
     } else if (message instanceof ReplicaMessage other) {
       replicaFor(other.shard(), from, message, now)
           .ifPresent(
@@ -237,11 +248,12 @@ public FederatedNode(
     }
   }
 
-  private Optional<FederatedReplica> replicaFor(ShardId shard, NodeId from, Message message, Now now) {
-return replica(shard).filter(replica -> sync.admits(replica, from, message, now));
-}
+  private Optional<FederatedReplica> replicaFor(
+      ShardId shard, NodeId from, Message message, Now now) {
+    return replica(shard).filter(replica -> sync.admits(replica, from, message, now));
+  }
 
-private void fromOwnOrganization(Input.Deliver deliver, Now now, Effects out) {
+  private void fromOwnOrganization(Input.Deliver deliver, Now now, Effects out) {
     var _ = clock.hlc().merge(deliver.sent().clock(), now.wallMicros());
     switch (deliver.message()) {
       case ParticipantMessage.KeepPast keep ->
@@ -293,7 +305,8 @@ private void fromOwnOrganization(Input.Deliver deliver, Now now, Effects out) {
   /// the affected servers briefly, since more replies can arrive under the old keys until the peer
   /// port has closed their connections.
   private void forgetRetiredKeys(Now now) {
-    sync.review(now); Configuration previous = authenticated;
+    sync.review(now);
+    Configuration previous = authenticated;
     Configuration current = sync.contacts();
     authenticated = current; // Always assign: comparing identical objects is cheap.
     if (current.equals(previous)) {
@@ -357,9 +370,11 @@ private void fromOwnOrganization(Input.Deliver deliver, Now now, Effects out) {
     return sync.isAdmitted();
   }
 
-  TrustPeriod.Standing standing() { return sync.standing(); }
+  TrustPeriod.Standing standing() {
+    return sync.standing();
+  }
 
-/// Returns how many peer keys have been replaced since this server started. When the count grows,
+  /// Returns how many peer keys have been replaced since this server started. When the count grows,
   /// the caller must close the connections that were authenticated with the old keys.
   public int retiredKeys() {
     return retiredKeys;
@@ -368,7 +383,10 @@ private void fromOwnOrganization(Input.Deliver deliver, Now now, Effects out) {
   /// Returns the configurations whose servers this server must reach; later ones take precedence.
   /// They include any older configuration that a local replica still uses, because its shard may
   /// need a departing member's vote to commit the switch to the next configuration.
-  public List<Configuration> peerConfigurations() { if (standing() != TrustPeriod.Standing.CURRENT) { return List.of(sync.contacts()); }
+  public List<Configuration> peerConfigurations() {
+    if (standing() != TrustPeriod.Standing.CURRENT) {
+      return List.of(sync.contacts());
+    }
     SortedMap<Integer, Configuration> inUse = new TreeMap<>();
     replicas.values().stream()
         .flatMap(replica -> replica.configurationInUse().stream())
@@ -378,18 +396,22 @@ private void fromOwnOrganization(Input.Deliver deliver, Now now, Effects out) {
   }
 
   /// Returns the addresses to try if a peer is not at its agreed one (rule D12).
-public List<Server> otherAddresses() {
- return Stream.concat(sync.formerAddresses(), replica(ShardId.DIRECTORY).stream().flatMap(one -> one.proposedMoves().stream())).toList();
-}
+  public List<Server> otherAddresses() {
+    return Stream.concat(
+            sync.formerAddresses(),
+            replica(ShardId.DIRECTORY).stream().flatMap(one -> one.proposedMoves().stream()))
+        .toList();
+  }
 
-/// Returns the current lookup while this server may have missed configurations. The caller sends
+  /// Returns the current lookup while this server may have missed configurations. The caller sends
   /// each distinct lookup once, and delivers at most one reply per source.
   public Optional<ConfigurationLookup> lookup() {
     return sync.lookup();
   }
 
   /// Handles a reply whose sender has not proven its key.
-  public void onLookupReply(Envelope reply, Now now) { sync.review(now);
+  public void onLookupReply(Envelope reply, Now now) {
+    sync.review(now);
     boolean isValid =
         EnvelopeCodec.tryOpen(reply)
             .filter(

@@ -19,12 +19,14 @@ public final class ServerHealth {
 
   public static Optional<String> findProblem(FederatedNode node, Now now) {
     if (node.standing() == TrustPeriod.Standing.EXPIRED) {
-return Optional.of("it has seen no block for 7 days, and its peers' keys may have been retired: check the clock, confirm with the other members that --cluster has the current servers and keys, and restart with --cluster-checked and the time");
-}
-if (node.standing() == TrustPeriod.Standing.CONFIRMING) {
-return Optional.of("it has not reached a configuration with the server keys of --cluster: check that file and the connections to the other members");
-}
-if (!node.isAdmitted()) {
+      return Optional.of(
+          "it has seen no block for 7 days, and its peers' keys may have been retired: check the clock, confirm with the other members that --cluster has the current servers and keys, and restart with --cluster-checked and the time");
+    }
+    if (node.standing() == TrustPeriod.Standing.CONFIRMING) {
+      return Optional.of(
+          "it has not reached a configuration with the server keys of --cluster: check that file and the connections to the other members");
+    }
+    if (!node.isAdmitted()) {
       return Optional.of(
           "configuration "
               + node.configuration().number()
@@ -44,15 +46,25 @@ if (!node.isAdmitted()) {
                     .map(why -> one.state().shard() + " " + why)
                     .stream())
         .findFirst()
-        .map(why -> why + misplacement(node.identity(), node.configuration()).map(hint -> "; " + hint).orElse(""));
-}
+        .map(
+            why ->
+                why
+                    + misplacement(node.identity(), node.configuration())
+                        .map(hint -> "; " + hint)
+                        .orElse(""));
+  }
 
-/// Describes a server that was not started at its agreed address.
-public static Optional<String> misplacement(ServerIdentity identity, Configuration latest) {
- Server started = identity.member().server(identity.self()).orElseThrow();
- return latest.server(identity.self()).filter(agreed -> !agreed.hasPeerAddressOf(started))
-  .map(agreed -> "unlike --cluster, configuration %d has this server on %s with peer port %d: run it there, or complete the approval of its move".formatted(latest.number(), agreed.host(), agreed.peerPort()));
-}
+  /// Describes a server that was not started at its agreed address.
+  public static Optional<String> misplacement(ServerIdentity identity, Configuration latest) {
+    Server started = identity.member().server(identity.self()).orElseThrow();
+    return latest
+        .server(identity.self())
+        .filter(agreed -> !agreed.hasPeerAddressOf(started))
+        .map(
+            agreed ->
+                "unlike --cluster, configuration %d has this server on %s with peer port %d: run it there, or complete the approval of its move"
+                    .formatted(latest.number(), agreed.host(), agreed.peerPort()));
+  }
 
   private static Optional<String> findProblem(
       FederatedReplica replica, Configuration latest, Now now) {

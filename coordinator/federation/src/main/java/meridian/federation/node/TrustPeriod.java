@@ -1,27 +1,24 @@
 package meridian.federation.node;
 
+import meridian.ledger.format.Decoder;
+import meridian.ledger.format.Encoder;
 import meridian.model.ShardId;
-
+import meridian.model.Timestamp;
+import meridian.node.Now;
+import meridian.storage.records.BufferedRecords;
 import meridian.storage.records.RecordTable;
 
-import meridian.ledger.format.Encoder;
-
-import meridian.ledger.format.Decoder;
-
-import meridian.storage.records.BufferedRecords;
-
-import meridian.node.Now;
-
-import meridian.model.Timestamp;
-
-/// Decides whether a server may still trust the keys that it knows. Keys that were retired during a long absence may have leaked, and could certify another history. Only the operator can tell which keys are current then (rule D13).
+/// Decides whether a server may still trust the keys that it knows. Keys that were retired during a
+/// long absence may have leaked, and could certify another history. Only the operator can tell
+/// which keys are current then (rule D13).
 final class TrustPeriod {
   static final long MILLIS = 7 * 24 * 3_600_000L;
   private static final long SAVE_MILLIS = 3_600_000;
 
   enum Standing {
     CURRENT,
-    /// The server fetches configurations from the members of its checked cluster file, until one has the keys of that file.
+    /// The server fetches configurations from the members of its checked cluster file, until one
+    /// has the keys of that file.
     CONFIRMING,
     /// The server ignores all peers.
     EXPIRED
@@ -35,11 +32,13 @@ final class TrustPeriod {
 
   private Timestamp saved;
 
-  /// @param checked when the operator has compared the cluster file with the current members, or zero
+  /// @param checked when the operator has compared the cluster file with the current members, or
+  ///   zero
   TrustPeriod(BufferedRecords records, Timestamp checked) {
     this.table = records.table(ShardId.DIRECTORY, 'A');
     this.checked = checked;
-    this.saved = table.get(0).map(bytes -> Decoder.decode(bytes, Decoder::timestamp)).orElse(Timestamp.ZERO);
+    this.saved =
+        table.get(0).map(bytes -> Decoder.decode(bytes, Decoder::timestamp)).orElse(Timestamp.ZERO);
     this.confirmed = saved;
   }
 
@@ -54,12 +53,16 @@ final class TrustPeriod {
   }
 
   /// Records that an authentic configuration has the keys of the cluster file.
-  void confirmFile() { confirm(checked); }
+  void confirmFile() {
+    confirm(checked);
+  }
 
   /// @param expires whether trust ends without the operator's request
   Standing standing(boolean expires, Now now) {
     Timestamp known = Timestamp.max(confirmed, checked);
-    if (expires && known.isAfter(Timestamp.ZERO) && known.isBefore(start(now))) { return Standing.EXPIRED; }
+    if (expires && known.isAfter(Timestamp.ZERO) && known.isBefore(start(now))) {
+      return Standing.EXPIRED;
+    }
     return confirmed.isBefore(checked) ? Standing.CONFIRMING : Standing.CURRENT;
   }
 
@@ -68,5 +71,7 @@ final class TrustPeriod {
     return !retired.isBefore(checked) && !(expires && retired.isBefore(start(now)));
   }
 
-  private static Timestamp start(Now now) { return Timestamp.ofMicros(now.wallMicros()).minusMillis(MILLIS); }
+  private static Timestamp start(Now now) {
+    return Timestamp.ofMicros(now.wallMicros()).minusMillis(MILLIS);
+  }
 }

@@ -1,7 +1,5 @@
 package meridian.federation.proxy;
 
-import meridian.federation.validate.QuotaRules;
-
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +20,7 @@ import meridian.federation.entry.MemberTxnIds;
 import meridian.federation.entry.Request;
 import meridian.federation.entry.TxnFormats;
 import meridian.federation.replica.FederatedReplica;
+import meridian.federation.validate.QuotaRules;
 import meridian.model.AbortReason;
 import meridian.model.BatchedProgram;
 import meridian.model.NodeId;

@@ -1,14 +1,5 @@
 package meridian.federation.replica;
 
-import meridian.federation.archive.ArchiveMessage;
-
-import meridian.federation.transfer.HandoverCheck;
-
-import meridian.federation.transfer.Query;
-import meridian.federation.transfer.PieceReply;
-
-import meridian.federation.membership.Server;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -17,15 +8,20 @@ import meridian.entry.LogEntry;
 import meridian.federation.agreement.Agreement;
 import meridian.federation.agreement.AgreementMessage;
 import meridian.federation.archive.Archive;
+import meridian.federation.archive.ArchiveMessage;
 import meridian.federation.block.Evidence;
 import meridian.federation.entry.ConfigurationChange;
 import meridian.federation.entry.ProvenConfiguration;
 import meridian.federation.entry.Request;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Server;
 import meridian.federation.membership.SigningDomain;
+import meridian.federation.transfer.HandoverCheck;
 import meridian.federation.transfer.Manifest;
 import meridian.federation.transfer.ManifestStore;
+import meridian.federation.transfer.PieceReply;
+import meridian.federation.transfer.Query;
 import meridian.federation.transfer.RecordRepair;
 import meridian.federation.transfer.StateRecovery;
 import meridian.federation.transfer.StateTransfer;
@@ -104,7 +100,9 @@ public final class FederatedReplica {
   private RunningReplica load() {
     ShardId shard = host.shard();
     manifests.latestHeader().ifPresent(sources::applied);
-host.committed(host.blocks().lastHeight()).ifPresent(last -> sources.applied(last.block().header())); Optional<Manifest> stored = manifests.load(first);
+    host.committed(host.blocks().lastHeight())
+        .ifPresent(last -> sources.applied(last.block().header()));
+    Optional<Manifest> stored = manifests.load(first);
     if (stored.isEmpty() && transferFrom.isEmpty()) {
       transferFrom = manifests.latestConfiguration().or(() -> Optional.of(first));
     }
@@ -136,11 +134,16 @@ host.committed(host.blocks().lastHeight()).ifPresent(last -> sources.applied(las
   public void on(NodeId from, ReplicaMessage message, Now now, Effects out) {
     if (message instanceof ReplicaMessage.StateReply state) {
       recovery.ifPresent(current -> current.receive(from, state.reply()));
-    } else if (message instanceof ReplicaMessage.Archival(_, ArchiveMessage.Pruned(long kept)) && isAvailable() && sources.havePruned(from, kept, validatorState().head().header())) {
- transferState(knownConfiguration());
-} else if (message instanceof ReplicaMessage.FetchState(_, Query.StillBefore query, _)) {
- host.send(from, new ReplicaMessage.StateReply(host.shard(), PieceReply.answer(query, isStillBefore(query.configuration()))));
-} else if (message instanceof ReplicaMessage.Consensus(_, AgreementMessage.Status status)
+    } else if (message instanceof ReplicaMessage.Archival(_, ArchiveMessage.Pruned(long kept))
+        && isAvailable()
+        && sources.havePruned(from, kept, validatorState().head().header())) {
+      transferState(knownConfiguration());
+    } else if (message instanceof ReplicaMessage.FetchState(_, Query.StillBefore query, _)) {
+      host.send(
+          from,
+          new ReplicaMessage.StateReply(
+              host.shard(), PieceReply.answer(query, isStillBefore(query.configuration()))));
+    } else if (message instanceof ReplicaMessage.Consensus(_, AgreementMessage.Status status)
         && recovery.isPresent()
         && recovery.get() instanceof StateTransfer transfer) {
       transfer.onStatus(from, status, now).ifPresent(reply -> host.send(from, reply));
@@ -149,11 +152,18 @@ host.committed(host.blocks().lastHeight()).ifPresent(last -> sources.applied(las
   }
 
   /// A later disk confirms nothing, since it cannot know what its predecessor has applied.
-private boolean isStillBefore(int configuration) {
- return sources.pendingHandover().map(StateTransferSources.Handover::after).filter(after -> after.number() == configuration && after.hasVoter(host.self(), host.signer().publicKey())).isPresent();
-}
+  private boolean isStillBefore(int configuration) {
+    return sources
+        .pendingHandover()
+        .map(StateTransferSources.Handover::after)
+        .filter(
+            after ->
+                after.number() == configuration
+                    && after.hasVoter(host.self(), host.signer().publicKey()))
+        .isPresent();
+  }
 
-/// Sends the submitted requests, runs the timers, and lets a leader propose. Call it after each
+  /// Sends the submitted requests, runs the timers, and lets a leader propose. Call it after each
   /// batch of inputs, and at least every 50 ms.
   public void endTurn(Now now, Effects out) {
     host.beginStep(now, out);
@@ -199,7 +209,8 @@ private boolean isStillBefore(int configuration) {
         damaged(damage);
       }
     }
-    sources.applied(validatorState().head().header()); if (isRecovering()) {
+    sources.applied(validatorState().head().header());
+    if (isRecovering()) {
       budget.release(host.shard());
     }
     host.release();
@@ -222,7 +233,8 @@ private boolean isStillBefore(int configuration) {
         transferFrom = Optional.empty();
         isNew = false;
       }
-      sources.transferEnded(progress == StateRecovery.Progress.STALLED, host.self(), now); budget.receivedPieces().release(host.shard());
+      sources.transferEnded(progress == StateRecovery.Progress.STALLED, host.self(), now);
+      budget.receivedPieces().release(host.shard());
       recovery = Optional.empty();
       running = load();
     }
@@ -242,9 +254,20 @@ private boolean isStillBefore(int configuration) {
     while (since > 0 && isVoterIn(since - 1)) {
       since--;
     }
-    sources.transferBegan(now); var fallback = sources.fallback();
-return new StateTransfer(fallback.map(change -> new Committee(domain, change.before(), host.shard())).orElse(committee),
- fallback.map(change -> new HandoverCheck(new Committee(domain, change.after(), host.shard()), host)), since, host.self(), reader, records, host, now);
+    sources.transferBegan(now);
+    var fallback = sources.fallback();
+    return new StateTransfer(
+        fallback
+            .map(change -> new Committee(domain, change.before(), host.shard()))
+            .orElse(committee),
+        fallback.map(
+            change -> new HandoverCheck(new Committee(domain, change.after(), host.shard()), host)),
+        since,
+        host.self(),
+        reader,
+        records,
+        host,
+        now);
   }
 
   private Optional<Configuration> configuration(int number) {
@@ -289,11 +312,13 @@ return new StateTransfer(fallback.map(change -> new Committee(domain, change.bef
   }
 
   /// Returns the configuration whose servers this replica needs beside the newest ones.
-public Optional<Configuration> configurationInUse() {
- return needsState() ? sources.fallback().map(StateTransferSources.Handover::before) : Optional.of(agreement().committee().configuration());
-}
+  public Optional<Configuration> configurationInUse() {
+    return needsState()
+        ? sources.fallback().map(StateTransferSources.Handover::before)
+        : Optional.of(agreement().committee().configuration());
+  }
 
-/// Whether the replica waits for a state transfer, or is in one.
+  /// Whether the replica waits for a state transfer, or is in one.
   public boolean needsState() {
     return isNew || transferFrom.isPresent();
   }
@@ -310,9 +335,11 @@ public Optional<Configuration> configurationInUse() {
   }
 
   /// Returns servers with the addresses that pending approvals give them (rule D12).
-public List<Server> proposedMoves() { return running.moves().trustedBy(host.self()); }
+  public List<Server> proposedMoves() {
+    return running.moves().trustedBy(host.self());
+  }
 
-/// Returns the validator's state as of the last applied block.
+  /// Returns the validator's state as of the last applied block.
   public ValidatorState validatorState() {
     return running.validator().applied();
   }

@@ -33,7 +33,7 @@ record ReplicaArchiveHost(
     implements ArchiveHost {
   private static final int DELETIONS_PER_STEP = 256;
 
-@Override
+  @Override
   public NodeId self() {
     return host.self();
   }
@@ -68,11 +68,16 @@ record ReplicaArchiveHost(
     return host.committed(height);
   }
 
-  @Override public Header anchorFor(long height) {
- return host.blocks().heightFrom(height).flatMap(host::committed).map(found -> found.block().header()).orElseGet(this::applied);
-}
+  @Override
+  public Header anchorFor(long height) {
+    return host.blocks()
+        .heightFrom(height)
+        .flatMap(host::committed)
+        .map(found -> found.block().header())
+        .orElseGet(this::applied);
+  }
 
-@Override
+  @Override
   public void restore(Segment segment) {
     new HeaderTree(records, host.shard()).restore(segment.before(), segment.blocks());
     for (CommittedBlock committed : segment.committed()) {
@@ -96,13 +101,22 @@ record ReplicaArchiveHost(
     return true;
   }
 
-  @Override public long agreedFirstHeight() { return validator.applied().pruning().firstHeight(); }
+  @Override
+  public long agreedFirstHeight() {
+    return validator.applied().pruning().firstHeight();
+  }
 
-@Override public boolean tryDeleteBelow(long height) { return flushedHeight() >= height && host.blocks().deleteBelow(height, DELETIONS_PER_STEP); }
+  @Override
+  public boolean tryDeleteBelow(long height) {
+    return flushedHeight() >= height && host.blocks().deleteBelow(height, DELETIONS_PER_STEP);
+  }
 
-@Override public boolean isFlushing() { return host.isFlushing(); }
+  @Override
+  public boolean isFlushing() {
+    return host.isFlushing();
+  }
 
-/// Returns the height of the durably flushed state. Returns 0 while a flush is in progress, since
+  /// Returns the height of the durably flushed state. Returns 0 while a flush is in progress, since
   /// the store may show the new state before it is durable.
   private long flushedHeight() {
     return host.isFlushing()

@@ -57,7 +57,11 @@ final class RequestSubmitter {
       return Optional.empty();
     }
     Optional<AbortReason> refusal =
-        validator.admission().refusal(host.self(), request).or(() -> validator.applied().quotas().refusal(host.self(), request)).or(() -> queueingRefusal(request, now));
+        validator
+            .admission()
+            .refusal(host.self(), request)
+            .or(() -> validator.applied().quotas().refusal(host.self(), request))
+            .or(() -> queueingRefusal(request, now));
     if (refusal.isEmpty()) {
       unsigned.put(id, request);
       unsignedBytes += queuedBytes(request);

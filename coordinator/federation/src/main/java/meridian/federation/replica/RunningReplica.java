@@ -34,7 +34,7 @@ final class RunningReplica {
   private final HeaderTree headers;
   private final ConfigurationLog configurations;
   private final ProposedMoves moves;
-private final ReceiptRelay relays;
+  private final ReceiptRelay relays;
   private final StateFlusher keeper;
   private final StateServer server;
   private final FastPath fastPath;
@@ -58,7 +58,8 @@ private final ReceiptRelay relays;
     this.batching = new BatchingPolicy(host.self(), host.signing());
     this.own = new RequestSubmitter(validator, pool, batching, host);
     this.headers = new HeaderTree(records, host.shard());
-    this.configurations = new ConfigurationLog(records); this.moves = new ProposedMoves(validator, records);
+    this.configurations = new ConfigurationLog(records);
+    this.moves = new ProposedMoves(validator, records);
     this.relays = new ReceiptRelay(validator, pool, headers, host, budget);
     this.keeper = new StateFlusher(validator, manifests, host, budget.unflushed());
     this.server = new StateServer(validator, records, budget.servedPieces());
@@ -140,7 +141,8 @@ private final ReceiptRelay relays;
     if (validator.eligibility(change) == Eligibility.READY
         && pool.find(change.id()).isEmpty()
         && validator.admission().admits(change)) {
-      moves.admitted(change); pool.addProof(authorOf(change), change, now);
+      moves.admitted(change);
+      pool.addProof(authorOf(change), change, now);
       host.send(List.of(agreement.leader()), true, pool.find(change.id()).stream().toList());
     }
   }
@@ -159,7 +161,8 @@ private final ReceiptRelay relays;
 
   private void apply(CommittedBlock committed, ChainHead head) {
     BlockEffects effects = validator.apply(head, entry -> listener.applied(entry, host.out()));
-    headers.append(head); moves.applied(committed.block());
+    headers.append(head);
+    moves.applied(committed.block());
     if (head.header().endsConfiguration()) {
       ProvenConfiguration.in(committed).ifPresent(configurations::append);
       own.configurationChanged();
@@ -171,9 +174,11 @@ private final ReceiptRelay relays;
     keeper.applied(head.header(), effects);
   }
 
-  ProposedMoves moves() { return moves; }
+  ProposedMoves moves() {
+    return moves;
+  }
 
-Archive archive() {
+  Archive archive() {
     return archive;
   }
 

@@ -1,8 +1,7 @@
 package meridian.federation.testbed;
 
-import java.util.List;
-
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -52,7 +51,7 @@ public final class SimulatedPeerPorts {
     private final Map<NodeId, Member> lookupSources = new TreeMap<>();
     private Optional<ConfigurationLookup> lookup = Optional.empty();
     private List<Server> otherAddresses = List.of();
-private long followAtMicros;
+    private long followAtMicros;
     private long resendAtMicros;
 
     Port(FederatedNode federated, Node driven) {
@@ -101,7 +100,12 @@ private long followAtMicros;
     private boolean isReachedBy(Map<NodeId, Member> directory, List<Server> others) {
       Server own = identity.member().server(identity.self()).orElseThrow();
       return entryIn(directory)
-          .filter(known -> known.hasPeerAddressOf(own) || others.stream().anyMatch(other -> other.id().equals(own.id()) && other.hasPeerAddressOf(own)))
+          .filter(
+              known ->
+                  known.hasPeerAddressOf(own)
+                      || others.stream()
+                          .anyMatch(
+                              other -> other.id().equals(own.id()) && other.hasPeerAddressOf(own)))
           .isPresent();
     }
 
@@ -135,7 +139,8 @@ private long followAtMicros;
     }
 
     private void followConfiguration() {
-      otherAddresses = federated.otherAddresses(); peers.clear();
+      otherAddresses = federated.otherAddresses();
+      peers.clear();
       federated.peerConfigurations().stream()
           .flatMap(configuration -> configuration.members().stream())
           .forEach(member -> member.servers().forEach(server -> peers.put(server.id(), member)));

@@ -1,24 +1,18 @@
 package meridian.federation.transfer;
 
-import meridian.ledger.format.Encoder;
-
-import java.util.TreeMap;
-
-import meridian.ledger.format.Hash;
-
 import java.util.Collections;
-
+import java.util.Map;
 import java.util.Optional;
-
+import java.util.TreeMap;
+import meridian.federation.membership.Committee;
+import meridian.ledger.format.Encoder;
+import meridian.ledger.format.Hash;
 import meridian.model.NodeId;
-
 import meridian.node.Now;
 
-import meridian.federation.membership.Committee;
-
-import java.util.Map;
-
-/// Confirms, for one piece at a time, that a shard has not completed a change of members. Until then a departing member counts among the f faulty ones if it lies, so f + 1 of the earlier members can still vouch for state (rule D14).
+/// Confirms, for one piece at a time, that a shard has not completed a change of members. Until
+/// then a departing member counts among the f faulty ones if it lies, so f + 1 of the earlier
+/// members can still vouch for state (rule D14).
 public final class HandoverCheck {
   private static final long RETRY_MICROS = 500_000;
 
@@ -36,7 +30,10 @@ public final class HandoverCheck {
 
   /// Returns whether a quorum has answered since f + 1 peers named this hash.
   boolean confirms(Query piece, Hash hash, Now now) {
-    Query query = new Query.StillBefore(successors.configuration().number(), Hash.of(Encoder.encode(piece::write), hash.bytes()));
+    Query query =
+        new Query.StillBefore(
+            successors.configuration().number(),
+            Hash.of(Encoder.encode(piece::write), hash.bytes()));
     if (!current.equals(Optional.of(query))) {
       current = Optional.of(query);
       answers.clear();
@@ -50,10 +47,16 @@ public final class HandoverCheck {
   }
 
   void receive(NodeId from, PieceReply reply) {
-    if (successors.contains(from) && current.equals(Optional.of(reply.query()))) { answers.put(from, !reply.isRefusal()); }
+    if (successors.contains(from) && current.equals(Optional.of(reply.query()))) {
+      answers.put(from, !reply.isRefusal());
+    }
   }
 
-  void forget(NodeId peer) { answers.remove(peer); }
+  void forget(NodeId peer) {
+    answers.remove(peer);
+  }
 
-  boolean isRefused() { return Collections.frequency(answers.values(), false) >= successors.weakQuorum(); }
+  boolean isRefused() {
+    return Collections.frequency(answers.values(), false) >= successors.weakQuorum();
+  }
 }

@@ -1,8 +1,7 @@
 package meridian.federation.transfer;
 
-import meridian.federation.block.Header;
-
 import java.util.Optional;
+import meridian.federation.block.Header;
 import meridian.federation.membership.Configuration;
 import meridian.federation.validate.ValidatorState;
 import meridian.ledger.format.Decoder;
@@ -66,10 +65,14 @@ public final class ManifestStore {
     return bySlot.last().flatMap(this::get).map(saved -> saved.validator.head().configuration());
   }
 
-  public Optional<Header> latestHeader() { return bySlot.last().flatMap(this::get).map(saved -> saved.validator.head().header()); }
+  public Optional<Header> latestHeader() {
+    return bySlot.last().flatMap(this::get).map(saved -> saved.validator.head().header());
+  }
 
-/// Returns the height of the latest state that was flushed or transferred, even partially, or 0.
-  long latestHeight() { return latestHeader().map(Header::height).orElse(0L); }
+  /// Returns the height of the latest state that was flushed or transferred, even partially, or 0.
+  long latestHeight() {
+    return latestHeader().map(Header::height).orElse(0L);
+  }
 
   private Optional<Saved> get(Key name) {
     return bySlot.get(name).map(bytes -> Decoder.decode(bytes, Saved::read));

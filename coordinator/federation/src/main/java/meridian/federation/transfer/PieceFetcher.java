@@ -1,10 +1,9 @@
 package meridian.federation.transfer;
 
-import java.util.Objects;
-
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -29,7 +28,8 @@ final class PieceFetcher {
 
   private final ShardId shard;
   private final List<NodeId> peers;
-  private final int weakQuorum; private final Optional<HandoverCheck> handover;
+  private final int weakQuorum;
+  private final Optional<HandoverCheck> handover;
   private final StateRecovery.Environment environment;
   private final Map<NodeId, Hash> hashes = new TreeMap<>();
   private final Map<NodeId, Value> bodies = new TreeMap<>();
@@ -44,11 +44,17 @@ final class PieceFetcher {
   /// did not fix the damage.
   private boolean isDelivered;
 
-  PieceFetcher(Committee committee, NodeId self, StateRecovery.Environment environment) { this(committee, Optional.empty(), self, environment); }
+  PieceFetcher(Committee committee, NodeId self, StateRecovery.Environment environment) {
+    this(committee, Optional.empty(), self, environment);
+  }
 
-/// @param handover present if `committee` precedes the last change of members
-PieceFetcher(Committee committee, Optional<HandoverCheck> handover, NodeId self, StateRecovery.Environment environment) {
-this.handover = handover;
+  /// @param handover present if `committee` precedes the last change of members
+  PieceFetcher(
+      Committee committee,
+      Optional<HandoverCheck> handover,
+      NodeId self,
+      StateRecovery.Environment environment) {
+    this.handover = handover;
     this.shard = committee.shard();
     this.peers = committee.replicas().stream().filter(replica -> !replica.equals(self)).toList();
     this.weakQuorum = committee.weakQuorum();
@@ -72,7 +78,8 @@ this.handover = handover;
     }
     for (var body : bodies.entrySet()) {
       Hash hash = Objects.requireNonNull(hashes.get(body.getKey()));
-if (Collections.frequency(hashes.values(), hash) >= weakQuorum && handover.map(check -> check.confirms(query, hash, now)).orElse(true)) {
+      if (Collections.frequency(hashes.values(), hash) >= weakQuorum
+          && handover.map(check -> check.confirms(query, hash, now)).orElse(true)) {
         StatePiece piece = Decoder.decode(body.getValue().unsafeBytes(), StatePiece::read);
         dropBodies();
         isDelivered = true;
@@ -96,7 +103,8 @@ if (Collections.frequency(hashes.values(), hash) >= weakQuorum && handover.map(c
     peers.forEach(peer -> environment.ask(peer, query, peer.equals(peers.get(source))));
   }
 
-  void receive(NodeId from, PieceReply reply) { handover.ifPresent(check -> check.receive(from, reply));
+  void receive(NodeId from, PieceReply reply) {
+    handover.ifPresent(check -> check.receive(from, reply));
     if (peers.contains(from) && current.equals(Optional.of(reply.query()))) {
       if (reply.isRefusal()) {
         refusers.add(from);
@@ -118,7 +126,8 @@ if (Collections.frequency(hashes.values(), hash) >= weakQuorum && handover.map(c
     }
   }
 
-  void forget(NodeId peer) { handover.ifPresent(check -> check.forget(peer));
+  void forget(NodeId peer) {
+    handover.ifPresent(check -> check.forget(peer));
     hashes.remove(peer);
     bodies.remove(peer);
     refusers.remove(peer);
@@ -128,7 +137,8 @@ if (Collections.frequency(hashes.values(), hash) >= weakQuorum && handover.map(c
   /// honest one lacks the checkpoint. The timeout is then short, and only limits how often the
   /// transfer restarts (rule D9).
   StateRecovery.Progress progress(Now now) {
-    boolean isRefused = refusers.size() >= weakQuorum || handover.filter(HandoverCheck::isRefused).isPresent();
+    boolean isRefused =
+        refusers.size() >= weakQuorum || handover.filter(HandoverCheck::isRefused).isPresent();
     // The timeout grows with the transfer's age: for one piece, peers may have to skip all rows
     // written since it began.
     long patienceMicros =

@@ -20,10 +20,10 @@ public record PieceReply(Query query, Hash hash, Optional<Value> body) {
   }
 
   public static PieceReply answer(Query.StillBefore query, boolean confirms) {
-return confirms ? new PieceReply(query, query.piece(), Optional.empty()) : refusal(query);
-}
+    return confirms ? new PieceReply(query, query.piece(), Optional.empty()) : refusal(query);
+  }
 
-boolean isRefusal() {
+  boolean isRefusal() {
     return hash.equals(Hash.ZERO);
   }
 

@@ -35,12 +35,13 @@ public sealed interface Query {
   /// Requests a transaction's outcome from a replica that has applied `slot`.
   record OneOutcome(TxnId txn, long slot) implements Query {}
 
-  /// Asks a server to confirm that it has applied no block of this configuration or a later one (rule D14).
-///
-/// @param piece names the piece that awaits the answer, so that no earlier answer counts for it
-record StillBefore(int configuration, Hash piece) implements Query {}
+  /// Asks a server to confirm that it has applied no block of this configuration or a later one
+  /// (rule D14).
+  ///
+  /// @param piece names the piece that awaits the answer, so that no earlier answer counts for it
+  record StillBefore(int configuration, Hash piece) implements Query {}
 
-static Query read(Decoder in) {
+  static Query read(Decoder in) {
     return switch (in.u8()) {
       case 1 -> new ManifestBytes(in.timestamp(), in.count(Integer.MAX_VALUE));
       case 2 ->
@@ -50,7 +51,7 @@ static Query read(Decoder in) {
       case 5 -> new OneVersion(readKey(in, Limits.KEY_BYTES_MAX), in.timestamp(), in.u63());
       case 6 -> new OneOutcome(in.txn(), in.u63());
       case 40 -> new StillBefore(in.i32(), Hash.read(in));
-default -> throw new InvalidChain("unknown type of state query");
+      default -> throw new InvalidChain("unknown type of state query");
     };
   }
 
@@ -68,7 +69,7 @@ default -> throw new InvalidChain("unknown type of state query");
       case IndexRows query -> out.u8(4).timestamp(query.checkpoint).key(query.from);
       case OneVersion query -> out.u8(5).key(query.key).timestamp(query.atMost).i64(query.slot);
       case StillBefore query -> out.u8(40).i32(query.configuration).hash(query.piece);
-case OneOutcome query -> out.u8(6).txn(query.txn).i64(query.slot);
+      case OneOutcome query -> out.u8(6).txn(query.txn).i64(query.slot);
     }
   }
 }

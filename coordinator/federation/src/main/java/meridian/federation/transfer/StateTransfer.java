@@ -58,7 +58,9 @@ public final class StateTransfer implements StateRecovery {
   ///   newer ones: this shard may be stuck in any of them, waiting for this replica's vote (rule
   ///   D7)
   public StateTransfer(
-      Committee committee, Optional<HandoverCheck> handover, int votingSince,
+      Committee committee,
+      Optional<HandoverCheck> handover,
+      int votingSince,
       NodeId self,
       StateReader reader,
       BufferedRecords records,

@@ -61,8 +61,11 @@ public final class BlockBuilder {
   void add(Entry entry, Value encoded) {
     entries++;
     addLeaf(encoded);
-    long before = bytes + tip.work().computedBytes(); tip.execute(entry).map(Receipt::encode).ifPresent(this::addLeaf);
-    tip.quotas().charge(entry.submission(), encoded.size() + bytes + tip.work().computedBytes() - before); HeapCost.charge(entry, tip);
+    long before = bytes + tip.work().computedBytes();
+    tip.execute(entry).map(Receipt::encode).ifPresent(this::addLeaf);
+    tip.quotas()
+        .charge(entry.submission(), encoded.size() + bytes + tip.work().computedBytes() - before);
+    HeapCost.charge(entry, tip);
   }
 
   private void addLeaf(Value leaf) {

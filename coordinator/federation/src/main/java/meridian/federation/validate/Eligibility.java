@@ -5,6 +5,7 @@ public enum Eligibility {
   READY,
   /// Only a later block may include the submission.
   NOT_YET,
-  /// The chain already contains the submission, does not need it, or has no quota left for it today.
+  /// The chain already contains the submission, does not need it, or has no quota left for it
+  /// today.
   OBSOLETE
 }

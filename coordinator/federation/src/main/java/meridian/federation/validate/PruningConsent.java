@@ -1,26 +1,18 @@
 package meridian.federation.validate;
 
-import meridian.ledger.format.Encoder;
-
-import meridian.federation.membership.Committee;
-
-import meridian.ledger.format.Decoder;
-
 import java.util.Collections;
-
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.federation.entry.Request;
+import meridian.federation.membership.Committee;
+import meridian.ledger.format.Decoder;
+import meridian.ledger.format.Encoder;
 import meridian.model.NodeId;
 
-import java.util.SortedMap;
-
-import java.util.Map;
-
-import java.util.List;
-
-import java.util.TreeMap;
-
-import meridian.federation.entry.Request;
-
-/// Which blocks the members have agreed to delete. A quorum must name the same height, so honest members have checked it, and keep exports (rule T32).
+/// Which blocks the members have agreed to delete. A quorum must name the same height, so honest
+/// members have checked it, and keep exports (rule T32).
 ///
 /// @param firstHeight the first block that replicas keep
 /// @param latest the latest request of each server
@@ -29,28 +21,39 @@ public record PruningConsent(long firstHeight, SortedMap<NodeId, Request.Prune> 
 
   boolean accepts(NodeId server, Request.Prune request) {
     Request.Prune previous = latest.get(server);
-    return request.below() > firstHeight && (previous == null || request.issued().isAfter(previous.issued()));
+    return request.below() > firstHeight
+        && (previous == null || request.issued().isAfter(previous.issued()));
   }
 
   PruningConsent with(NodeId server, Request.Prune request, Committee committee) {
     var next = new PruningConsent(firstHeight, new TreeMap<>(latest));
     next.latest.put(server, request);
-    return next.supporters(request.below(), committee).size() >= committee.quorum() ? new PruningConsent(request.below(), next.latest) : next;
+    return next.supporters(request.below(), committee).size() >= committee.quorum()
+        ? new PruningConsent(request.below(), next.latest)
+        : next;
   }
 
   /// Returns the current replicas whose latest request names this height.
   public List<NodeId> supporters(long below, Committee committee) {
-    return latest.entrySet().stream().filter(one -> one.getValue().below() == below).map(Map.Entry::getKey).filter(committee::contains).toList();
+    return latest.entrySet().stream()
+        .filter(one -> one.getValue().below() == below)
+        .map(Map.Entry::getKey)
+        .filter(committee::contains)
+        .toList();
   }
 
   static PruningConsent read(Decoder in) {
     var consent = new PruningConsent(in.u63(), new TreeMap<>());
-    for (int left = in.i32(); left > 0; left--) { consent.latest.put(new NodeId(in.u63()), new Request.Prune(in.timestamp(), in.u63())); }
+    for (int left = in.i32(); left > 0; left--) {
+      consent.latest.put(new NodeId(in.u63()), new Request.Prune(in.timestamp(), in.u63()));
+    }
     return consent;
   }
 
   void write(Encoder out) {
     out.i64(firstHeight).i32(latest.size());
-    latest.forEach((server, request) -> out.i64(server.number()).timestamp(request.issued()).i64(request.below()));
+    latest.forEach(
+        (server, request) ->
+            out.i64(server.number()).timestamp(request.issued()).i64(request.below()));
   }
 }

@@ -43,11 +43,13 @@ final class RequestChecks {
   private final ShardId shard;
   private final KeyRange owned;
   private final WriteRights rights;
-  private final int partBytesMax; private final boolean allowsPruning;
+  private final int partBytesMax;
+  private final boolean allowsPruning;
 
   RequestChecks(Configuration configuration, ShardId shard) {
     this.splits = configuration.splits();
-    this.shard = shard; this.allowsPruning = configuration.managesSpace();
+    this.shard = shard;
+    this.allowsPruning = configuration.managesSpace();
     this.partBytesMax = configuration.partBytesMax();
     this.owned = configuration.range(shard);
     this.rights = new WriteRights(configuration);
@@ -58,7 +60,11 @@ final class RequestChecks {
       case Request.Vote vote ->
           checkIdentity(member, vote).or(() -> checkPart(member, vote.part()));
       case Request.Cancel cancel -> checkIdentity(member, cancel);
-      case Request.Prune _ -> allowsPruning ? Optional.empty() : invalid("pruning requires `rules: 2`: approve that first"); case Request.Note _, Request.Retain _ -> Optional.empty();
+      case Request.Prune _ ->
+          allowsPruning
+              ? Optional.empty()
+              : invalid("pruning requires `rules: 2`: approve that first");
+      case Request.Note _, Request.Retain _ -> Optional.empty();
     };
   }
 

@@ -47,7 +47,9 @@ final class SpeculativeState {
       SubmissionVerifier admission,
       Retention retention,
       LockFairnessTracker locks,
-      ReconfigurationState governance, QuotaUsage usage, PruningConsent pruning,
+      ReconfigurationState governance,
+      QuotaUsage usage,
+      PruningConsent pruning,
       SettlementProgress settlement) {}
 
   private final ShardState state;
@@ -57,14 +59,16 @@ final class SpeculativeState {
   private final BoundedReadTimestamps reads = new BoundedReadTimestamps();
   private final Retention retention;
   private final LockFairnessTracker locks;
-  private final ReconfigurationState governance; private final QuotaUsage usage;
+  private final ReconfigurationState governance;
+  private final QuotaUsage usage;
   private final WorkMeter work = new WorkMeter();
   private final Deque<Executed> unapplied = new ArrayDeque<>();
   private final Set<TxnId> ended = new LinkedHashSet<>();
   private final Map<Key, ChainIndex.Row> indexed = new LinkedHashMap<>();
   private BlockEffects open = BlockEffects.empty();
   private Optional<Configuration> next = Optional.empty();
-  private PruningConsent pruning; private SubmissionVerifier admission;
+  private PruningConsent pruning;
+  private SubmissionVerifier admission;
   private SettlementProgress settlement;
   private Timestamp time;
   private boolean opensView;
@@ -82,7 +86,9 @@ final class SpeculativeState {
     this.retention = applied.retention().copy();
     this.locks = applied.locks().copy();
     this.governance = applied.governance().copy();
-    this.usage = applied.usage().copy(); this.pruning = applied.pruning(); this.admission = admission;
+    this.usage = applied.usage().copy();
+    this.pruning = applied.pruning();
+    this.admission = admission;
     this.settlement =
         SettlementProgress.of(
             state.shard(), tables.watermark(), tables.resolved(), locks.undecided());
@@ -107,7 +113,9 @@ final class SpeculativeState {
             return vote(request, entry.verdict().orElseThrow());
           }
           case Request.Note note -> addToIndex(ChainIndex.note(note.hash()), List.of());
-          case Request.Retain request -> retain(signed.server(), request); case Request.Prune request -> pruning = pruning.with(signed.server(), request, admission.committee());
+          case Request.Retain request -> retain(signed.server(), request);
+          case Request.Prune request ->
+              pruning = pruning.with(signed.server(), request, admission.committee());
         }
       }
       case Submission.Decide decide -> decide(decide.txn(), entry.verdict().orElseThrow());
@@ -245,7 +253,9 @@ final class SpeculativeState {
             admission,
             retention.copy(),
             locks.copy(),
-            governance.copy(), usage.copy(), pruning,
+            governance.copy(),
+            usage.copy(),
+            pruning,
             settlement));
     open = BlockEffects.empty();
     height++;
@@ -354,11 +364,15 @@ final class SpeculativeState {
     return admission.committee().configuration();
   }
 
-  QuotaRules quotas() { return new QuotaRules(configuration(), shard(), usage, time); }
+  QuotaRules quotas() {
+    return new QuotaRules(configuration(), shard(), usage, time);
+  }
 
-PruningConsent pruning() { return pruning; }
+  PruningConsent pruning() {
+    return pruning;
+  }
 
-Retention retention() {
+  Retention retention() {
     return retention;
   }
 

@@ -132,7 +132,13 @@ public final class Validator {
     settlement = block.settlement();
     applied =
         new ValidatorState(
-            head, admission.previous(), block.retention(), block.locks(), block.governance(), block.usage(), block.pruning());
+            head,
+            admission.previous(),
+            block.retention(),
+            block.locks(),
+            block.governance(),
+            block.usage(),
+            block.pruning());
     return block.effects();
   }
 

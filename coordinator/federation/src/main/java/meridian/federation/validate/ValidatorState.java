@@ -15,23 +15,35 @@ public record ValidatorState(
     Configuration previous,
     Retention retention,
     LockFairnessTracker locks,
-    ReconfigurationState governance, QuotaUsage usage, PruningConsent pruning) {
+    ReconfigurationState governance,
+    QuotaUsage usage,
+    PruningConsent pruning) {
   public static ValidatorState genesis(Configuration first, ShardId shard) {
     return new ValidatorState(
         ChainHead.genesis(first, shard),
         first,
         new Retention(),
         new LockFairnessTracker(),
-        new ReconfigurationState(), new QuotaUsage(), PruningConsent.NONE);
+        new ReconfigurationState(),
+        new QuotaUsage(),
+        PruningConsent.NONE);
   }
 
-  public QuotaRules quotas() { return new QuotaRules(head.configuration(), head.header().shard(), usage, head.header().time()); }
+  public QuotaRules quotas() {
+    return new QuotaRules(head.configuration(), head.header().shard(), usage, head.header().time());
+  }
 
-public static ValidatorState read(Decoder in) { ChainHead head = ChainHead.read(in); boolean managesSpace = head.configuration().managesSpace(); return new ValidatorState(head,
+  public static ValidatorState read(Decoder in) {
+    ChainHead head = ChainHead.read(in);
+    boolean managesSpace = head.configuration().managesSpace();
+    return new ValidatorState(
+        head,
         Configuration.read(in),
         Retention.read(in),
         LockFairnessTracker.read(in),
-        ReconfigurationState.read(in), managesSpace ? QuotaUsage.read(in) : new QuotaUsage(), managesSpace ? PruningConsent.read(in) : PruningConsent.NONE);
+        ReconfigurationState.read(in),
+        managesSpace ? QuotaUsage.read(in) : new QuotaUsage(),
+        managesSpace ? PruningConsent.read(in) : PruningConsent.NONE);
   }
 
   public void write(Encoder out) {
@@ -39,6 +51,10 @@ public static ValidatorState read(Decoder in) { ChainHead head = ChainHead.read(
     previous.write(out);
     retention.write(out);
     locks.write(out);
-    governance.write(out); if (head.configuration().managesSpace()) { usage.write(out); pruning.write(out); }
+    governance.write(out);
+    if (head.configuration().managesSpace()) {
+      usage.write(out);
+      pruning.write(out);
+    }
   }
 }

@@ -24,7 +24,10 @@ final class VerdictRules {
 
   private VerdictRules() {}
 
-  static Eligibility eligibility(Submission submission, SpeculativeState tip) { if (!(tip.opensView() || tip.quotas().allows(submission))) { return Eligibility.OBSOLETE; }
+  static Eligibility eligibility(Submission submission, SpeculativeState tip) {
+    if (!(tip.opensView() || tip.quotas().allows(submission))) {
+      return Eligibility.OBSOLETE;
+    }
     return switch (submission) {
       case SignedRequest signed -> ofRequest(signed, tip);
       case Submission.Decide decide ->
@@ -56,7 +59,8 @@ final class VerdictRules {
           tip.tail().locks().hasProgram(request.txn()) ? Eligibility.NOT_YET : Eligibility.READY;
       case Request.OfTxn _ -> Eligibility.OBSOLETE;
       case Request.Note note -> readyIf(!tip.isIndexed(ChainIndex.note(note.hash())));
-      case Request.Prune prune -> readyIf(tip.pruning().accepts(signed.server(), prune)); case Request.Retain retain ->
+      case Request.Prune prune -> readyIf(tip.pruning().accepts(signed.server(), prune));
+      case Request.Retain retain ->
           readyIf(tip.retention().accepts(signed.server(), retain, tip.time()));
     };
   }

@@ -150,7 +150,10 @@ final class VoteEvaluator {
     int member = MemberTxnIds.memberOf(part.txn());
     return isExemptFromShares()
         ? Optional.empty()
-        : exceededShare(member).or(() -> restriction(member)).or(() -> coolingOff(member)).or(() -> tip.quotas().overcommitment(part, tail.locks(), tip.work()));
+        : exceededShare(member)
+            .or(() -> restriction(member))
+            .or(() -> coolingOff(member))
+            .or(() -> tip.quotas().overcommitment(part, tail.locks(), tip.work()));
   }
 
   private boolean isExemptFromShares() {

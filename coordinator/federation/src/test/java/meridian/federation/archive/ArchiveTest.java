@@ -1,7 +1,5 @@
 package meridian.federation.archive;
 
-import meridian.storage.records.RecordTable;
-
 import static meridian.federation.archive.TestArchives.CHAIN;
 import static meridian.federation.archive.TestArchives.GENESIS;
 import static meridian.federation.archive.TestArchives.SIGNERS;
@@ -30,6 +28,7 @@ import meridian.ledger.format.Encoder;
 import meridian.ledger.format.InvalidChain;
 import meridian.ledger.format.MerkleTree;
 import meridian.model.NodeId;
+import meridian.storage.records.RecordTable;
 import org.junit.jupiter.api.Test;
 
 class ArchiveTest {
@@ -53,21 +52,23 @@ class ArchiveTest {
     assertEquals(0, net.site(4).archive.backlog());
   }
 
-  @Test void aPrunedArchiveFollowsANewMember() {
-net.run();
-assertFalse(net.site(1).archive.mayPruneBelow(3));
-net.firstHeight = net.site(1).archive.prunableBelow();
-net.configuration = configuration(1, true, 1, 2, 3, 5);
-var fresh = net.join(5);
-net.run();
-for (var site : List.of(net.site(1), fresh)) {
- assertEquals(List.of(RecordTable.name(2)), site.records.table(TestArchives.SHARD, 'S').names());
- assertEquals(0, site.archive.backlog());
- assertEquals(Optional.empty(), site.read());
-}
-}
+  @Test
+  void aPrunedArchiveFollowsANewMember() {
+    net.run();
+    assertFalse(net.site(1).archive.mayPruneBelow(3));
+    net.firstHeight = net.site(1).archive.prunableBelow();
+    net.configuration = configuration(1, true, 1, 2, 3, 5);
+    var fresh = net.join(5);
+    net.run();
+    for (var site : List.of(net.site(1), fresh)) {
+      assertEquals(
+          List.of(RecordTable.name(2)), site.records.table(TestArchives.SHARD, 'S').names());
+      assertEquals(0, site.archive.backlog());
+      assertEquals(Optional.empty(), site.read());
+    }
+  }
 
-@Test
+  @Test
   void segmentsStayWholeForADay() {
     net.applied = CHAIN.get(1).block().header();
     net.run();

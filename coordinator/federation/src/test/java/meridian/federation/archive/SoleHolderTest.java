@@ -1,35 +1,33 @@
 package meridian.federation.archive;
 
-import org.junit.jupiter.api.Test;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import meridian.federation.block.ChainHead;
-
-import meridian.federation.block.CommittedBlock;
-
 import java.util.List;
-
-import org.junit.jupiter.api.BeforeEach;
-
 import meridian.federation.block.Block;
+import meridian.federation.block.ChainHead;
+import meridian.federation.block.CommittedBlock;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /// Rule T31: server 4 has skipped blocks, and only server 1 answers.
 class SoleHolderTest {
   private final TestArchives net = new TestArchives();
 
-  @BeforeEach void leaveOneHolder() {
+  @BeforeEach
+  void leaveOneHolder() {
     net.configuration = TestArchives.configuration(0, false, 1, 2, 3, 4).withRules(2);
     net.stop(2);
     net.stop(3);
   }
 
-  @Test void oneHolderSuppliesALongChain() {
+  @Test
+  void oneHolderSuppliesALongChain() {
     var holder = net.join(1);
     ChainHead head = TestArchives.GENESIS;
     while (head.height() < 600) {
       Block block = TestArchives.child(head, head.height(), List.of());
-      holder.blocks.put(block.height(), new CommittedBlock(block, TestArchives.certify(block.header())));
+      holder.blocks.put(
+          block.height(), new CommittedBlock(block, TestArchives.certify(block.header())));
       head = head.append(block);
     }
     net.applied = head.header();
@@ -41,15 +39,24 @@ class SoleHolderTest {
     assertEquals(holder.read(), fresh.read());
   }
 
-  @Test void aChainOfLeakedKeysIsRefused() {
+  @Test
+  void aChainOfLeakedKeysIsRefused() {
     assertRefused(segmentOf(TestArchives.chain("signed with leaked keys").subList(0, 1)));
   }
 
-  @Test void anotherCutIsRefused() { assertRefused(segmentOf(TestArchives.CHAIN.subList(0, 2))); }
+  @Test
+  void anotherCutIsRefused() {
+    assertRefused(segmentOf(TestArchives.CHAIN.subList(0, 2)));
+  }
 
-  @Test void anotherBodyIsRefused() {
+  @Test
+  void anotherBodyIsRefused() {
     StoredSegment truth = segmentOf(TestArchives.CHAIN.subList(0, 1));
-    assertRefused(new StoredSegment(truth.summary(), truth.proof(), segmentOf(TestArchives.chain("false").subList(0, 1)).content()));
+    assertRefused(
+        new StoredSegment(
+            truth.summary(),
+            truth.proof(),
+            segmentOf(TestArchives.chain("false").subList(0, 1)).content()));
   }
 
   private void assertRefused(StoredSegment lie) {
@@ -63,6 +70,10 @@ class SoleHolderTest {
   }
 
   private static StoredSegment segmentOf(List<CommittedBlock> chain) {
-    return StoredSegment.of(new Segment(TestArchives.GENESIS.history(), chain.stream().map(CommittedBlock::block).toList(), chain.getLast().proof()));
+    return StoredSegment.of(
+        new Segment(
+            TestArchives.GENESIS.history(),
+            chain.stream().map(CommittedBlock::block).toList(),
+            chain.getLast().proof()));
   }
 }

@@ -111,17 +111,31 @@ final class TestArchives {
       return Optional.ofNullable(blocks.get(height));
     }
 
-    @Override public Header anchorFor(long height) {
-return blocks.tailMap(height).values().stream().map(found -> found.block().header()).findFirst().orElse(applied);
-}
+    @Override
+    public Header anchorFor(long height) {
+      return blocks.tailMap(height).values().stream()
+          .map(found -> found.block().header())
+          .findFirst()
+          .orElse(applied);
+    }
 
-@Override public long agreedFirstHeight() { return firstHeight; }
+    @Override
+    public long agreedFirstHeight() {
+      return firstHeight;
+    }
 
-@Override public boolean tryDeleteBelow(long height) { blocks.headMap(height).clear(); return true; }
+    @Override
+    public boolean tryDeleteBelow(long height) {
+      blocks.headMap(height).clear();
+      return true;
+    }
 
-@Override public boolean isFlushing() { return false; }
+    @Override
+    public boolean isFlushing() {
+      return false;
+    }
 
-@Override
+    @Override
     public void restore(Segment segment) {}
 
     @Override
@@ -159,7 +173,8 @@ return blocks.tailMap(height).values().stream().map(found -> found.block().heade
     }
   }
 
-  Configuration configuration = FIRST; long firstHeight = 1;
+  Configuration configuration = FIRST;
+  long firstHeight = 1;
   Header applied = CHAIN.getLast().block().header();
   Now now = new Now(0, 0);
   private final SortedMap<NodeId, Site> sites = new TreeMap<>();

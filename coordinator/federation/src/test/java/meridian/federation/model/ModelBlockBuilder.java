@@ -103,7 +103,8 @@ record ModelBlockBuilder(ModelWorld world, ModelBacklog backlog, Trick trick) {
     if (trick == Trick.FALSE_NO) {
       return Optional.of(new ModelEntry.Vote(request, Receipt.no(request.txn)));
     }
-    if (state.exceedsQuota(request) || (state.isEarly(request) && !world.has(Flaw.J5_EARLY_MEANS_NO))) {
+    if (state.exceedsQuota(request)
+        || (state.isEarly(request) && !world.has(Flaw.J5_EARLY_MEANS_NO))) {
       return Optional.empty();
     }
     return Optional.of(

@@ -2,8 +2,8 @@ package meridian.federation.model;
 
 /// The size of a federation, which has at most eight keys.
 ///
-/// @param schedulesLocks whether votes also depend on time and member, as under rules Z8, Z9 and J10.
-///   The model checks that such refusals are safe, not that they are fair
+/// @param schedulesLocks whether votes also depend on time and member, as under rules Z8, Z9 and
+///   J10. The model checks that such refusals are safe, not that they are fair
 record ModelShape(int members, int shards, int keysPerShard, boolean schedulesLocks) {
   int faults() {
     return (members - 1) / 3;

@@ -96,10 +96,13 @@ final class ModelState {
     return request.ts > time + ModelWorld.AHEAD;
   }
 
-/// An arbitrary schedule in place of rule J10, which keeps a member's requests out of ordinary blocks.
-boolean exceedsQuota(ModelRequest request) {
- return world.shape.schedulesLocks() && time < ModelWorld.START + world.scenario.faultTicks && (time / 11 + request.txn.member) % 5 == 0;
-}
+  /// An arbitrary schedule in place of rule J10, which keeps a member's requests out of ordinary
+  /// blocks.
+  boolean exceedsQuota(ModelRequest request) {
+    return world.shape.schedulesLocks()
+        && time < ModelWorld.START + world.scenario.faultTicks
+        && (time / 11 + request.txn.member) % 5 == 0;
+  }
 
   long lockedIds() {
     long ids = 0;
@@ -225,7 +228,7 @@ boolean exceedsQuota(ModelRequest request) {
             && (!knows(request.id()) || world.has(Flaw.J2_REPLAY))
             && (!isTooOld(request) || (block.opensView && world.has(Flaw.Y4_ADOPTS_FORGOTTEN)))
             && (block.opensView || !exceedsQuota(request))
-&& (block.opensView || !isEarly(request) || world.has(Flaw.J5_EARLY_MEANS_NO))
+            && (block.opensView || !isEarly(request) || world.has(Flaw.J5_EARLY_MEANS_NO))
             && (claimed.equals(verdict(request, block.opensView))
                 || world.has(claimed.isYes() ? Flaw.J1_YES_UNCHECKED : Flaw.J1_NO_UNCHECKED));
     remember(claimed);

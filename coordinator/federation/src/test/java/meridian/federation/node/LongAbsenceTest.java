@@ -1,62 +1,44 @@
 package meridian.federation.node;
 
-import meridian.federation.block.ChainHead;
-
-import meridian.federation.block.CommittedBlock;
-
-import org.junit.jupiter.api.Tag;
-
-import meridian.federation.replica.ReplicaMessage;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
-
-import java.util.List;
-
-import meridian.federation.agreement.AgreementMessage;
-
-import meridian.model.ShardId;
-
-import meridian.federation.block.BlockContents;
-
-import meridian.federation.membership.Committee;
-
-import org.junit.jupiter.api.Test;
-
-import meridian.federation.entry.ProvenConfiguration;
-
-import meridian.model.Timestamp;
-
-import org.junit.jupiter.api.BeforeEach;
-
-import meridian.federation.block.CommitProof;
-
-import java.util.Optional;
-
-import meridian.federation.validate.TestParts;
-
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import meridian.federation.membership.TestFederation;
-
-import meridian.federation.block.Phase;
-import meridian.federation.membership.View;
-
-import meridian.federation.membership.Configuration;
-
+import java.util.List;
+import java.util.Optional;
+import meridian.federation.agreement.AgreementMessage;
 import meridian.federation.block.Block;
+import meridian.federation.block.BlockContents;
+import meridian.federation.block.ChainHead;
+import meridian.federation.block.CommitProof;
+import meridian.federation.block.CommittedBlock;
+import meridian.federation.block.Phase;
+import meridian.federation.entry.ProvenConfiguration;
+import meridian.federation.membership.Committee;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.TestFederation;
+import meridian.federation.membership.View;
+import meridian.federation.replica.ReplicaMessage;
+import meridian.federation.validate.TestParts;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /// Rule D13: server 3 returns after its peers' keys may have leaked.
 @Tag("slow")
 class LongAbsenceTest extends MembershipSchedules {
   private static final Configuration START = FIRST.withRules(2);
 
-  @BeforeEach void start() {
+  @BeforeEach
+  void start() {
     federation = new SimulatedFederation(START);
     federation.put(1, "old", "a");
     federation.run(300);
   }
 
-  @Test void leakedKeysSupplyNeitherBlocksNorConfigurations() {
+  @Test
+  void leakedKeysSupplyNeitherBlocksNorConfigurations() {
     federation.machine(3).crash();
     federation.add(newcomer(5));
     Configuration current = changeMembers(1, 3, 4, 5);
@@ -85,7 +67,8 @@ class LongAbsenceTest extends MembershipSchedules {
     assertEquals(Optional.empty(), federation.trouble(federation.node(3)));
   }
 
-  @Test void aWholeFederationResumesWithCheckedFiles() {
+  @Test
+  void aWholeFederationResumesWithCheckedFiles() {
     federation.skip(TrustPeriod.MILLIS + 1_000);
     federation.run(500);
     assertEquals(TrustPeriod.Standing.EXPIRED, federation.node(1).standing());
@@ -98,9 +81,14 @@ class LongAbsenceTest extends MembershipSchedules {
     long height = replica(3).appliedHeight();
     CommittedBlock block = forgeAfter(replica(3).agreement().applied(), Optional.empty());
     Configuration fork = START.successor(START.members().reversed());
-    CommitProof proof = forgeAfter(ChainHead.genesis(START, ShardId.DIRECTORY), Optional.of(fork)).proof();
+    CommitProof proof =
+        forgeAfter(ChainHead.genesis(START, ShardId.DIRECTORY), Optional.of(fork)).proof();
     for (int sender : senders) {
-      deliver(sender, 3, new ReplicaMessage.Consensus(TestParts.S1, new AgreementMessage.ChainReply(List.of(block))));
+      deliver(
+          sender,
+          3,
+          new ReplicaMessage.Consensus(
+              TestParts.S1, new AgreementMessage.ChainReply(List.of(block))));
       deliver(sender, 3, new ConfigurationMessage.Offer(new ProvenConfiguration(fork, proof)));
     }
     federation.run(100);
@@ -109,8 +97,14 @@ class LongAbsenceTest extends MembershipSchedules {
   }
 
   private CommittedBlock forgeAfter(ChainHead head, Optional<Configuration> next) {
-    Block block = head.child(View.first(START), false, federation.now(), new BlockContents(Timestamp.ZERO, List.of(), next));
+    Block block =
+        head.child(
+            View.first(START),
+            false,
+            federation.now(),
+            new BlockContents(Timestamp.ZERO, List.of(), next));
     var signers = new Committee(TestFederation.domain(START), START, head.header().shard());
-    return new CommittedBlock(block, CommitProof.of(TestFederation.certify(signers, Phase.COMMIT, block.header())));
+    return new CommittedBlock(
+        block, CommitProof.of(TestFederation.certify(signers, Phase.COMMIT, block.header())));
   }
 }

@@ -45,7 +45,10 @@ class MissedChangesTest {
     var operator = new FederationOperator(4);
     SimulatedFederation federation = operator.federation();
     operator.approve(operator.configuration().members().stream().map(operator::moved).toList());
-    operator.assertServes(1); String trouble = ServerHealth.misplacement(federation.node(1).identity(), operator.configuration()).orElseThrow();
+    operator.assertServes(1);
+    String trouble =
+        ServerHealth.misplacement(federation.node(1).identity(), operator.configuration())
+            .orElseThrow();
     assertTrue(trouble.contains("configuration 1 has this server on host0"), trouble);
 
     for (int server : operator.members()) {

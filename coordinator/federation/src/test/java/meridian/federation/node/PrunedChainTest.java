@@ -1,37 +1,30 @@
 package meridian.federation.node;
 
-import meridian.federation.archive.ArchiveMessage;
-
-import meridian.federation.replica.ReplicaMessage;
-
-import meridian.node.Now;
-
-import meridian.model.Timestamp;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
-
-import java.util.Optional;
-
-import java.util.List;
-
-import meridian.federation.validate.TestParts;
-
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Tag;
-
-import org.junit.jupiter.api.Test;
-
+import java.util.List;
+import java.util.Optional;
+import meridian.federation.archive.ArchiveMessage;
 import meridian.federation.entry.Request;
+import meridian.federation.replica.ReplicaMessage;
+import meridian.federation.validate.TestParts;
+import meridian.model.Timestamp;
+import meridian.node.Now;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /// Rule T32: servers that need pruned blocks transfer the state.
 @Tag("slow")
 class PrunedChainTest extends MembershipSchedules {
-  @Test void aQuorumCanRelyOnAServerThatHasMissedPrunedBlocks() {
+  @Test
+  void aQuorumCanRelyOnAServerThatHasMissedPrunedBlocks() {
     federation = new SimulatedFederation(FIRST.withRules(2));
     federation.machine(3).crash();
     federation.put(1, "old", "a");
-    for (int server : List.of(1, 2)) { request(server, new Request.Retain(federation.now(), Timestamp.MAX, true)); }
+    for (int server : List.of(1, 2)) {
+      request(server, new Request.Retain(federation.now(), Timestamp.MAX, true));
+    }
     assertEquals(1, replica(1).archive().prunableBelow());
     federation.skip(1_000_000);
     federation.run(11_000);
@@ -40,7 +33,8 @@ class PrunedChainTest extends MembershipSchedules {
     List.of(1, 2, 4).forEach(server -> request(server, new Request.Prune(federation.now(), below)));
     assertEquals(below, replica(2).archive().firstHeight());
 
-    deliver(4, 1, new ReplicaMessage.Archival(TestParts.S1, new ArchiveMessage.Pruned(Long.MAX_VALUE)));
+    deliver(
+        4, 1, new ReplicaMessage.Archival(TestParts.S1, new ArchiveMessage.Pruned(Long.MAX_VALUE)));
     federation.run(10);
     assertTrue(replica(1).isAvailable());
 
@@ -53,7 +47,9 @@ class PrunedChainTest extends MembershipSchedules {
   }
 
   private void request(int server, Request request) {
-    assertEquals(Optional.empty(), replica(server).submit(request, new Now(0, 1_000 * federation.now().millis())));
+    assertEquals(
+        Optional.empty(),
+        replica(server).submit(request, new Now(0, 1_000 * federation.now().millis())));
     federation.run(200);
   }
 }

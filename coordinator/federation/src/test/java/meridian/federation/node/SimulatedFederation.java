@@ -66,7 +66,7 @@ public final class SimulatedFederation {
   private final Map<NodeId, Configuration> seeds = new TreeMap<>();
   private final Map<NodeId, FederatedNode> nodes = new TreeMap<>();
   private final Map<NodeId, Timestamp> checks = new TreeMap<>();
-private final Optional<SimulatedPeerPorts> ports;
+  private final Optional<SimulatedPeerPorts> ports;
   private long lastId;
   private long skippedMicros;
 
@@ -147,7 +147,10 @@ private final Optional<SimulatedPeerPorts> ports;
   private Node start(Machine.Boot boot, ServerIdentity identity, Configuration seed) {
     var node =
         new FederatedNode(
-            identity, seed, checks.getOrDefault(boot.id(), Timestamp.ZERO), (RecordStore) boot.log(),
+            identity,
+            seed,
+            checks.getOrDefault(boot.id(), Timestamp.ZERO),
+            (RecordStore) boot.log(),
             boot.state(),
             CoordinatorLimits.DEFAULT,
             new SplittableRandom(boot.life()));
@@ -196,11 +199,14 @@ private final Optional<SimulatedPeerPorts> ports;
   }
 
   /// Restarts a server with a cluster file that its operator has just checked.
-public void restartChecked(int server, Configuration seed) {
-setSeed(new NodeId(server), seed); checks.put(new NodeId(server), now()); machine(server).crash(); machine(server).boot();
-}
+  public void restartChecked(int server, Configuration seed) {
+    setSeed(new NodeId(server), seed);
+    checks.put(new NodeId(server), now());
+    machine(server).crash();
+    machine(server).boot();
+  }
 
-public void submit(int server, List<ConfigurationChange> submitted) {
+  public void submit(int server, List<ConfigurationChange> submitted) {
     changes.put(new NodeId(server), submitted);
   }
 

@@ -1,7 +1,5 @@
 package meridian.federation.validate;
 
-import meridian.federation.membership.Quotas;
-
 import static meridian.federation.validate.TestParts.CONFIGURATION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +9,7 @@ import java.util.Optional;
 import meridian.federation.entry.Request;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.ConfigurationProposals;
+import meridian.federation.membership.Quotas;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
 import meridian.model.AbortReason;
@@ -31,7 +30,8 @@ class AgreedSizeLimitTest {
           List.of(),
           CONFIGURATION.splits(),
           false,
-          Configuration.PART_BYTES_MIN, Quotas.NONE);
+          Configuration.PART_BYTES_MIN,
+          Quotas.NONE);
 
   @Test
   void aPartAboveTheAgreedSizeIsRefused() {

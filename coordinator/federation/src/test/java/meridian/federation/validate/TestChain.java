@@ -1,7 +1,5 @@
 package meridian.federation.validate;
 
-import meridian.federation.membership.SigningDomain;
-
 import static meridian.federation.validate.TestParts.CONFIGURATION;
 import static meridian.federation.validate.TestParts.START_MILLIS;
 import static meridian.federation.validate.TestParts.committee;
@@ -23,6 +21,7 @@ import meridian.federation.entry.MemberTxnIds;
 import meridian.federation.entry.ProvenReceipt;
 import meridian.federation.entry.Submission;
 import meridian.federation.membership.Configuration;
+import meridian.federation.membership.SigningDomain;
 import meridian.federation.membership.TestFederation;
 import meridian.federation.membership.View;
 import meridian.ledger.format.InvalidChain;
@@ -47,19 +46,26 @@ public final class TestChain {
   private final ShardId shard;
   private long sequence;
 
-  TestChain(ShardId shard) { this(CONFIGURATION, shard); }
+  TestChain(ShardId shard) {
+    this(CONFIGURATION, shard);
+  }
 
-/// @param rules replaces the first configuration, whose signing domain remains
-TestChain(Configuration rules, ShardId shard) { this.shard = shard; this.leader = validator(TestParts.DOMAIN, rules, shard); this.follower = validator(TestParts.DOMAIN, rules, shard);
+  /// @param rules replaces the first configuration, whose signing domain remains
+  TestChain(Configuration rules, ShardId shard) {
+    this.shard = shard;
+    this.leader = validator(TestParts.DOMAIN, rules, shard);
+    this.follower = validator(TestParts.DOMAIN, rules, shard);
   }
 
   public static Validator validator(ShardId shard) {
     return validator(CONFIGURATION, shard);
   }
 
-  public static Validator validator(Configuration first, ShardId shard) { return validator(TestFederation.domain(first), first, shard); }
+  public static Validator validator(Configuration first, ShardId shard) {
+    return validator(TestFederation.domain(first), first, shard);
+  }
 
-private static Validator validator(SigningDomain domain, Configuration first, ShardId shard) {
+  private static Validator validator(SigningDomain domain, Configuration first, ShardId shard) {
     var versions = new VersionStore(shard, new MemoryDisk(new WireRecordFormat()).openState());
     return new Validator(
         domain,

@@ -143,7 +143,8 @@ public final class FederatedServer implements AutoCloseable {
     var node =
         new FederatedNode(
             identity,
-            own.seed(), own.seedChecked(),
+            own.seed(),
+            own.seedChecked(),
             stores.records(),
             stores.state(),
             config.patience(),
@@ -292,7 +293,7 @@ public final class FederatedServer implements AutoCloseable {
       inUse.getLast().memberOf(identity.self()).ifPresent(this::dialOwnServers);
     }
     peerPort.setOtherAddresses(access.view().otherAddresses());
-// Submit a key change that a peer has presented in its handshake. No retry is needed here,
+    // Submit a key change that a peer has presented in its handshake. No retry is needed here,
     // since the peer presents the change again with each connection attempt.
     peerPort
         .takeRekey()

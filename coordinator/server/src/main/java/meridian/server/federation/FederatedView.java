@@ -1,9 +1,5 @@
 package meridian.server.federation;
 
-import meridian.federation.node.MemberQuota;
-
-import meridian.federation.membership.Server;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,9 +8,11 @@ import meridian.admin.FederationStatus;
 import meridian.federation.agreement.Agreement;
 import meridian.federation.block.Evidence;
 import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Server;
 import meridian.federation.node.ConfigurationLookup;
 import meridian.federation.node.FederatedNode;
 import meridian.federation.node.MemberLocks;
+import meridian.federation.node.MemberQuota;
 import meridian.federation.node.ServerHealth;
 import meridian.federation.replica.FederatedReplica;
 import meridian.model.NodeId;
@@ -27,11 +25,13 @@ import meridian.server.host.NodeView;
 public record FederatedView(
     long takenMicros,
     Configuration configuration,
-    List<Configuration> peerConfigurations, List<Server> otherAddresses,
+    List<Configuration> peerConfigurations,
+    List<Server> otherAddresses,
     Optional<ConfigurationLookup> lookup,
     List<FederationStatus.Shard> shards,
     List<Evidence> evidence,
-    List<MemberLocks> locks, List<MemberQuota> quotas,
+    List<MemberLocks> locks,
+    List<MemberQuota> quotas,
     Optional<String> trouble,
     long archiveBacklog,
     Map<NodeId, Long> wrongShares,
@@ -39,15 +39,17 @@ public record FederatedView(
     long rejectedMessages) {
 
   static FederatedView of(FederatedNode node, Now now) {
-    
+
     return new FederatedView(
         now.monotonicMicros(),
         node.configuration(),
-        node.peerConfigurations(), node.otherAddresses(),
+        node.peerConfigurations(),
+        node.otherAddresses(),
         node.lookup(),
         node.replicas().stream().map(FederatedView::shard).toList(),
         node.evidence(),
-        MemberLocks.allOf(node), MemberQuota.allOf(node),
+        MemberLocks.allOf(node),
+        MemberQuota.allOf(node),
         ServerHealth.findProblem(node, now),
         node.replicas().stream().mapToLong(one -> one.archive().backlog()).sum(),
         node.replicas().stream()
@@ -58,7 +60,8 @@ public record FederatedView(
         node.rejectedMessages());
   }
 
-  private static FederationStatus.Shard shard(FederatedReplica replica) { Agreement agreement = replica.agreement();
+  private static FederationStatus.Shard shard(FederatedReplica replica) {
+    Agreement agreement = replica.agreement();
     long height = agreement.applied().height();
     return new FederationStatus.Shard(
         agreement.committee().shard().number(),
@@ -66,6 +69,8 @@ public record FederatedView(
         agreement.leader().toString(),
         height,
         Math.max(0, agreement.peerHeight() - height),
-        agreement.isVoting(), Optional.of(replica.archive().firstHeight()), Optional.of(replica.archive().prunableBelow()));
+        agreement.isVoting(),
+        Optional.of(replica.archive().firstHeight()),
+        Optional.of(replica.archive().prunableBelow()));
   }
 }

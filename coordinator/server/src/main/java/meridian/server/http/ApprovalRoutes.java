@@ -87,7 +87,11 @@ final class ApprovalRoutes {
                     ConfigurationProposals.refusal(committee.configuration(), approval.proposal())
                         .orElse("the approval lacks the signature of a voting member"));
               }
-              if (!replica.validatorState().quotas().allows(approval)) { throw new IllegalArgumentException("the member has used its quota in s0, and the reserve for approvals: wait until 00:00 UTC"); } refuseUsedKeys(approval.proposal(), committee.configuration(), node);
+              if (!replica.validatorState().quotas().allows(approval)) {
+                throw new IllegalArgumentException(
+                    "the member has used its quota in s0, and the reserve for approvals: wait until 00:00 UTC");
+              }
+              refuseUsedKeys(approval.proposal(), committee.configuration(), node);
               outage(committee.configuration(), approval.proposal())
                   .ifPresent(
                       why -> {

@@ -1,7 +1,5 @@
 package meridian.server.http;
 
-import meridian.federation.replica.FederatedReplica;
-
 import io.vertx.core.Future;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -10,6 +8,7 @@ import meridian.admin.Routes;
 import meridian.federation.archive.Segment;
 import meridian.federation.audit.ConfigurationHistory;
 import meridian.federation.node.FederatedNode;
+import meridian.federation.replica.FederatedReplica;
 import meridian.model.ErrorReason;
 import meridian.model.ShardId;
 import meridian.server.federation.FederatedServer;
@@ -28,9 +27,9 @@ record FederatedLedgerRoutes(FederatedServer server) {
                 ? Future.failedFuture(
                     new IllegalArgumentException("a federated server does not forward: omit node"))
                 : segment(new ShardId(request.shard()), request.from(), System.nanoTime()));
-    handlers.async(Routes.LEDGER_PRUNE, (_, request) -> new PruningRoute(server).consent(request)); handlers.refuseUnhandled(
-        "/ledger",
-"learners and the ledger commands require --cluster in a federation");
+    handlers.async(Routes.LEDGER_PRUNE, (_, request) -> new PruningRoute(server).consent(request));
+    handlers.refuseUnhandled(
+        "/ledger", "learners and the ledger commands require --cluster in a federation");
   }
 
   private static byte[] lineage(FederatedNode node) {
@@ -40,9 +39,16 @@ record FederatedLedgerRoutes(FederatedServer server) {
 
   /// Polls, once per tick of the node, for the segment that contains `height`.
   private Future<byte[]> segment(ShardId shard, long height, long startNanos) {
-if (height > 0 && server.access().view().shards().stream().anyMatch(one -> one.shard() == shard.number() && height < one.firstHeight().orElseThrow())) {
- return Future.failedFuture(new AdminException(ErrorReason.SNAPSHOT_TOO_OLD, "block %d of %s is pruned: use or extend a copy of a member's export".formatted(height, shard)));
-}
+    if (height > 0
+        && server.access().view().shards().stream()
+            .anyMatch(
+                one -> one.shard() == shard.number() && height < one.firstHeight().orElseThrow())) {
+      return Future.failedFuture(
+          new AdminException(
+              ErrorReason.SNAPSHOT_TOO_OLD,
+              "block %d of %s is pruned: use or extend a copy of a member's export"
+                  .formatted(height, shard)));
+    }
     if (System.nanoTime() - startNanos > TimeUnit.SECONDS.toNanos(WAIT_SECONDS)) {
       return Future.failedFuture(
           new AdminException(
@@ -64,7 +70,11 @@ if (height > 0 && server.access().view().shards().stream().anyMatch(one -> one.s
     if (height < 1) {
       throw new IllegalArgumentException("from must be at least 1");
     }
-    return replica(node, shard).archive().read(height); }
+    return replica(node, shard).archive().read(height);
+  }
 
-static FederatedReplica replica(FederatedNode node, ShardId shard) { return node.replica(shard).orElseThrow(() -> new IllegalArgumentException("this server has no shard " + shard)); }
+  static FederatedReplica replica(FederatedNode node, ShardId shard) {
+    return node.replica(shard)
+        .orElseThrow(() -> new IllegalArgumentException("this server has no shard " + shard));
+  }
 }

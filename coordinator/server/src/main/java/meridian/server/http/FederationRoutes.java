@@ -1,9 +1,5 @@
 package meridian.server.http;
 
-import meridian.federation.node.MemberQuota;
-
-import meridian.federation.node.ServerHealth;
-
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
@@ -24,6 +20,8 @@ import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
 import meridian.federation.membership.Server;
 import meridian.federation.node.MemberLocks;
+import meridian.federation.node.MemberQuota;
+import meridian.federation.node.ServerHealth;
 import meridian.model.ErrorReason;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -176,13 +174,20 @@ public final class FederationRoutes {
         trouble(),
         servers,
         view.shards(),
-        warnings(view), view.quotas().stream().map(one -> new FederationStatus.Quota(one.member(), one.shard().number(), one.usedBytes(), one.quotaBytes())).toList());
+        warnings(view),
+        view.quotas().stream()
+            .map(
+                one ->
+                    new FederationStatus.Quota(
+                        one.member(), one.shard().number(), one.usedBytes(), one.quotaBytes()))
+            .toList());
   }
 
   private List<String> warnings(FederatedView view) {
     List<String> warnings = new ArrayList<>();
     view.locks().forEach(locks -> locks.warning().ifPresent(warnings::add));
-    view.quotas().forEach(quota -> quota.warning().ifPresent(warnings::add)); if (!view.configuration().schedulesLocks()) {
+    view.quotas().forEach(quota -> quota.warning().ifPresent(warnings::add));
+    if (!view.configuration().schedulesLocks()) {
       warnings.add(
           "one member's locks can stop the others' transactions: once all servers are upgraded, approve a cluster file with `rules: 2`");
     }
@@ -195,7 +200,8 @@ public final class FederationRoutes {
             });
     HeapEstimate.refusal(view.configuration(), node)
         .ifPresent(why -> warnings.add("this server cannot restart: " + why));
-    ServerHealth.misplacement(node.identity(), view.configuration()).ifPresent(warnings::add); return warnings;
+    ServerHealth.misplacement(node.identity(), view.configuration()).ifPresent(warnings::add);
+    return warnings;
   }
 
   public List<FederationStatus.Evidence> evidence() {
@@ -229,9 +235,12 @@ public final class FederationRoutes {
                   scrape.add(MetricCatalog.FEDERATION_WRONG_SHARES, count, peer.toString()));
       view.shards().forEach(shard -> addShard(scrape, shard));
       for (MemberQuota quota : view.quotas()) {
-scrape.add(MetricCatalog.FEDERATION_ADDED, quota.usedBytes(), quota.member());
-quota.usedRatio().ifPresent(ratio -> scrape.add(MetricCatalog.FEDERATION_QUOTA, ratio, quota.member()));
-} for (MemberLocks locks : view.locks()) {
+        scrape.add(MetricCatalog.FEDERATION_ADDED, quota.usedBytes(), quota.member());
+        quota
+            .usedRatio()
+            .ifPresent(ratio -> scrape.add(MetricCatalog.FEDERATION_QUOTA, ratio, quota.member()));
+      }
+      for (MemberLocks locks : view.locks()) {
         scrape.add(
             MetricCatalog.FEDERATION_SLOW_LOCK,
             (double) locks.slowLockMillis() / 1_000,

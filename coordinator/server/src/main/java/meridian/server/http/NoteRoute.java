@@ -1,11 +1,8 @@
 package meridian.server.http;
 
-import java.util.Optional;
-
-import meridian.model.AbortReason;
-
 import io.vertx.core.Future;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import meridian.admin.AdminException;
 import meridian.federation.entry.Request;
@@ -13,6 +10,7 @@ import meridian.federation.node.FederatedNode;
 import meridian.federation.replica.FederatedReplica;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Hash;
+import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -40,12 +38,27 @@ final class NoteRoute {
     }
     Hash note = Decoder.decode(HexFormat.of().parseHex(sha256), Hash::read);
     long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
-return server.access().call((node, _, _) -> exceededQuota(node, note)).compose(refusal -> refusal.isPresent() ? Future.failedFuture(new AdminException(ErrorReason.RESOURCE_EXHAUSTED, refusal.get().detail())) : await(note, deadlineNanos));
-}
+    return server
+        .access()
+        .call((node, _, _) -> exceededQuota(node, note))
+        .compose(
+            refusal ->
+                refusal.isPresent()
+                    ? Future.failedFuture(
+                        new AdminException(ErrorReason.RESOURCE_EXHAUSTED, refusal.get().detail()))
+                    : await(note, deadlineNanos));
+  }
 
-private static Optional<AbortReason> exceededQuota(FederatedNode node, Hash note) {
-return node.replica(ShardId.DIRECTORY).filter(replica -> !replica.fastPath().notes().isAccepted(note)).flatMap(replica -> replica.validatorState().quotas().refusal(node.identity().self(), new Request.Note(note)));
-}
+  private static Optional<AbortReason> exceededQuota(FederatedNode node, Hash note) {
+    return node.replica(ShardId.DIRECTORY)
+        .filter(replica -> !replica.fastPath().notes().isAccepted(note))
+        .flatMap(
+            replica ->
+                replica
+                    .validatorState()
+                    .quotas()
+                    .refusal(node.identity().self(), new Request.Note(note)));
+  }
 
   /// Polls, once per tick of the node, until the note is accepted or the deadline passes.
   private Future<String> await(Hash note, long deadlineNanos) {

@@ -357,9 +357,19 @@ public final class MetricCatalog {
           Metric.Type.GAUGE,
           "member",
           "Shards that restrict the member for obstructing others");
-  public static final Metric FEDERATION_ADDED = add("meridian_federation_added_bytes", Metric.Type.GAUGE, "member", "The most that the member has added to one shard today");
-public static final Metric FEDERATION_QUOTA = add("meridian_federation_quota_used_ratio", Metric.Type.GAUGE, "member", "The most that the member has used of a shard's daily quota");
-public static final Metric FEDERATION_REJECTED =
+  public static final Metric FEDERATION_ADDED =
+      add(
+          "meridian_federation_added_bytes",
+          Metric.Type.GAUGE,
+          "member",
+          "The most that the member has added to one shard today");
+  public static final Metric FEDERATION_QUOTA =
+      add(
+          "meridian_federation_quota_used_ratio",
+          Metric.Type.GAUGE,
+          "member",
+          "The most that the member has used of a shard's daily quota");
+  public static final Metric FEDERATION_REJECTED =
       add(
           "meridian_federation_rejected_total",
           Metric.Type.COUNTER,

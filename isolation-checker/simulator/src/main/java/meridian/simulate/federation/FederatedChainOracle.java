@@ -132,7 +132,10 @@ final class FederatedChainOracle implements Observer {
         block.header());
     validator.validate(block);
     validator.apply(parent.append(block), entry -> listener.accept(block.header().shard(), entry));
-    cluster.count(FederatedCoveragePoint.BLOCKS); if (cluster.plan().faulty().stream().anyMatch(validator.applied().quotas()::isExhausted)) { cluster.count(FederatedCoveragePoint.BLOCKS_BESIDE_A_USED_QUOTA); }
+    cluster.count(FederatedCoveragePoint.BLOCKS);
+    if (cluster.plan().faulty().stream().anyMatch(validator.applied().quotas()::isExhausted)) {
+      cluster.count(FederatedCoveragePoint.BLOCKS_BESIDE_A_USED_QUOTA);
+    }
     if (block.header().opensView()) {
       cluster.count(FederatedCoveragePoint.VIEW_CHANGES);
     }

@@ -1,16 +1,12 @@
 package meridian.simulate.federation;
 
-import java.util.TreeMap;
-
-import meridian.federation.membership.Quotas;
-
-import java.util.SortedMap;
-
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -18,6 +14,7 @@ import java.util.stream.Stream;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
 import meridian.federation.membership.Procedure;
+import meridian.federation.membership.Quotas;
 import meridian.federation.membership.Server;
 import meridian.federation.membership.SignatureScheme;
 import meridian.federation.membership.SigningDomain;
@@ -86,7 +83,11 @@ record FederatedPlan(
         seed,
         isSwarm,
         configuration(members, chance.percent(80) ? List.of("m") : List.of("i", "r"))
-            .withRules(rules).withQuotas(rules > Configuration.RULES_FIRST && seed % 3 == 0 ? quotas(members, faulty) : Quotas.NONE),
+            .withRules(rules)
+            .withQuotas(
+                rules > Configuration.RULES_FIRST && seed % 3 == 0
+                    ? quotas(members, faulty)
+                    : Quotas.NONE),
         faulty,
         attacks,
         (from, to) ->
@@ -96,13 +97,16 @@ record FederatedPlan(
   }
 
   /// Returns quotas that only the Byzantine members can use up.
-private static Quotas quotas(List<Member> members, Set<NodeId> faulty) {
-SortedMap<String, Long> bytes = new TreeMap<>();
-members.forEach(member -> bytes.put(member.name(), faulty.contains(new NodeId(member.number())) ? 8L << 10 : 1L << 30));
-return new Quotas(bytes);
-}
+  private static Quotas quotas(List<Member> members, Set<NodeId> faulty) {
+    SortedMap<String, Long> bytes = new TreeMap<>();
+    members.forEach(
+        member ->
+            bytes.put(
+                member.name(), faulty.contains(new NodeId(member.number())) ? 8L << 10 : 1L << 30));
+    return new Quotas(bytes);
+  }
 
-/// Returns a plan with only honest members, in which member `i + 1` leads shard `i`. Shard 1 has
+  /// Returns a plan with only honest members, in which member `i + 1` leads shard `i`. Shard 1 has
   /// the keys that begin with `a`, and so on.
   static FederatedPlan withoutFaults(
       long seed, int size, boolean hasFastPath, SimNetwork.Delays delays) {

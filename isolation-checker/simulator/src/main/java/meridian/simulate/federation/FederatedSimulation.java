@@ -131,7 +131,10 @@ public final class FederatedSimulation {
         || plan.seed() % 4 == 1) { // Audit few swarm runs: an audit revalidates every block.
       new FederatedAudit(cluster).verify();
     }
-    if (plan.first().managesSpace() && plan.seed() % 5 == 3) { new FederatedPruning(cluster, this::await).run(); } EventCounters counters = world.tally();
+    if (plan.first().managesSpace() && plan.seed() % 5 == 3) {
+      new FederatedPruning(cluster, this::await).run();
+    }
+    EventCounters counters = world.tally();
     counters.count(FederatedCoveragePoint.SNAPSHOT_READS.label(), isolationOracle.snapshots());
     return new Summary(
         plan.seed(),

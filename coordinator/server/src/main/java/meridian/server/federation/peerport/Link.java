@@ -1,13 +1,11 @@
 package meridian.server.federation.peerport;
 
-import meridian.net.HostPort;
-
-import java.util.List;
-
 import io.vertx.core.net.NetClient;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 import meridian.federation.node.LinkRouter;
+import meridian.net.HostPort;
 import meridian.runtime.Meter;
 import meridian.runtime.PeerStatus;
 
@@ -52,9 +50,12 @@ final class Link {
     return main.rules();
   }
 
-  void setOtherAddresses(List<HostPort> others) { main.setOtherAddresses(others); express.setOtherAddresses(others); }
+  void setOtherAddresses(List<HostPort> others) {
+    main.setOtherAddresses(others);
+    express.setOtherAddresses(others);
+  }
 
-void tick() {
+  void tick() {
     main.tick();
     dialTicksLeft = Math.max(0, dialTicksLeft - 1);
     if (dialTicksLeft > 0 || express.hasConnection()) {

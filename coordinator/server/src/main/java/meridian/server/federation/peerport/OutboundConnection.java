@@ -1,7 +1,5 @@
 package meridian.server.federation.peerport;
 
-import meridian.net.HostPort;
-
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.ConnectOptions;
 import io.vertx.core.net.NetClient;
@@ -18,6 +16,7 @@ import meridian.federation.membership.CodecSupport;
 import meridian.federation.membership.Configuration;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
+import meridian.net.HostPort;
 import meridian.net.NetworkErrors;
 import meridian.runtime.Meter;
 import meridian.runtime.PeerStatus;
@@ -43,10 +42,10 @@ final class OutboundConnection {
   private Optional<Connection> connection = Optional.empty();
   private List<HostPort> otherAddresses = List.of();
 
-/// The address to dial: 0 for the peer's own, or a position in `otherAddresses` from 1.
-private int addressNumber;
+  /// The address to dial: 0 for the peer's own, or a position in `otherAddresses` from 1.
+  private int addressNumber;
 
-private boolean isDialling;
+  private boolean isDialling;
   private boolean hasGreeted;
   private boolean isClosed;
   private int failures;
@@ -90,9 +89,11 @@ private boolean isDialling;
     return rules;
   }
 
-  void setOtherAddresses(List<HostPort> others) { otherAddresses = others; }
+  void setOtherAddresses(List<HostPort> others) {
+    otherAddresses = others;
+  }
 
-void tick() {
+  void tick() {
     connection.ifPresent(Connection::closeIfSilent);
     if (--ticksLeft <= 0) {
       if (hasGreeted) {
@@ -108,7 +109,9 @@ void tick() {
     if (isDialling || connection.isPresent()) {
       return;
     }
-    isDialling = true; addressNumber %= 1 + otherAddresses.size(); HostPort address = addressNumber == 0 ? peer.address() : otherAddresses.get(addressNumber - 1);
+    isDialling = true;
+    addressNumber %= 1 + otherAddresses.size();
+    HostPort address = addressNumber == 0 ? peer.address() : otherAddresses.get(addressNumber - 1);
     var options =
         new ConnectOptions()
             .setHost(address.host())
@@ -193,11 +196,11 @@ void tick() {
     whenSettled.accept(System.nanoTime());
     failures = Math.min(failures + 1, RETRY_TICKS_MAX);
     ticksLeft = failures;
-boolean wasFallback = addressNumber > 0;
-addressNumber++;
-if (wasFallback && !status.connected()) {
- return; // The status keeps the failure at the peer's own address.
-}
+    boolean wasFallback = addressNumber > 0;
+    addressNumber++;
+    if (wasFallback && !status.connected()) {
+      return; // The status keeps the failure at the peer's own address.
+    }
     if (lane == PeerConnectionKind.MAIN && !isClosed && !why.equals(status.trouble())) {
       LOG.log(
           System.Logger.Level.INFO,

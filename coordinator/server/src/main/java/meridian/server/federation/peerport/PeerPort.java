@@ -1,7 +1,5 @@
 package meridian.server.federation.peerport;
 
-import meridian.federation.membership.Server;
-
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;
@@ -17,6 +15,7 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import meridian.federation.entry.Rekey;
 import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Server;
 import meridian.federation.node.EnvelopeCodec;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -110,12 +109,19 @@ public final class PeerPort implements Outbox {
     updateTls();
   }
 
-  /// Sets the addresses that are tried in turn while a peer is not at its own. Open connections stay.
-public void setOtherAddresses(List<Server> others) {
- outbound.forEach((peer, link) -> link.setOtherAddresses(others.stream().filter(other -> other.id().equals(peer)).map(other -> new HostPort(other.host(), other.peerPort())).toList()));
-}
+  /// Sets the addresses that are tried in turn while a peer is not at its own. Open connections
+  /// stay.
+  public void setOtherAddresses(List<Server> others) {
+    outbound.forEach(
+        (peer, link) ->
+            link.setOtherAddresses(
+                others.stream()
+                    .filter(other -> other.id().equals(peer))
+                    .map(other -> new HostPort(other.host(), other.peerPort()))
+                    .toList()));
+  }
 
-/// Asks `sources` for the next configuration, replacing any lookups in progress. Without lookups,
+  /// Asks `sources` for the next configuration, replacing any lookups in progress. Without lookups,
   /// a server that has missed its peers' key changes could never catch up (rule D10).
   ///
   /// @param replies receives at most one unauthenticated envelope from each source

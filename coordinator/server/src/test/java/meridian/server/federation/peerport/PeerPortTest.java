@@ -1,7 +1,5 @@
 package meridian.server.federation.peerport;
 
-import meridian.federation.membership.Server;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -29,6 +27,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Server;
 import meridian.federation.node.EnvelopeCodec;
 import meridian.federation.node.LinkRouter;
 import meridian.ledger.format.Ed25519Signer;
@@ -157,18 +156,30 @@ class PeerPortTest {
     connectBesideTooManyHandshakes(genuine);
   }
 
-  @Test void aPeerIsFoundAtAnotherAddress() throws Exception {
- listen(Optional.empty());
- int formerPort = vertx.createNetServer().connectHandler(socket -> socket.close()).listen(0, address.host()).await().actualPort();
- var key = signer(1).publicKey();
- PeerPort caller = start(new PeerAuthenticator(Hash.ZERO, CALLER, signer(2), Optional.empty(), Optional.empty()), 0,
-   List.of(new Peer(LISTENER, REGION, new HostPort(address.host(), formerPort), key, List.of())));
- var moved = new Server(LISTENER, key, REGION.name(), address.host(), 0, address.port());
- onLoop().onSuccess(_ -> caller.setOtherAddresses(List.of(moved)));
- await(caller, PeerStatus::connected);
-}
+  @Test
+  void aPeerIsFoundAtAnotherAddress() throws Exception {
+    listen(Optional.empty());
+    int formerPort =
+        vertx
+            .createNetServer()
+            .connectHandler(socket -> socket.close())
+            .listen(0, address.host())
+            .await()
+            .actualPort();
+    var key = signer(1).publicKey();
+    PeerPort caller =
+        start(
+            new PeerAuthenticator(Hash.ZERO, CALLER, signer(2), Optional.empty(), Optional.empty()),
+            0,
+            List.of(
+                new Peer(
+                    LISTENER, REGION, new HostPort(address.host(), formerPort), key, List.of())));
+    var moved = new Server(LISTENER, key, REGION.name(), address.host(), 0, address.port());
+    onLoop().onSuccess(_ -> caller.setOtherAddresses(List.of(moved)));
+    await(caller, PeerStatus::connected);
+  }
 
-@Test
+  @Test
   void aChallengeNamesTheListenersRules() throws Exception {
     listen(Optional.empty());
     PeerPort caller = call(Hash.ZERO, signer(2), Optional.empty());
