@@ -47,7 +47,7 @@ public final class AuditFiles {
   private static byte[] ordinary(byte[] file) {
     if (Stream.of(FileKind.values()).anyMatch(kind -> kind.matches(file))) {
       throw new IllegalArgumentException(
-          "this is a federation's ledger: export, verify, history, prove, check and learner require --cluster, and other commands are not supported");
+          "this is a federation's ledger: export, verify, history, prove, check, prune and learner require --cluster, and other commands are not supported");
     }
     return file;
   }

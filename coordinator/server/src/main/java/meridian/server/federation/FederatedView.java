@@ -60,6 +60,12 @@ public record FederatedView(
         node.rejectedMessages());
   }
 
+  public boolean hasPruned(int shard, long height) {
+    return height > 0
+        && shards.stream()
+            .anyMatch(one -> one.shard() == shard && height < one.firstHeight().orElseThrow());
+  }
+
   private static FederationStatus.Shard shard(FederatedReplica replica) {
     Agreement agreement = replica.agreement();
     long height = agreement.applied().height();

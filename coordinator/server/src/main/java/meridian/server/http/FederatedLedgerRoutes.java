@@ -39,10 +39,7 @@ record FederatedLedgerRoutes(FederatedServer server) {
 
   /// Polls, once per tick of the node, for the segment that contains `height`.
   private Future<byte[]> segment(ShardId shard, long height, long startNanos) {
-    if (height > 0
-        && server.access().view().shards().stream()
-            .anyMatch(
-                one -> one.shard() == shard.number() && height < one.firstHeight().orElseThrow())) {
+    if (server.access().view().hasPruned(shard.number(), height)) {
       return Future.failedFuture(
           new AdminException(
               ErrorReason.SNAPSHOT_TOO_OLD,

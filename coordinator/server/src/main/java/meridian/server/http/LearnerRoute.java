@@ -3,11 +3,13 @@ package meridian.server.http;
 import io.vertx.core.Future;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import meridian.admin.AdminException;
 import meridian.admin.FederationRequest;
 import meridian.federation.archive.ChainPage;
 import meridian.federation.node.ByzantineFault;
 import meridian.federation.node.FederatedNode;
 import meridian.federation.replica.FederatedReplica;
+import meridian.model.ErrorReason;
 import meridian.model.ShardId;
 import meridian.server.federation.FederatedServer;
 
@@ -22,6 +24,13 @@ record LearnerRoute(FederatedServer server) {
   Future<byte[]> blocks(FederationRequest.Blocks request) {
     if (request.from() < 1) {
       return Future.failedFuture(new IllegalArgumentException("from must be at least 1"));
+    }
+    if (server.access().view().hasPruned(request.shard(), request.from())) {
+      return Future.failedFuture(
+          new AdminException(
+              ErrorReason.SNAPSHOT_TOO_OLD,
+              "block %d of s%d is pruned: start from a copy of a current learner's directory"
+                  .formatted(request.from(), request.shard())));
     }
     return poll(request, System.nanoTime());
   }
