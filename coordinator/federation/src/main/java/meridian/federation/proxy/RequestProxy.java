@@ -46,7 +46,7 @@ public final class RequestProxy {
     long incarnation = random.nextLong(Long.MAX_VALUE / 2);
     this.quorum = new ReadHeightQuorum(incarnation);
     this.readVotes = new ReadOnlyTxnSubmitter(replica, member, incarnation);
-    this.results = new ResultSweeper(replica, member, incarnation + 1);
+    this.results = new ResultSweeper(replica, member, self, incarnation + 1);
     this.heights = new ReadHeightResponder(replica);
     this.reads = new ReadProxy(replica, quorum, readVotes);
   }

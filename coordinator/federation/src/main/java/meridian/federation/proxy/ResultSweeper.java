@@ -41,6 +41,7 @@ final class ResultSweeper {
 
   private final FederatedReplica replica;
   private final int member;
+  private final NodeId self;
   private final long incarnation;
 
   /// The ranges that the current pass has yet to scan.
@@ -53,7 +54,8 @@ final class ResultSweeper {
   private long sequence;
 
   /// @param incarnation a random number that keeps the ids of the transactions unique
-  ResultSweeper(FederatedReplica replica, int member, long incarnation) {
+  ResultSweeper(FederatedReplica replica, int member, NodeId self, long incarnation) {
+    this.self = self;
     this.replica = replica;
     this.member = member;
     this.incarnation = incarnation;
@@ -124,8 +126,7 @@ final class ResultSweeper {
         keys.stream().map(key -> new Observed(KeyRange.point(key), state.slot())).toList();
     List<Write> writes = keys.stream().<Write>map(Write.Delete::new).toList();
     TxnPart part =
-        TxnPart.of(
-            txn, state.shard(), time, time, NodeId.NONE, List.of(state.shard()), reads, writes);
+        TxnPart.of(txn, state.shard(), time, time, self, List.of(state.shard()), reads, writes);
     var _ = replica.submit(new Request.Vote(part), now);
     submitted = Optional.of(txn);
   }
