@@ -67,7 +67,7 @@ final class StateFlushThread {
         }
         try {
           long startNanos = System.nanoTime();
-          store.flush(flush);
+          store.flush(flush.aheadOf(queue.size()));
           meters.flushes().record((System.nanoTime() - startNanos) / 1_000);
           meters.add(Meter.FLUSHES, 1);
           listener.flushed(flush);

@@ -41,9 +41,22 @@ public record StateFlush(
   /// @param forgetsUnder a shard map. If present, the store deletes the outcomes that no
   ///   participant needs according to this map and the metadata (rule G3)
   /// @param listsAllKeys whether [StateReader#listedKeys] must include every row
+  /// @param waiting the number of other flushes that wait for this one
   public record Options(
-      boolean usesBlocks, boolean usesRuns, Optional<ShardMap> forgetsUnder, boolean listsAllKeys) {
-    static final Options DEFAULT = new Options(false, false, Optional.empty(), false);
+      boolean usesBlocks,
+      boolean usesRuns,
+      Optional<ShardMap> forgetsUnder,
+      boolean listsAllKeys,
+      int waiting) {
+    static final Options DEFAULT = new Options(false, false, Optional.empty(), false, 0);
+    private static final int SHARES_PER_WAITING = 4;
+    private static final int SHARES_MAX = 64;
+
+    /// Returns how much earlier garbage this flush may collect. If each shard spent its `full`
+    /// allowance on uncached pages, writes would wait for the sum of them all.
+    public int backlogAllowance(int full) {
+      return full / Math.min(1 + SHARES_PER_WAITING * waiting, SHARES_MAX);
+    }
   }
 
   public StateFlush {
@@ -76,19 +89,44 @@ public record StateFlush(
 
   /// The same flush in the layout of [Feature#STATE_BLOCKS].
   public StateFlush inBlocks(Optional<ShardMap> forgetsUnder) {
-    return copy(chain, new Options(true, options.usesRuns(), forgetsUnder, options.listsAllKeys()));
+    return copy(
+        chain,
+        new Options(
+            true, options.usesRuns(), forgetsUnder, options.listsAllKeys(), options.waiting()));
   }
 
   /// The same flush in the layout of [Feature#SORTED_RUNS].
   public StateFlush inRuns() {
     return copy(
         chain,
-        new Options(options.usesBlocks(), true, options.forgetsUnder(), options.listsAllKeys()));
+        new Options(
+            options.usesBlocks(),
+            true,
+            options.forgetsUnder(),
+            options.listsAllKeys(),
+            options.waiting()));
   }
 
   public StateFlush listingAllKeys() {
     return copy(
-        chain, new Options(options.usesBlocks(), options.usesRuns(), options.forgetsUnder(), true));
+        chain,
+        new Options(
+            options.usesBlocks(),
+            options.usesRuns(),
+            options.forgetsUnder(),
+            true,
+            options.waiting()));
+  }
+
+  public StateFlush aheadOf(int waiting) {
+    return copy(
+        chain,
+        new Options(
+            options.usesBlocks(),
+            options.usesRuns(),
+            options.forgetsUnder(),
+            options.listsAllKeys(),
+            waiting));
   }
 
   /// Returns a flush that erases the next part of a shard.

@@ -286,8 +286,9 @@ public final class CellStateStore implements StateStore {
       rows.forEach(row -> versions.garbage().add(row.key()));
     }
     versions.garbage().write();
-    versions.collectListed(Math.max(LISTED_MAX, LISTED_PER_CHANGED * changed));
-    sweep(versions);
+    versions.collectListed(
+        Math.max(flush.options().backlogAllowance(LISTED_MAX), LISTED_PER_CHANGED * changed));
+    sweep(versions, flush.options());
   }
 
   /// Writes sorted rows to the base or to a new run. Returns the number of keys that this has
@@ -320,7 +321,7 @@ public final class CellStateStore implements StateStore {
     if (flush.options().usesBlocks() && flush.repaired().isEmpty()) {
       // Pack old versions into history blocks. A repair skips this, since it
       // needs one cell per version.
-      new VersionPacker(versions).write(forBase);
+      new VersionPacker(versions).write(forBase, flush.options());
     } else {
       forBase.forEach(versions::write);
     }
@@ -341,7 +342,7 @@ public final class CellStateStore implements StateStore {
   }
 
   /// Continues the shard's garbage sweep from its stored position, wrapping around at the end.
-  private static void sweep(VersionWriter versions) {
+  private static void sweep(VersionWriter versions, StateFlush.Options options) {
     byte[] name = StateCellNames.sweep(versions.shard());
     Key start =
         versions
@@ -350,7 +351,10 @@ public final class CellStateStore implements StateStore {
             .flatMap(content -> CellChecksums.body(name, content))
             .map(Key::wrap)
             .orElse(Key.EMPTY);
-    Key next = versions.sweep(start, SWEPT_MIN, SWEPT_MAX).orElse(Key.EMPTY);
+    Key next =
+        versions
+            .sweep(start, options.backlogAllowance(SWEPT_MIN), options.backlogAllowance(SWEPT_MAX))
+            .orElse(Key.EMPTY);
     if (!next.equals(start)) {
       put(versions.cells(), name, next.unsafeBytes());
     }

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import meridian.model.ShardId;
+import meridian.storage.StateFlush;
 
 /// A shard's overwritten versions: an append-only byte stream, cut into blocks. A block's name has
 /// the position of its end and the horizon slot at which it expires. Blocks are dropped whole and
@@ -90,12 +91,14 @@ final class HistoryBlocks {
   }
 
   /// Stores what was appended, and drops the blocks that have expired.
-  void finish(long horizonSlot) {
+  void finish(long horizonSlot, StateFlush.Options options) {
     if (block.position() > 0) {
       writeBlock();
     }
     long droppedTo = liveFrom;
-    for (int left = DROPPED_MAX + 2 * added; left > 0 && seek(cells, shard, droppedTo); left--) {
+    for (int left = options.backlogAllowance(DROPPED_MAX) + 2 * added;
+        left > 0 && seek(cells, shard, droppedTo);
+        left--) {
       if (StateCellNames.expiryOfHistory(cells.name()) > horizonSlot) {
         break;
       }

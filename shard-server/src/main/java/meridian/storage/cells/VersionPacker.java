@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.model.Key;
 import meridian.storage.SnapshotRow;
+import meridian.storage.StateFlush;
 import meridian.storage.Version;
 
 /// Adds versions during one flush so that each key keeps one cell: overwritten versions move to
@@ -37,7 +38,7 @@ final class VersionPacker {
   }
 
   /// Adds rows with distinct keys in key order, and drops the blocks that the horizon has passed.
-  void write(List<SnapshotRow> rows) {
+  void write(List<SnapshotRow> rows, StateFlush.Options options) {
     int next = 0;
     while (next < rows.size()) {
       SnapshotRow row = rows.get(next);
@@ -57,7 +58,7 @@ final class VersionPacker {
         pack(row.key(), BACKLOG_CELLS_MAX + 2 * row.versions().size());
       }
     }
-    history.finish(versions.horizonSlot());
+    history.finish(versions.horizonSlot(), options);
   }
 
   /// Encodes the leading rows, from index `first` on, that are single values of new keys. They need

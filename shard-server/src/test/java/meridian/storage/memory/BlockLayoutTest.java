@@ -18,8 +18,11 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.storage.CorruptRecord;
 import meridian.storage.ShardMetadata;
@@ -59,6 +62,22 @@ class BlockLayoutTest {
     write(row(KEY, 51, 51), 0);
     assertEquals(1, cellsOfKey());
     assertEquals(List.of(row(KEY, 1, 51)), rows(store));
+  }
+
+  @Test
+  void aFlushThatOthersWaitForCollectsLessOfTheBacklog() {
+    var deletion = new Version(new Timestamp(1), 1, Optional.empty());
+    List<SnapshotRow> deleted =
+        IntStream.range(0, 10_000)
+            .mapToObj(i -> new SnapshotRow(Key.utf8("deleted/" + i), List.of(deletion)))
+            .toList();
+    store.flush(flush(deleted, List.of(), tables(1, 0, 0, 0)));
+    StateFlush collecting = flush(List.of(), List.of(), tables(2, 2, 0, 0));
+    store.flush(collecting.aheadOf(50));
+    int left = store.rows(SHARD, KeyRange.ALL, false, 10_000).size();
+    assertTrue(left > 5_000 && left < 10_000, left + " keys are left");
+    store.flush(collecting);
+    assertEquals(List.of(), rows(store));
   }
 
   @Test
