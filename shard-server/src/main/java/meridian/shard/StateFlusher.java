@@ -36,6 +36,9 @@ final class StateFlusher {
   /// its shards at once, and could otherwise fill the heap (rule M7).
   private static final long CATCH_UP_LOGS_PER_NODE = 4;
 
+  /// About as many scans as background work makes between two flushes.
+  private static final int NEGLIGIBLE_SCANS = 256;
+
   /// The kind of data that a flush writes.
   enum FlushKind {
     /// Applied changes that are buffered in memory.
@@ -166,9 +169,13 @@ final class StateFlusher {
     flushBegunMicros = now.monotonicMicros();
     flushingEntryBytes = freshEntryBytes;
     freshEntryBytes = 0;
+    long scans = versions().scansSinceFlush();
     StateFlush flush = chains.addTo(versions().flush(shardState().tables()));
-    begin(
-        FlushKind.STATE, owner.group().isInUse(Feature.SORTED_RUNS) ? flush.inRuns() : flush, out);
+    // Runs cost a short scan more than they save a write.
+    boolean usesRuns =
+        owner.group().isInUse(Feature.SORTED_RUNS)
+            && scans <= NEGLIGIBLE_SCANS + flush.rows().size();
+    begin(FlushKind.STATE, usesRuns ? flush.inRuns() : flush, out);
   }
 
   /// Returns the flush interval, which is longer for a shard without writes.

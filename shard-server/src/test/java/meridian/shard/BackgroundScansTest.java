@@ -23,6 +23,7 @@ import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.model.WatchSpec;
 import meridian.model.Write;
+import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.state.VersionStore;
 import meridian.storage.Version;
@@ -133,6 +134,21 @@ class BackgroundScansTest {
     assertEquals(5, shardsWithSwept("1") - before);
     fixture.run(4 * SHARDS * TICK_MICROS, A);
     assertEquals(SHARDS, shardsWithSwept("999"));
+  }
+
+  @Test
+  void aReplicaThatScansMoreThanItWritesAddsNoRuns() {
+    var flusher = fixture.machines.get(A).replica().flusher();
+    for (int scans : List.of(1_000, 100)) {
+      for (int i = 0; i < scans; i++) {
+        versions(1).scanStored(KeyRange.ALL, false, Timestamp.MAX, (_, _, _) -> false);
+      }
+      var out = new Effects();
+      flusher.flush(fixture.now(), out);
+      assertEquals(scans == 100, out.flushes().getFirst().options().usesRuns());
+      fixture.machines.get(A).flushes.addAll(out.flushes());
+      fixture.endFlush(A);
+    }
   }
 
   private long shardsWithSwept(String name) {

@@ -72,6 +72,8 @@ record Fingerprint(long high, long low) {
           "meridian.shard.IdleTracker",
           // The write buffer limit matters only with megabytes of writes.
           "meridian.shard.WriteBuffer",
+          // Selects only the layout of a flush.
+          "meridian.state.VersionStore.scansSinceFlush",
           // No exploration keeps a ledger.
           "meridian.ledger.Ledger",
           "meridian.ledger.ChainArchives",
