@@ -129,7 +129,11 @@ public record Segment(MerkleFrontier before, List<Block> blocks, CommitProof pro
     MerkleFrontier history = before;
     Hash parent = Hash.read(in);
     List<Block> blocks = new ArrayList<>();
+    long bytes = 0;
     for (int left = in.count(BLOCKS_MAX); left > 0; left--) {
+      // The bytes may be forged, and small entries take ten times their size once decoded.
+      CodecSupport.require(
+          bytes < BlockContents.BYTES_TARGET, "a segment continues after the block that fills it");
       Timestamp time = in.timestamp();
       boolean isIdle = in.flag();
       CodecSupport.require(!isIdle || !blocks.isEmpty(), "a segment's first block is incomplete");
@@ -143,6 +147,7 @@ public record Segment(MerkleFrontier before, List<Block> blocks, CommitProof pro
           Block.after(proof.header().shard(), history, parent, view, opensView, time, contents));
       parent = blocks.getLast().header().hash();
       history = history.append(parent);
+      bytes += blocks.getLast().sizeBytes();
     }
     return new Segment(before, blocks, proof);
   }

@@ -16,7 +16,6 @@ import meridian.federation.membership.Server;
 import meridian.federation.node.TrustPeriod.Standing;
 import meridian.federation.replica.ConfigurationLog;
 import meridian.federation.replica.FederatedReplica;
-import meridian.federation.replica.ReplicaMessage;
 import meridian.ledger.format.Hash;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -122,29 +121,44 @@ final class ConfigurationSync {
     standing = trust.standing(expires, now);
   }
 
+  /// Whether `one` has the keys of the other servers in `other`. It may lack this server's whole
+  /// organization, which a departing member adds to its cluster file.
   private boolean hasPeersOf(Configuration one, Configuration other) {
     return other
         .servers()
+        .filter(
+            peer ->
+                identity.member().server(peer.id()).isEmpty() || one.server(peer.id()).isPresent())
         .allMatch(peer -> peer.id().equals(identity.self()) || one.hasVoter(peer.id(), peer.key()));
   }
 
   /// Whether a replica may see a peer's message (rule D13).
   boolean admits(FederatedReplica replica, NodeId from, Message message, Now now) {
-    if (standing != Standing.CURRENT) {
-      return false;
-    }
+    return standing == Standing.CURRENT
+        && (!isQuarantined(replica, now)
+            || quarantine.admits(
+                replica, newestCommittee(replica), identity.self(), from, message));
+  }
+
+  private boolean isQuarantined(FederatedReplica replica, Now now) {
     var retirement = retirements.higherEntry(replica.knownConfiguration().number());
-    return retirement == null
-        || replica.needsState()
-        || message instanceof ReplicaMessage.StateReply
-        || trust.covers(retirement.getValue(), newest.extendsRecovery(), now)
-        || quarantine.admits(
-            replica,
-            new Committee(
-                replica.agreement().committee().domain(), newest, replica.state().shard()),
-            identity.self(),
-            from,
-            message);
+    return retirement != null
+        && !replica.needsState()
+        && !trust.covers(retirement.getValue(), newest.extendsRecovery(), now);
+  }
+
+  private Committee newestCommittee(FederatedReplica replica) {
+    return new Committee(replica.agreement().committee().domain(), newest, replica.state().shard());
+  }
+
+  /// Asks whether a quarantined replica's shard has halted, if only one change has retired keys
+  /// since. The keys of several changes could form a quorum.
+  private void inquire(FederatedReplica replica, Now now, Effects out) {
+    if (newest.extendsRecovery()
+        && isQuarantined(replica, now)
+        && retirements.tailMap(replica.knownConfiguration().number(), false).size() == 1) {
+      quarantine.inquire(newestCommittee(replica), retirements.lastKey(), now, out);
+    }
   }
 
   Optional<ConfigurationLookup> lookup() {
@@ -309,6 +323,7 @@ final class ConfigurationSync {
 
   private void update(FederatedReplica replica, Now now, Effects out) {
     replica.learn(newest);
+    inquire(replica, now, out);
     int applied = replica.agreement().committee().configuration().number();
     if (replica.needsState() && trustsLog()) {
       replica.transferState(newest);

@@ -153,14 +153,7 @@ public final class FederatedReplica {
 
   /// A later disk confirms nothing, since it cannot know what its predecessor has applied.
   private boolean isStillBefore(int configuration) {
-    return sources
-        .pendingHandover()
-        .map(StateTransferSources.Handover::after)
-        .filter(
-            after ->
-                after.number() == configuration
-                    && after.hasVoter(host.self(), host.signer().publicKey()))
-        .isPresent();
+    return sources.isBefore(configuration) && isVoterIn(configuration);
   }
 
   /// Sends the submitted requests, runs the timers, and lets a leader propose. Call it after each

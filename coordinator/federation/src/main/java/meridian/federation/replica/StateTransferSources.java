@@ -88,13 +88,19 @@ final class StateTransferSources {
   }
 
   /// Returns the last change of members, if this replica has applied no block after it.
-  Optional<Handover> pendingHandover() {
+  private Optional<Handover> pendingHandover() {
     readLog();
     return lastHandover.filter(
-        change ->
-            applied < change.after.number()
-                && change.after.extendsRecovery()
-                && memberNumbers(change.after).equals(memberNumbers(newest)));
+        change -> change.after.extendsRecovery() && isBefore(change.after.number()));
+  }
+
+  /// Whether this replica has applied no block from a configuration on, and the members have not
+  /// changed after it.
+  boolean isBefore(int configuration) {
+    readLog();
+    return applied < configuration
+        && lastHandover.filter(change -> change.after.number() > configuration).isEmpty()
+        && memberNumbers(lastLogged).equals(memberNumbers(newest));
   }
 
   void transferBegan(Now now) {

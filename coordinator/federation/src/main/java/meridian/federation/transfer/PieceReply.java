@@ -23,7 +23,7 @@ public record PieceReply(Query query, Hash hash, Optional<Value> body) {
     return confirms ? new PieceReply(query, query.piece(), Optional.empty()) : refusal(query);
   }
 
-  boolean isRefusal() {
+  public boolean isRefusal() {
     return hash.equals(Hash.ZERO);
   }
 

@@ -55,7 +55,8 @@ public final class StateServer {
   }
 
   public void onQuery(NodeId peer, Query query, boolean wantsBody) {
-    if (validator.admission().committee().contains(peer)) {
+    // The replica answers `StillBefore` itself, and it must not displace a query for a piece.
+    if (validator.admission().committee().contains(peer) && !(query instanceof Query.StillBefore)) {
       PendingQuery previous = waiting.put(peer, new PendingQuery(query, wantsBody));
       if (previous != null && !previous.query.equals(query)) {
         endScan(peer);

@@ -1,11 +1,16 @@
 package meridian.federation.archive;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.List;
+import java.util.stream.Stream;
 import meridian.federation.block.Block;
+import meridian.federation.block.BlockContents;
 import meridian.federation.block.ChainHead;
 import meridian.federation.block.CommittedBlock;
+import meridian.ledger.format.InvalidChain;
+import meridian.model.Value;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -75,5 +80,20 @@ class SoleHolderTest {
             TestArchives.GENESIS.history(),
             chain.stream().map(CommittedBlock::block).toList(),
             chain.getLast().proof()));
+  }
+
+  /// A body is decoded before it can be checked, and empty entries take ten times their size in
+  /// heap.
+  @Test
+  void decodingEndsAtTheSizeOfASegment() {
+    List<Value> entries = List.of(Value.wrap(new byte[BlockContents.BYTES_TARGET]));
+    Block full = TestArchives.child(TestArchives.GENESIS, 1, entries);
+    Block surplus = TestArchives.child(TestArchives.GENESIS.append(full), 2, List.of());
+    List<CommittedBlock> chain =
+        Stream.of(full, surplus)
+            .map(block -> new CommittedBlock(block, TestArchives.certify(block.header())))
+            .toList();
+    assertEquals(List.of(full), segmentOf(chain.subList(0, 1)).whole().orElseThrow().blocks());
+    assertThrows(InvalidChain.class, segmentOf(chain)::whole);
   }
 }

@@ -1,9 +1,11 @@
 package meridian.federation.node;
 
 import static meridian.federation.node.MembershipSchedules.isForS1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import meridian.federation.membership.Configuration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -55,5 +57,18 @@ class DepartingAbsenteeTest {
     operator.awaitHealth();
     operator.stop(5);
     operator.assertServes(1);
+  }
+
+  @Test
+  void aCheckedFileMayListAllServersOfTheDepartingMember() {
+    var operator = new FederationOperator(5, 2, false);
+    SimulatedFederation federation = operator.federation();
+    Configuration withOwnLines = federation.node(2).configuration();
+    operator.approve(operator.without(2));
+    federation.run(500);
+    assertEquals(1, federation.node(2).configuration().number());
+    federation.restartChecked(2, withOwnLines);
+    federation.run(100);
+    assertEquals(TrustPeriod.Standing.CURRENT, federation.node(2).standing());
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.federation.agreement.AgreementMessage;
 import meridian.federation.block.Block;
 import meridian.federation.block.BlockContents;
@@ -18,7 +19,11 @@ import meridian.federation.membership.Configuration;
 import meridian.federation.membership.TestFederation;
 import meridian.federation.membership.View;
 import meridian.federation.replica.ReplicaMessage;
+import meridian.federation.transfer.PieceReply;
+import meridian.federation.transfer.Query;
 import meridian.federation.validate.TestParts;
+import meridian.ledger.format.Hash;
+import meridian.model.Message;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,10 +48,7 @@ class LongAbsenceTest extends MembershipSchedules {
     federation.add(newcomer(5));
     Configuration current = changeMembers(1, 3, 4, 5);
     federation.put(1, "new", "a");
-    for (int i = 0; i < 2; i++) {
-      federation.skip(TrustPeriod.MILLIS * 2 / 3);
-      federation.run(500);
-    }
+    outlastTrust();
     federation.machine(3).boot();
     federation.run(500);
     assertForgeriesAreIgnored(List.of(2, 4), 0);
@@ -59,6 +61,8 @@ class LongAbsenceTest extends MembershipSchedules {
 
     federation.drop((to, message) -> to.number() == 3 && isForS1(message));
     federation.run(1_500);
+    var query = new Query.StillBefore(1, Hash.of());
+    deliver(4, 3, new ReplicaMessage.StateReply(TestParts.S1, PieceReply.answer(query, true)));
     assertForgeriesAreIgnored(List.of(4), 1);
 
     federation.drop((_, _) -> false);
@@ -106,5 +110,51 @@ class LongAbsenceTest extends MembershipSchedules {
     var signers = new Committee(TestFederation.domain(START), START, head.header().shard());
     return new CommittedBlock(
         block, CommitProof.of(TestFederation.certify(signers, Phase.COMMIT, block.header())));
+  }
+
+  @Test
+  void aShardThatHasHaltedBeforeAReplacementResumesBesideASilentMember() {
+    federation.drop((_, message) -> isForS1(message));
+    federation.add(newcomer(5));
+    changeMembers(1, 3, 4, 5);
+    federation.machine(4).crash();
+    outlastTrust();
+    assertEquals(TrustPeriod.Standing.EXPIRED, federation.node(2).standing());
+    federation.restartChecked(
+        2, START.successor(Stream.of(1, 2, 3, 4, 5).map(TestFederation::member).toList()));
+    federation.drop((_, _) -> false);
+    awaitState(5, 20);
+    federation.put(5, "new", "a");
+  }
+
+  @Test
+  void aShardResumesIfOnlyOneReplicaHasAppliedAKeyChange() {
+    federation.drop((to, message) -> to.number() > 2 && commitsSwitch((int) to.number(), message));
+    replaceDisk(2);
+    federation.run(4_000);
+    assertEquals(
+        List.of(1, 0, 0),
+        Stream.of(1, 3, 4).map(server -> replica(server).knownConfiguration().number()).toList());
+    outlastTrust();
+    federation.drop((_, _) -> false);
+    awaitState(2, 20);
+    federation.put(3, "new", "a");
+  }
+
+  private boolean commitsSwitch(int server, Message message) {
+    return isForS1(message)
+        && message instanceof ReplicaMessage.Consensus(_, AgreementMessage inner)
+        && (inner instanceof AgreementMessage.Commit
+            || inner instanceof AgreementMessage.ChainReply)
+        && replica(server).agreement().prepared().stream()
+            .anyMatch(block -> block.header().endsConfiguration());
+  }
+
+  /// Skips more than the period of trust, in steps between which the running servers see blocks.
+  private void outlastTrust() {
+    for (int i = 0; i < 2; i++) {
+      federation.skip(TrustPeriod.MILLIS * 2 / 3);
+      federation.run(1_000);
+    }
   }
 }
