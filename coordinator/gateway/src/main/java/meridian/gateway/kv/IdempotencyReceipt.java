@@ -1,5 +1,11 @@
 package meridian.gateway.kv;
 
+import meridian.program.RecordedCalls;
+
+import meridian.model.KeyRange;
+
+import java.util.function.Supplier;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -107,7 +113,7 @@ record IdempotencyReceipt(
   ///
   /// @param type the default instance of the response
   WriteCallResult execute(Database db, Message type, Function<Transaction, Message> work) {
-    return execute(db, type, work, _ -> type);
+    return lookUpInFederation(db, _ -> type).orElseGet(() -> execute(db, type, work, _ -> type));
   }
 
   /// @param rest reads the fields of an earlier response that are stored outside its receipt
@@ -130,13 +136,34 @@ record IdempotencyReceipt(
     } catch (UnknownOutcomeException unknown) {
       throw unknownOutcome();
     }
-    Stored stored = result.value();
+    return resultOf(result.value(), type, result::commitTimestamp);
+}
+
+/// Returns a federation's stored result for a request that is in doubt, and checks its epoch. A
+/// single strict read needs no commit, and so works when the member has no quota left.
+///
+/// @param rest turns the rows of [#valueRange] into the fields that are not in the receipt
+Optional<WriteCallResult> lookUpInFederation(Database db, Function<List<Entry>, Message> rest) {
+if (!isFederated || firstEpoch.isEmpty()) { return Optional.empty(); }
+List<Entry> rows = db.scan(new KeyRange(key, valueRange().end())).list();
+requireEpoch(db, firstEpoch.get());
+if (rows.isEmpty() || !rows.getFirst().key().equals(key)) { return Optional.empty(); }
+Message values = rest.apply(rows.subList(1, rows.size()));
+return Optional.of(resultOf(read(rows.getFirst(), values), values, Optional::empty));
+}
+
+/// The keys of the values that a federation's program has returned.
+KeyRange valueRange() {
+return KeyRange.prefix(RecordedCalls.valuePrefix(key));
+}
+
+private WriteCallResult resultOf(Stored stored, Message type, Supplier<Optional<Timestamp>> committed) {
     Message response = response(stored.result, type);
     boolean isShared =
         response.getField(MessageFields.field(response, "version")).equals(SHARED_COMMIT);
     return new WriteCallResult(
         response,
-        stored.earlier.or(result::commitTimestamp).map(at -> new Version(at, isShared)),
+        stored.earlier.or(committed).map(at -> new Version(at, isShared)),
         stored.earlier.isPresent());
   }
 

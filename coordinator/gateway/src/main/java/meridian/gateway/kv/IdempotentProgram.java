@@ -1,5 +1,11 @@
 package meridian.gateway.kv;
 
+import java.util.List;
+
+import meridian.model.ClusterEpoch;
+
+import java.util.Optional;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.meridian.v1.ProgramResponse;
@@ -36,7 +42,11 @@ record IdempotentProgram(
     if (!receipt.isFederated()) {
       return receipt.execute(db, TYPE, tx -> runIn(tx, source.get()));
     }
-    ProgramCall call;
+    return receipt.lookUpInFederation(db, this::responseOf).orElseGet(this::runFederated);
+}
+
+private WriteCallResult runFederated() {
+ProgramCall call;
     try {
       call = source.get();
       call.footprint().writes().forEach(Mutation::checkWritable);
@@ -61,8 +71,7 @@ record IdempotentProgram(
   }
 
   private WriteCallResult runOnServers(ProgramCall recorded) {
-    // A federation has no rebuilds, so this check need not follow the read of the receipt.
-    receipt.firstEpoch().ifPresent(first -> IdempotencyReceipt.requireEpoch(db, first));
+    
     try {
       Result<Returned> result = db.execute(recorded.program(), recorded.arguments());
       return new WriteCallResult(respond.apply(result.value()), result);
@@ -83,13 +92,15 @@ record IdempotentProgram(
   }
 
   private WriteCallResult transact(Function<Transaction, Message> work) {
-    return receipt.execute(db, TYPE, work, this::storedValues);
+    return receipt.execute(db, TYPE, work, tx -> responseOf(tx.scan(receipt.valueRange()).list()));
   }
 
-  private Message storedValues(Transaction tx) {
-    Key prefix = RecordedCalls.valuePrefix(receipt.key());
+  
+
+private Message responseOf(List<Entry> storedValues) {
+Key prefix = receipt.valueRange().start();
     SequencedMap<String, Value> values = new LinkedHashMap<>();
-    for (Entry row : tx.scan(KeyRange.prefix(prefix)).list()) {
+    for (Entry row : storedValues) {
 
       values.put(
           ByteString.copyFrom(row.key().unsafeBytes()).substring(prefix.size()).toStringUtf8(),
