@@ -1,7 +1,6 @@
 package meridian.runtime;
 
 import java.util.OptionalLong;
-
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import meridian.storage.LogStore;
@@ -20,11 +19,11 @@ final class StateFlushThread {
     void failed(Throwable why);
   }
 
-  /// How long queued flushes keep their full allowance for old garbage. Idle shards flush in the same
-/// tick, and would otherwise never get it.
-private static final long PATIENCE_NANOS = 500_000_000;
+  /// How long queued flushes keep their full allowance for old garbage. Idle shards flush in the
+  /// same tick, and would otherwise never get it.
+  private static final long PATIENCE_NANOS = 500_000_000;
 
-private final StateStore store;
+  private final StateStore store;
   private final Listener listener;
   private final Meters meters;
   private final long retryMillis;
@@ -66,7 +65,7 @@ private final StateStore store;
     try {
       boolean full = false;
       StateFlush flush = null;
-OptionalLong busySinceNanos = OptionalLong.empty();
+      OptionalLong busySinceNanos = OptionalLong.empty();
       while (!stopped) {
         if (flush == null) {
           flush = queue.poll(retryMillis, TimeUnit.MILLISECONDS);
@@ -75,8 +74,9 @@ OptionalLong busySinceNanos = OptionalLong.empty();
         try {
           long startNanos = System.nanoTime();
           long sinceNanos = busySinceNanos.orElse(startNanos);
-store.flush(startNanos - sinceNanos < PATIENCE_NANOS ? flush : flush.aheadOf(queue.size()));
-busySinceNanos = queue.isEmpty() ? OptionalLong.empty() : OptionalLong.of(sinceNanos);
+          store.flush(
+              startNanos - sinceNanos < PATIENCE_NANOS ? flush : flush.aheadOf(queue.size()));
+          busySinceNanos = queue.isEmpty() ? OptionalLong.empty() : OptionalLong.of(sinceNanos);
           meters.flushes().record((System.nanoTime() - startNanos) / 1_000);
           meters.add(Meter.FLUSHES, 1);
           listener.flushed(flush);

@@ -72,7 +72,8 @@ class FederatedApplicationsTest {
     Files.writeString(
         clusterFile(),
         Files.readString(clusterFile())
-            .replace("  rules: 2\n", "  rules: 2\n  quota: 512KiB\n").replaceAll("(\\{name: .*write: )\\[[^]]*]", "$1[own/, sql]"));
+            .replace("  rules: 2\n", "  rules: 2\n  quota: 512KiB\n")
+            .replaceAll("(\\{name: .*write: )\\[[^]]*]", "$1[own/, sql]"));
     try (var started = new DevFederation(folder, crashes::add)) {
       federation = started;
       assertEquals(Optional.empty(), federation.awaitReady());
@@ -83,7 +84,7 @@ class FederatedApplicationsTest {
         repeatWrites(first);
         assertEquals(List.of("-30", "30"), next(watch));
         assertEquals(List.of("-30", "60"), next(watch));
-repeatWithoutQuota(third);
+        repeatWithoutQuota(third);
       }
       followWithALearner();
     }
@@ -101,14 +102,18 @@ repeatWithoutQuota(third);
     JsonObject repeated = first.post("call", repeat);
     assertEquals(true, repeated.getBoolean("replayed"), repeated::toString);
     assertEquals(paid.getJsonObject("values"), repeated.getJsonObject("values"));
-assertEquals(repeated.getValue("version"), first.post("call", payment("org1", 30, "a")).getValue("version"));
+    assertEquals(
+        repeated.getValue("version"),
+        first.post("call", payment("org1", 30, "a")).getValue("version"));
     contains("different request", first.post("call", payment("org1", 31, "a")));
     contains("OUTCOME_UNKNOWN", third.post("call", repeat));
     contains("\"replayed\":false", third.post("call", payment("org3", 30, "a")));
     contains("PERMISSION_DENIED", third.post("call", payment("org1", 30, "b")));
 
     contains("overdrawn", first.post("call", payment("org1", 90, "c")));
-    contains("\"left\":\"0\"", first.post("call", payment("org1", -30, "d").put("firstEpoch", paid.getString("epoch"))));
+    contains(
+        "\"left\":\"0\"",
+        first.post("call", payment("org1", -30, "d").put("firstEpoch", paid.getString("epoch"))));
     contains("overdrawn", first.post("call", payment("org1", 90, "c")));
   }
 
@@ -127,13 +132,15 @@ assertEquals(repeated.getValue("version"), first.post("call", payment("org1", 30
   }
 
   private static void repeatWithoutQuota(Gateway third) throws Exception {
-JsonObject last = JsonObject.of("key", "own/large", "value", "x".repeat(512 * 1024), "requestId", "h");
-String epoch = third.post("put", last).getString("epoch");
-contains("\"replayed\":true", third.post("put", last.put("firstEpoch", epoch)));
-contains("\"left\":\"-30\"", third.post("call", payment("org3", 30, "a").put("firstEpoch", epoch)));
-}
+    JsonObject last =
+        JsonObject.of("key", "own/large", "value", "x".repeat(512 * 1024), "requestId", "h");
+    String epoch = third.post("put", last).getString("epoch");
+    contains("\"replayed\":true", third.post("put", last.put("firstEpoch", epoch)));
+    contains(
+        "\"left\":\"-30\"", third.post("call", payment("org3", 30, "a").put("firstEpoch", epoch)));
+  }
 
-private void followWithALearner() throws Exception {
+  private void followWithALearner() throws Exception {
     try (Connection sql = DriverManager.getConnection("jdbc:meridian://" + address(1));
         Statement statement = sql.createStatement()) {
       statement.execute("create table invoice (amount int primary key)");

@@ -161,7 +161,7 @@ public final class FederatedNode implements Node {
                 domain.federation()::first,
                 new OrganizationIdAuthorizer(
                     identity.member(),
-                    () -> memberNumber,
+                    this::epochOffset,
                     (client, request) ->
                         policy
                             .refusal(client, request)
@@ -346,6 +346,15 @@ public final class FederatedNode implements Node {
         .forEach(member -> numbers.add(member.number()));
     List<Integer> former = numbers.stream().filter(number -> number != memberNumber).toList();
     proxies.values().forEach(proxy -> proxy.setFormerNumbers(former));
+  }
+
+  /// Returns the member number, or one that no member has while this server is not admitted. A new
+  /// disk starts from the first configuration, where a readmitted member has its former number
+  /// (rule U7).
+  private int epochOffset() {
+    return configuration().hasVoter(identity.self(), identity.signer().publicKey())
+        ? memberNumber
+        : -identity.member().organization();
   }
 
   private void useMemberNumber(int member) {

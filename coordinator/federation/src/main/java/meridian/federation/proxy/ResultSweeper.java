@@ -39,6 +39,9 @@ final class ResultSweeper {
   private static final int KEYS_PER_STEP = 2_000;
   private static final int DELETED_BYTES_MAX = 64 * 1024;
 
+  /// A generous estimate of the quota that a deletion uses for each byte of its key.
+  private static final int CHARGED_PER_KEY_BYTE = 8;
+
   private final FederatedReplica replica;
   private final int member;
   private final NodeId self;
@@ -79,6 +82,7 @@ final class ResultSweeper {
       nextPass = time.plusMillis(PAUSE_MILLIS);
     }
     submitted = submitted.filter(txn -> time.isBefore(txn.begin().plusMillis(VOTE_WAIT_MILLIS)));
+    unscanned.removeIf(range -> deletedBytesMax(range) <= 0);
     if (submitted.isEmpty() && !unscanned.isEmpty()) {
       var scan = new Scan(unscanned.remove(), time.minusMillis(RequestResults.LIFETIME_MILLIS));
       try {
@@ -93,6 +97,16 @@ final class ResultSweeper {
     }
   }
 
+  /// Limits one transaction. A former member can leave any number of results, whose deletion would
+  /// otherwise use up every remaining member's quota, day after day.
+  private long deletedBytesMax(KeyRange range) {
+    return own.covers(range)
+        ? DELETED_BYTES_MAX
+        : Math.min(
+            DELETED_BYTES_MAX,
+            replica.validatorState().quotas().bytesLeftForChores(self) / CHARGED_PER_KEY_BYTE);
+  }
+
   private void beginPass(Configuration configuration) {
     configurationNumber = configuration.number();
     unscanned.clear();
@@ -102,14 +116,14 @@ final class ResultSweeper {
     }
     own = RequestResults.of(self.get().organization());
     KeyRange stored = RequestResults.ALL.intersect(configuration.range(replica.state().shard()));
-    List<KeyRange> ofOthers =
+    unscanned.add(stored.intersect(own));
+    List<KeyRange> ofMembers =
         configuration.members().stream()
-            .filter(other -> other.number() != member)
-            .map(other -> RequestResults.of(other.organization()))
+            .map(one -> RequestResults.of(one.organization()))
             .sorted(Comparator.comparing(KeyRange::start))
             .toList();
     Key start = Key.EMPTY;
-    for (KeyRange skipped : ofOthers) {
+    for (KeyRange skipped : ofMembers) {
       unscanned.add(stored.intersect(KeyRange.of(start, skipped.start())));
       start = skipped.end().orElseThrow();
     }
@@ -134,6 +148,7 @@ final class ResultSweeper {
   private final class Scan implements VersionStore.Visitor {
     private final KeyRange range;
     private final Timestamp oldestKept;
+    private final long bytesMax;
     private final ScanBudget budget = new ScanBudget(KEYS_PER_STEP);
     private final List<Key> obsolete = new ArrayList<>();
     private int obsoleteBytes;
@@ -143,6 +158,7 @@ final class ResultSweeper {
 
     Scan(KeyRange range, Timestamp oldestKept) {
       this.range = range;
+      this.bytesMax = deletedBytesMax(range);
       this.oldestKept = oldestKept;
     }
 
@@ -150,7 +166,7 @@ final class ResultSweeper {
     public boolean visit(Key key, Version version) {
       // A result and its values go in one transaction, or a repeat could get only some of them.
       if (!own.contains(key) || values.filter(key::startsWith).isEmpty()) {
-        if (budget.isSpent() || obsoleteBytes >= DELETED_BYTES_MAX) {
+        if (budget.isSpent() || obsoleteBytes >= bytesMax) {
           unscanned.addFirst(new KeyRange(key, range.end()));
           return false;
         }

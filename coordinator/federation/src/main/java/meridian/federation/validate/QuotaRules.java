@@ -80,6 +80,12 @@ public record QuotaRules(
     return bytesLeft(configuration.memberOf(server)) <= 0;
   }
 
+  /// Returns what a server's member has left of the first quarter of its quota.
+  public long bytesLeftForChores(NodeId server) {
+    Optional<Member> member = configuration.memberOf(server);
+    return bytesLeft(member) - member.flatMap(configuration.quotas()::of).orElse(0L) / 4 * 3;
+  }
+
   private long bytesLeft(Optional<Member> payer) {
     return payer
         .flatMap(

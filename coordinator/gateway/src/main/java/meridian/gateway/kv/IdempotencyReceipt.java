@@ -1,11 +1,5 @@
 package meridian.gateway.kv;
 
-import meridian.program.RecordedCalls;
-
-import meridian.model.KeyRange;
-
-import java.util.function.Supplier;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -20,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.GaveUpException;
 import meridian.client.PermanentException;
@@ -29,12 +24,14 @@ import meridian.client.Transaction;
 import meridian.client.UnknownOutcomeException;
 import meridian.model.ClusterEpoch;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.RequestResults;
 import meridian.model.Timestamp;
 import meridian.model.UserSpace;
 import meridian.model.Value;
 import meridian.program.Datum;
 import meridian.program.Program;
+import meridian.program.RecordedCalls;
 import meridian.program.Step;
 import meridian.program.Syntax;
 import meridian.txn.Entry;
@@ -137,27 +134,32 @@ record IdempotencyReceipt(
       throw unknownOutcome();
     }
     return resultOf(result.value(), type, result::commitTimestamp);
-}
+  }
 
-/// Returns a federation's stored result for a request that is in doubt, and checks its epoch. A
-/// single strict read needs no commit, and so works when the member has no quota left.
-///
-/// @param rest turns the rows of [#valueRange] into the fields that are not in the receipt
-Optional<WriteCallResult> lookUpInFederation(Database db, Function<List<Entry>, Message> rest) {
-if (!isFederated || firstEpoch.isEmpty()) { return Optional.empty(); }
-List<Entry> rows = db.scan(new KeyRange(key, valueRange().end())).list();
-requireEpoch(db, firstEpoch.get());
-if (rows.isEmpty() || !rows.getFirst().key().equals(key)) { return Optional.empty(); }
-Message values = rest.apply(rows.subList(1, rows.size()));
-return Optional.of(resultOf(read(rows.getFirst(), values), values, Optional::empty));
-}
+  /// Returns a federation's stored result for a request that is in doubt, and checks its epoch. A
+  /// single strict read needs no commit, and so works when the member has no quota left.
+  ///
+  /// @param rest turns the rows of [#valueRange] into the fields that are not in the receipt
+  Optional<WriteCallResult> lookUpInFederation(Database db, Function<List<Entry>, Message> rest) {
+    if (!isFederated || firstEpoch.isEmpty()) {
+      return Optional.empty();
+    }
+    List<Entry> rows = db.scan(new KeyRange(key, valueRange().end())).list();
+    requireEpoch(db, firstEpoch.get());
+    if (rows.isEmpty() || !rows.getFirst().key().equals(key)) {
+      return Optional.empty();
+    }
+    Message values = rest.apply(rows.subList(1, rows.size()));
+    return Optional.of(resultOf(read(rows.getFirst(), values), values, Optional::empty));
+  }
 
-/// The keys of the values that a federation's program has returned.
-KeyRange valueRange() {
-return KeyRange.prefix(RecordedCalls.valuePrefix(key));
-}
+  /// The keys of the values that a federation's program has returned.
+  KeyRange valueRange() {
+    return KeyRange.prefix(RecordedCalls.valuePrefix(key));
+  }
 
-private WriteCallResult resultOf(Stored stored, Message type, Supplier<Optional<Timestamp>> committed) {
+  private WriteCallResult resultOf(
+      Stored stored, Message type, Supplier<Optional<Timestamp>> committed) {
     Message response = response(stored.result, type);
     boolean isShared =
         response.getField(MessageFields.field(response, "version")).equals(SHARED_COMMIT);
@@ -169,7 +171,7 @@ private WriteCallResult resultOf(Stored stored, Message type, Supplier<Optional<
 
   /// Refuses a repeat if a recovery may have separated the receipt from its writes (rule N32). This
   /// must follow the read of the receipt: a later rebuild then invalidates that read (rule N14).
-  static void requireEpoch(Database db, ClusterEpoch first) {
+  private static void requireEpoch(Database db, ClusterEpoch first) {
     ClusterEpoch current = db.epoch();
     if (current.mayHaveLostCommitsOf(first)) {
       throw CallFailure.epochEnded(EpochToken.format(current));

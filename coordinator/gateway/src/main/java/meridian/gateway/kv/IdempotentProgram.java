@@ -1,15 +1,10 @@
 package meridian.gateway.kv;
 
-import java.util.List;
-
-import meridian.model.ClusterEpoch;
-
-import java.util.Optional;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.meridian.v1.ProgramResponse;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -22,7 +17,6 @@ import meridian.client.Transaction;
 import meridian.client.UnknownOutcomeException;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
-import meridian.model.KeyRange;
 import meridian.model.Value;
 import meridian.program.ProgramCall;
 import meridian.program.RecordedCalls;
@@ -43,10 +37,10 @@ record IdempotentProgram(
       return receipt.execute(db, TYPE, tx -> runIn(tx, source.get()));
     }
     return receipt.lookUpInFederation(db, this::responseOf).orElseGet(this::runFederated);
-}
+  }
 
-private WriteCallResult runFederated() {
-ProgramCall call;
+  private WriteCallResult runFederated() {
+    ProgramCall call;
     try {
       call = source.get();
       call.footprint().writes().forEach(Mutation::checkWritable);
@@ -71,7 +65,7 @@ ProgramCall call;
   }
 
   private WriteCallResult runOnServers(ProgramCall recorded) {
-    
+
     try {
       Result<Returned> result = db.execute(recorded.program(), recorded.arguments());
       return new WriteCallResult(respond.apply(result.value()), result);
@@ -95,10 +89,8 @@ ProgramCall call;
     return receipt.execute(db, TYPE, work, tx -> responseOf(tx.scan(receipt.valueRange()).list()));
   }
 
-  
-
-private Message responseOf(List<Entry> storedValues) {
-Key prefix = receipt.valueRange().start();
+  private Message responseOf(List<Entry> storedValues) {
+    Key prefix = receipt.valueRange().start();
     SequencedMap<String, Value> values = new LinkedHashMap<>();
     for (Entry row : storedValues) {
 
