@@ -47,9 +47,9 @@ public final class SqlWorkload implements Workload {
           "create table if not exists child(id serial primary key, n int, parent int references parent on delete cascade)",
           "create schema if not exists app",
           "drop table if exists app.job",
-          "drop type if exists app.state",
+          "drop type if exists app.state", "drop domain if exists app.label", "create domain app.label as text not null check (value like 'Job%')",
           "create type app.state as enum ('new', 'done')",
-          "create table app.job(id int primary key, state app.state default 'new', price numeric unique, tags text[] default '{}', name text)",
+          "create table app.job(id int primary key, state app.state default 'new', price numeric unique, tags text[] default '{}', name app.label, host inet default '0::1')", "create index by_host on app.job(host)",
           "create unique index one_open on app.job(lower(name)) where state < 'done'",
           "create unique index if not exists by_abs on register(abs(alias)) where v is not null",
           "create table if not exists tally(id int primary key, n int default 0)",
@@ -73,7 +73,7 @@ public final class SqlWorkload implements Workload {
           "update child set n = n + 1, parent = %d where parent = %d",
           "delete from child where parent = %d and n <= %d",
           "insert into app.job(id, name) values (%d, 'Job' || %d) on conflict (lower(name)) where state < 'done' do update set tags = array[excluded.name, null]",
-          "update app.job set state = 'done', price = %d / -4.0 where lower(name) = 'job%d' and state < 'done'",
+          "update app.job set state = 'done', host = ('0:0::' || id)::inet, price = %d / -4.0 where lower(name) = 'job%d' and state < 'done'",
           "delete from app.job where id = %d or price = %d / -4.0",
           "delete from child where id in (select id from child where parent <= %d order by n limit %d for update skip locked)");
 
