@@ -34,7 +34,8 @@ final class SqlAutocommitWorkload {
           "insert into child_$(parent, n) values (%d, %d)",
           "insert into job_$(id, name) values (%d, 'Job%d') on conflict do nothing",
           "update job_$ set state = 'done', price = %d / -4.0, tags = array[name] where lower(name) = 'job%d' and state = 'new'",
-          "delete from job_$ where id = %d or price = %d / -4.0", "update job_$ set host = '0:0::%d' where host is null or host = '::%d/128'",
+          "delete from job_$ where id = %d or price = %d / -4.0",
+          "update job_$ set host = '0:0::%d' where host is null or host = '::%d/128'",
           "update child_$ set n = n + 1, parent = %d where parent = %d");
 
   private static final List<String> DEFINITIONS =

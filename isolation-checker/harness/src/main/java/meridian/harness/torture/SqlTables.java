@@ -36,8 +36,8 @@ record SqlTables(String run) {
               + " parent int references parent_$ on delete cascade)",
           "drop type if exists state_$; create type state_$ as enum ('new', 'done')",
           "drop domain if exists label_$; create domain label_$ as text not null check (value like 'Job%')",
-"create table if not exists job_$(id int primary key, state state_$ default 'new', price numeric, tags text[], name label_$, host inet)",
-"create index if not exists by_host_$ on job_$(host)",
+          "create table if not exists job_$(id int primary key, state state_$ default 'new', price numeric, tags text[], name label_$, host inet)",
+          "create index if not exists by_host_$ on job_$(host)",
           "create index if not exists by_price_$ on job_$(price)",
           "create index if not exists by_tags_$ on job_$ using gin(tags)",
           "create unique index if not exists one_open_$ on job_$(lower(name)) where state = 'new'",
@@ -98,7 +98,8 @@ record SqlTables(String run) {
     NAMES.forEach(name -> check(store, name, findings));
     if (findings.count() == 0 && findings.unknowns().isEmpty()) {
       NAMES.reversed().forEach(name -> withRetries(store, "drop table if exists " + name + "_$"));
-      withRetries(store, "drop type if exists state_$"); withRetries(store, "drop domain if exists label_$");
+      withRetries(store, "drop type if exists state_$");
+      withRetries(store, "drop domain if exists label_$");
     }
     return findings;
   }

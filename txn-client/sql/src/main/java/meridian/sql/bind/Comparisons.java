@@ -184,7 +184,18 @@ final class Comparisons {
 
   Typed between(List<Typed> operands, boolean isSymmetric) {
     Typed value = operands.getFirst();
-    if (!isSymmetric && (value.isColumn() || value.literal().isPresent())) {
+    // A REAL has no common type with both bounds, and no dump can restore an address's sort key.
+    boolean needsPairs =
+        (value.kind().isNetwork() || (value.kind() == Kind.FLOAT4 && binder.followsPostgres()))
+            && !value.has(Sql.Trait.VOLATILE);
+    if (needsPairs && isSymmetric) {
+      return connect(
+          "OR",
+          List.of(
+              between(operands, false),
+              between(List.of(value, operands.get(2), operands.get(1)), false)));
+    }
+    if (!isSymmetric && (needsPairs || value.isColumn() || value.literal().isPresent())) {
       return connect(
           "AND",
           List.of(compare(">=", value, operands.get(1)), compare("<=", value, operands.get(2))));

@@ -60,10 +60,12 @@ final class JsonCalls {
         .mapToObj(
             i ->
                 Sql.of(
-                    "(#) : #",
-                    binder.casts.text(arguments.get(2 * i)),
-                    element(arguments.get(2 * i + 1))))
+                    "(#) : #", memberName(arguments.get(2 * i)), element(arguments.get(2 * i + 1))))
         .toList();
+  }
+
+  private Typed memberName(Typed key) {
+    return key.kind().isNetwork() ? binder.casts.output(key) : binder.casts.text(key);
   }
 
   /// Prepares a value for H2's JSON constructors, which convert only simple types correctly.

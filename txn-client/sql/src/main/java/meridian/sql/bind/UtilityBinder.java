@@ -37,6 +37,8 @@ final class UtilityBinder {
 
   private static final Pattern REQUIRES_VALUE = Pattern.compile("(?i)\\b(NOT NULL|PRIMARY KEY)\\b");
 
+  private static final Pattern ALLOWS_NULL = Pattern.compile("(?i)(?<!NOT |SET )\\bNULL\\b");
+
   private final Binder binder;
   private final Statement.Utility statement;
   private final Scope scope = Scope.outermost().repeated();
@@ -167,11 +169,17 @@ final class UtilityBinder {
       return Sql.of(
           " DEFAULT (#)", forExistingRows(Typed.of(Type.OTHER, "#", initial.get()), name));
     }
-    return !statement.createsSubject()
-            && !hasWords(REQUIRES_VALUE)
-            && domain.filter(binder.domains::refusesNull).isPresent()
-        ? Sql.of(" NOT NULL")
-        : Sql.empty();
+    if (statement.createsSubject() || domain.filter(binder.domains::refusesNull).isEmpty()) {
+      return Sql.empty();
+    }
+    // Only the column's NOT NULL keeps existing rows from getting a NULL.
+    if (hasWords(ALLOWS_NULL) || (declared.size() > 1 && hasWords(REQUIRES_VALUE))) {
+      throw SqlError.unsupported(
+          "this way of adding column %s, whose domain does not allow NULL,"
+              .formatted(column.column()),
+          "add it by itself, with NOT NULL or a default");
+    }
+    return hasWords(REQUIRES_VALUE) ? Sql.empty() : Sql.of(" NOT NULL");
   }
 
   private boolean hasWords(Pattern words) {

@@ -102,6 +102,7 @@ public record DefinitionChange(BoundDefinition bound, CatalogNames names, Profil
     var sequences = new SequenceEdits(this);
     Catalog catalog = relations.declare(sequences.dropOrphans(extracted));
     new TypeChanges(this).check(catalog);
+    RelationEdits.checkAddressKeys(catalog);
     for (SchemaAction action : bound.statement().actions()) {
       if (action instanceof SchemaAction.OnAuxiliary edit) {
         catalog = new AuxiliaryEdits(this, catalog).apply(edit);

@@ -1,6 +1,7 @@
 package meridian.sql.define;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import meridian.sql.bind.BoundDefinition;
@@ -11,6 +12,7 @@ import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.DistinctNames;
+import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.dialect.ConstraintNames;
@@ -57,6 +59,7 @@ record RelationEdits(DefinitionChange change) {
         ColumnDeclaration next = column.declared().typed(typeText(column, one), one.userType());
         if (existed && !column.declared().userType().equals(next.userType())) {
           checkEnumChange(table, column, one);
+          checkCopiedDefault(column, next);
         }
         if (existed && !column.declared().network().equals(next.network())) {
           refuseUse(table, column, "");
@@ -64,21 +67,70 @@ record RelationEdits(DefinitionChange change) {
         table = table.with(column.with(next));
       }
     }
-    table.columns().forEach(this::checkDomainDefault);
+    for (ColumnDefinition column : table.columns()) {
+      domain(column.declared()).ifPresent(domain -> checkFilling(column, domain));
+    }
     return table;
   }
 
-  /// A column gets its domain's default only when it is added, so without one it would be filled
-  /// with NULL.
-  private void checkDomainDefault(ColumnDefinition column) {
+  private Optional<Definition.Domain> domain(ColumnDeclaration column) {
+    return column.userType().flatMap(name -> change.before().find(Definition.Domain.class, name));
+  }
+
+  private Optional<IndexExpressions.Term> domainDefault(ColumnDeclaration column) {
+    return domain(column).flatMap(Definition.Domain::initial);
+  }
+
+  /// A copy of a domain's default looks like the column's own, so it would outlive the type.
+  private void checkCopiedDefault(ColumnDefinition column, ColumnDeclaration next) {
+    Optional<String> old = domainDefault(column.declared()).map(IndexExpressions.Term::sql);
+    if (old.isPresent()
+        && !old.equals(domainDefault(next).map(IndexExpressions.Term::sql))
+        && column.filling() instanceof ColumnDefinition.Filling.Default(String sql)
+        && !sql.equals("NULL")) {
+      throw SqlError.unsupported(
+          "changing column %s to a type without the default of its domain".formatted(column.name()),
+          "use SET DEFAULT NULL first, and set the new default afterwards");
+    }
+  }
+
+  private void checkFilling(ColumnDefinition column, Definition.Domain domain) {
+    if (column.filling() instanceof ColumnDefinition.Filling.Identity) {
+      throw new SqlError(
+          "22023",
+          "identity column %s must be smallint, integer or bigint, not a domain"
+              .formatted(column.name()));
+    }
+    // A column gets its domain's default only when it is added.
     if (column.filling() instanceof ColumnDefinition.Filling.Nothing
-        && column.declared().userType().flatMap(change.before()::userType).orElse(null)
-            instanceof Definition.Domain domain
         && domain.initial().isPresent()) {
       throw SqlError.unsupported(
           "leaving column %s to the default of domain %s".formatted(column.name(), domain.name()),
           "use SET DEFAULT " + domain.initial().get().source());
     }
+  }
+
+  /// Foreign keys compare stored texts, and one address has different texts as `inet` and `cidr`.
+  static void checkAddressKeys(Catalog catalog) {
+    for (TableDefinition table : catalog.all(TableDefinition.class)) {
+      for (var key : table.constraints(ConstraintDefinition.ForeignKey.class)) {
+        catalog
+            .table(key.parent())
+            .ifPresent(
+                parent -> {
+                  if (!networks(table, key.places()).equals(networks(parent, key.parentPlaces()))) {
+                    throw new SqlError(
+                        "42804",
+                        "a foreign key from %s to %s pairs a network address with another type: give both columns the same type"
+                            .formatted(table.name(), parent.name()));
+                  }
+                });
+      }
+    }
+  }
+
+  private static List<Optional<String>> networks(TableDefinition table, List<Integer> places) {
+    return places.stream().map(place -> table.columnAt(place).declared().network()).toList();
   }
 
   private String typeText(ColumnDefinition column, BoundDefinition.Declared declared) {

@@ -152,6 +152,7 @@ public class H2Environment implements Environment {
         compile("SELECT " + expression)
             .getExpressions()
             .getFirst()
+            .getNonAliasExpression()
             .getSQL(HasSQL.DEFAULT_SQL_FLAGS));
   }
 

@@ -151,8 +151,11 @@ public final class TableCheck {
       }
       try {
         table.checkDeclaredTypes(row);
-      } catch (DbException unknown) {
-        problems.add(new Problem(table.getName(), name + " has a label that its enum lacks"));
+      } catch (DbException invalid) {
+        problems.add(
+            new Problem(
+                table.getName(),
+                name + " has a value that its enum, domain or network type does not allow"));
         continue;
       }
       for (Column column : table.getColumns()) {

@@ -364,7 +364,11 @@ final class ExpressionPrinter {
           default -> !(subscript.operand() instanceof Expr.Array);
         };
     return fill(
-        mayBeJson && !isSource ? "(#)[ordinal(#)]" : "(#)[#]",
+        mayBeJson
+                && !isSource
+                && kept.filter(results -> results.isArray(subscript.operand())).isEmpty()
+            ? "(#)[ordinal(#)]"
+            : "(#)[#]",
         List.of(subscript.operand(), subscript.index()));
   }
 

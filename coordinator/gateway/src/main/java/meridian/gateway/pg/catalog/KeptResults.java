@@ -201,6 +201,10 @@ final class KeptResults {
     return text.isPresent() ? new Expr.Verbatim(value.at(), text.get()) : value;
   }
 
+  boolean isArray(Expr value) {
+    return stored(value) == Kind.ARRAY;
+  }
+
   private Kind stored(Expr value) {
 
     if (types.isEmpty()) {

@@ -82,3 +82,7 @@ create domain archive.year as integer default 2000 not null check (value between
 create table visit(ip inet primary key check (ip > '1.0.0.0'), net cidr default '10/8', year archive.year, check (ip << net));
 insert into visit(ip) values ('10.0.0.10'), ('10.0.0.9');
 create view last_visit as select case when count(*) > 0 then max(ip) end ip, max(year + 1)::archive.year as next from visit;
+create table public.router(hops int[], address inet);
+create table public.route(hops int);
+insert into public.router values ('{4,5}', '10.0.0.9');
+create view public.first_hop as select hops[1] as hop, address from public.router where network(address) between '9.0.0.0' and '10.0.0.10';

@@ -35,3 +35,4 @@ table visit order by ip;
 table last_visit;
 insert into visit(ip) values ('11.0.0.1');
 insert into visit(ip, year) values ('10.0.0.1', 1);
+select * from public.first_hop;
