@@ -65,7 +65,6 @@ record IdempotentProgram(
   }
 
   private WriteCallResult runOnServers(ProgramCall recorded) {
-
     try {
       Result<Returned> result = db.execute(recorded.program(), recorded.arguments());
       return new WriteCallResult(respond.apply(result.value()), result);
@@ -93,7 +92,6 @@ record IdempotentProgram(
     Key prefix = receipt.valueRange().start();
     SequencedMap<String, Value> values = new LinkedHashMap<>();
     for (Entry row : storedValues) {
-
       values.put(
           ByteString.copyFrom(row.key().unsafeBytes()).substring(prefix.size()).toStringUtf8(),
           row.value());
