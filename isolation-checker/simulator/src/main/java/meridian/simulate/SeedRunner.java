@@ -1,5 +1,6 @@
 package meridian.simulate;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -8,13 +9,15 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import meridian.simulate.federation.FederatedCoveragePoint;
 import meridian.simulate.report.Coverage;
 import meridian.simulate.report.LeaderlessCounts;
 import meridian.simulate.report.SimulationFailed;
 import meridian.simulate.report.Summary;
 
-/// Runs seeds in parallel, each on one thread, until one fails, all have run, or time runs out.
+/// Runs seeds in parallel, each on one thread, until all have run, time runs out, or a failure ends
+/// the campaign.
 final class SeedRunner {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
   private static final double MICROS_PER_SECOND = 1e6;
@@ -101,8 +104,9 @@ final class SeedRunner {
   private final Totals totals = new Totals();
 
   private long next;
-  private Optional<SimulationFailed> failure = Optional.empty();
-  private Optional<Throwable> unexpectedError = Optional.empty();
+  private boolean isStopped;
+  private final SortedMap<Long, SimulationFailed> failures = new TreeMap<>();
+  private Optional<IllegalStateException> unexpectedError = Optional.empty();
 
   SeedRunner(SimulateCommand.Seeds seeds, LongFunction<Summary> run, int threads) {
     this.seeds = seeds;
@@ -116,20 +120,23 @@ final class SeedRunner {
   }
 
   /// @param each called for each run that passes, in any order
-  /// @return the failure of the smallest seed that failed
-  Optional<SimulationFailed> run(BiConsumer<Summary, Totals> each) {
+  /// @param continuesAfter called for each run that fails
+  /// @return the failures, ordered by seed
+  List<SimulationFailed> run(
+      BiConsumer<Summary, Totals> each, Predicate<SimulationFailed> continuesAfter) {
     Thread[] workers = new Thread[threads];
     for (int i = 0; i < threads; i++) {
-      workers[i] = Thread.ofPlatform().name("simulate-" + i).start(() -> work(each));
+      workers[i] =
+          Thread.ofPlatform().name("simulate-" + i).start(() -> work(each, continuesAfter));
     }
     for (Thread worker : workers) {
       join(worker);
     }
     unexpectedError.ifPresent(
         thrown -> {
-          throw new IllegalStateException("a run ended in an accident", thrown);
+          throw thrown;
         });
-    return failure;
+    return List.copyOf(failures.values());
   }
 
   private static void join(Thread worker) {
@@ -140,7 +147,7 @@ final class SeedRunner {
     }
   }
 
-  private void work(BiConsumer<Summary, Totals> each) {
+  private void work(BiConsumer<Summary, Totals> each, Predicate<SimulationFailed> continuesAfter) {
     for (Optional<Long> seed = take(); seed.isPresent(); seed = take()) {
       try {
         Summary summary = run.apply(seed.get());
@@ -149,10 +156,16 @@ final class SeedRunner {
           each.accept(summary, totals);
         }
       } catch (SimulationFailed failed) {
-        fail(failed);
+        synchronized (this) {
+          failures.put(seed.get(), failed);
+          isStopped |= !continuesAfter.test(failed);
+        }
       } catch (RuntimeException | Error thrown) {
         synchronized (this) {
-          unexpectedError = Optional.of(thrown);
+          unexpectedError =
+              Optional.of(
+                  new IllegalStateException(
+                      "seed " + seed.get() + " ended with an unexpected error", thrown));
         }
       }
     }
@@ -164,15 +177,9 @@ final class SeedRunner {
             .limit()
             .filter(limit -> totals.nanos() > TimeUnit.NANOSECONDS.convert(limit))
             .isPresent();
-    if (late || failure.isPresent() || unexpectedError.isPresent() || next > seeds.last()) {
+    if (late || isStopped || unexpectedError.isPresent() || next > seeds.last()) {
       return Optional.empty();
     }
     return Optional.of(next++);
-  }
-
-  private synchronized void fail(SimulationFailed failed) {
-    if (failure.isEmpty() || failure.get().seed() > failed.seed()) {
-      failure = Optional.of(failed);
-    }
   }
 }

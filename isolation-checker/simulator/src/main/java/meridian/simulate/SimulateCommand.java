@@ -140,6 +140,9 @@ public final class SimulateCommand implements Callable<Integer> {
   @Option(names = "--threads", paramLabel = "N", description = "Seeds to run in parallel.")
   private int threads = Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors());
 
+  @Option(names = "--keep-going", description = "Run the remaining seeds after a failure.")
+  private boolean keepsGoing;
+
   @Option(names = "--trace", description = "Print every event (of one seed).")
   private boolean trace;
 
@@ -415,7 +418,7 @@ public final class SimulateCommand implements Callable<Integer> {
     boolean onTerminal = System.console() != null && System.console().isTerminal() && !json;
     var status = new StatusLine(out, onTerminal);
     AtomicLong nextProgress = new AtomicLong(TimeUnit.MILLISECONDS.toNanos(PROGRESS_MILLIS));
-    Optional<SimulationFailed> failure =
+    List<SimulationFailed> failures =
         runner.run(
             (summary, totals) -> {
               if (json) {
@@ -424,14 +427,31 @@ public final class SimulateCommand implements Callable<Integer> {
                 nextProgress.set(totals.nanos() + TimeUnit.MILLISECONDS.toNanos(PROGRESS_MILLIS));
                 status.show(totals.line());
               }
+            },
+            failed -> {
+              if (keepsGoing) {
+                status.clear();
+                printFailure(failed, out);
+                out.flush();
+              }
+              return keepsGoing;
             });
     status.clear();
     if (!json) {
       out.println(runner.totals().report());
     }
-    failure.ifPresent(failed -> printFailure(failed, out));
+    if (!keepsGoing) {
+      failures.stream().findFirst().ifPresent(failed -> printFailure(failed, out));
+    } else if (!failures.isEmpty()) {
+      out.println(
+          "FAILED: "
+              + failures.size()
+              + " of "
+              + (failures.size() + runner.totals().runs())
+              + " seeds");
+    }
     out.flush();
-    return failure.isPresent() ? ExitCode.FAILED : ExitCode.OK;
+    return failures.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
   }
 
   private static void printFailure(SimulationFailed failed, PrintWriter out) {
