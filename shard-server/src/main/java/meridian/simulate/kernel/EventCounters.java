@@ -1,12 +1,16 @@
 package meridian.simulate.kernel;
 
+import java.util.Map;
+
+import java.util.LinkedHashMap;
+
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Counts a simulation's events by name.
 public final class EventCounters {
-  private final SortedMap<String, Long> counts = new TreeMap<>();
+  private final Map<String, Long> counts = new LinkedHashMap<>();
 
   public void count(String what) {
     count(what, 1);
@@ -21,6 +25,6 @@ public final class EventCounters {
   }
 
   public SortedMap<String, Long> all() {
-    return Collections.unmodifiableSortedMap(counts);
+    return Collections.unmodifiableSortedMap(new TreeMap<>(counts));
   }
 }

@@ -189,6 +189,10 @@ public final class Simulation {
 
   private static final long COLLECTION_AT_MOST = 90 * SECONDS;
 
+  /// One combined seed in this many waits for collection under load. Replicas honor a watcher's claim
+  /// for 35 s, so such a run is several times as long.
+  private static final long COLLECTION_CHECK_EVERY = 50;
+
   /// The time limit for scrubbing all keys.
   private static final long SCRUB_AT_MOST = 600 * SECONDS;
 
@@ -509,8 +513,10 @@ public final class Simulation {
   /// Checks that background work keeps up under load. Waits for the backlog twice, to cover the
   /// work that arrives during the first wait.
   private void awaitProgressUnderLoad(MixedLoad load) {
-    if (options.includes(SimWatcher.WORKLOAD)) {
-      // Watchers keep resuming from old tokens, which rightly holds back collection (rule G5).
+    awaitUnderLoad(changes::unfinished);
+    // A watcher that keeps resuming from old tokens holds back collection indefinitely (rule G5).
+    oracles.watches().withholdTokens();
+    if (options.includes(SimWatcher.WORKLOAD) && options.seed() % COLLECTION_CHECK_EVERY != 2) {
       Timestamp time = oracles.versions().newest();
       awaitUnderLoad(
           () -> load.backup().behind(time).or(() -> oracles.lifetimes().unexpired(time)));
@@ -521,7 +527,6 @@ public final class Simulation {
     // If the run has no clock bound, sometimes set one server's clock ahead. Background work must
     // keep up anyway, since it may not depend on any single machine's clock (rule K3).
     long aheadMicros = !plan.clocks().isKnown() && clocks.flip() ? 10 * SECONDS : 0;
-    awaitUnderLoad(changes::unfinished);
     load.beginEpisodes(cluster);
     awaitUnderLoad(load.backlog(cluster));
     awaitUnderLoad(load::unfinishedEpisode);

@@ -29,6 +29,7 @@ public final class WatchOracle implements Observer {
   private final VersionOracle versions;
   private final List<Delivery> deliveries = new ArrayList<>();
   private Timestamp loggedHorizon = Timestamp.ZERO;
+ private boolean withholdsTokens;
 
   /// The latest horizon that each replica has stored.
   private final SortedMap<ShardId, SortedMap<NodeId, Timestamp>> storedHorizons = new TreeMap<>();
@@ -78,11 +79,14 @@ public final class WatchOracle implements Observer {
   /// Returns the resume token of a random event that any watcher has received, favouring recent
   /// ones.
   public Optional<WatchToken> someToken(SeededRandom chance) {
-    return deliveries.isEmpty()
+    return withholdsTokens || deliveries.isEmpty()
         ? Optional.empty()
         : Optional.of(
             deliveries.reversed().get((int) chance.skewed(deliveries.size() - 1L)).event().token());
   }
+
+  /// Makes all later watches start at the present.
+  public void withholdTokens() { withholdsTokens = true; }
 
   public Optional<String> violation() {
     return deliveries.stream()
