@@ -151,6 +151,22 @@ class BackgroundScansTest {
     }
   }
 
+  @Test
+  void replicasThatAreDueTogetherAreScrubbedOverSeveralTicks() {
+    fixture.micros += 2_000_000;
+    List<Long> due = new ArrayList<>();
+    var scans = new BackgroundScans();
+    var replicas = fixture.machines.get(A).node.replicas().stream().limit(SHARDS).toList();
+    replicas.forEach(replica -> scans.offer(replica, fixture.now()));
+
+    for (int tick = 0; tick < 3; tick++) {
+      scans.tick(fixture.now(), new Effects());
+      due.add(replicas.stream().filter(one -> one.repairer().isScrubDue(fixture.now())).count());
+    }
+
+    assertEquals(List.of(16L, 8L, 0L), due);
+  }
+
   private long shardsWithSwept(String name) {
     return IntStream.rangeClosed(1, SHARDS)
         .filter(
