@@ -98,6 +98,11 @@ public final class Simulation {
       return workload.equals(part) || workload.equals(COMBINED);
     }
 
+    /// Whether the run has a part of the mixed workload that only one combined seed in `period` has.
+    private boolean hasCostlyPart(long period) {
+      return !workload.equals(COMBINED) || seed % period == 2;
+    }
+
     /// A run with leader-based shards only.
     public Options(
         long seed,
@@ -189,9 +194,12 @@ public final class Simulation {
 
   private static final long COLLECTION_AT_MOST = 90 * SECONDS;
 
+  /// One combined seed in this many has leases, locks and request ids. The others have registers.
+  private static final long APPLICATIONS_EVERY = 10;
+
   /// One combined seed in this many waits for collection under load. Replicas honor a watcher's claim
   /// for 35 s, so such a run is several times as long.
-  private static final long COLLECTION_CHECK_EVERY = 50;
+  private static final long COLLECTION_CHECK_EVERY = 10 * APPLICATIONS_EVERY;
 
   /// The time limit for scrubbing all keys.
   private static final long SCRUB_AT_MOST = 600 * SECONDS;
@@ -230,7 +238,7 @@ public final class Simulation {
           default -> drawn;
         };
     this.mixed = options.includes(MixedLoad.NAME) ? Optional.of(new MixedLoad()) : Optional.empty();
-    this.workloads = mixed.isPresent() ? mixed.get().workloads() : drawWorkloads(chance);
+    this.workloads = mixed.map(load -> options.hasCostlyPart(APPLICATIONS_EVERY) ? load.workloads() : load.workloadsWithRegisters()).orElseGet(() -> drawWorkloads(chance));
     this.phases = new WorkloadPhases(workloads);
     this.cluster =
         new FixedCluster(options.seed(), plan, profile(options, chance), workloads, phases, trace);
@@ -516,7 +524,7 @@ public final class Simulation {
     awaitUnderLoad(changes::unfinished);
     // A watcher that keeps resuming from old tokens holds back collection indefinitely (rule G5).
     oracles.watches().withholdTokens();
-    if (options.includes(SimWatcher.WORKLOAD) && options.seed() % COLLECTION_CHECK_EVERY != 2) {
+    if (!options.hasCostlyPart(COLLECTION_CHECK_EVERY)) {
       Timestamp time = oracles.versions().newest();
       awaitUnderLoad(
           () -> load.backup().behind(time).or(() -> oracles.lifetimes().unexpired(time)));

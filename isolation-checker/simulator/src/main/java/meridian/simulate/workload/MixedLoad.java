@@ -36,7 +36,13 @@ public final class MixedLoad {
 
   /// Returns one workload per client.
   public List<Workload> workloads() {
-    return List.of(queue, new ExpiryWorkload(), new Application(true), new Application(false));
+    return List.of(queue, new ExpiryWorkload(), new Application(true), new Application(false)); }
+
+  /// Returns one workload per client, with registers in place of leases, locks and request ids. Their
+  /// transactions rarely conflict, so they can commit without a leader, and the checker sees their
+  /// reads.
+  public List<Workload> workloadsWithRegisters() {
+    return List.of(queue, new ExpiryWorkload(), new Backup(), RegisterWorkload.sparse());
   }
 
   public ContinuousBackup backup() {
@@ -137,12 +143,7 @@ public final class MixedLoad {
   }
 
   /// A workload that runs only background tasks, and no transaction scripts.
-  private final class Application implements Workload {
-    private final boolean runsBackup;
-
-    Application(boolean runsBackup) {
-      this.runsBackup = runsBackup;
-    }
+  private abstract static class Background implements Workload {
 
     @Override
     public String name() {
@@ -158,6 +159,21 @@ public final class MixedLoad {
     public Script next(SeededRandom chance) {
       throw new IllegalStateException("an application has no scripts");
     }
+  }
+
+  private final class Backup extends Background {
+    @Override
+    public List<ClientTask> tasks(Session session, SimulatedCluster cluster, SeededRandom chance) {
+      return List.of(new BlockingTask(session, task -> backup.follow(task, cluster, chance)));
+    }
+  }
+
+  private final class Application extends Background {
+    private final boolean runsBackup;
+
+    Application(boolean runsBackup) {
+      this.runsBackup = runsBackup;
+    }
 
     @Override
     public List<ClientTask> tasks(Session session, SimulatedCluster cluster, SeededRandom chance) {
@@ -169,7 +185,7 @@ public final class MixedLoad {
           new BlockingTask(
               session, task -> gatewayLocks.step(task, cluster.world().tally(), chance)));
       if (runsBackup) {
-        tasks.add(new BlockingTask(session, task -> backup.follow(task, cluster, chance)));
+        tasks.addAll(new Backup().tasks(session, cluster, chance));
       } else {
         tasks.add(programs.task(session, chance));
         tasks.add(lock.task(session, cluster));
