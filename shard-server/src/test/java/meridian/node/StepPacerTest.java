@@ -1,10 +1,9 @@
 package meridian.node;
 
-import org.junit.jupiter.params.ParameterizedTest;
-
-import org.junit.jupiter.params.provider.CsvSource;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StepPacerTest {
   @ParameterizedTest

@@ -1,10 +1,8 @@
 package meridian.simulate.kernel;
 
-import java.util.Map;
-
-import java.util.LinkedHashMap;
-
 import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

@@ -1,9 +1,8 @@
 package meridian.simulate.cluster;
 
-import java.util.Map;
-
 import io.vertx.core.json.JsonObject;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -33,7 +32,7 @@ public final class SimDataDirectory implements Gatekeeper.Store {
   private final SimStores stores;
   private final Set<Feature> features = EnumSet.noneOf(Feature.class);
   private final Map<Long, Signer> ledgerKeys = new TreeMap<>();
-private Optional<NodeIdentity> joined = Optional.empty();
+  private Optional<NodeIdentity> joined = Optional.empty();
   private boolean isOfEarlierRelease;
   private Optional<String> rosterFile = Optional.empty();
   private Optional<String> progressFile = Optional.empty();
@@ -114,7 +113,9 @@ private Optional<NodeIdentity> joined = Optional.empty();
 
   /// Returns the ledger signing key, which is unique to this disk.
   public Signer ledgerKey() {
-    return ledgerKeys.computeIfAbsent(identity().orElseThrow().disk(), disk -> new Ed25519Signer(new Hash(disk, 0, 0, 0).bytes()));
+    return ledgerKeys.computeIfAbsent(
+        identity().orElseThrow().disk(),
+        disk -> new Ed25519Signer(new Hash(disk, 0, 0, 0).bytes()));
   }
 
   /// The identity in the ROSTER file.

@@ -98,7 +98,8 @@ public final class Simulation {
       return workload.equals(part) || workload.equals(COMBINED);
     }
 
-    /// Whether the run has a part of the mixed workload that only one combined seed in `period` has.
+    /// Whether the run has a part of the mixed workload that only one combined seed in `period`
+    /// has.
     private boolean hasCostlyPart(long period) {
       return !workload.equals(COMBINED) || seed % period == 2;
     }
@@ -197,8 +198,8 @@ public final class Simulation {
   /// One combined seed in this many has leases, locks and request ids. The others have registers.
   private static final long APPLICATIONS_EVERY = 10;
 
-  /// One combined seed in this many waits for collection under load. Replicas honor a watcher's claim
-  /// for 35 s, so such a run is several times as long.
+  /// One combined seed in this many waits for collection under load. Replicas honor a watcher's
+  /// claim for 35 s, so such a run is several times as long.
   private static final long COLLECTION_CHECK_EVERY = 10 * APPLICATIONS_EVERY;
 
   /// The time limit for scrubbing all keys.
@@ -238,7 +239,14 @@ public final class Simulation {
           default -> drawn;
         };
     this.mixed = options.includes(MixedLoad.NAME) ? Optional.of(new MixedLoad()) : Optional.empty();
-    this.workloads = mixed.map(load -> options.hasCostlyPart(APPLICATIONS_EVERY) ? load.workloads() : load.workloadsWithRegisters()).orElseGet(() -> drawWorkloads(chance));
+    this.workloads =
+        mixed
+            .map(
+                load ->
+                    options.hasCostlyPart(APPLICATIONS_EVERY)
+                        ? load.workloads()
+                        : load.workloadsWithRegisters())
+            .orElseGet(() -> drawWorkloads(chance));
     this.phases = new WorkloadPhases(workloads);
     this.cluster =
         new FixedCluster(options.seed(), plan, profile(options, chance), workloads, phases, trace);

@@ -29,7 +29,7 @@ public final class WatchOracle implements Observer {
   private final VersionOracle versions;
   private final List<Delivery> deliveries = new ArrayList<>();
   private Timestamp loggedHorizon = Timestamp.ZERO;
- private boolean withholdsTokens;
+  private boolean withholdsTokens;
 
   /// The latest horizon that each replica has stored.
   private final SortedMap<ShardId, SortedMap<NodeId, Timestamp>> storedHorizons = new TreeMap<>();
@@ -86,7 +86,9 @@ public final class WatchOracle implements Observer {
   }
 
   /// Makes all later watches start at the present.
-  public void withholdTokens() { withholdsTokens = true; }
+  public void withholdTokens() {
+    withholdsTokens = true;
+  }
 
   public Optional<String> violation() {
     return deliveries.stream()

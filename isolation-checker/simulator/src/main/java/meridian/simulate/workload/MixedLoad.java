@@ -36,11 +36,12 @@ public final class MixedLoad {
 
   /// Returns one workload per client.
   public List<Workload> workloads() {
-    return List.of(queue, new ExpiryWorkload(), new Application(true), new Application(false)); }
+    return List.of(queue, new ExpiryWorkload(), new Application(true), new Application(false));
+  }
 
-  /// Returns one workload per client, with registers in place of leases, locks and request ids. Their
-  /// transactions rarely conflict, so they can commit without a leader, and the checker sees their
-  /// reads.
+  /// Returns one workload per client, with registers in place of leases, locks and request ids.
+  /// Their transactions rarely conflict, so they can commit without a leader, and the checker sees
+  /// their reads.
   public List<Workload> workloadsWithRegisters() {
     return List.of(queue, new ExpiryWorkload(), new Backup(), RegisterWorkload.sparse());
   }
