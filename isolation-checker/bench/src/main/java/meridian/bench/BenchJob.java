@@ -1,5 +1,7 @@
 package meridian.bench;
 
+import java.util.OptionalInt;
+
 import java.util.EnumSet;
 import java.util.Set;
 import meridian.bench.load.Plan;
@@ -44,4 +46,11 @@ public record BenchJob(Plan plan, AccessOptions access) {
             plan.rate()),
         access);
   }
+
+
+  /// The same job at a fixed rate.
+  public BenchJob atRate(int perSecond) {
+    return new BenchJob(new Plan(plan.workload(), plan.clients(), plan.warehouses(), plan.warmUpMillis(), plan.millis(), plan.seed(), OptionalInt.of(perSecond)), access);
+  }
+
 }

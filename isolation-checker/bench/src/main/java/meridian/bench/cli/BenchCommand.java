@@ -141,6 +141,12 @@ public final class BenchCommand extends SuiteCommand {
   private Optional<Integer> rate = Optional.empty();
 
   @Option(
+      names = "--then-rate-percent",
+      paramLabel = "N",
+      description = "With --consecutive, add rounds of the first workload at a fixed rate: N percent of its median throughput on the cluster that runs first")
+  private Optional<Integer> thenRatePercent = Optional.empty();
+
+  @Option(
       names = "--warehouses",
       paramLabel = "N",
       split = ",",
@@ -250,12 +256,12 @@ public final class BenchCommand extends SuiteCommand {
 
   @Option(
       names = "--warm-up",
-      paramLabel = "SECONDS",
+      paramLabel = "SECONDS", split = ",",
       converter = DurationConverter.Seconds.class,
       description =
           "Longest warm-up per cluster and workload; it ends when the JIT compilers are quiet"
-              + " (default: 60). With --connect, its exact length (default: 5)")
-  private Optional<Duration> warmUp = Optional.empty();
+              + " (default: 60). With --connect, its exact length (default: 5). A list has one value for each workload")
+  private List<Duration> warmUps = List.of();
 
   @Option(
       names = "--keys",
@@ -329,6 +335,9 @@ public final class BenchCommand extends SuiteCommand {
               + " otherwise 1); ratios are medians over the rounds")
   private Optional<Integer> rounds = Optional.empty();
 
+@Option(names = "--consecutive", description = "Run all rounds of a cluster before the next one starts, peers first, so that no suspension replaces warm leaders")
+private boolean consecutive;
+
   @Option(
       names = "--record",
       paramLabel = "FILE",
@@ -348,6 +357,7 @@ public final class BenchCommand extends SuiteCommand {
   private Optional<Path> latencyChart = Optional.empty();
 
   @Mixin private DataOption dataOption = new DataOption();
+@Mixin private ResultsOption resultsOption = new ResultsOption();
 
   @Option(
       names = "--no-wide-area",
@@ -399,11 +409,14 @@ public final class BenchCommand extends SuiteCommand {
     require(
         workloads.contains("tpcc") || !given.hasMatchedOption("--warehouses"),
         "--warehouses requires --workload tpcc");
-    BenchSettings settings = validated(this::settings);
+    require(warmUps.size() <= 1 || warmUps.size() == workloads.size(), "--warm-up takes one value, or one for each workload");
+require(thenRatePercent.isEmpty() || (rate.isEmpty() && clients.size() == 1 && chart.isEmpty() && latencyChart.isEmpty()),
+ "--then-rate-percent cannot be combined with --rate, a chart or several --clients");
+BenchSettings settings = validated(this::settings);
     try {
       Report report;
       try (Progress progress = Progress.onStandardError(spec.commandLine().getErr())) {
-        report = new WorkloadBench(settings, progress).run();
+        report = new WorkloadBench(settings, progress, resultsOption.open()).run();
       }
       report.print(format.value(), spec.commandLine().getOut());
       if (latencyChart.isPresent()) {
@@ -437,8 +450,7 @@ public final class BenchCommand extends SuiteCommand {
         rounds.orElse(
             !otherStores().isEmpty() || modes.size() > 1 || variants().size() > 1
                 ? ABBA_ROUNDS
-                : 1),
-        record,
+                : 1), consecutive, thenRatePercent, record,
         dataOption.directory(),
         !noWideArea && where.connect.isEmpty());
   }
@@ -497,11 +509,18 @@ public final class BenchCommand extends SuiteCommand {
     return whether.equals("on");
   }
 
+  private Duration warmUp(int workloadIndex) {
+    if (warmUps.isEmpty()) {
+      return where.connect.isPresent() ? FIXED_WARM_UP : WARM_UP_MAX;
+    }
+    return warmUps.get(warmUps.size() == 1 ? 0 : workloadIndex);
+  }
+
   private List<BenchJob> jobs() {
-    long warmUpMillis =
-        warmUp.orElse(where.connect.isPresent() ? FIXED_WARM_UP : WARM_UP_MAX).toMillis();
     List<BenchJob> jobs = new ArrayList<>();
-    for (Workload workload : workloads.stream().map(Workload::titled).toList()) {
+    for (int i = 0; i < workloads.size(); i++) {
+      Workload workload = Workload.titled(workloads.get(i));
+      long warmUpMillis = warmUp(i).toMillis();
       for (Warehouses some : workload == Workload.TPCC ? warehouses() : List.of(Plan.ONE)) {
         for (int count : clients) {
           Plan plan =

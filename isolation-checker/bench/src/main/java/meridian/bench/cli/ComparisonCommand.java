@@ -54,6 +54,7 @@ abstract class ComparisonCommand extends SuiteCommand {
   private int shards = 4;
 
   @Mixin private DataOption dataOption = new DataOption();
+@Mixin private ResultsOption resultsOption = new ResultsOption();
 
   /// Validates the suite's own options, before any server starts.
   abstract Measurements prepare(Path data) throws BenchmarkException;
@@ -66,7 +67,7 @@ abstract class ComparisonCommand extends SuiteCommand {
     ClusterSize size = validated(() -> new ClusterSize(PROCESSES, shards));
     Measurements measurements = prepare(data);
     try (Progress progress = Progress.inLines(spec.commandLine().getErr())) {
-      var results = new AlternatingComparison(warmUp, time, rounds, progress);
+      var results = new AlternatingComparison(warmUp, time, rounds, progress, resultsOption.open());
       progress.startPhase("starting a cluster");
       try (var servers =
           ServerProcesses.start(

@@ -19,7 +19,7 @@ public record Plan(
     long millis,
     long seed,
     OptionalInt rate) {
-  private static final int RATE_MAX = 1_000_000;
+  public static final int RATE_MAX = 1_000_000;
 
   /// The default: a single warehouse.
   public static final Warehouses ONE = new Warehouses(1);

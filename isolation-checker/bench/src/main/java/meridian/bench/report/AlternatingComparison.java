@@ -22,13 +22,15 @@ public final class AlternatingComparison {
   private final Duration period;
   private final int rounds;
   private final Progress progress;
+private final ResultLog log;
   private final Map<String, Double> figures = new LinkedHashMap<>();
 
-  public AlternatingComparison(Duration warmUp, Duration period, int rounds, Progress progress) {
+  public AlternatingComparison(Duration warmUp, Duration period, int rounds, Progress progress, ResultLog log) {
     this.warmUp = warmUp;
     this.period = period;
     this.rounds = rounds;
     this.progress = progress;
+this.log = log;
   }
 
   /// Measures the alternatives (`sides`). Records the median of each, and the median ratio of the
@@ -44,6 +46,7 @@ public final class AlternatingComparison {
       for (Side side : round % 2 == 1 ? sides : sides.reversed()) {
         double result = side.measurement.take(period);
         results.computeIfAbsent(side, _ -> new ArrayList<>()).add(result);
+log.append(Map.of(name + "." + side.name, result));
         progress.startPhase(
             "%s.%s, round %d/%d: %.2f".formatted(name, side.name, round, rounds, result));
       }
@@ -61,7 +64,8 @@ public final class AlternatingComparison {
   }
 
   /// Records a figure that is measured once.
-  public void put(String name, double value) {
+  public void put(String name, double value) throws IOException {
+log.append(Map.of(name, value));
     figures.put(name, value);
     progress.startPhase("%s: %.2f".formatted(name, value));
   }

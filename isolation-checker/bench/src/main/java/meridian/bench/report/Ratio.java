@@ -1,5 +1,7 @@
 package meridian.bench.report;
 
+import java.util.OptionalInt;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +37,7 @@ public record Ratio(
       String store,
       Workload workload,
       int clients,
-      int warehouses,
+      int warehouses, OptionalInt rate,
       Optional<ClusterVariant> variant,
       Optional<AccessOptions> access) {
     static Kind of(RunResult run) {
@@ -43,18 +45,18 @@ public record Ratio(
           run.store(),
           run.plan().workload(),
           run.plan().clients(),
-          run.plan().warehouses().count(),
+          run.plan().warehouses().count(), run.plan().rate(),
           run.variant(),
           run.access());
     }
 
     private Kind at(Optional<ClusterVariant> elsewhere) {
-      return new Kind(store, workload, clients, warehouses, elsewhere, access);
+      return new Kind(store, workload, clients, warehouses, rate, elsewhere, access);
     }
 
     private Kind in(Optional<AccessOptions.Mode> mode) {
       Optional<AccessOptions> same = access.map(how -> mode.map(how::in).orElse(how));
-      return new Kind(store, workload, clients, warehouses, variant, same);
+      return new Kind(store, workload, clients, warehouses, rate, variant, same);
     }
 
     Optional<AccessOptions.Mode> mode() {
@@ -65,7 +67,7 @@ public record Ratio(
     private boolean isLike(Kind peer) {
       return workload == peer.workload
           && clients == peer.clients
-          && warehouses == peer.warehouses
+          && warehouses == peer.warehouses && rate.equals(peer.rate)
           && (peer.variant.isEmpty() || peer.variant.equals(variant))
           && (peer.access.isEmpty() || peer.access.equals(access));
     }

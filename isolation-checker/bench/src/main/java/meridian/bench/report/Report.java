@@ -59,7 +59,7 @@ public record Report(String title, List<RunResult> runs, List<Ratio> ratios) {
       "latencies in ms, corrected for coordinated omission (raw: as measured): a latency above a client's"
           + " mean request interval also counts for the requests that it delayed";
   private static final String FROM_SCHEDULE =
-      "latencies in ms, from the intended start of each request";
+      "with a rate: latencies in ms, from the intended start of each request";
   private static final String LEGEND =
       "costs per committed transaction: messages, bytes and log records of all nodes, syncs of one node,"
           + " CPU microseconds of all servers and of the clients\n"
@@ -97,7 +97,7 @@ public record Report(String title, List<RunResult> runs, List<Ratio> ratios) {
         fields ->
             rows.add(names.stream().map(name -> cell(fields.getOrDefault(name, ""))).toList()));
     TableLayout.print(rows, out);
-    out.println(runs.getFirst().plan().rate().isPresent() ? FROM_SCHEDULE : CORRECTED);
+    runs.stream().map(run -> run.plan().rate().isPresent() ? FROM_SCHEDULE : CORRECTED).distinct().forEach(out::println);
     out.println(LEGEND);
     notes().forEach(note -> out.println("note: " + note));
     if (!ratios.isEmpty()) {
@@ -153,6 +153,7 @@ public record Report(String title, List<RunResult> runs, List<Ratio> ratios) {
       what.append(kind.warehouses() == 1 ? " warehouse" : " warehouses");
     }
     what.append(", ").append(kind.clients()).append(" clients");
+kind.rate().ifPresent(rate -> what.append(" at ").append(rate).append(" per second"));
     kind.variant()
         .filter(variant -> !variant.equals(ClusterVariant.DEFAULT))
         .ifPresent(variant -> what.append(where(variant)));
@@ -243,7 +244,7 @@ public record Report(String title, List<RunResult> runs, List<Ratio> ratios) {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("title", title);
     document.put("notes", notes());
-    document.put("runs", runs.stream().map(Report::fields).map(Report::withoutBlanks).toList());
+    document.put("runs", runs.stream().map(Report::knownFields).toList());
     document.put("ratios", ratios.stream().map(Report::fields).map(Report::withoutBlanks).toList());
     try {
       return new ObjectMapper()
@@ -254,7 +255,12 @@ public record Report(String title, List<RunResult> runs, List<Ratio> ratios) {
     }
   }
 
-  private static Map<String, Object> withoutBlanks(Map<String, Object> fields) {
+  /// Returns the output columns of a run that have a value.
+public static Map<String, Object> knownFields(RunResult run) {
+ return withoutBlanks(fields(run));
+}
+
+private static Map<String, Object> withoutBlanks(Map<String, Object> fields) {
     Map<String, Object> rest = new LinkedHashMap<>(fields);
     rest.values().removeIf(value -> value.equals(""));
     return rest;

@@ -19,6 +19,9 @@ import meridian.tls.TlsFiles;
 /// @param keys the number of keys to preload
 /// @param peers the stores to compare with
 /// @param rounds how many times each job runs; at least 1
+/// @param consecutive whether each cluster runs all its rounds before the next one starts
+/// @param thenRatePercent the fixed rate of further rounds of the first job, relative to the
+///   measured throughput
 /// @param record the file that records the clients' history
 /// @param data the directory for temporary cluster files
 /// @param wideArea whether wide-area round trips are counted
@@ -30,7 +33,7 @@ public record BenchSettings(
     long keys,
     int valueBytes,
     List<PeerStore> peers,
-    int rounds,
+    int rounds, boolean consecutive, Optional<Integer> thenRatePercent,
     Optional<Path> record,
     Path data,
     boolean wideArea) {
@@ -73,7 +76,13 @@ public record BenchSettings(
       throw new IllegalArgumentException(
           "--leaderless requires 3 or more server processes, and cannot be combined with --connect, --embedded or --peer");
     }
-    if (record.isPresent() && variants.size() > 1) {
+    if (thenRatePercent.filter(percent -> percent < 1 || percent > 100).isPresent()) {
+ throw new IllegalArgumentException("--then-rate-percent must be 1 to 100");
+}
+if (thenRatePercent.isPresent() && !consecutive) {
+ throw new IllegalArgumentException("--then-rate-percent requires --consecutive");
+}
+if (record.isPresent() && variants.size() > 1) {
       throw new IllegalArgumentException("--record requires a single cluster");
     }
     for (ClusterVariant variant : variants) {

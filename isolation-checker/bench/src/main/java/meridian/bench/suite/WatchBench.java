@@ -204,7 +204,7 @@ public record WatchBench(
   /// Measures a range deletion. Must run last, because servers then reclaim the space in the
   /// background.
   private void rangeDeletion(Database db, long keys)
-      throws BenchmarkException, InterruptedException {
+      throws BenchmarkException, IOException, InterruptedException {
     KeyRange range = KeyRange.prefix(Key.utf8("a/"));
     Key first = FillerRows.key(0, 0);
     db.deleteRange(range); // Loads the classes before the timed deletion.

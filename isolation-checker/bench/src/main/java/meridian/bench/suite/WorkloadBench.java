@@ -1,5 +1,11 @@
 package meridian.bench.suite;
 
+import java.util.Collections;
+
+import meridian.bench.report.ResultLog;
+
+import meridian.bench.load.Plan;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,6 +32,9 @@ import meridian.paxos.FastPathSettings;
 
 /// Measures the clusters in turns, one at a time, while the others are suspended. Each round
 /// reverses the order (A, B, B, A), so that a drift in the machine's speed affects all alike.
+///
+/// A suspension causes elections, and a new leader has not compiled a leader's code yet. Where that
+/// matters more than drift, each cluster runs its rounds consecutively instead.
 public final class WorkloadBench {
   private interface Starter {
     StoreUnderTest start() throws BenchmarkException, IOException, InterruptedException;
@@ -40,14 +49,16 @@ public final class WorkloadBench {
 
   private final BenchSettings settings;
   private final Progress progress;
+private final ResultLog log;
   private final List<RunResult> ours = new ArrayList<>();
   private final List<RunResult> theirs = new ArrayList<>();
   private final List<RunResult> federated = new ArrayList<>();
   private final Map<Kind, OptionalDouble> wideRoundTrips = new LinkedHashMap<>();
 
-  public WorkloadBench(BenchSettings settings, Progress progress) {
-    this.settings = settings;
-    this.progress = progress;
+  public WorkloadBench(BenchSettings settings, Progress progress, ResultLog log) {
+this.settings = settings;
+this.progress = progress;
+this.log = log;
   }
 
   /// Runs all requested measurements.
@@ -61,17 +72,28 @@ public final class WorkloadBench {
         }
       }
     }
-    List<Starter> starters = starters();
+    if (settings.consecutive()) {
+ runConsecutively(starters());
+} else {
+ runInTurns(starters());
+}
+    return new Report(
+        title(),
+        allRuns(),
+        Stream.of(Ratio.of(federated, ours), Ratio.of(ours, theirs), Ratio.among(ours))
+            .flatMap(List::stream)
+            .toList());
+  }
+
+  private void runInTurns(List<Starter> starters) throws BenchmarkException, IOException, InterruptedException {
     List<MeasurementRunner> started = new ArrayList<>();
     try {
       // A cluster starts just before its first turn, so that a cold start is really cold.
-      for (Starter starter : starters) {
+      for (int i = 0; i < starters.size(); i++) {
         for (MeasurementRunner idle : started) {
           idle.suspend();
         }
-        progress.startPhase(
-            "starting cluster %d of %d".formatted(started.size() + 1, starters.size()));
-        started.add(new MeasurementRunner(starter.start(), settings, progress));
+        started.add(start(starters, i));
         takeTurn(started.getLast(), started, 1);
       }
       for (int round = 2; round <= settings.rounds(); round++) {
@@ -82,12 +104,39 @@ public final class WorkloadBench {
     } finally {
       started.forEach(MeasurementRunner::close);
     }
-    return new Report(
-        title(),
-        Stream.of(ours, federated, theirs).flatMap(List::stream).toList(),
-        Stream.of(Ratio.of(federated, ours), Ratio.of(ours, theirs), Ratio.among(ours))
-            .flatMap(List::stream)
-            .toList());
+  }
+
+  /// Begins with the peers, since the first one determines the fixed rate for all clusters.
+  private void runConsecutively(List<Starter> starters) throws BenchmarkException, IOException, InterruptedException {
+    List<Starter> peersFirst = new ArrayList<>(starters);
+Collections.rotate(peersFirst, -settings.variants().size());
+List<BenchJob> paced = List.of();
+    for (int i = 0; i < starters.size(); i++) {
+      try (MeasurementRunner measurer = start(peersFirst, i)) {
+        for (int round = 1; round <= settings.rounds(); round++) {
+          measure(measurer, settings.jobs(), round);
+        }
+        if (i == 0) {
+          paced = settings.thenRatePercent().map(this::firstJobAtPercent).stream().toList();
+        }
+        for (int round = 1; round <= settings.rounds(); round++) {
+          measure(measurer, paced, round);
+        }
+      }
+    }
+  }
+
+  private BenchJob firstJobAtPercent(int percent) {
+    BenchJob job = settings.jobs().getFirst();
+    double perSecond = Ratio.median(allRuns().stream()
+        .filter(run -> run.plan().equals(job.plan()) && run.access().stream().allMatch(job.access()::equals))
+        .map(run -> run.tally().perSecond()).toList());
+    return job.atRate(Math.clamp(Math.round(perSecond * percent / 100), 1, Plan.RATE_MAX));
+  }
+
+  private MeasurementRunner start(List<Starter> starters, int index) throws BenchmarkException, IOException, InterruptedException {
+    progress.startPhase("starting cluster %d of %d".formatted(index + 1, starters.size()));
+    return new MeasurementRunner(starters.get(index).start(), settings, progress);
   }
 
   private void countRoundTrips(Kind kind)
@@ -159,9 +208,12 @@ public final class WorkloadBench {
         other.suspend();
       }
     }
-    StoreUnderTest contender = measurer.contender();
-    List<BenchJob> jobs =
-        settings.jobs().stream()
+    measure(measurer, settings.jobs(), round);
+}
+
+private void measure(MeasurementRunner measurer, List<BenchJob> wanted, int round) throws BenchmarkException, IOException, InterruptedException {
+StoreUnderTest contender = measurer.contender();
+    List<BenchJob> jobs = wanted.stream()
             .map(
                 job ->
                     new BenchJob(job.plan(), contender.access(job).orElse(AccessOptions.DEFAULT)))
@@ -174,16 +226,25 @@ public final class WorkloadBench {
                 .variant()
                 .map(variant -> wideRoundTrips.get(Kind.of(variant, job)))
                 .orElse(OptionalDouble.empty());
-        ours.add(measurer.measure(job, round, roundTrips));
+        keep(ours, measurer.measure(job, round, roundTrips));
       } else {
         List<RunResult> runs =
             contender.name().equals(PeerStore.Federation.NAME) ? federated : theirs;
-        runs.add(measurer.measure(job, round, OptionalDouble.empty()));
+        keep(runs, measurer.measure(job, round, OptionalDouble.empty()));
       }
     }
   }
 
-  private static <T> List<T> inOrder(List<T> items, int round) {
+  private List<RunResult> allRuns() {
+return Stream.of(ours, federated, theirs).flatMap(List::stream).toList();
+}
+
+private void keep(List<RunResult> runs, RunResult run) throws IOException {
+ runs.add(run);
+ log.append(Report.knownFields(run));
+}
+
+private static <T> List<T> inOrder(List<T> items, int round) {
     return round % 2 == 1 ? items : items.reversed();
   }
 
