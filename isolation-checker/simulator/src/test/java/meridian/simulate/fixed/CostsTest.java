@@ -43,7 +43,7 @@ import meridian.txn.TxnOptions;
 import org.junit.jupiter.api.Test;
 
 /// Measures each kind of read and each isolation level without faults or contention, and prints the
-/// table for `docs/benchmarks.md`. The client and its coordinator are in the first of three
+/// table for `simulated-costs.md`. The client and its coordinator are in the first of three
 /// regions, and each other region leads one shard.
 class CostsTest {
   private static final Value VALUE = Value.utf8("v");

@@ -297,7 +297,7 @@ class ProgramsTest {
   }
 
   /// 64 clients in two regions transfer amounts between ten keys. This produces the figures in
-  /// `docs/benchmarks.md`.
+  /// `simulated-costs.md`.
   @Test
   void whereAllWantTheSameKeysProgramsDoManyTimesAsMuch() {
     Pace interactive = new Pace(HOT_KEYS);
@@ -333,7 +333,7 @@ class ProgramsTest {
   }
 
   /// Four clients run interactive transactions while 60 others run the same transfers, either
-  /// interactively or as programs. This produces the figures in `docs/benchmarks.md`.
+  /// interactively or as programs. This produces the figures in `simulated-costs.md`.
   @Test
   @Tag("extended")
   void besideProgramsInteractiveTransactionsComeThrough() {
