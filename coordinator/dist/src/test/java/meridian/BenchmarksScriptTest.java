@@ -1,16 +1,16 @@
 package meridian;
 
-import java.util.List;
-import java.nio.file.Path;
-import java.nio.file.Files;
-
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs `.ci/benchmarks` with a stand-in for `meridian`.
@@ -21,26 +21,37 @@ class BenchmarksScriptTest {
 
   @BeforeEach
   void create(@TempDir Path folder) throws Exception {
-    checkout = ScratchCheckout.with(folder, ".ci/benchmarks isolation-checker/bench/page docs/benchmarks.md");
+    checkout =
+        ScratchCheckout.with(
+            folder, ".ci/benchmarks isolation-checker/bench/page docs/benchmarks.md");
   }
 
   @Test
   void everySectionHasMarkersAndValidCommands() throws Exception {
-    List<String> commands = checkout.run(0, ".ci/benchmarks --list").lines().filter(line -> line.startsWith(" ")).distinct().toList();
+    List<String> commands =
+        checkout
+            .run(0, ".ci/benchmarks --list")
+            .lines()
+            .filter(line -> line.startsWith(" "))
+            .distinct()
+            .toList();
     assertTrue(commands.size() > 10, commands::toString);
     commands.forEach(ScratchCheckout::parse);
   }
 
   @Test
   void aSectionResumesAndIsMeasuredAgainOnlyForNewCode() throws Exception {
-    checkout.standIn("meridian", """
+    checkout.standIn(
+        "meridian",
+        """
         call=$(wc -l <target/calls)
         [ "$call" != 2 ] && echo '[{"getsPerSecond": '"$call"'000}]'
         """);
     checkout.run(1, ".ci/benchmarks large-data");
     checkout.run(0, "git diff --exit-code");
     String partial = checkout.run(0, ".ci/benchmarks --render large-data");
-    assertTrue(partial.contains("did not finish") && partial.contains("1,000 (one round)"), partial);
+    assertTrue(
+        partial.contains("did not finish") && partial.contains("1,000 (one round)"), partial);
 
     checkout.run(0, ".ci/benchmarks large-data && .ci/benchmarks large-data");
     assertEquals(4, checkout.takeCalls().size());

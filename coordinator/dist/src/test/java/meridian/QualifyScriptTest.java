@@ -1,20 +1,20 @@
 package meridian;
 
-import java.util.List;
-import java.nio.file.Path;
-import java.nio.file.Files;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs `.ci/qualify` with stand-ins for its long commands.
 @Tag("slow")
 class QualifyScriptTest {
-  private static final String MERIDIAN = """
+  private static final String MERIDIAN =
+      """
       if [[ $* =~ --seeds.([0-9]+)..([0-9]+) ]]; then
         seq "${BASH_REMATCH[@]:1}" | grep -Evx "${OMIT:-0}" | sed 's/.*/{"seed":&,"passed":true}/'
       else
@@ -55,8 +55,11 @@ class QualifyScriptTest {
     assertEquals(1, checkout.takeCalls().size(), "soak and torture do not fit");
     checkout.run(1, "OMIT=7 CODE=1 .ci/qualify federation");
     assertTrue(checkout.run(0, ".ci/qualify federation").contains("(2000)"));
-    assertEquals(List.of("7..7", "1000..2000", "7..7"),
-        checkout.takeCalls().stream().map(call -> call.replaceAll(".*--seeds (\\S+).*", "$1")).toList());
+    assertEquals(
+        List.of("7..7", "1000..2000", "7..7"),
+        checkout.takeCalls().stream()
+            .map(call -> call.replaceAll(".*--seeds (\\S+).*", "$1"))
+            .toList());
   }
 
   @Test

@@ -1,8 +1,7 @@
 package meridian.bench;
 
-import java.util.OptionalInt;
-
 import java.util.EnumSet;
+import java.util.OptionalInt;
 import java.util.Set;
 import meridian.bench.load.Plan;
 import meridian.bench.load.Workload;
@@ -47,10 +46,17 @@ public record BenchJob(Plan plan, AccessOptions access) {
         access);
   }
 
-
   /// The same job at a fixed rate.
   public BenchJob atRate(int perSecond) {
-    return new BenchJob(new Plan(plan.workload(), plan.clients(), plan.warehouses(), plan.warmUpMillis(), plan.millis(), plan.seed(), OptionalInt.of(perSecond)), access);
+    return new BenchJob(
+        new Plan(
+            plan.workload(),
+            plan.clients(),
+            plan.warehouses(),
+            plan.warmUpMillis(),
+            plan.millis(),
+            plan.seed(),
+            OptionalInt.of(perSecond)),
+        access);
   }
-
 }

@@ -13,8 +13,7 @@ import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.Test;
 
 /// Starts a local node, sends it unfinished messages of several times its heap size on open
-/// connections, and prints another client's latency meanwhile. `benchmarking.md` has the
-/// command.
+/// connections, and prints another client's latency meanwhile. `benchmarking.md` has the command.
 class BadTrafficBench {
   private static final NodeId CLIENT = new NodeId(-1);
   private static final int CONNECTIONS = 300;

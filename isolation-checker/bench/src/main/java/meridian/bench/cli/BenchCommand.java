@@ -143,7 +143,8 @@ public final class BenchCommand extends SuiteCommand {
   @Option(
       names = "--then-rate-percent",
       paramLabel = "N",
-      description = "With --consecutive, add rounds of the first workload at a fixed rate: N percent of its median throughput on the cluster that runs first")
+      description =
+          "With --consecutive, add rounds of the first workload at a fixed rate: N percent of its median throughput on the cluster that runs first")
   private Optional<Integer> thenRatePercent = Optional.empty();
 
   @Option(
@@ -256,7 +257,8 @@ public final class BenchCommand extends SuiteCommand {
 
   @Option(
       names = "--warm-up",
-      paramLabel = "SECONDS", split = ",",
+      paramLabel = "SECONDS",
+      split = ",",
       converter = DurationConverter.Seconds.class,
       description =
           "Longest warm-up per cluster and workload; it ends when the JIT compilers are quiet"
@@ -335,8 +337,11 @@ public final class BenchCommand extends SuiteCommand {
               + " otherwise 1); ratios are medians over the rounds")
   private Optional<Integer> rounds = Optional.empty();
 
-@Option(names = "--consecutive", description = "Run all rounds of a cluster before the next one starts, peers first, so that no suspension replaces warm leaders")
-private boolean consecutive;
+  @Option(
+      names = "--consecutive",
+      description =
+          "Run all rounds of a cluster before the next one starts, peers first, so that no suspension replaces warm leaders")
+  private boolean consecutive;
 
   @Option(
       names = "--record",
@@ -357,7 +362,7 @@ private boolean consecutive;
   private Optional<Path> latencyChart = Optional.empty();
 
   @Mixin private DataOption dataOption = new DataOption();
-@Mixin private ResultsOption resultsOption = new ResultsOption();
+  @Mixin private ResultsOption resultsOption = new ResultsOption();
 
   @Option(
       names = "--no-wide-area",
@@ -409,10 +414,14 @@ private boolean consecutive;
     require(
         workloads.contains("tpcc") || !given.hasMatchedOption("--warehouses"),
         "--warehouses requires --workload tpcc");
-    require(warmUps.size() <= 1 || warmUps.size() == workloads.size(), "--warm-up takes one value, or one for each workload");
-require(thenRatePercent.isEmpty() || (rate.isEmpty() && clients.size() == 1 && chart.isEmpty() && latencyChart.isEmpty()),
- "--then-rate-percent cannot be combined with --rate, a chart or several --clients");
-BenchSettings settings = validated(this::settings);
+    require(
+        warmUps.size() <= 1 || warmUps.size() == workloads.size(),
+        "--warm-up takes one value, or one for each workload");
+    require(
+        thenRatePercent.isEmpty()
+            || (rate.isEmpty() && clients.size() == 1 && chart.isEmpty() && latencyChart.isEmpty()),
+        "--then-rate-percent cannot be combined with --rate, a chart or several --clients");
+    BenchSettings settings = validated(this::settings);
     try {
       Report report;
       try (Progress progress = Progress.onStandardError(spec.commandLine().getErr())) {
@@ -450,7 +459,10 @@ BenchSettings settings = validated(this::settings);
         rounds.orElse(
             !otherStores().isEmpty() || modes.size() > 1 || variants().size() > 1
                 ? ABBA_ROUNDS
-                : 1), consecutive, thenRatePercent, record,
+                : 1),
+        consecutive,
+        thenRatePercent,
+        record,
         dataOption.directory(),
         !noWideArea && where.connect.isEmpty());
   }

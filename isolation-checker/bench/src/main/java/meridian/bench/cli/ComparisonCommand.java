@@ -54,7 +54,7 @@ abstract class ComparisonCommand extends SuiteCommand {
   private int shards = 4;
 
   @Mixin private DataOption dataOption = new DataOption();
-@Mixin private ResultsOption resultsOption = new ResultsOption();
+  @Mixin private ResultsOption resultsOption = new ResultsOption();
 
   /// Validates the suite's own options, before any server starts.
   abstract Measurements prepare(Path data) throws BenchmarkException;

@@ -18,7 +18,9 @@ final class ResultsOption {
     try {
       return file.isPresent() ? ResultLog.appendingTo(file.get()) : ResultLog.NONE;
     } catch (IOException failure) {
-      throw new IOException("--results must name a writable file in an existing directory: " + failure.getMessage(), failure);
+      throw new IOException(
+          "--results must name a writable file in an existing directory: " + failure.getMessage(),
+          failure);
     }
   }
 }

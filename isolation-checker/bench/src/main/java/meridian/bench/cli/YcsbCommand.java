@@ -94,7 +94,7 @@ final class YcsbCommand extends SuiteCommand {
   private Map<String, String> overrides = new LinkedHashMap<>();
 
   @Mixin private DataOption dataOption = new DataOption();
-@Mixin private ResultsOption resultsOption = new ResultsOption();
+  @Mixin private ResultsOption resultsOption = new ResultsOption();
 
   @Override
   int run() throws BenchmarkException, IOException, InterruptedException {
@@ -111,7 +111,8 @@ final class YcsbCommand extends SuiteCommand {
     try (Progress progress = Progress.inLines(spec.commandLine().getErr());
         var bench = new YcsbBench(properties, data, progress)) {
       bench.start(etcd);
-      var results = new AlternatingComparison(Duration.ZERO, time, rounds, progress, resultsOption.open());
+      var results =
+          new AlternatingComparison(Duration.ZERO, time, rounds, progress, resultsOption.open());
       for (YcsbClient.Mix mix : mixes) {
         results.compare(mix.name(), bench.sides(mix, warmUp));
       }

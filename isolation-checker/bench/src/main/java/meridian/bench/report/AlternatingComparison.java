@@ -22,15 +22,16 @@ public final class AlternatingComparison {
   private final Duration period;
   private final int rounds;
   private final Progress progress;
-private final ResultLog log;
+  private final ResultLog log;
   private final Map<String, Double> figures = new LinkedHashMap<>();
 
-  public AlternatingComparison(Duration warmUp, Duration period, int rounds, Progress progress, ResultLog log) {
+  public AlternatingComparison(
+      Duration warmUp, Duration period, int rounds, Progress progress, ResultLog log) {
     this.warmUp = warmUp;
     this.period = period;
     this.rounds = rounds;
     this.progress = progress;
-this.log = log;
+    this.log = log;
   }
 
   /// Measures the alternatives (`sides`). Records the median of each, and the median ratio of the
@@ -46,7 +47,7 @@ this.log = log;
       for (Side side : round % 2 == 1 ? sides : sides.reversed()) {
         double result = side.measurement.take(period);
         results.computeIfAbsent(side, _ -> new ArrayList<>()).add(result);
-log.append(Map.of(name + "." + side.name, result));
+        log.append(Map.of(name + "." + side.name, result));
         progress.startPhase(
             "%s.%s, round %d/%d: %.2f".formatted(name, side.name, round, rounds, result));
       }
@@ -65,7 +66,7 @@ log.append(Map.of(name + "." + side.name, result));
 
   /// Records a figure that is measured once.
   public void put(String name, double value) throws IOException {
-log.append(Map.of(name, value));
+    log.append(Map.of(name, value));
     figures.put(name, value);
     progress.startPhase("%s: %.2f".formatted(name, value));
   }

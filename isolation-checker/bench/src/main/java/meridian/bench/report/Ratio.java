@@ -1,11 +1,10 @@
 package meridian.bench.report;
 
-import java.util.OptionalInt;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.OptionalInt;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
@@ -37,7 +36,8 @@ public record Ratio(
       String store,
       Workload workload,
       int clients,
-      int warehouses, OptionalInt rate,
+      int warehouses,
+      OptionalInt rate,
       Optional<ClusterVariant> variant,
       Optional<AccessOptions> access) {
     static Kind of(RunResult run) {
@@ -45,7 +45,8 @@ public record Ratio(
           run.store(),
           run.plan().workload(),
           run.plan().clients(),
-          run.plan().warehouses().count(), run.plan().rate(),
+          run.plan().warehouses().count(),
+          run.plan().rate(),
           run.variant(),
           run.access());
     }
@@ -67,7 +68,8 @@ public record Ratio(
     private boolean isLike(Kind peer) {
       return workload == peer.workload
           && clients == peer.clients
-          && warehouses == peer.warehouses && rate.equals(peer.rate)
+          && warehouses == peer.warehouses
+          && rate.equals(peer.rate)
           && (peer.variant.isEmpty() || peer.variant.equals(variant))
           && (peer.access.isEmpty() || peer.access.equals(access));
     }

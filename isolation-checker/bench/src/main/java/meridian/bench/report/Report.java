@@ -97,7 +97,10 @@ public record Report(String title, List<RunResult> runs, List<Ratio> ratios) {
         fields ->
             rows.add(names.stream().map(name -> cell(fields.getOrDefault(name, ""))).toList()));
     TableLayout.print(rows, out);
-    runs.stream().map(run -> run.plan().rate().isPresent() ? FROM_SCHEDULE : CORRECTED).distinct().forEach(out::println);
+    runs.stream()
+        .map(run -> run.plan().rate().isPresent() ? FROM_SCHEDULE : CORRECTED)
+        .distinct()
+        .forEach(out::println);
     out.println(LEGEND);
     notes().forEach(note -> out.println("note: " + note));
     if (!ratios.isEmpty()) {
@@ -153,7 +156,7 @@ public record Report(String title, List<RunResult> runs, List<Ratio> ratios) {
       what.append(kind.warehouses() == 1 ? " warehouse" : " warehouses");
     }
     what.append(", ").append(kind.clients()).append(" clients");
-kind.rate().ifPresent(rate -> what.append(" at ").append(rate).append(" per second"));
+    kind.rate().ifPresent(rate -> what.append(" at ").append(rate).append(" per second"));
     kind.variant()
         .filter(variant -> !variant.equals(ClusterVariant.DEFAULT))
         .ifPresent(variant -> what.append(where(variant)));
@@ -256,11 +259,11 @@ kind.rate().ifPresent(rate -> what.append(" at ").append(rate).append(" per seco
   }
 
   /// Returns the output columns of a run that have a value.
-public static Map<String, Object> knownFields(RunResult run) {
- return withoutBlanks(fields(run));
-}
+  public static Map<String, Object> knownFields(RunResult run) {
+    return withoutBlanks(fields(run));
+  }
 
-private static Map<String, Object> withoutBlanks(Map<String, Object> fields) {
+  private static Map<String, Object> withoutBlanks(Map<String, Object> fields) {
     Map<String, Object> rest = new LinkedHashMap<>(fields);
     rest.values().removeIf(value -> value.equals(""));
     return rest;

@@ -18,6 +18,7 @@ public interface ResultLog {
     Files.writeString(file, "", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     var json = new ObjectMapper();
     return measurement ->
-        Files.writeString(file, json.writeValueAsString(measurement) + "\n", StandardOpenOption.APPEND);
+        Files.writeString(
+            file, json.writeValueAsString(measurement) + "\n", StandardOpenOption.APPEND);
   }
 }

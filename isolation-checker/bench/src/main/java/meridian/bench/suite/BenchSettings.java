@@ -33,7 +33,9 @@ public record BenchSettings(
     long keys,
     int valueBytes,
     List<PeerStore> peers,
-    int rounds, boolean consecutive, Optional<Integer> thenRatePercent,
+    int rounds,
+    boolean consecutive,
+    Optional<Integer> thenRatePercent,
     Optional<Path> record,
     Path data,
     boolean wideArea) {
@@ -77,12 +79,12 @@ public record BenchSettings(
           "--leaderless requires 3 or more server processes, and cannot be combined with --connect, --embedded or --peer");
     }
     if (thenRatePercent.filter(percent -> percent < 1 || percent > 100).isPresent()) {
- throw new IllegalArgumentException("--then-rate-percent must be 1 to 100");
-}
-if (thenRatePercent.isPresent() && !consecutive) {
- throw new IllegalArgumentException("--then-rate-percent requires --consecutive");
-}
-if (record.isPresent() && variants.size() > 1) {
+      throw new IllegalArgumentException("--then-rate-percent must be 1 to 100");
+    }
+    if (thenRatePercent.isPresent() && !consecutive) {
+      throw new IllegalArgumentException("--then-rate-percent requires --consecutive");
+    }
+    if (record.isPresent() && variants.size() > 1) {
       throw new IllegalArgumentException("--record requires a single cluster");
     }
     for (ClusterVariant variant : variants) {

@@ -182,9 +182,7 @@ final class MeasurementRunner implements AutoCloseable {
     if (retention.isEmpty() || !job.plan().workload().writes()) {
       return ramp;
     }
-    long now = System.nanoTime();
-    double share = writes.expiringShare(now, now + retention.get().toNanos(), retention.get());
-    return ramp + Math.round((1 - share) * retention.get().toMillis());
+    return ramp + writes.leadIn(System.nanoTime(), retention.get()).toMillis();
   }
 
   private Tally run(BenchJob job, Loop.Watcher watcher)

@@ -1,14 +1,9 @@
 package meridian.bench.suite;
 
-import java.util.Collections;
-
-import meridian.bench.report.ResultLog;
-
-import meridian.bench.load.Plan;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +15,7 @@ import meridian.bench.BenchJob;
 import meridian.bench.BenchmarkException;
 import meridian.bench.ClusterVariant;
 import meridian.bench.Progress;
+import meridian.bench.load.Plan;
 import meridian.bench.load.Workload;
 import meridian.bench.peer.EtcdCluster;
 import meridian.bench.peer.IgniteCluster;
@@ -27,6 +23,7 @@ import meridian.bench.peer.PeerBuild;
 import meridian.bench.peer.PeerStore;
 import meridian.bench.report.Ratio;
 import meridian.bench.report.Report;
+import meridian.bench.report.ResultLog;
 import meridian.bench.report.RunResult;
 import meridian.paxos.FastPathSettings;
 
@@ -49,16 +46,16 @@ public final class WorkloadBench {
 
   private final BenchSettings settings;
   private final Progress progress;
-private final ResultLog log;
+  private final ResultLog log;
   private final List<RunResult> ours = new ArrayList<>();
   private final List<RunResult> theirs = new ArrayList<>();
   private final List<RunResult> federated = new ArrayList<>();
   private final Map<Kind, OptionalDouble> wideRoundTrips = new LinkedHashMap<>();
 
   public WorkloadBench(BenchSettings settings, Progress progress, ResultLog log) {
-this.settings = settings;
-this.progress = progress;
-this.log = log;
+    this.settings = settings;
+    this.progress = progress;
+    this.log = log;
   }
 
   /// Runs all requested measurements.
@@ -73,10 +70,10 @@ this.log = log;
       }
     }
     if (settings.consecutive()) {
- runConsecutively(starters());
-} else {
- runInTurns(starters());
-}
+      runConsecutively(starters());
+    } else {
+      runInTurns(starters());
+    }
     return new Report(
         title(),
         allRuns(),
@@ -85,7 +82,8 @@ this.log = log;
             .toList());
   }
 
-  private void runInTurns(List<Starter> starters) throws BenchmarkException, IOException, InterruptedException {
+  private void runInTurns(List<Starter> starters)
+      throws BenchmarkException, IOException, InterruptedException {
     List<MeasurementRunner> started = new ArrayList<>();
     try {
       // A cluster starts just before its first turn, so that a cold start is really cold.
@@ -107,10 +105,11 @@ this.log = log;
   }
 
   /// Begins with the peers, since the first one determines the fixed rate for all clusters.
-  private void runConsecutively(List<Starter> starters) throws BenchmarkException, IOException, InterruptedException {
+  private void runConsecutively(List<Starter> starters)
+      throws BenchmarkException, IOException, InterruptedException {
     List<Starter> peersFirst = new ArrayList<>(starters);
-Collections.rotate(peersFirst, -settings.variants().size());
-List<BenchJob> paced = List.of();
+    Collections.rotate(peersFirst, -settings.variants().size());
+    List<BenchJob> paced = List.of();
     for (int i = 0; i < starters.size(); i++) {
       try (MeasurementRunner measurer = start(peersFirst, i)) {
         for (int round = 1; round <= settings.rounds(); round++) {
@@ -128,13 +127,20 @@ List<BenchJob> paced = List.of();
 
   private BenchJob firstJobAtPercent(int percent) {
     BenchJob job = settings.jobs().getFirst();
-    double perSecond = Ratio.median(allRuns().stream()
-        .filter(run -> run.plan().equals(job.plan()) && run.access().stream().allMatch(job.access()::equals))
-        .map(run -> run.tally().perSecond()).toList());
+    double perSecond =
+        Ratio.median(
+            allRuns().stream()
+                .filter(
+                    run ->
+                        run.plan().equals(job.plan())
+                            && run.access().stream().allMatch(job.access()::equals))
+                .map(run -> run.tally().perSecond())
+                .toList());
     return job.atRate(Math.clamp(Math.round(perSecond * percent / 100), 1, Plan.RATE_MAX));
   }
 
-  private MeasurementRunner start(List<Starter> starters, int index) throws BenchmarkException, IOException, InterruptedException {
+  private MeasurementRunner start(List<Starter> starters, int index)
+      throws BenchmarkException, IOException, InterruptedException {
     progress.startPhase("starting cluster %d of %d".formatted(index + 1, starters.size()));
     return new MeasurementRunner(starters.get(index).start(), settings, progress);
   }
@@ -209,11 +215,13 @@ List<BenchJob> paced = List.of();
       }
     }
     measure(measurer, settings.jobs(), round);
-}
+  }
 
-private void measure(MeasurementRunner measurer, List<BenchJob> wanted, int round) throws BenchmarkException, IOException, InterruptedException {
-StoreUnderTest contender = measurer.contender();
-    List<BenchJob> jobs = wanted.stream()
+  private void measure(MeasurementRunner measurer, List<BenchJob> wanted, int round)
+      throws BenchmarkException, IOException, InterruptedException {
+    StoreUnderTest contender = measurer.contender();
+    List<BenchJob> jobs =
+        wanted.stream()
             .map(
                 job ->
                     new BenchJob(job.plan(), contender.access(job).orElse(AccessOptions.DEFAULT)))
@@ -236,15 +244,15 @@ StoreUnderTest contender = measurer.contender();
   }
 
   private List<RunResult> allRuns() {
-return Stream.of(ours, federated, theirs).flatMap(List::stream).toList();
-}
+    return Stream.of(ours, federated, theirs).flatMap(List::stream).toList();
+  }
 
-private void keep(List<RunResult> runs, RunResult run) throws IOException {
- runs.add(run);
- log.append(Report.knownFields(run));
-}
+  private void keep(List<RunResult> runs, RunResult run) throws IOException {
+    runs.add(run);
+    log.append(Report.knownFields(run));
+  }
 
-private static <T> List<T> inOrder(List<T> items, int round) {
+  private static <T> List<T> inOrder(List<T> items, int round) {
     return round % 2 == 1 ? items : items.reversed();
   }
 

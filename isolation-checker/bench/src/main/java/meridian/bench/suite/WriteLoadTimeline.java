@@ -8,6 +8,9 @@ import java.util.List;
 /// outcome one retention period later, so the periods show whether a measurement includes garbage
 /// collection.
 final class WriteLoadTimeline {
+  /// Tolerates the short pauses between the steps of a warm-up.
+  private static final double UNBROKEN_SHARE = 0.85;
+
   private record Period(long fromNanos, long toNanos) {}
 
   private final List<Period> periods = new ArrayList<>();
@@ -25,5 +28,12 @@ final class WriteLoadTimeline {
       overlap += Math.max(0, to - from);
     }
     return (double) overlap / (toNanos - fromNanos);
+  }
+
+  /// How long to write before collection runs steadily. A pause in the writes recurs as a pause in
+  /// collection a whole retention period later, however short it was.
+  Duration leadIn(long nowNanos, Duration retention) {
+    double share = expiringShare(nowNanos, nowNanos + retention.toNanos(), retention);
+    return share < UNBROKEN_SHARE ? retention : Duration.ZERO;
   }
 }

@@ -134,20 +134,21 @@ final class BenchCommandTest {
     assertTrue(report.get("notes").toString().contains("did not sustain --rate"));
   }
 
-
   @Test
   void aFixedRateFollowsTheClosedLoopAndEveryMeasurementIsLogged() throws Exception {
     Path log = folder.resolve("results.jsonl");
-    String plan = "--embedded --workload get,put --warm-up 0.2,0 --clients 2 --keys 100 --seconds 0.2";
-    String rest = " --rounds 2 --consecutive --then-rate-percent 50 --no-wide-area --format json --results ";
+    String plan =
+        "--embedded --workload get,put --warm-up 0.2,0 --clients 2 --keys 100 --seconds 0.2";
+    String rest =
+        " --rounds 2 --consecutive --then-rate-percent 50 --no-wide-area --format json --results ";
     assertEquals(0, run(plan + rest + log + " --data " + folder), err::toString);
 
     JsonNode runs = new ObjectMapper().readTree(out.toString()).get("runs");
     assertEquals("get put put get get get", String.join(" ", runs.findValuesAsText("workload")));
-    double median = (runs.get(0).get("perSecond").asDouble() + runs.get(3).get("perSecond").asDouble()) / 2;
+    double median =
+        (runs.get(0).get("perSecond").asDouble() + runs.get(3).get("perSecond").asDouble()) / 2;
     assertEquals(2, runs.findValues("rate").size());
     assertEquals(median / 2, runs.get(5).get("rate").asInt(), 1);
     assertEquals(runs, new ObjectMapper().readTree(Files.readAllLines(log).toString()));
   }
-
 }

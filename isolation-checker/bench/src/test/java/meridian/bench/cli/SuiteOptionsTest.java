@@ -24,10 +24,10 @@ class SuiteOptionsTest {
     assertRefused("--seconds 1s failover", "--seconds precedes 'failover'");
     assertRefused("--tls certs/app", "--tls requires --connect");
     assertRefused("--rate 0", "--rate must be 1 to");
-assertRefused("--then-rate-percent 50", "requires --consecutive");
-assertRefused("--then-rate-percent 0", "must be 1 to 100");
-assertRefused("--then-rate-percent 50 --rate 10", "cannot be combined with --rate");
-assertRefused("--workload put --warm-up 1,2", "one for each workload");
+    assertRefused("--then-rate-percent 50", "requires --consecutive");
+    assertRefused("--then-rate-percent 0", "must be 1 to 100");
+    assertRefused("--then-rate-percent 50 --rate 10", "cannot be combined with --rate");
+    assertRefused("--workload put --warm-up 1,2", "one for each workload");
     assertRefused("gateway --clients 0", "--clients must be 1 to");
     assertRefused("gateway --peer ignite", "--peer must be an etcd");
     assertRefused("--warehouses 2", "--warehouses requires");

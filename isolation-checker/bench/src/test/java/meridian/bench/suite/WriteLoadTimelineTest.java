@@ -17,4 +17,13 @@ final class WriteLoadTimelineTest {
     assertEquals(0, history.expiringShare(120, 130, retention), "it was suspended back then");
     assertEquals(1, history.expiringShare(150, 160, retention));
   }
+
+  @Test
+  void aRecentPauseNeedsAWholeRetentionPeriodOfWrites() {
+    var writes = new WriteLoadTimeline();
+    Duration retention = Duration.ofNanos(100);
+    writes.add(0, 200);
+    assertEquals(Duration.ZERO, writes.leadIn(205, retention));
+    assertEquals(retention, writes.leadIn(250, retention));
+  }
 }
