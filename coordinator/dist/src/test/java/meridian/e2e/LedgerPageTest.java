@@ -109,14 +109,10 @@ class LedgerPageTest {
     Key key = Key.utf8("invoice/9");
     try (Database db = Meridian.connect(address)) {
       var failed = db.execute(new Batch().require(key, Optional.of(Value.EMPTY)).delete(key));
-      var imitation =
-          db.execute(
-              Program.of(
-                  Syntax.put(key, Syntax.number(1)),
-                  Syntax.returning(NoEffectDetector.BATCH_HOLDS, Syntax.number(0))));
+      var held = db.execute(new Batch().require(key, Optional.empty()).put(key, Value.number(1)));
       String prove = "./meridian ledger prove --at localhost:7101 --out batch.proof --txn ";
       find("outcome +no effect in s1; other shards not proven", run(0, prove + failed.txn()));
-      find("outcome +committed", run(0, prove + imitation.txn()));
+      find("outcome +committed", run(0, prove + held.txn()));
     }
   }
 

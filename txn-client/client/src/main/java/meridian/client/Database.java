@@ -1,5 +1,9 @@
 package meridian.client;
 
+import meridian.model.ErrorReason;
+
+import meridian.txn.NoEffectDetector;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -211,6 +215,15 @@ public final class Database implements AutoCloseable {
 
   /// Runs a program with named arguments; see [#execute(Program)].
   public Result<Returned> execute(Program program, Map<String, Value> arguments) {
+    if (program.returnedNames().contains(NoEffectDetector.BATCH_HOLDS)) {
+      // `outcome` could take the program for a failed batch, although it has written (rule Q14).
+      throw new PermanentException(ErrorReason.INVALID_ARGUMENT,
+          "the name '%s' is reserved for Batch: return the value under another name".formatted(NoEffectDetector.BATCH_HOLDS));
+    }
+    return submit(program, arguments);
+  }
+
+  private Result<Returned> submit(Program program, Map<String, Value> arguments) {
     return new ProgramRunner(driver, memory, within(options.timeout()), recording)
         .run(program, arguments);
   }
@@ -544,7 +557,7 @@ public final class Database implements AutoCloseable {
       return Optional.empty();
     }
     try {
-      return Optional.of(execute(program.get()).map(Batch::held));
+      return Optional.of(submit(program.get(), Map.of()).map(Batch::held));
     } catch (PermanentException nothingHappened) {
       // The program had no effect, so fall back to a transaction. If the program exceeded a limit
       // that applies only to programs, such as the bytes read, the transaction can succeed. Any

@@ -1,5 +1,9 @@
 package meridian.client;
 
+import meridian.model.ErrorReason;
+
+import meridian.program.Syntax;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -221,4 +225,13 @@ class DatabaseProgramTest {
     assertEquals(2, jobs.limit(0).list().size());
     assertThrows(IllegalArgumentException.class, () -> jobs.take(-1));
   }
+
+@Test
+void aProgramCannotPassForAFailedBatch() {
+  Key key = Key.utf8("alice");
+  Program imitation = Program.of(Syntax.put(key, Syntax.number(1)), Syntax.returning("batch holds", Syntax.number(0)));
+  var refusal = assertThrows(PermanentException.class, () -> database.execute(imitation));
+  assertEquals(ErrorReason.INVALID_ARGUMENT, refusal.errorReason());
+  assertEquals(Optional.empty(), database.get(key));
+}
 }
