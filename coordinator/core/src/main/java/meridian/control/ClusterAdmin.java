@@ -232,6 +232,18 @@ public final class ClusterAdmin {
     return result;
   }
 
+  /// Retires a server like [#set], but does not give up the ledger blocks of one that is down (rule T12).
+  public String retireKeepingLedger(NodeId id) throws ChangeRefusedException {
+    if (host.isInUse(Feature.LEDGER) && !host.isUp(id)) {
+      local.refresh();
+      if (local.map().node(id).filter(node -> node.state() != State.RETIRED).isPresent()) {
+        checkEmpty(id, local.map(), local.reports());
+        new LedgerRetirementCheck(host, local).checkRunningServers(id);
+      }
+    }
+    return set(id, State.RETIRED);
+  }
+
   /// Retires a server that another has replaced, unless an operator undrains it first.
   void retireReplaced(NodeId id) throws ChangeRefusedException {
     retire(id, true);

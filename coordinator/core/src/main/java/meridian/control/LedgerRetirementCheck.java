@@ -1,5 +1,7 @@
 package meridian.control;
 
+import java.util.Comparator;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,17 +18,13 @@ import meridian.storage.Feature;
 
 /// Keeps a server from being retired while others still need its ledger blocks (rule T12).
 record LedgerRetirementCheck(ControlPlaneHost host, LocalClusterMap local) {
-  /// Refuses until other servers have copied the ledger blocks of `server`. Skips the check if it
-  /// is down, since it may never return.
+  /// Refuses until other servers have copied the ledger blocks of `server`. For one that is
+  /// down, see [#checkRunningServers].
   void checkCopiedFrom(NodeId server) throws ChangeRefusedException {
     if (!host.isInUse(Feature.LEDGER) || !host.isUp(server) || !local.servers().contains(server)) {
       return;
     }
-    List<ShardId> shards =
-        IntStream.range(1, local.map().shardMap().nextId().number())
-            .mapToObj(ShardId::new)
-            .toList();
-    for (var shard : host.census().takeAll(host, shards, local.servers(), false).entrySet()) {
+    for (var shard : census().entrySet()) {
       Holding own = shard.getValue().get(server);
       if (own == null) {
         throw ChangeRefusedException.temporary(
@@ -45,8 +43,7 @@ record LedgerRetirementCheck(ControlPlaneHost host, LocalClusterMap local) {
             .flatMap(answer -> answer.chain().stream())
             .mapToLong(ChainExtent::pruned)
             .reduce(own.from(), Math::max);
-    ClusterMap map = local.map();
-    List<NodeId> keepers = map.shard(shard).map(ClusterMap.Shard::members).orElse(map.directory());
+    List<NodeId> keepers = keepers(shard);
     long copies =
         keepers.stream()
             .flatMap(
@@ -56,8 +53,43 @@ record LedgerRetirementCheck(ControlPlaneHost host, LocalClusterMap local) {
     if (from < own.to() && copies < Configuration.majority(keepers)) {
       throw ChangeRefusedException.temporary(
           ("%1$s has ledger blocks of %2$s that a majority of %3$s must copy first: keep it running"
-                  + " and try again. To give those blocks up, stop %1$s before you retire it")
+                  + " and try again. To give those blocks up, stop %1$s and add --accept-lost-blocks")
               .formatted(server, shard, MapText.names(keepers)));
     }
   }
+
+/// Refuses unless the running servers together have every chain, since `stopped` cannot be asked which blocks it has.
+void checkRunningServers(NodeId stopped) throws ChangeRefusedException {
+  for (var shard : census().entrySet()) {
+    if (!isComplete(shard.getKey(), shard.getValue())) {
+      throw ChangeRefusedException.temporary(
+          ("%1$s is down, and may have ledger blocks of %2$s that no running server has: start it"
+           + " and try again. If it is lost, add --accept-lost-blocks").formatted(stopped, shard.getKey()));
+    }
+  }
+}
+
+private boolean isComplete(ShardId shard, Map<NodeId, Holding> answers) {
+  List<ChainExtent> extents = answers.values().stream().flatMap(answer -> answer.chain().stream())
+      .sorted(Comparator.comparingLong(ChainExtent::from)).toList();
+  long covered = extents.stream().mapToLong(ChainExtent::pruned).max().orElse(0);
+  for (ChainExtent extent : extents) {
+    if (extent.from() > covered) {
+      return false;
+    }
+    covered = Math.max(covered, extent.to());
+  }
+  // A former member does not know where the chain ends.
+  return keepers(shard).stream().anyMatch(keeper -> Optional.ofNullable(answers.get(keeper)).flatMap(Holding::chain).isPresent());
+}
+
+private List<NodeId> keepers(ShardId shard) {
+  ClusterMap map = local.map();
+  return map.shard(shard).map(ClusterMap.Shard::members).orElse(map.directory());
+}
+
+private Map<ShardId, Map<NodeId, Holding>> census() throws ChangeRefusedException {
+  List<ShardId> shards = IntStream.range(1, local.map().shardMap().nextId().number()).mapToObj(ShardId::new).toList();
+  return host.census().takeAll(host, shards, local.servers(), false);
+}
 }

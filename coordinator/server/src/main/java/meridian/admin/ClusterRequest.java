@@ -69,7 +69,8 @@ public sealed interface ClusterRequest extends Request {
   /// Changes a node's lifecycle state.
   ///
   /// @param state `IN`, `DRAINING` or `RETIRED`
-  record NodeState(String node, String state) implements ClusterRequest {}
+  /// @param forced whether to retire a stopped server even if ledger blocks may be lost
+  record NodeState(String node, String state, @QueryParameters.Flag boolean forced) implements ClusterRequest {}
 
   /// Rebuilds a shard from its surviving replicas.
   ///

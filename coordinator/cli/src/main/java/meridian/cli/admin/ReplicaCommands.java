@@ -146,7 +146,10 @@ final class ReplicaCommands {
       printResult(
           send(
               Routes.STATE,
-              new ClusterRequest.NodeState(MapFile.node(node).toString(), state.name())));
+              new ClusterRequest.NodeState(MapFile.node(node).toString(), state.name(), isForced())));
+}
+
+boolean isForced() { return false;
     }
   }
 
@@ -234,7 +237,7 @@ final class ReplicaCommands {
       seenDraining.clear();
       for (MapView.Node server : servers()) {
         if (server.isInService()) {
-          send(Routes.STATE, new ClusterRequest.NodeState(server.node(), State.DRAINING.name()));
+          send(Routes.STATE, new ClusterRequest.NodeState(server.node(), State.DRAINING.name(), false));
         }
       }
     }
@@ -387,8 +390,13 @@ final class ReplicaCommands {
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   static final class Retire extends SetState {
-    Retire() {
+    @Option(names = "--accept-lost-blocks", description = "Retire a stopped server even if it may have the only copy of ledger blocks.")
+private boolean acceptsLostBlocks;
+
+Retire() {
       super(State.RETIRED);
     }
+
+@Override boolean isForced() { return acceptsLostBlocks; }
   }
 }

@@ -90,7 +90,8 @@ final class ReplicaRoutes {
             .findFirst()
             .orElseThrow(
                 () -> new ChangeRefusedException("'state' must be IN, DRAINING or RETIRED"));
-    return keeper.admin().set(MapFile.node(request.node()), state);
+    NodeId node = MapFile.node(request.node());
+return state == ClusterMap.State.RETIRED && !request.forced() ? keeper.admin().retireKeepingLedger(node) : keeper.admin().set(node, state);
   }
 
   private RebuildPlan rebuild(ClusterRequest.Rebuild request) throws ChangeRefusedException {
