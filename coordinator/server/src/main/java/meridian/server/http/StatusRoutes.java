@@ -1,5 +1,9 @@
 package meridian.server.http;
 
+import meridian.config.MapFile;
+
+import meridian.directory.RecoveryState;
+
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -182,7 +186,7 @@ final class StatusRoutes {
         System.currentTimeMillis(),
         servers,
         shards,
-        FeedLag.of(node.map().feeds()),
+        shard -> RecoveryState.wantedReplicas(map, MapFile.shard(shard.shard())), FeedLag.of(node.map().feeds()),
         node.backups());
   }
 

@@ -1,5 +1,7 @@
 package meridian.server.monitor;
 
+import java.util.function.ToIntFunction;
+
 import static meridian.admin.ClusterStatus.DEGRADED;
 import static meridian.admin.ClusterStatus.HEALTHY;
 import static meridian.admin.ClusterStatus.NOTICE;
@@ -48,15 +50,16 @@ public final class Diagnosis {
     up = servers.stream().filter(Server::up).map(Server::node).collect(Collectors.toSet());
   }
 
-  public static ClusterStatus of(
+  /// @param wantedReplicas the count that a shard has yet to regain after a recovery, or 0
+public static ClusterStatus of(
       String cluster,
       long atMillis,
       List<Server> servers,
-      List<Shard> shards,
+      List<Shard> shards, ToIntFunction<Shard> wantedReplicas,
       List<FeedLag> feeds,
       Optional<List<BackupStatus>> backups) {
     var diagnosis = new Diagnosis(servers);
-    diagnosis.checkLeaders(shards);
+    diagnosis.checkLeaders(shards); diagnosis.checkReplicas(shards, wantedReplicas);
     servers.forEach(diagnosis::checkServer);
     diagnosis.checkContention();
     feeds.forEach(diagnosis::checkFeed);
@@ -86,7 +89,15 @@ public final class Diagnosis {
     }
   }
 
-  private void checkServer(Server server) {
+  private void checkReplicas(List<Shard> shards, ToIntFunction<Shard> wanted) {
+ List<String> lacking = shards.stream().filter(shard -> shard.members().size() < wanted.applyAsInt(shard)).map(Shard::shard).toList();
+ if (!lacking.isEmpty()) {
+   add(DEGRADED, "Too few replicas since the recovery: " + String.join(", ", lacking),
+     "Start new servers with --join, and wait for the copies. To keep fewer replicas, use meridian admin policy.");
+ }
+}
+
+private void checkServer(Server server) {
     if (!server.up()) {
       add(
           DEGRADED,
