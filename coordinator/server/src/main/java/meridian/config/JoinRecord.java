@@ -47,7 +47,7 @@ public record JoinRecord(
   }
 
   private static Optional<JsonObject> readStored(Path data) {
-    return DataDirectory.readFile(data, FILE).map(JsonObject::new);
+    return ChecksummedJson.read(data, FILE);
   }
 
   /// Returns the key with which the server joined; empty if it joined under an earlier release.
@@ -62,7 +62,8 @@ public record JoinRecord(
   /// @return the identity of the disk
   public static long prepare(Path data) {
     JsonObject json = readStored(data).orElseGet(JoinRecord::newDisk);
-    DataDirectory.writeSecretFile(data, FILE, json.encode());
+// No checksum yet: release 0.3.0 would keep it when it completes the record.
+DataDirectory.writeSecretFile(data, FILE, json.encode());
     return json.getLong(DISK);
   }
 
@@ -91,7 +92,7 @@ public record JoinRecord(
     if (replaces instanceof NodeAdmission.Replaces.Server(NodeId lost)) {
       json.put(JoinOptions.REPLACES, lost.number());
     }
-    DataDirectory.writeSecretFile(data, FILE, json.encodePrettily());
+    DataDirectory.writeSecretFile(data, FILE, ChecksummedJson.withChecksum(json.encodePrettily()));
   }
 
   NodeId node() {

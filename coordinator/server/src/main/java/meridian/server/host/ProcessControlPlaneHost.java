@@ -1,5 +1,7 @@
 package meridian.server.host;
 
+import meridian.config.ChecksummedJson;
+
 import io.vertx.core.json.JsonObject;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -109,8 +111,7 @@ final class ProcessControlPlaneHost implements ControlPlaneHost {
   ClusterMap load() {
     return config
         .data()
-        .flatMap(data -> DataDirectory.readFile(data, MAP_FILE))
-        .map(text -> MapFile.read(new JsonObject(text), ofFile))
+        .flatMap(data -> ChecksummedJson.read(data, MAP_FILE)).map(json -> MapFile.read(json, ofFile))
         .orElse(ofFile);
   }
 
@@ -121,7 +122,7 @@ final class ProcessControlPlaneHost implements ControlPlaneHost {
         .ifPresent(
             data ->
                 DataDirectory.writeFile(
-                    data, MAP_FILE, MapFile.write(map).encodePrettily() + "\n"));
+                    data, MAP_FILE, ChecksummedJson.withChecksum(MapFile.write(map).encodePrettily() + "\n")));
   }
 
   @Override

@@ -1,5 +1,7 @@
 package meridian.server.host;
 
+import meridian.config.ChecksummedJson;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -106,7 +108,7 @@ class NodeIdentityVerifierTest {
     Path joined = folder.resolve("seventh/JOINED");
     assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(joined)));
     JsonObject withOtherKey =
-        new JsonObject(Files.readString(joined)).put("key", NodeKey.generate().secret());
+        ChecksummedJson.read(folder.resolve("seventh"), "JOINED").orElseThrow().put("key", NodeKey.generate().secret());
     Files.writeString(folder.resolve("other/JOINED"), withOtherKey.encode());
     awaitFirst(start("other", other), first -> first.trouble().contains("with another key"));
 
