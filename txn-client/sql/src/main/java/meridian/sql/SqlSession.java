@@ -378,7 +378,7 @@ public final class SqlSession implements AutoCloseable {
     try {
       transaction.commit();
     } finally {
-      advisoryLocks().keepTransactionHolds(0);
+      locking.endTransaction(); advisoryLocks().keepTransactionHolds(0);
     }
   }
 
@@ -391,7 +391,7 @@ public final class SqlSession implements AutoCloseable {
     try {
       transaction.rollback();
     } finally {
-      advisoryLocks().keepTransactionHolds(0);
+      locking.endTransaction(); advisoryLocks().keepTransactionHolds(0);
     }
   }
 
