@@ -24,7 +24,7 @@ final class PgPreparedStatement {
   record Inference(List<Integer> given, long schemaVersion) {}
 
   private final String text;
-  private List<Integer> types;
+  private List<Integer> types; private List<DomainParameter> domains = List.of();
   private Optional<Inference> inference = Optional.empty();
 
   /// The parsed statement, held weakly: a parse tree takes twenty times the memory of its text, and
@@ -57,7 +57,11 @@ final class PgPreparedStatement {
     return types;
   }
 
-  Optional<Inference> inference() {
+  List<DomainParameter> domains() { return domains; }
+
+void setDomains(List<DomainParameter> declared) { domains = List.copyOf(declared); }
+
+Optional<Inference> inference() {
     return inference;
   }
 
@@ -72,7 +76,7 @@ final class PgPreparedStatement {
   }
 
   long bytes() {
-    return text.length() + 20L * types.size();
+    return text.length() + 20L * types.size() + 6L * NODE_BYTES * domains.size();
   }
 
   static long bytes(List<Node> nodes) {

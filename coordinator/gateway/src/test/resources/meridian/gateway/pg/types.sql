@@ -7,6 +7,15 @@ create domain code int
 create domain bad int check (value)
 create domain bad int check (other > 1)
 alter domain year owner to current_user
+create domain address inet
+prepare checked(int, public.year, code, needed, address) as select $1 as a, $2 as b, $3 as c, $4 as d, $5 as e
+execute checked(1, 2000, 'ab', 1.005, '10.0.0.1/32')
+execute checked(1, null, 'ab', 1, null)
+execute checked(1, 1900, 'ab', 1, null)
+execute checked(1, 2000, 'abcd', 1, null)
+execute checked(1, 2000, null, 1, null)
+deallocate checked
+drop domain address
 create table film(id bigint primary key, y year unique, c code not null, n int, r recent)
 insert into film(id, y, n) values (1, 2000, 5), (2, null, 1999) returning id, y, c, r is null as r
 insert into film(id, y) values (3, 1900)
