@@ -1,5 +1,7 @@
 package meridian.checker.cli;
 
+import meridian.checker.History;
+
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -178,18 +180,15 @@ public final class CheckCommand implements Callable<Integer> {
   private int check(Path file, EnumSet<Level> asked, SortedSet<String> must, PrintWriter out)
       throws IOException {
     long start = System.nanoTime();
-    Recording recording;
+    History history; Recording recording;
     try (var line = new ProgressLine(spec.commandLine().getErr(), progress)) {
       line.at("reading " + file);
-      recording = Recording.read(file);
+      recording = Recording.read(file); history = initial == null ? recording.history() : recording.history().startingAt(initial);
     } catch (BadHistory | IOException e) {
       spec.commandLine().getErr().println(why(e, file));
       return CheckerExitCodes.BAD_INPUT;
     }
-    var history = recording.history();
-    if (initial != null) {
-      history = history.startingAt(initial);
-    }
+    
     // Jepsen register tests default to strict serializability: they test linearizability, and plain
     // serializability would allow stale reads.
     boolean linearizability =
