@@ -1,5 +1,9 @@
 package meridian.sql;
 
+import meridian.client.MeridianException;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -253,4 +257,17 @@ class DumpTest {
       assertEquals("a 2501 rows, all well", rows(copy, "check table a"));
     }
   }
+
+@Test
+void aDumpFailsIfItsSnapshotIsGoneAfterTheLastRow() throws SQLException {
+try (var other = new Local(2); Connection c = other.connect()) {
+each(c, "create table t(n int)", "create index i on t(n)", "insert into t values (1)");
+var out = new PrintWriter(new StringWriter()) {
+  @Override public void println(String line) {
+    if (line.startsWith("CREATE INDEX")) { other.database().close(); }
+  }
+};
+c.unwrap(SqlSession.class).upkeep().withSnapshot((then, engine) ->
+  assertThrows(MeridianException.class, () -> new SqlDumpWriter(engine, then, out).all()));
+}}
 }
