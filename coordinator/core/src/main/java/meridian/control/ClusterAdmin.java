@@ -232,7 +232,8 @@ public final class ClusterAdmin {
     return result;
   }
 
-  /// Retires a server like [#set], but does not give up the ledger blocks of one that is down (rule T12).
+  /// Retires a server like [#set], but does not give up the ledger blocks of one that is down (rule
+  /// T12).
   public String retireKeepingLedger(NodeId id) throws ChangeRefusedException {
     if (host.isInUse(Feature.LEDGER) && !host.isUp(id)) {
       local.refresh();

@@ -1,7 +1,6 @@
 package meridian.control;
 
 import java.util.Comparator;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,8 +17,8 @@ import meridian.storage.Feature;
 
 /// Keeps a server from being retired while others still need its ledger blocks (rule T12).
 record LedgerRetirementCheck(ControlPlaneHost host, LocalClusterMap local) {
-  /// Refuses until other servers have copied the ledger blocks of `server`. For one that is
-  /// down, see [#checkRunningServers].
+  /// Refuses until other servers have copied the ledger blocks of `server`. For one that is down,
+  /// see [#checkRunningServers].
   void checkCopiedFrom(NodeId server) throws ChangeRefusedException {
     if (!host.isInUse(Feature.LEDGER) || !host.isUp(server) || !local.servers().contains(server)) {
       return;
@@ -58,38 +57,48 @@ record LedgerRetirementCheck(ControlPlaneHost host, LocalClusterMap local) {
     }
   }
 
-/// Refuses unless the running servers together have every chain, since `stopped` cannot be asked which blocks it has.
-void checkRunningServers(NodeId stopped) throws ChangeRefusedException {
-  for (var shard : census().entrySet()) {
-    if (!isComplete(shard.getKey(), shard.getValue())) {
-      throw ChangeRefusedException.temporary(
-          ("%1$s is down, and may have ledger blocks of %2$s that no running server has: start it"
-           + " and try again. If it is lost, add --accept-lost-blocks").formatted(stopped, shard.getKey()));
+  /// Refuses unless the running servers together have every chain, since `stopped` cannot be asked
+  /// which blocks it has.
+  void checkRunningServers(NodeId stopped) throws ChangeRefusedException {
+    for (var shard : census().entrySet()) {
+      if (!isComplete(shard.getKey(), shard.getValue())) {
+        throw ChangeRefusedException.temporary(
+            ("%1$s is down, and may have ledger blocks of %2$s that no running server has: start it"
+                    + " and try again. If it is lost, add --accept-lost-blocks")
+                .formatted(stopped, shard.getKey()));
+      }
     }
   }
-}
 
-private boolean isComplete(ShardId shard, Map<NodeId, Holding> answers) {
-  List<ChainExtent> extents = answers.values().stream().flatMap(answer -> answer.chain().stream())
-      .sorted(Comparator.comparingLong(ChainExtent::from)).toList();
-  long covered = extents.stream().mapToLong(ChainExtent::pruned).max().orElse(0);
-  for (ChainExtent extent : extents) {
-    if (extent.from() > covered) {
-      return false;
+  private boolean isComplete(ShardId shard, Map<NodeId, Holding> answers) {
+    List<ChainExtent> extents =
+        answers.values().stream()
+            .flatMap(answer -> answer.chain().stream())
+            .sorted(Comparator.comparingLong(ChainExtent::from))
+            .toList();
+    long covered = extents.stream().mapToLong(ChainExtent::pruned).max().orElse(0);
+    for (ChainExtent extent : extents) {
+      if (extent.from() > covered) {
+        return false;
+      }
+      covered = Math.max(covered, extent.to());
     }
-    covered = Math.max(covered, extent.to());
+    // A former member does not know where the chain ends.
+    return keepers(shard).stream()
+        .anyMatch(
+            keeper -> Optional.ofNullable(answers.get(keeper)).flatMap(Holding::chain).isPresent());
   }
-  // A former member does not know where the chain ends.
-  return keepers(shard).stream().anyMatch(keeper -> Optional.ofNullable(answers.get(keeper)).flatMap(Holding::chain).isPresent());
-}
 
-private List<NodeId> keepers(ShardId shard) {
-  ClusterMap map = local.map();
-  return map.shard(shard).map(ClusterMap.Shard::members).orElse(map.directory());
-}
+  private List<NodeId> keepers(ShardId shard) {
+    ClusterMap map = local.map();
+    return map.shard(shard).map(ClusterMap.Shard::members).orElse(map.directory());
+  }
 
-private Map<ShardId, Map<NodeId, Holding>> census() throws ChangeRefusedException {
-  List<ShardId> shards = IntStream.range(1, local.map().shardMap().nextId().number()).mapToObj(ShardId::new).toList();
-  return host.census().takeAll(host, shards, local.servers(), false);
-}
+  private Map<ShardId, Map<NodeId, Holding>> census() throws ChangeRefusedException {
+    List<ShardId> shards =
+        IntStream.range(1, local.map().shardMap().nextId().number())
+            .mapToObj(ShardId::new)
+            .toList();
+    return host.census().takeAll(host, shards, local.servers(), false);
+  }
 }

@@ -70,7 +70,8 @@ public sealed interface ClusterRequest extends Request {
   ///
   /// @param state `IN`, `DRAINING` or `RETIRED`
   /// @param forced whether to retire a stopped server even if ledger blocks may be lost
-  record NodeState(String node, String state, @QueryParameters.Flag boolean forced) implements ClusterRequest {}
+  record NodeState(String node, String state, @QueryParameters.Flag boolean forced)
+      implements ClusterRequest {}
 
   /// Rebuilds a shard from its surviving replicas.
   ///

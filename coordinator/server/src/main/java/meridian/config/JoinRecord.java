@@ -62,8 +62,8 @@ public record JoinRecord(
   /// @return the identity of the disk
   public static long prepare(Path data) {
     JsonObject json = readStored(data).orElseGet(JoinRecord::newDisk);
-// No checksum yet: release 0.3.0 would keep it when it completes the record.
-DataDirectory.writeSecretFile(data, FILE, json.encode());
+    // No checksum yet: release 0.3.0 would keep it when it completes the record.
+    DataDirectory.writeSecretFile(data, FILE, json.encode());
     return json.getLong(DISK);
   }
 

@@ -401,10 +401,11 @@ public final class History {
   /// Returns this history with another initial value for registers.
   ///
   /// @throws BadHistory if it has scans, whose omission of an initial row would go unnoticed
-public History startingAt(long initial) {
-if (initial != ABSENT && ranges().stream().anyMatch(RangeOperation::isScan)) {
-throw new BadHistory("--initial does not say which rows a scan must return: omit it, and record the initial rows as a transaction");
-}
+  public History startingAt(long initial) {
+    if (initial != ABSENT && ranges().stream().anyMatch(RangeOperation::isScan)) {
+      throw new BadHistory(
+          "--initial does not say which rows a scan must return: omit it, and record the initial rows as a transaction");
+    }
     return new History(recorded.startingAt(initial), new TreeSet<>(gaps));
   }
 

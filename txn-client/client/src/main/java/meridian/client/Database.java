@@ -1,9 +1,5 @@
 package meridian.client;
 
-import meridian.model.ErrorReason;
-
-import meridian.txn.NoEffectDetector;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +12,7 @@ import java.util.function.Supplier;
 import meridian.model.Access;
 import meridian.model.AccessChange;
 import meridian.model.ClusterEpoch;
+import meridian.model.ErrorReason;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -30,6 +27,7 @@ import meridian.program.Syntax;
 import meridian.txn.CausalContext;
 import meridian.txn.ClientMessage;
 import meridian.txn.InvalidRequest;
+import meridian.txn.NoEffectDetector;
 import meridian.txn.ReadBudget;
 import meridian.txn.Session;
 import meridian.txn.TxnOptions;
@@ -217,8 +215,10 @@ public final class Database implements AutoCloseable {
   public Result<Returned> execute(Program program, Map<String, Value> arguments) {
     if (program.returnedNames().contains(NoEffectDetector.BATCH_HOLDS)) {
       // `outcome` could take the program for a failed batch, although it has written (rule Q14).
-      throw new PermanentException(ErrorReason.INVALID_ARGUMENT,
-          "the name '%s' is reserved for Batch: return the value under another name".formatted(NoEffectDetector.BATCH_HOLDS));
+      throw new PermanentException(
+          ErrorReason.INVALID_ARGUMENT,
+          "the name '%s' is reserved for Batch: return the value under another name"
+              .formatted(NoEffectDetector.BATCH_HOLDS));
     }
     return submit(program, arguments);
   }

@@ -1,9 +1,5 @@
 package meridian.client;
 
-import meridian.model.ErrorReason;
-
-import meridian.program.Syntax;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -24,12 +20,14 @@ import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
 import meridian.history.Recorder;
 import meridian.model.AbortReason;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Outcome;
 import meridian.model.Value;
 import meridian.program.Procedure;
 import meridian.program.Program;
+import meridian.program.Syntax;
 import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.Commit;
 import meridian.txn.ClientMessage.Execute;
@@ -226,12 +224,14 @@ class DatabaseProgramTest {
     assertThrows(IllegalArgumentException.class, () -> jobs.take(-1));
   }
 
-@Test
-void aProgramCannotPassForAFailedBatch() {
-  Key key = Key.utf8("alice");
-  Program imitation = Program.of(Syntax.put(key, Syntax.number(1)), Syntax.returning("batch holds", Syntax.number(0)));
-  var refusal = assertThrows(PermanentException.class, () -> database.execute(imitation));
-  assertEquals(ErrorReason.INVALID_ARGUMENT, refusal.errorReason());
-  assertEquals(Optional.empty(), database.get(key));
-}
+  @Test
+  void aProgramCannotPassForAFailedBatch() {
+    Key key = Key.utf8("alice");
+    Program imitation =
+        Program.of(
+            Syntax.put(key, Syntax.number(1)), Syntax.returning("batch holds", Syntax.number(0)));
+    var refusal = assertThrows(PermanentException.class, () -> database.execute(imitation));
+    assertEquals(ErrorReason.INVALID_ARGUMENT, refusal.errorReason());
+    assertEquals(Optional.empty(), database.get(key));
+  }
 }

@@ -48,7 +48,10 @@ record ControlStatements(
       case SET_LOCKING -> session.locking().set(plan.sql());
       case SET_READS -> dispatcher.setReads(ReadsSetting.parse(plan.sql()));
       case RESTART_SEQUENCE -> restartSequence(plan);
-      case BEGIN -> { session.begin(); session.locking().adoptLevel(plan.sql()); }
+      case BEGIN -> {
+        session.begin();
+        session.locking().adoptLevel(plan.sql());
+      }
       case BEGIN_READ_ONLY -> transaction.beginReadOnly();
       case COMMIT -> session.commit();
       case ROLLBACK -> session.rollback();

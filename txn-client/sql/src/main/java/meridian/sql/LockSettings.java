@@ -19,12 +19,13 @@ public final class LockSettings {
       Pattern.compile(
           "(?is)\\s*(BEGIN|START|SET)\\b[^']*\\bISOLATION\\s+LEVEL\\s+(SERIALIZABLE|REPEATABLE).*");
 
-  private static final Pattern SESSION_LEVEL = Pattern.compile("(?is)\\s*SET\\s+SESSION\\s+CHARACTERISTICS\\b.*\\bISOLATION\\b.*");
+  private static final Pattern SESSION_LEVEL =
+      Pattern.compile("(?is)\\s*SET\\s+SESSION\\s+CHARACTERISTICS\\b.*\\bISOLATION\\b.*");
 
-/// Whether SQL text has asked for a level above READ COMMITTED for this transaction alone.
-private boolean isTransactionStronger;
+  /// Whether SQL text has asked for a level above READ COMMITTED for this transaction alone.
+  private boolean isTransactionStronger;
 
-private boolean allowsReadCommitted;
+  private boolean allowsReadCommitted;
   private boolean wantsStrongerLevel;
   private boolean allowsPieces;
   private boolean restartsAtCommit;
@@ -74,20 +75,24 @@ private boolean allowsReadCommitted;
   }
 
   LockPolicy policy(boolean isReadCommitted, boolean isRepeatable) {
-    return new LockPolicy(isReadCommitted, timeout, isRepeatable, wantsStrongerLevel || isTransactionStronger); }
-
-/// Adopts the isolation level of a BEGIN or SET that has succeeded, if it names one.
-void adoptLevel(String sql) throws SQLException {
-  String text = Dialect.withoutComments(sql);
-  boolean isStronger = STRONGER_LEVEL.matcher(text).matches();
-  if (SESSION_LEVEL.matcher(text).matches()) {
-    wantsStrongerLevel = isStronger;
-  } else {
-    isTransactionStronger |= isStronger;
+    return new LockPolicy(
+        isReadCommitted, timeout, isRepeatable, wantsStrongerLevel || isTransactionStronger);
   }
-}
 
-void endTransaction() { isTransactionStronger = false; }
+  /// Adopts the isolation level of a BEGIN or SET that has succeeded, if it names one.
+  void adoptLevel(String sql) throws SQLException {
+    String text = Dialect.withoutComments(sql);
+    boolean isStronger = STRONGER_LEVEL.matcher(text).matches();
+    if (SESSION_LEVEL.matcher(text).matches()) {
+      wantsStrongerLevel = isStronger;
+    } else {
+      isTransactionStronger |= isStronger;
+    }
+  }
+
+  void endTransaction() {
+    isTransactionStronger = false;
+  }
 
   /// Returns whether a statement changes these settings.
   ///

@@ -378,7 +378,8 @@ public final class SqlSession implements AutoCloseable {
     try {
       transaction.commit();
     } finally {
-      locking.endTransaction(); advisoryLocks().keepTransactionHolds(0);
+      locking.endTransaction();
+      advisoryLocks().keepTransactionHolds(0);
     }
   }
 
@@ -391,7 +392,8 @@ public final class SqlSession implements AutoCloseable {
     try {
       transaction.rollback();
     } finally {
-      locking.endTransaction(); advisoryLocks().keepTransactionHolds(0);
+      locking.endTransaction();
+      advisoryLocks().keepTransactionHolds(0);
     }
   }
 

@@ -73,7 +73,10 @@ final class StatementDispatcher {
   <T> T execute(ClassifiedStatement plan, Duration timeout, Work<T> work) throws SQLException {
 
     resetCost();
-    if (plan.kind() == Kind.SETTING) { T result = work.run(); locking.adoptLevel(plan.sql()); return result;
+    if (plan.kind() == Kind.SETTING) {
+      T result = work.run();
+      locking.adoptLevel(plan.sql());
+      return result;
     }
     engine.advisoryLocks().requireAlive();
     int heldBefore = engine.advisoryLocks().transactionHolds();

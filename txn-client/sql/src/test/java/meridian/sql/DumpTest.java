@@ -1,18 +1,16 @@
 package meridian.sql;
 
-import meridian.client.MeridianException;
-
-import static org.junit.jupiter.api.Assertions.assertThrows;
-
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
+import meridian.client.MeridianException;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.SqlDumpWriter;
 import org.junit.jupiter.api.AfterEach;
@@ -258,16 +256,26 @@ class DumpTest {
     }
   }
 
-@Test
-void aDumpFailsIfItsSnapshotIsGoneAfterTheLastRow() throws SQLException {
-try (var other = new Local(2); Connection c = other.connect()) {
-each(c, "create table t(n int)", "create index i on t(n)", "insert into t values (1)");
-var out = new PrintWriter(new StringWriter()) {
-  @Override public void println(String line) {
-    if (line.startsWith("CREATE INDEX")) { other.database().close(); }
+  @Test
+  void aDumpFailsIfItsSnapshotIsGoneAfterTheLastRow() throws SQLException {
+    try (var other = new Local(2);
+        Connection c = other.connect()) {
+      each(c, "create table t(n int)", "create index i on t(n)", "insert into t values (1)");
+      var out =
+          new PrintWriter(new StringWriter()) {
+            @Override
+            public void println(String line) {
+              if (line.startsWith("CREATE INDEX")) {
+                other.database().close();
+              }
+            }
+          };
+      c.unwrap(SqlSession.class)
+          .upkeep()
+          .withSnapshot(
+              (then, engine) ->
+                  assertThrows(
+                      MeridianException.class, () -> new SqlDumpWriter(engine, then, out).all()));
+    }
   }
-};
-c.unwrap(SqlSession.class).upkeep().withSnapshot((then, engine) ->
-  assertThrows(MeridianException.class, () -> new SqlDumpWriter(engine, then, out).all()));
-}}
 }

@@ -146,10 +146,12 @@ final class ReplicaCommands {
       printResult(
           send(
               Routes.STATE,
-              new ClusterRequest.NodeState(MapFile.node(node).toString(), state.name(), isForced())));
-}
+              new ClusterRequest.NodeState(
+                  MapFile.node(node).toString(), state.name(), isForced())));
+    }
 
-boolean isForced() { return false;
+    boolean isForced() {
+      return false;
     }
   }
 
@@ -237,7 +239,9 @@ boolean isForced() { return false;
       seenDraining.clear();
       for (MapView.Node server : servers()) {
         if (server.isInService()) {
-          send(Routes.STATE, new ClusterRequest.NodeState(server.node(), State.DRAINING.name(), false));
+          send(
+              Routes.STATE,
+              new ClusterRequest.NodeState(server.node(), State.DRAINING.name(), false));
         }
       }
     }
@@ -390,13 +394,18 @@ boolean isForced() { return false;
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   static final class Retire extends SetState {
-    @Option(names = "--accept-lost-blocks", description = "Retire a stopped server even if it may have the only copy of ledger blocks.")
-private boolean acceptsLostBlocks;
+    @Option(
+        names = "--accept-lost-blocks",
+        description = "Retire a stopped server even if it may have the only copy of ledger blocks.")
+    private boolean acceptsLostBlocks;
 
-Retire() {
+    Retire() {
       super(State.RETIRED);
     }
 
-@Override boolean isForced() { return acceptsLostBlocks; }
+    @Override
+    boolean isForced() {
+      return acceptsLostBlocks;
+    }
   }
 }

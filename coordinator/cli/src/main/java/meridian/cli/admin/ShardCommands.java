@@ -339,6 +339,8 @@ final class ShardCommands {
         warn(
             "close every SQL connection that was open before this rebuild. It may have cached lost"
                 + " definitions, and would then use another table's rows");
+        warn(
+            "stop all clients first, or use `meridian admin recover`. A half-applied transaction can be reported as aborted, and then be applied again");
       }
       String loss = loss(name, plan);
       if (!isForced && !isDry) {

@@ -1,19 +1,14 @@
 package meridian.gateway.pg;
 
-import meridian.sql.SqlSession;
-
-import java.util.List;
-
 import java.sql.SQLException;
-
+import java.util.List;
 import java.util.Optional;
-
-import meridian.gateway.pg.dialect.SqlTree;
-
-import org.h2.value.Value;
-import org.h2.value.DataType;
 import meridian.gateway.pg.dialect.Node;
+import meridian.gateway.pg.dialect.SqlTree;
+import meridian.sql.SqlSession;
 import meridian.sql.catalog.Definition;
+import org.h2.value.DataType;
+import org.h2.value.Value;
 
 /// A parameter that PREPARE has declared with a domain.
 ///
@@ -22,10 +17,16 @@ import meridian.sql.catalog.Definition;
 /// @param base the domain's base type
 record DomainParameter(int index, List<Node> base, List<Node> cast) {
   /// Returns empty unless the type is a domain.
-  static Optional<DomainParameter> of(int index, List<Node> type, SqlSession sql) throws SQLException {
+  static Optional<DomainParameter> of(int index, List<Node> type, SqlSession sql)
+      throws SQLException {
     List<String> name = type.stream().filter(node -> !node.is(".")).map(Node::text).toList();
     return sql.searchPath().userType(name).orElse(null) instanceof Definition.Domain domain
-? Optional.of(new DomainParameter(index, SqlTree.parse(domain.source()).getFirst(), SqlTree.sql("select $1::$2", SqlTree.parse("$1").getFirst(), type))) : Optional.empty();
+        ? Optional.of(
+            new DomainParameter(
+                index,
+                SqlTree.parse(domain.source()).getFirst(),
+                SqlTree.sql("select $1::$2", SqlTree.parse("$1").getFirst(), type)))
+        : Optional.empty();
   }
 
   /// A cast truncates a string, whereas the assignment of a parameter must fail.

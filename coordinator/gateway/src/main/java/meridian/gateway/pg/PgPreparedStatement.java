@@ -24,7 +24,8 @@ final class PgPreparedStatement {
   record Inference(List<Integer> given, long schemaVersion) {}
 
   private final String text;
-  private List<Integer> types; private List<DomainParameter> domains = List.of();
+  private List<Integer> types;
+  private List<DomainParameter> domains = List.of();
   private Optional<Inference> inference = Optional.empty();
 
   /// The parsed statement, held weakly: a parse tree takes twenty times the memory of its text, and
@@ -57,11 +58,15 @@ final class PgPreparedStatement {
     return types;
   }
 
-  List<DomainParameter> domains() { return domains; }
+  List<DomainParameter> domains() {
+    return domains;
+  }
 
-void setDomains(List<DomainParameter> declared) { domains = List.copyOf(declared); }
+  void setDomains(List<DomainParameter> declared) {
+    domains = List.copyOf(declared);
+  }
 
-Optional<Inference> inference() {
+  Optional<Inference> inference() {
     return inference;
   }
 

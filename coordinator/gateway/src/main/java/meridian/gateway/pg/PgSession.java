@@ -355,19 +355,21 @@ final class PgSession implements AutoCloseable {
 
   private void define(Command.Prepare prepare) throws SQLException {
     var types = new ArrayList<Integer>();
-    var domains = new ArrayList<DomainParameter>(); if (!prepare.types().isEmpty()) {
-sql.refresh(); // another session may have created a domain
-}
-for (List<Node> type : prepare.types()) {
-Optional<DomainParameter> domain = DomainParameter.of(types.size(), type, sql);
-domain.ifPresent(domains::add);
-List<Node> base = domain.map(DomainParameter::base).orElse(type);
-types.add(planner.columns(SqlTree.sql("select null::$1", base), List.of()).getFirst().type());
+    var domains = new ArrayList<DomainParameter>();
+    if (!prepare.types().isEmpty()) {
+      sql.refresh(); // another session may have created a domain
+    }
+    for (List<Node> type : prepare.types()) {
+      Optional<DomainParameter> domain = DomainParameter.of(types.size(), type, sql);
+      domain.ifPresent(domains::add);
+      List<Node> base = domain.map(DomainParameter::base).orElse(type);
+      types.add(planner.columns(SqlTree.sql("select null::$1", base), List.of()).getFirst().type());
     }
     PgPreparedStatement statement = prepare(prepare.statement(), types);
     describer.describe(statement); // report invalid statements at PREPARE
     statement.fixTypes();
-    statement.setDomains(domains); names.add(prepare.name(), statement);
+    statement.setDomains(domains);
+    names.add(prepare.name(), statement);
   }
 
   private Result execute(Command.Execute execute, boolean isLast) throws SQLException {
@@ -392,12 +394,12 @@ types.add(planner.columns(SqlTree.sql("select null::$1", base), List.of()).getFi
       values.add(
           Format.TEXT.decode(Format.TEXT.encode(given.get(values.size()), type, zone), type, zone));
     }
-for (DomainParameter domain : statement.domains()) {
-  Value value = values.get(domain.index());
-  Value converted = evaluate(domain.cast(), List.of(value), isLast).getFirst();
-  DomainParameter.refuseTruncation(value, converted);
-  values.set(domain.index(), converted);
-}
+    for (DomainParameter domain : statement.domains()) {
+      Value value = values.get(domain.index());
+      Value converted = evaluate(domain.cast(), List.of(value), isLast).getFirst();
+      DomainParameter.refuseTruncation(value, converted);
+      values.set(domain.index(), converted);
+    }
     return run(statement.command(), values, isLast);
   }
 

@@ -98,6 +98,27 @@ class QueriesAsPostgresTest {
   }
 
   @Test
+  void aDropInAnotherLetterCaseWarns() throws IOException, SQLException {
+    try (var gateway = new TestGateway();
+        Connection ours = gateway.connect();
+        Statement statement = ours.createStatement()) {
+      statement.execute(
+          "create table \"User\"(a int, \"B\" int, c int); create view \"V\" as select 1; create sequence \"S\"");
+      statement.execute("alter table \"User\" drop column c");
+      assertNull(statement.getWarnings());
+      for (String sql :
+          List.of(
+              "alter table \"User\" drop column b",
+              "drop view v",
+              "drop sequence s",
+              "drop table \"user\"")) {
+        statement.execute(sql);
+        assertTrue(String.valueOf(statement.getWarnings()).contains("letter case is ignored"), sql);
+      }
+    }
+  }
+
+  @Test
   void onlyADeferrableConstraintCausesAWarning() throws IOException, SQLException {
     try (var gateway = new TestGateway();
         Connection ours = gateway.connect();

@@ -301,25 +301,29 @@ class RowLocksTest {
   }
 
   @Test
-void theDriverTakesTheLevelOfSkipLockedFromSql() throws Exception {
-  String select = "select id from job for update skip locked";
-  int id = 0;
-  try (Connection driver = DriverManager.getConnection("jdbc:" + server.uri())) {
-    for (String start : List.of("begin isolation level serializable", "begin;set transaction isolation level repeatable read", "begin",
-        "set session characteristics as transaction isolation level serializable;begin;commit;begin")) {
-      each(driver, start.split(";", -1));
-      each(driver, select, "insert into job values (" + id++ + ", 0, 0)");
-      each(first, "insert into job values (" + id++ + ", 0, 0)");
-      if (start.equals("begin")) {
-        each(driver, "commit");
-      } else {
-        assertEquals("40001", state(driver, "commit"), start);
+  void theDriverTakesTheLevelOfSkipLockedFromSql() throws Exception {
+    String select = "select id from job for update skip locked";
+    int id = 0;
+    try (Connection driver = DriverManager.getConnection("jdbc:" + server.uri())) {
+      for (String start :
+          List.of(
+              "begin isolation level serializable",
+              "begin;set transaction isolation level repeatable read",
+              "begin",
+              "set session characteristics as transaction isolation level serializable;begin;commit;begin")) {
+        each(driver, start.split(";", -1));
+        each(driver, select, "insert into job values (" + id++ + ", 0, 0)");
+        each(first, "insert into job values (" + id++ + ", 0, 0)");
+        if (start.equals("begin")) {
+          each(driver, "commit");
+        } else {
+          assertEquals("40001", state(driver, "commit"), start);
+        }
       }
     }
   }
-}
 
-@Test
+  @Test
   void aFetchSizeDoesNotBypassLocks() throws Exception {
     each(first, "begin", INCREMENT);
     try (var query = second.createStatement()) {

@@ -1,8 +1,5 @@
 package meridian.server.host;
 
-import meridian.config.ChecksummedJson;
-
-import io.vertx.core.json.JsonObject;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,6 +16,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import meridian.client.Database;
+import meridian.config.ChecksummedJson;
 import meridian.config.ClusterFile;
 import meridian.config.LeaderConfig;
 import meridian.config.LiveClockSettings;
@@ -111,7 +109,8 @@ final class ProcessControlPlaneHost implements ControlPlaneHost {
   ClusterMap load() {
     return config
         .data()
-        .flatMap(data -> ChecksummedJson.read(data, MAP_FILE)).map(json -> MapFile.read(json, ofFile))
+        .flatMap(data -> ChecksummedJson.read(data, MAP_FILE))
+        .map(json -> MapFile.read(json, ofFile))
         .orElse(ofFile);
   }
 
@@ -122,7 +121,9 @@ final class ProcessControlPlaneHost implements ControlPlaneHost {
         .ifPresent(
             data ->
                 DataDirectory.writeFile(
-                    data, MAP_FILE, ChecksummedJson.withChecksum(MapFile.write(map).encodePrettily() + "\n")));
+                    data,
+                    MAP_FILE,
+                    ChecksummedJson.withChecksum(MapFile.write(map).encodePrettily() + "\n")));
   }
 
   @Override

@@ -91,7 +91,9 @@ final class ReplicaRoutes {
             .orElseThrow(
                 () -> new ChangeRefusedException("'state' must be IN, DRAINING or RETIRED"));
     NodeId node = MapFile.node(request.node());
-return state == ClusterMap.State.RETIRED && !request.forced() ? keeper.admin().retireKeepingLedger(node) : keeper.admin().set(node, state);
+    return state == ClusterMap.State.RETIRED && !request.forced()
+        ? keeper.admin().retireKeepingLedger(node)
+        : keeper.admin().set(node, state);
   }
 
   private RebuildPlan rebuild(ClusterRequest.Rebuild request) throws ChangeRefusedException {

@@ -1,9 +1,5 @@
 package meridian.server.http;
 
-import meridian.config.MapFile;
-
-import meridian.directory.RecoveryState;
-
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -24,8 +20,10 @@ import meridian.admin.MapView;
 import meridian.admin.NodeReport;
 import meridian.admin.Routes;
 import meridian.client.Version;
+import meridian.config.MapFile;
 import meridian.directory.ClusterMap;
 import meridian.directory.MapText;
+import meridian.directory.RecoveryState;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.NodeId;
@@ -186,7 +184,8 @@ final class StatusRoutes {
         System.currentTimeMillis(),
         servers,
         shards,
-        shard -> RecoveryState.wantedReplicas(map, MapFile.shard(shard.shard())), FeedLag.of(node.map().feeds()),
+        shard -> RecoveryState.wantedReplicas(map, MapFile.shard(shard.shard())),
+        FeedLag.of(node.map().feeds()),
         node.backups());
   }
 

@@ -1,7 +1,5 @@
 package meridian.server.monitor;
 
-import java.util.function.ToIntFunction;
-
 import static meridian.admin.ClusterStatus.DEGRADED;
 import static meridian.admin.ClusterStatus.HEALTHY;
 import static meridian.admin.ClusterStatus.NOTICE;
@@ -14,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import meridian.admin.BackupStatus;
 import meridian.admin.ClusterStatus;
@@ -51,15 +50,17 @@ public final class Diagnosis {
   }
 
   /// @param wantedReplicas the count that a shard has yet to regain after a recovery, or 0
-public static ClusterStatus of(
+  public static ClusterStatus of(
       String cluster,
       long atMillis,
       List<Server> servers,
-      List<Shard> shards, ToIntFunction<Shard> wantedReplicas,
+      List<Shard> shards,
+      ToIntFunction<Shard> wantedReplicas,
       List<FeedLag> feeds,
       Optional<List<BackupStatus>> backups) {
     var diagnosis = new Diagnosis(servers);
-    diagnosis.checkLeaders(shards); diagnosis.checkReplicas(shards, wantedReplicas);
+    diagnosis.checkLeaders(shards);
+    diagnosis.checkReplicas(shards, wantedReplicas);
     servers.forEach(diagnosis::checkServer);
     diagnosis.checkContention();
     feeds.forEach(diagnosis::checkFeed);
@@ -90,14 +91,20 @@ public static ClusterStatus of(
   }
 
   private void checkReplicas(List<Shard> shards, ToIntFunction<Shard> wanted) {
- List<String> lacking = shards.stream().filter(shard -> shard.members().size() < wanted.applyAsInt(shard)).map(Shard::shard).toList();
- if (!lacking.isEmpty()) {
-   add(DEGRADED, "Too few replicas since the recovery: " + String.join(", ", lacking),
-     "Start new servers with --join, and wait for the copies. To keep fewer replicas, use meridian admin policy.");
- }
-}
+    List<String> lacking =
+        shards.stream()
+            .filter(shard -> shard.members().size() < wanted.applyAsInt(shard))
+            .map(Shard::shard)
+            .toList();
+    if (!lacking.isEmpty()) {
+      add(
+          DEGRADED,
+          "Too few replicas since the recovery: " + String.join(", ", lacking),
+          "Start new servers with --join, and wait for the copies. To keep fewer replicas, use meridian admin policy.");
+    }
+  }
 
-private void checkServer(Server server) {
+  private void checkServer(Server server) {
     if (!server.up()) {
       add(
           DEGRADED,

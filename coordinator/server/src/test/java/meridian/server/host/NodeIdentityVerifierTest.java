@@ -1,7 +1,5 @@
 package meridian.server.host;
 
-import meridian.config.ChecksummedJson;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -25,6 +23,7 @@ import java.util.function.Predicate;
 import meridian.cert.Authority;
 import meridian.cert.Authority.Validity;
 import meridian.cert.NodeKey;
+import meridian.config.ChecksummedJson;
 import meridian.config.ConfigSources;
 import meridian.config.JoinRecord;
 import meridian.config.NodeConfig;
@@ -108,7 +107,9 @@ class NodeIdentityVerifierTest {
     Path joined = folder.resolve("seventh/JOINED");
     assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(joined)));
     JsonObject withOtherKey =
-        ChecksummedJson.read(folder.resolve("seventh"), "JOINED").orElseThrow().put("key", NodeKey.generate().secret());
+        ChecksummedJson.read(folder.resolve("seventh"), "JOINED")
+            .orElseThrow()
+            .put("key", NodeKey.generate().secret());
     Files.writeString(folder.resolve("other/JOINED"), withOtherKey.encode());
     awaitFirst(start("other", other), first -> first.trouble().contains("with another key"));
 

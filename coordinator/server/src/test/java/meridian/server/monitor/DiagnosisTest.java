@@ -1,26 +1,35 @@
 package meridian.server.monitor;
 
-import java.util.List;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.admin.ClusterStatus;
 import org.junit.jupiter.api.Test;
 
-import meridian.admin.ClusterStatus;
-
-import java.util.TreeMap;
-
-import java.util.Optional;
-
 class DiagnosisTest {
-@Test void aRecoveredClusterIsDegradedUntilItHasItsReplicas() {
-  assertEquals(ClusterStatus.DEGRADED, verdict(3, "n1", "n4"));
-  assertEquals(ClusterStatus.HEALTHY, verdict(3, "n1", "n4", "n5"));
-  assertEquals(ClusterStatus.HEALTHY, verdict(0, "n1"));
-}
+  @Test
+  void aRecoveredClusterIsDegradedUntilItHasItsReplicas() {
+    assertEquals(ClusterStatus.DEGRADED, verdict(3, "n1", "n4"));
+    assertEquals(ClusterStatus.HEALTHY, verdict(3, "n1", "n4", "n5"));
+    assertEquals(ClusterStatus.HEALTHY, verdict(0, "n1"));
+  }
 
-private static String verdict(int wanted, String... members) {
-  var shard = new ClusterStatus.Shard("s1", "", List.of(members), Optional.of("n1"), new TreeMap<>(), 0, 0, List.of(), Optional.empty());
-  return Diagnosis.of("test", 0, List.of(), List.of(shard), _ -> wanted, List.of(), Optional.empty()).verdict();
-}
+  private static String verdict(int wanted, String... members) {
+    var shard =
+        new ClusterStatus.Shard(
+            "s1",
+            "",
+            List.of(members),
+            Optional.of("n1"),
+            new TreeMap<>(),
+            0,
+            0,
+            List.of(),
+            Optional.empty());
+    return Diagnosis.of(
+            "test", 0, List.of(), List.of(shard), _ -> wanted, List.of(), Optional.empty())
+        .verdict();
+  }
 }

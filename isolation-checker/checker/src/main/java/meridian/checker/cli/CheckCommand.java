@@ -1,7 +1,5 @@
 package meridian.checker.cli;
 
-import meridian.checker.History;
-
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -19,6 +17,7 @@ import java.util.concurrent.Callable;
 import meridian.checker.Anomalies;
 import meridian.checker.BadHistory;
 import meridian.checker.Checker;
+import meridian.checker.History;
 import meridian.checker.Level;
 import meridian.checker.Options;
 import meridian.checker.Report;
@@ -180,15 +179,17 @@ public final class CheckCommand implements Callable<Integer> {
   private int check(Path file, EnumSet<Level> asked, SortedSet<String> must, PrintWriter out)
       throws IOException {
     long start = System.nanoTime();
-    History history; Recording recording;
+    History history;
+    Recording recording;
     try (var line = new ProgressLine(spec.commandLine().getErr(), progress)) {
       line.at("reading " + file);
-      recording = Recording.read(file); history = initial == null ? recording.history() : recording.history().startingAt(initial);
+      recording = Recording.read(file);
+      history = initial == null ? recording.history() : recording.history().startingAt(initial);
     } catch (BadHistory | IOException e) {
       spec.commandLine().getErr().println(why(e, file));
       return CheckerExitCodes.BAD_INPUT;
     }
-    
+
     // Jepsen register tests default to strict serializability: they test linearizability, and plain
     // serializability would allow stale reads.
     boolean linearizability =

@@ -360,12 +360,16 @@ class CheckCommandTest {
     assertTrue(out.toString().contains("holds: proved, with --no-internal-reads"), out.toString());
   }
 
-@Test void anInitialValueIsRefusedWithScans() throws IOException {
-var scan = write("scan", """
+  @Test
+  void anInitialValueIsRefusedWithScans() throws IOException {
+    var scan =
+        write(
+            "scan",
+            """
     {"session":1,"outcome":"committed","ops":[["scan","a","b",[]]]}
     """);
-assertEquals(0, check("--level", "serializable", scan), out::toString);
-assertEquals(3, check("--initial", "0", scan));
-assertTrue(out.toString().contains("record the initial rows"), out::toString);
-}
+    assertEquals(0, check("--level", "serializable", scan), out::toString);
+    assertEquals(3, check("--initial", "0", scan));
+    assertTrue(out.toString().contains("record the initial rows"), out::toString);
+  }
 }

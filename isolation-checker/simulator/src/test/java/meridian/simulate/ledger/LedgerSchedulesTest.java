@@ -108,17 +108,22 @@ class LedgerSchedulesTest {
         operator.ask(joined, server -> server.admin().set(leaving, State.RETIRED)));
 
     founders.forEach(id -> cluster.world().machine(id).crash());
-operator.pause(5 * SECONDS);
-assertEquals(Optional.empty(), operator.ask(joined, server -> server.admin().retireKeepingLedger(leaving)));
+    operator.pause(5 * SECONDS);
+    assertEquals(
+        Optional.empty(),
+        operator.ask(joined, server -> server.admin().retireKeepingLedger(leaving)));
 
-List<NodeId> others = founders.subList(1, founders.size());
+    List<NodeId> others = founders.subList(1, founders.size());
 
-operator.restart(others);
-operator.pause(3 * SECONDS);
-assertEquals(Optional.of(leaving + " is retired"), operator.ask(joined, server -> server.admin().retireKeepingLedger(leaving)));
+    operator.restart(others);
+    operator.pause(3 * SECONDS);
+    assertEquals(
+        Optional.of(leaving + " is retired"),
+        operator.ask(joined, server -> server.admin().retireKeepingLedger(leaving)));
 
-cluster.machine(joined).setLosesBlocks(false);
-cluster.world().machine(leaving).boot(); founders.forEach(episodes::retire);
+    cluster.machine(joined).setLosesBlocks(false);
+    cluster.world().machine(leaving).boot();
+    founders.forEach(episodes::retire);
     operator.restart(List.of(joined));
     operator.awaitResolved(ledger::unsettled);
     ledger.verifyChains();

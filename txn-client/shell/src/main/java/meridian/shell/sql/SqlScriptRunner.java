@@ -9,6 +9,7 @@ import meridian.exit.ExitCode;
 import meridian.shell.ShellError;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.dialect.Dialect;
 
 /// One run of a script: statements and commands, or the dump of another database.
 final class SqlScriptRunner {
@@ -136,6 +137,11 @@ final class SqlScriptRunner {
     }
     source = source.or(() -> recognize(masked.text()));
     if (source.isEmpty()) {
+      if (Dialect.hasDumpedExtract(text)) {
+        shell.notice(
+            where
+                + "EXTRACT keeps fractions, also in a division: if this is a dump of release 0.3.0, replace EXTRACT(YEAR FROM d) by YEAR(d), and likewise for other fields, and load it again");
+      }
       note(shell.statement(text, where));
       return;
     }

@@ -384,4 +384,13 @@ class SqlShellTest {
     assertTrue(err.toString().contains("recovered meanwhile"), err::toString);
     assertEquals("n\n4\n", run(".mode csv\nselect max(id) n from city;"));
   }
+
+  @Test
+  void anExtractOfAnOldDumpCausesANotice() {
+    run("CREATE TABLE t(\n  d DATE CHECK (EXTRACT(MONTH FROM \"d\") / 2 = 1)\n);");
+    assertTrue(err.toString().contains("by YEAR(d)"), err::toString);
+    String dump = run(".dump t");
+    run("drop table t;\n" + dump);
+    assertEquals("", err.toString());
+  }
 }

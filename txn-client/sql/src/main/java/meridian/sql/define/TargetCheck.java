@@ -17,7 +17,8 @@ import meridian.sql.syntax.SqlError;
 /// if it would delete stored values, or names a schema or an enum, which that release lacked.
 ///
 /// Without IF EXISTS or IF NOT EXISTS, PostgreSQL rejects a name in another case. No application
-/// can then mean anything but the existing object, so the name matches.
+/// can then mean anything but the existing object, so the name matches, with a warning if it is
+/// dropped.
 record TargetCheck(DefinitionChange change, Consumer<String> warnings) {
   void run() {
     var statement = change.bound().statement();
@@ -38,11 +39,21 @@ record TargetCheck(DefinitionChange change, Consumer<String> warnings) {
         warnings.accept("DROP TABLE applies to the view " + Ddl.quoted(name.getLast()));
       }
       checkTable(stored, TargetCheck::checkCase);
+      warnOfRelation(stored);
+    } else if (action instanceof SchemaAction.Expect target
+        && target.kind() != SchemaAction.ObjectKind.TABLE) {
+      warnOfRelation(change.names().relation(target.name()));
     } else if (action instanceof SchemaAction.DropColumn drop) {
       checkTable(change.subject(), TargetCheck::checkCase);
       if (drop.ifExists()) {
         checkColumn(drop.name(), TargetCheck::checkCase);
       }
+      warnOfRelation(change.subject());
+      change
+          .before()
+          .table(change.subject())
+          .flatMap(table -> table.columnNamed(drop.name()))
+          .ifPresent(column -> warnOfCase(drop.name(), column.name()));
 
     } else if (action instanceof SchemaAction.DropAuxiliary drop) {
       if (drop.kind() == SchemaAction.ObjectKind.SCHEMA) {
@@ -95,7 +106,17 @@ record TargetCheck(DefinitionChange change, Consumer<String> warnings) {
   private void tolerateCase(String written, String existing) {
     if (change.names().path().hasPostgresConventions()) {
       checkCase(written, existing);
-    } else if (!written.equals(existing)) {
+    } else {
+      warnOfCase(written, existing);
+    }
+  }
+
+  private void warnOfRelation(String name) {
+    change.before().named(name).ifPresent(existing -> warnOfCase(name, existing.name()));
+  }
+
+  private void warnOfCase(String written, String existing) {
+    if (!written.equals(existing)) {
       warnings.accept(
           "the name %s refers to the existing %s, because letter case is ignored"
               .formatted(Ddl.quoted(written), Ddl.quoted(existing)));

@@ -28,6 +28,10 @@ public final class Dialect {
       Pattern.compile(
           "\\bEXTRACT\\((YEAR|QUARTER|MONTH|DAY|DAY_OF_YEAR|HOUR|MINUTE|SECOND|ISO_\\w+) FROM |'[^']*+'|\"[^\"]*+\"");
 
+  /// Dumps have keywords in upper case, and quote the names in expressions.
+  private static final Pattern DUMPED_DEFINITION =
+      Pattern.compile("\\s*+(CREATE|ALTER) (TABLE|(FORCE )?VIEW) [^\"]*+\"");
+
   private Dialect() {}
 
   /// Translates a transaction control statement to H2's syntax. Returns empty for any other
@@ -46,6 +50,13 @@ public final class Dialect {
         .replaceAll(
             found ->
                 found.group(1) == null ? "$0" : found.group(1).replace("WEEK_YEAR", "YEAR") + "(");
+  }
+
+  /// Whether a statement looks like a definition that release 0.3.0 has dumped, with an EXTRACT
+  /// that [#reloadable] would have rewritten.
+  public static boolean hasDumpedExtract(String sql) {
+    return DUMPED_DEFINITION.matcher(sql).lookingAt()
+        && EXTRACT_OR_QUOTED.matcher(sql).results().anyMatch(found -> found.group(1) != null);
   }
 
   /// Rewrites the subscripts of a stored definition as `[ORDINAL(n)]`, so that they still count

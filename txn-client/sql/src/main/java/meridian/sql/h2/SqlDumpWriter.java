@@ -84,7 +84,8 @@ public final class SqlDumpWriter {
       if (!sequence.isOfColumn()) {
         restart(sequence, "ALTER SEQUENCE " + SchemaPrinter.name(sequence.name()));
       }
-    } tables.forEach(this::confirm);
+    }
+    tables.forEach(this::confirm);
   }
 
   /// Writes one table with its rows and indexes.
@@ -103,12 +104,15 @@ public final class SqlDumpWriter {
     createTable(table);
     rows(table);
     text.createIndexes(table).forEach(this::statement);
-    text.completeTable(table).forEach(this::statement); confirm(table); }
+    text.completeTable(table).forEach(this::statement);
+    confirm(table);
+  }
 
-/// Fails if a shard of a table was rebuilt after it was read. The dump could then have part of a lost transaction (rule N14).
-private void confirm(TableDefinition table) {
-  then.confirm(SqlKeyLayout.under(SqlKeyLayout.table(table.number())));
-}
+  /// Fails if a shard of a table was rebuilt after it was read. The dump could then have part of a
+  /// lost transaction (rule N14).
+  private void confirm(TableDefinition table) {
+    then.confirm(SqlKeyLayout.under(SqlKeyLayout.table(table.number())));
+  }
 
   /// Writes a view after the views that it reads, which may have been created later.
   private void view(ViewDefinition view, Set<Long> written) {
