@@ -6,9 +6,20 @@ import java.util.HexFormat;
 
 /// SHA-256, without the checked exception of the JDK's factory.
 public final class Sha256 {
+  /// Never updated. Copying it is cheaper than searching the providers.
+  private static final MessageDigest EMPTY = lookUp();
+
   private Sha256() {}
 
   public static MessageDigest start() {
+    try {
+      return (MessageDigest) EMPTY.clone();
+    } catch (CloneNotSupportedException otherProvider) {
+      return lookUp();
+    }
+  }
+
+  private static MessageDigest lookUp() {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException impossible) {

@@ -1,5 +1,7 @@
 package meridian.federation.agreement;
 
+import java.util.Arrays;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +61,10 @@ final class BlockSynchronizer {
   /// The replicas that have joined since the applied block. They may be the only ones that answer.
   private List<NodeId> newcomers = List.of();
 
-  private int lastAsked;
+  /// No peer's `expectedHeight` is above this.
+ private long expectedHeightMax;
+
+private int lastAsked;
   private long askAtMicros;
   private Hash wanted = Hash.ZERO;
   private long wantedAtMicros;
@@ -94,8 +99,7 @@ final class BlockSynchronizer {
 
   long peerHeight() {
     Committee committee = state.committee();
-    long[] heights =
-        committee.replicas().stream().mapToLong(replica -> peer(replica).height).sorted().toArray();
+    long[] heights = new long[committee.replicas().size()]; Arrays.setAll(heights, i -> peer(committee.replicas().get(i)).height); Arrays.sort(heights);
     return heights[heights.length - committee.weakQuorum()];
   }
 
@@ -103,14 +107,14 @@ final class BlockSynchronizer {
     Peer peer = peer(from);
     peer.height = height;
     if (peer.expectedHeight <= state.height() || height < peer.expectedHeight) {
-      peer.expectedHeight = height;
+      peer.expectedHeight = height; expectedHeightMax = Math.max(expectedHeightMax, height);
       peer.askAtMicros = Math.max(peer.askAtMicros, now.monotonicMicros() + GRACE_MICROS);
     }
   }
 
   /// Requests missing blocks from the peers in turn, so that a slow or silent one cannot hold the
   /// replica back.
-  void tick(Now now) {
+  void tick(Now now) { if (expectedHeightMax <= state.height()) { return; }
     List<NodeId> replicas = new ArrayList<>(state.committee().replicas());
     replicas.addAll(newcomers);
     for (int tried = 0; tried < replicas.size() && now.monotonicMicros() >= askAtMicros; tried++) {

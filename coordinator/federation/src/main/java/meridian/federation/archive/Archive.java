@@ -157,7 +157,7 @@ public final class Archive {
       if (now.monotonicMicros() >= compactAtMicros && !host.isFlushing() && !compactNext()) {
         compactAtMicros = now.monotonicMicros() + RETRY_MICROS;
       }
-      disperser.tick(now);
+      disperser.tick(open.from() - 1, now);
       reader.tick(now);
       prover.tick(this::storedWhole, now);
     }

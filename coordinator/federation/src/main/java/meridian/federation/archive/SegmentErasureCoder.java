@@ -20,7 +20,9 @@ final class SegmentErasureCoder {
   private final ArchiveHost host;
   private final SegmentFetcher fetcher;
   private final Map<NodeId, ArchiveMessage.Stored> reports = new TreeMap<>();
-  private long reportAtMicros;
+  private int configurationNumber = -1;
+private Hash layout = Hash.ZERO;
+private long reportAtMicros;
   private boolean isWaiting;
 
   SegmentErasureCoder(SegmentStore store, ArchiveHost host) {
@@ -46,13 +48,16 @@ final class SegmentErasureCoder {
     fetcher.forget(peer);
   }
 
-  void tick(Now now) {
+  void tick(long sealedThrough, Now now) {
     Committee committee = host.committee();
-    Hash layout = StoredSegment.layoutOf(committee.configuration());
-    store.useLayout(layout);
-    store
-        .after(Cursor.STORED)
-        .ifPresentOrElse(next -> adapt(next, layout, now), () -> repairNext(now));
+    if (configurationNumber != committee.configuration().number()) {
+      configurationNumber = committee.configuration().number();
+      layout = StoredSegment.layoutOf(committee.configuration());
+      store.useLayout(layout);
+    }
+    if (store.get(Cursor.STORED) < sealedThrough) {
+      store.after(Cursor.STORED).ifPresentOrElse(next -> adapt(next, now), () -> repairNext(now));
+    }
     if (!committee.configuration().dispersed()) {
       return;
     }
@@ -84,7 +89,7 @@ final class SegmentErasureCoder {
     }
   }
 
-  private void adapt(StoredSegment stored, Hash layout, Now now) {
+  private void adapt(StoredSegment stored, Now now) {
     if (stored.isUsableInLayout(layout)) {
       store.set(Cursor.STORED, stored.through());
     } else {

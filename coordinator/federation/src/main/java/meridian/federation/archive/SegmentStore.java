@@ -1,5 +1,9 @@
 package meridian.federation.archive;
 
+import java.util.EnumMap;
+
+import java.util.Map;
+
 import java.util.Optional;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
@@ -40,6 +44,9 @@ final class SegmentStore {
 
   /// The last height that is deleted, or about to be. No cursor is below it.
   private long pruned;
+
+  /// Caches the cursors in `progress`, which idle tasks poll.
+  private final Map<Cursor, Long> cursors = new EnumMap<>(Cursor.class);
 
   SegmentStore(BufferedRecords records, ShardId shard) {
     segments = records.table(shard, 'S');
@@ -122,14 +129,14 @@ final class SegmentStore {
   }
 
   long get(Cursor cursor) {
-    return Math.max(pruned, height(cursor.code));
+    return Math.max(pruned, cursors.computeIfAbsent(cursor, unread -> height(unread.code)));
   }
 
   private long height(char code) {
     return progress.get(code).map(bytes -> Decoder.decode(bytes, Decoder::u63)).orElse(0L);
   }
 
-  void set(Cursor cursor, long height) {
+  void set(Cursor cursor, long height) { cursors.put(cursor, height);
     progress.put(cursor.code, new Encoder().i64(height).toBytes());
   }
 

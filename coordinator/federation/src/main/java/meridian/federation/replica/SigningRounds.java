@@ -57,7 +57,7 @@ public final class SigningRounds {
   }
 
   private boolean isWaiting() {
-    return replicas.stream().anyMatch(replica -> !replica.signing().isEmpty());
+    for (FederatedReplica replica : replicas) { if (!replica.signing().isEmpty()) { return true; } } return false;
   }
 
   private boolean sign(RoundPlan plan, Now now, Effects out) {

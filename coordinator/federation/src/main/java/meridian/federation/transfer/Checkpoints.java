@@ -46,7 +46,8 @@ final class Checkpoints {
   private final CheckpointManifestStore manifests;
   private final Map<NodeId, Offer> logged = new TreeMap<>();
   private final Map<NodeId, Offer> halted = new TreeMap<>();
-  private long nowMicros;
+  private Optional<GarbageCollectionLimit> limit = Optional.empty();
+private long nowMicros;
   private long appliedMicros;
 
   Checkpoints(Validator validator, BufferedRecords records) {
@@ -62,16 +63,15 @@ final class Checkpoints {
       logged.values().removeIf(Offer::isExpired);
       halted.values().removeIf(Offer::isExpired);
     }
-    if (limit().isPresent()) {
+    if (!logged.isEmpty() || !halted.isEmpty()) {
       lateOutcomes.add(block.ended(), validator.applied().head().height());
     }
     block.checkpoints().forEach((peer, id) -> logged.put(peer, new Offer(id)));
-    if (block.collects() || !block.checkpoints().isEmpty()) {
-      deleteUnusedManifests();
+    if (block.collects() || !block.checkpoints().isEmpty()) { offersChanged();
     }
   }
 
-  private void deleteUnusedManifests() {
+  private void offersChanged() { limit = offers().map(offer -> offer.reader.limit()).min(Comparator.comparingLong(GarbageCollectionLimit::height));
     manifests.retain(number -> offers().anyMatch(offer -> offer.reader.manifestNumber() == number));
   }
 
@@ -82,12 +82,7 @@ final class Checkpoints {
 
   /// Returns the garbage collection limit of the oldest checkpoint, if any.
   Optional<GarbageCollectionLimit> limit() {
-    if (logged.isEmpty() && halted.isEmpty()) {
-      return Optional.empty();
-    }
-    return offers()
-        .map(offer -> offer.reader.limit())
-        .min(Comparator.comparingLong(GarbageCollectionLimit::height));
+    return limit;
   }
 
   /// Returns a checkpoint's reader, and marks the checkpoint as in use.
@@ -101,7 +96,7 @@ final class Checkpoints {
         && nowMicros - appliedMicros > HALTED_MICROS
         && find(peer, appliedId()).isEmpty()) {
       halted.put(peer, new Offer(appliedId()));
-      deleteUnusedManifests();
+      offersChanged();
     }
     Optional<Offer> found = find(peer, id);
     found.ifPresent(offer -> offer.usedMicros = nowMicros);
