@@ -22,6 +22,7 @@ import meridian.node.Now;
 /// (rule D13).
 final class ReplicaQuarantine {
   private static final long INQUIRY_MICROS = 1_000_000;
+ private static final long ANSWER_LIFETIME_MICROS = 3_600_000_000L;
 
   private static final class Inquiry {
     final Query query;
@@ -37,6 +38,8 @@ final class ReplicaQuarantine {
 
   /// By shard, the configuration in which each peer has last reported to be.
   private final Map<ShardId, Map<NodeId, Integer>> reports = new TreeMap<>();
+
+ private long expiredAtMicros;
 
   /// Returns whether such a replica may see a message. It may only if a quorum of the newest
   /// members is no further, so that the shard itself has halted there.
@@ -90,6 +93,15 @@ final class ReplicaQuarantine {
   private long confirmations(Committee newest) {
     Inquiry inquiry = inquiries.get(newest.shard());
     return inquiry == null ? 0 : inquiry.confirmers.stream().filter(newest::contains).count();
+  }
+
+  /// Forgets all answers once an hour. They show only that the shard had halted then; it may have
+  /// resumed without this replica, and the retired keys may have leaked since.
+  void expire(Now now) {
+    if (Math.abs(now.wallMicros() - expiredAtMicros) > ANSWER_LIFETIME_MICROS) {
+      expiredAtMicros = now.wallMicros();
+      clear();
+    }
   }
 
   void clear() {

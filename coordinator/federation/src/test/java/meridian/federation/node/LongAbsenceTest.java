@@ -141,6 +141,20 @@ class LongAbsenceTest extends MembershipSchedules {
     federation.put(3, "new", "a");
   }
 
+  @Test
+  void answersFromAnEarlierHaltDoNotEndAQuarantine() {
+    federation.drop((to, message) -> to.number() == 3 && isForS1(message));
+    federation.add(newcomer(5));
+    changeMembers(1, 3, 4, 5);
+    outlastTrust();
+    var halted = PieceReply.answer(new Query.StillBefore(1, Hash.of()), true);
+    List.of(1, 4, 5).forEach(peer -> deliver(peer, 3, new ReplicaMessage.StateReply(TestParts.S1, halted)));
+    federation.run(100);
+
+    outlastTrust();
+    assertForgeriesAreIgnored(List.of(4), 1);
+  }
+
   private boolean commitsSwitch(int server, Message message) {
     return isForS1(message)
         && message instanceof ReplicaMessage.Consensus(_, AgreementMessage inner)
