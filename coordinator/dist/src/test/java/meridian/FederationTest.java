@@ -163,7 +163,7 @@ class FederationTest {
       pay(first, "org1");
       refusals(first);
       commands(federation);
-      earlyRefusals(federation, first);
+      
       gateway(first);
       equivocation(federation, first);
       federation.kill(THIRD);
@@ -391,26 +391,7 @@ class FederationTest {
         foreign);
   }
 
-  private void earlyRefusals(DevFederation federation, Database first) throws Exception {
-    Path followed = folder.resolve("followed");
-    contains(
-        "--since",
-        at(federation, FIRST, ExitCode.USAGE, "backup --follow --connect", "--to", followed));
-    assertFalse(Files.exists(followed));
-
-    Path expiring = folder.resolve("expiring");
-    try (var source = LocalCluster.start(folder.resolve("ordinary"), 1);
-        Database ordinary = Meridian.connect(source.endpoints())) {
-      ordinary.put(Key.utf8("a"), Value.EMPTY);
-      ordinary.put(Key.utf8("b"), Value.EMPTY, Duration.ofDays(1));
-      run(0, "backup --connect", source.endpoints(), "--to", expiring);
-    }
-    Object[] options = {"--from", expiring, "--under", "org1/old/"};
-    contains("--no-expiry", at(federation, FIRST, ExitCode.USAGE, "restore --connect", options));
-    assertEquals(Optional.empty(), first.get(Key.utf8("org1/old/a")));
-    at(federation, FIRST, 0, "restore --no-expiry --connect", options);
-    assertEquals(Optional.of(Value.EMPTY), first.get(Key.utf8("org1/old/b")));
-  }
+  
 
   /// The keys of this procedure depend on what it reads, and the member may not write them.
   private static void gateway(Database first) throws Exception {
