@@ -41,7 +41,6 @@ import meridian.federation.node.ServerIdentity;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.MessageBudget;
 import meridian.gateway.kv.KeyValueServer;
-import meridian.harness.cluster.LocalCluster;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -163,7 +162,7 @@ class FederationTest {
       pay(first, "org1");
       refusals(first);
       commands(federation);
-      
+
       gateway(first);
       equivocation(federation, first);
       federation.kill(THIRD);
@@ -390,8 +389,6 @@ class FederationTest {
         "--tls",
         foreign);
   }
-
-  
 
   /// The keys of this procedure depend on what it reads, and the member may not write them.
   private static void gateway(Database first) throws Exception {

@@ -1,54 +1,31 @@
 package meridian.dev;
 
-import java.io.StringWriter;
-
-import org.junit.jupiter.api.Tag;
-
-import static org.junit.jupiter.api.Assertions.assertFalse;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
-
-import java.nio.file.Path;
-
-import picocli.CommandLine;
-
-import meridian.model.Value;
-
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import meridian.client.Meridian;
-
-import meridian.client.Database;
-
-import java.time.Duration;
-
-import java.util.concurrent.CopyOnWriteArrayList;
-
-import org.junit.jupiter.api.Test;
-
-import org.junit.jupiter.api.io.TempDir;
-
-import meridian.client.Options;
-
-import java.util.List;
-
-import meridian.exit.ExitCode;
-
-import meridian.model.Key;
-
-import java.util.Optional;
-
-import java.util.stream.Stream;
-
-import java.nio.file.Files;
-
-import meridian.model.NodeId;
-
 import java.io.PrintWriter;
-
-
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import meridian.backup.cli.BackupCommand;
 import meridian.backup.cli.RestoreCommand;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.client.Options;
+import meridian.exit.ExitCode;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.Value;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /// Rule U10: a command refuses what a federation lacks before it writes anything.
 @Tag("slow")
@@ -56,20 +33,29 @@ class FederationRefusalsTest {
   private static final NodeId FIRST = new NodeId(1);
 
   @TempDir private Path folder;
- private final List<Throwable> crashes = new CopyOnWriteArrayList<>();
- private final StringWriter errors = new StringWriter();
+  private final List<Throwable> crashes = new CopyOnWriteArrayList<>();
+  private final StringWriter errors = new StringWriter();
 
   @Test
   void backupAndRestoreRefuseBeforeTheyWrite() throws Exception {
     Path expiring = folder.resolve("expiring");
-    DevPlan plan = CommandLine.populateCommand(new DevOptions(), "--no-delay", "--regions", "oregon", "--data", folder.resolve("ordinary").toString()).plan(true);
-try (var source = DevCluster.start(plan, crashes::add); Database ordinary = Meridian.connect(Banner.uri(source))) {
+    DevPlan plan =
+        CommandLine.populateCommand(
+                new DevOptions(),
+                "--no-delay",
+                "--regions",
+                "oregon",
+                "--data",
+                folder.resolve("ordinary").toString())
+            .plan(true);
+    try (var source = DevCluster.start(plan, crashes::add);
+        Database ordinary = Meridian.connect(Banner.uri(source))) {
       ordinary.put(Key.utf8("a"), Value.EMPTY);
       ordinary.put(Key.utf8("b"), Value.EMPTY, Duration.ofDays(1));
       assertEquals(0, run(new BackupCommand(), "--connect", Banner.uri(source), "--to", expiring));
     }
     new FederationPlan(4, 1, List.of("local"), Optional.empty(), false, List.of()).create(folder);
-    
+
     try (var federation = new DevFederation(folder, crashes::add);
         Database first = federation.connect(FIRST, Options.defaults())) {
       assertEquals(Optional.empty(), federation.awaitReady());
@@ -87,8 +73,6 @@ try (var source = DevCluster.start(plan, crashes::add); Database ordinary = Meri
     assertEquals(List.of(), crashes);
   }
 
-  
-
   private void assertRefused(String remedy, Object command, Object... options) {
     assertEquals(ExitCode.USAGE, run(command, options), errors::toString);
     assertTrue(errors.toString().contains(remedy), errors::toString);
@@ -96,6 +80,8 @@ try (var source = DevCluster.start(plan, crashes::add); Database ordinary = Meri
 
   private int run(Object command, Object... options) {
     errors.getBuffer().setLength(0);
-    return new CommandLine(command).setErr(new PrintWriter(errors)).execute(Stream.of(options).map(Object::toString).toArray(String[]::new));
+    return new CommandLine(command)
+        .setErr(new PrintWriter(errors))
+        .execute(Stream.of(options).map(Object::toString).toArray(String[]::new));
   }
 }

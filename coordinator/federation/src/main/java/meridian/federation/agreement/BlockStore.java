@@ -19,7 +19,7 @@ import meridian.storage.records.RecordTable;
 public final class BlockStore {
   private static final int CACHED_BYTES_MAX = 32 * 1024;
 
-private final RecordTable voting;
+  private final RecordTable voting;
 
   /// Uncommitted blocks, keyed by height and hash.
   private final RecordTable accepted;
@@ -27,8 +27,8 @@ private final RecordTable voting;
   /// Committed blocks, keyed by height.
   private final RecordTable chain;
 
-  /// The last committed block, if it is small. The archive needs it next, and
-  /// decoding would hash all its entries again.
+  /// The last committed block, if it is small. The archive needs it next, and decoding would hash
+  /// all its entries again.
   private Optional<CommittedBlock> latest = Optional.empty();
 
   public BlockStore(BufferedRecords records, ShardId shard) {
@@ -44,7 +44,8 @@ private final RecordTable voting;
       case Accepted(Block block) -> accepted.put(nameOf(block.header()), bytes);
       case Committed(CommittedBlock committed) -> {
         long height = committed.block().height();
-        chain.put(height, bytes); latest = Optional.of(committed).filter(_ -> bytes.length <= CACHED_BYTES_MAX);
+        chain.put(height, bytes);
+        latest = Optional.of(committed).filter(_ -> bytes.length <= CACHED_BYTES_MAX);
         accepted.names().stream()
             .filter(name -> RecordTable.number(name) <= height)
             .forEach(accepted::delete);
@@ -53,7 +54,9 @@ private final RecordTable voting;
   }
 
   public Optional<CommittedBlock> committed(long height) {
-    return latest.filter(cached -> cached.block().height() == height).or(() -> chain.get(height).map(bytes -> ((Committed) decode(bytes)).committed()));
+    return latest
+        .filter(cached -> cached.block().height() == height)
+        .or(() -> chain.get(height).map(bytes -> ((Committed) decode(bytes)).committed()));
   }
 
   public Block accepted(Header header) {
@@ -80,12 +83,14 @@ private final RecordTable voting;
 
   /// Deletes a committed block that the archive has taken over.
   public void delete(long height) {
-    latest = Optional.empty(); chain.delete(height);
+    latest = Optional.empty();
+    chain.delete(height);
   }
 
   /// Deletes up to `countMax` blocks below a height, and returns whether none is left.
   public boolean deleteBelow(long height, int countMax) {
-    latest = Optional.empty(); return chain.deleteBelow(height, countMax);
+    latest = Optional.empty();
+    return chain.deleteBelow(height, countMax);
   }
 
   /// Returns the records that [Agreement#start] needs. The stream reads them one at a time to limit

@@ -1,8 +1,7 @@
 package meridian.federation.agreement;
 
-import java.util.Arrays;
-
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,9 +61,9 @@ final class BlockSynchronizer {
   private List<NodeId> newcomers = List.of();
 
   /// No peer's `expectedHeight` is above this.
- private long expectedHeightMax;
+  private long expectedHeightMax;
 
-private int lastAsked;
+  private int lastAsked;
   private long askAtMicros;
   private Hash wanted = Hash.ZERO;
   private long wantedAtMicros;
@@ -99,7 +98,9 @@ private int lastAsked;
 
   long peerHeight() {
     Committee committee = state.committee();
-    long[] heights = new long[committee.replicas().size()]; Arrays.setAll(heights, i -> peer(committee.replicas().get(i)).height); Arrays.sort(heights);
+    long[] heights = new long[committee.replicas().size()];
+    Arrays.setAll(heights, i -> peer(committee.replicas().get(i)).height);
+    Arrays.sort(heights);
     return heights[heights.length - committee.weakQuorum()];
   }
 
@@ -107,14 +108,18 @@ private int lastAsked;
     Peer peer = peer(from);
     peer.height = height;
     if (peer.expectedHeight <= state.height() || height < peer.expectedHeight) {
-      peer.expectedHeight = height; expectedHeightMax = Math.max(expectedHeightMax, height);
+      peer.expectedHeight = height;
+      expectedHeightMax = Math.max(expectedHeightMax, height);
       peer.askAtMicros = Math.max(peer.askAtMicros, now.monotonicMicros() + GRACE_MICROS);
     }
   }
 
   /// Requests missing blocks from the peers in turn, so that a slow or silent one cannot hold the
   /// replica back.
-  void tick(Now now) { if (expectedHeightMax <= state.height()) { return; }
+  void tick(Now now) {
+    if (expectedHeightMax <= state.height()) {
+      return;
+    }
     List<NodeId> replicas = new ArrayList<>(state.committee().replicas());
     replicas.addAll(newcomers);
     for (int tried = 0; tried < replicas.size() && now.monotonicMicros() >= askAtMicros; tried++) {

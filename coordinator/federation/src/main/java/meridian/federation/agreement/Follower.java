@@ -26,7 +26,7 @@ final class Follower {
   private final Pacemaker pacemaker;
   private final BlockBudget budget;
   private final NavigableMap<Long, PrePrepare> waiting = new TreeMap<>();
- private boolean holdsBudget;
+  private boolean holdsBudget;
 
   Follower(
       ReplicaState state,
@@ -66,7 +66,10 @@ final class Follower {
   }
 
   /// Validates and votes for the waiting proposals that are ready, in order of height.
-  void advance(Now now) { if (waiting.isEmpty() && !holdsBudget) { return; }
+  void advance(Now now) {
+    if (waiting.isEmpty() && !holdsBudget) {
+      return;
+    }
     dropObsolete();
     while (!waiting.isEmpty() && isReady(waiting.firstEntry().getValue().block(), now)) {
       PrePrepare proposal = waiting.pollFirstEntry().getValue();
@@ -83,11 +86,15 @@ final class Follower {
     while (!budget.tryBufferProposals(state.committee().shard(), state.leader(), waitingBytes())) {
       waiting.pollLastEntry(); // The leader resends the dropped proposal.
     }
- holdsBudget = !waiting.isEmpty();
+    holdsBudget = !waiting.isEmpty();
   }
 
   private long waitingBytes() {
-    long bytes = 0; for (PrePrepare proposal : waiting.values()) { bytes += BlockTree.untrustedBytes(proposal.block()); } return bytes;
+    long bytes = 0;
+    for (PrePrepare proposal : waiting.values()) {
+      bytes += BlockTree.untrustedBytes(proposal.block());
+    }
+    return bytes;
   }
 
   private boolean hasBudget() {

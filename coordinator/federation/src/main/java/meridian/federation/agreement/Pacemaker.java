@@ -12,7 +12,7 @@ import meridian.model.NodeId;
 import meridian.node.Now;
 
 /// Decides when to change views, so that a stalled, censoring or unfair leader is replaced (rules
-/// V1, V3 and V4).
+/// V1, V3, V4 and V11).
 final class Pacemaker {
   private static final long STATUS_MICROS = 250_000;
   private static final long CHECK_MICROS = 50_000;
@@ -116,11 +116,16 @@ final class Pacemaker {
     boolean isCensoring = longestWaitMicros(now) > timeoutMicros;
     if (isStalled || isCensoring || peers.hasLeaderEquivocated()) {
       requestNextView(now);
-    } else if (age > TERM_MICROS) {
+    } else if (age > termMicros()) {
       request(nextViewWithLiveLeader(now), now);
     } else if (age > QUIET_MICROS) {
       timeoutMicros = TIMEOUT_MICROS;
     }
+  }
+
+  /// Even a slow leader's term is too long for [#backOff] to take its end for a timeout.
+  private long termMicros() {
+    return application.isLeaderSlow() ? 3 * timeoutMicros : TERM_MICROS;
   }
 
   /// Returns the longest time that an item has waited for the leader, and forwards each waiting

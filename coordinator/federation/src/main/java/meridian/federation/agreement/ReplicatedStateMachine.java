@@ -66,6 +66,11 @@ public interface ReplicatedStateMachine {
   /// Forwards an awaited item, since the leader may not have received it.
   void forward(Hash awaited);
 
+  /// Whether the leader's term should end early, although no timeout has expired (rule V11).
+  default boolean isLeaderSlow() {
+    return false;
+  }
+
   /// Reports a new view, whose leader may lack the waiting requests.
   void viewEntered(View view);
 

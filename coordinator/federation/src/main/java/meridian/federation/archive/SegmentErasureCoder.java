@@ -21,8 +21,8 @@ final class SegmentErasureCoder {
   private final SegmentFetcher fetcher;
   private final Map<NodeId, ArchiveMessage.Stored> reports = new TreeMap<>();
   private int configurationNumber = -1;
-private Hash layout = Hash.ZERO;
-private long reportAtMicros;
+  private Hash layout = Hash.ZERO;
+  private long reportAtMicros;
   private boolean isWaiting;
 
   SegmentErasureCoder(SegmentStore store, ArchiveHost host) {

@@ -1,9 +1,7 @@
 package meridian.federation.archive;
 
 import java.util.EnumMap;
-
 import java.util.Map;
-
 import java.util.Optional;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
@@ -136,7 +134,8 @@ final class SegmentStore {
     return progress.get(code).map(bytes -> Decoder.decode(bytes, Decoder::u63)).orElse(0L);
   }
 
-  void set(Cursor cursor, long height) { cursors.put(cursor, height);
+  void set(Cursor cursor, long height) {
+    cursors.put(cursor, height);
     progress.put(cursor.code, new Encoder().i64(height).toBytes());
   }
 

@@ -212,6 +212,11 @@ public record Configuration(
     return rulesVersion > RULES_FIRST;
   }
 
+  /// Whether a slow leader's term ends early (rule V11).
+  public boolean replacesSlowLeaders() {
+    return rulesVersion > RULES_FIRST;
+  }
+
   /// Whether the shards count each member's bytes, and can be pruned (rules J10, T32).
   public boolean managesSpace() {
     return rulesVersion > RULES_FIRST;

@@ -119,7 +119,7 @@ final class ConfigurationSync {
       trust.confirmFile();
     }
     standing = trust.standing(expires, now);
- quarantine.expire(now);
+    quarantine.expire(now);
   }
 
   /// Whether `one` has the keys of the other servers in `other`. It may lack this server's whole

@@ -22,7 +22,7 @@ import meridian.node.Now;
 /// (rule D13).
 final class ReplicaQuarantine {
   private static final long INQUIRY_MICROS = 1_000_000;
- private static final long ANSWER_LIFETIME_MICROS = 3_600_000_000L;
+  private static final long ANSWER_LIFETIME_MICROS = 3_600_000_000L;
 
   private static final class Inquiry {
     final Query query;
@@ -39,7 +39,7 @@ final class ReplicaQuarantine {
   /// By shard, the configuration in which each peer has last reported to be.
   private final Map<ShardId, Map<NodeId, Integer>> reports = new TreeMap<>();
 
- private long expiredAtMicros;
+  private long expiredAtMicros;
 
   /// Returns whether such a replica may see a message. It may only if a quorum of the newest
   /// members is no further, so that the shard itself has halted there.

@@ -1,10 +1,13 @@
 package meridian.federation.node;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import meridian.federation.agreement.Agreement;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Server;
 import meridian.federation.replica.FederatedReplica;
+import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.node.Now;
 
@@ -52,6 +55,23 @@ public final class ServerHealth {
                     + misplacement(node.identity(), node.configuration())
                         .map(hint -> "; " + hint)
                         .orElse(""));
+  }
+
+  /// Describes the leaders that this server's shards have recently replaced for being slow.
+  public static List<String> slowLeaders(FederatedNode node) {
+    List<String> warnings = new ArrayList<>();
+    for (FederatedReplica replica : node.replicas()) {
+      for (NodeId leader : replica.slowLeaders()) {
+        node.configuration()
+            .memberOf(leader)
+            .ifPresent(
+                member ->
+                    warnings.add(
+                        "%s of %s was replaced as the leader of %s, because it was slow"
+                            .formatted(leader, member.name(), replica.state().shard())));
+      }
+    }
+    return warnings;
   }
 
   /// Describes a server that was not started at its agreed address.

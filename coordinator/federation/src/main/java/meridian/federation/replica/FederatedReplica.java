@@ -172,7 +172,12 @@ public final class FederatedReplica {
 
   /// Reports a round trip to a server of another member.
   public void measured(NodeId peer, long roundTripMicros) {
-    running.batching().measured(peer, roundTripMicros);
+    running.measured(peer, roundTripMicros);
+  }
+
+  /// Returns the leaders that were recently replaced for being slow (rule V11).
+  public List<NodeId> slowLeaders() {
+    return running.slowLeaders().replacedLeaders();
   }
 
   /// Requests a view change to replace the leader.

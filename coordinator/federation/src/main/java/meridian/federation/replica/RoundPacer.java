@@ -2,14 +2,10 @@ package meridian.federation.replica;
 
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import meridian.entry.Command;
 import meridian.entry.LogEntry;
-import meridian.federation.membership.Committee;
 import meridian.model.NodeId;
 import meridian.model.TxnId;
 import meridian.node.NearbyServers;
@@ -31,12 +27,11 @@ public final class RoundPacer {
 
   private static final long INTERVAL_MICROS_MAX = 10_000;
 
-  private final NodeId self;
   private final Collection<FederatedReplica> replicas;
   private final PhaseBarrier barrier = new PhaseBarrier();
   private final NearbyServers nearby =
       new NearbyServers(BatchingPolicy.NEAR_MICROS, Collections.emptySortedMap());
-  private final Map<NodeId, Long> roundTrips = new TreeMap<>();
+  private final RoundTrips roundTrips;
 
   /// The transactions applied since `countedFromMicros`, until they suffice to show load.
   private final Set<TxnId> recent = new TreeSet<>();
@@ -50,7 +45,7 @@ public final class RoundPacer {
   private long quorumMicros;
 
   RoundPacer(NodeId self, Collection<FederatedReplica> replicas) {
-    this.self = self;
+    this.roundTrips = new RoundTrips(self);
     this.replicas = replicas;
   }
 
@@ -62,7 +57,7 @@ public final class RoundPacer {
   /// Reports a round trip to a server of another member.
   public void measured(NodeId peer, long roundTripMicros) {
     nearby.measured(peer, roundTripMicros);
-    roundTrips.put(
+    roundTrips.measured(
         peer,
         nearby.contains(peer)
             ? BatchingPolicy.NEAR_MICROS
@@ -70,18 +65,8 @@ public final class RoundPacer {
     quorumMicros =
         replicas.stream()
             .findFirst()
-            .map(replica -> roundTripToQuorum(replica.agreement().committee()))
+            .flatMap(replica -> roundTrips.microsToQuorum(replica.agreement().committee()))
             .orElse(0L);
-  }
-
-  private long roundTripToQuorum(Committee committee) {
-    return committee.replicas().stream()
-        .filter(peer -> !peer.equals(self))
-        .flatMap(peer -> Stream.ofNullable(roundTrips.get(peer)))
-        .sorted()
-        .skip(committee.quorum() - 2L)
-        .findFirst()
-        .orElse(0L);
   }
 
   public void applied(LogEntry entry) {

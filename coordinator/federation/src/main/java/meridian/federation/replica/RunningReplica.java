@@ -39,6 +39,7 @@ final class RunningReplica {
   private final StateServer server;
   private final FastPath fastPath;
   private final Archive archive;
+  private final SlowLeaderDetector slowLeaders;
   private final Agreement agreement;
   private boolean isReplaying;
 
@@ -69,22 +70,25 @@ final class RunningReplica {
             ChainHead.genesis(first, host.shard()),
             records,
             new ReplicaArchiveHost(first, validator, records, manifests, host, budget.archives()));
+    var application =
+        new ShardApplication(
+            validator,
+            pool,
+            own,
+            batching,
+            fastPath.voter(),
+            keeper,
+            host,
+            this::agreement,
+            this::apply);
+    this.slowLeaders = application.slowLeaders();
     this.agreement =
         new PbftReplica(
             validator.admission().committee().domain(),
             host.self(),
             host.signer(),
             validator.applied().head(),
-            new ShardApplication(
-                validator,
-                pool,
-                own,
-                batching,
-                fastPath.voter(),
-                keeper,
-                host,
-                this::agreement,
-                this::apply),
+            application,
             host,
             budget.blocks());
   }
@@ -129,6 +133,7 @@ final class RunningReplica {
   void advance(Now now) {
     pool.dropExpired(now);
     own.send(agreement, now, sent -> fastPath.submitted(sent, agreement.leader()));
+    slowLeaders.tick(agreement, now);
     agreement.tick(now);
     fastPath.advance(agreement, pool, own, now);
     relays.tick(agreement.leader(), now);
@@ -194,8 +199,13 @@ final class RunningReplica {
     return fastPath;
   }
 
-  BatchingPolicy batching() {
-    return batching;
+  void measured(NodeId peer, long roundTripMicros) {
+    batching.measured(peer, roundTripMicros);
+    slowLeaders.measured(peer, roundTripMicros, agreement.committee());
+  }
+
+  SlowLeaderDetector slowLeaders() {
+    return slowLeaders;
   }
 
   RequestSubmitter own() {

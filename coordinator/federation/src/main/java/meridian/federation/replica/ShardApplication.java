@@ -48,6 +48,7 @@ final class ShardApplication implements ReplicatedStateMachine {
   private final ReplicaHost host;
   private final Supplier<Agreement> agreement;
   private final BiConsumer<CommittedBlock, ChainHead> applier;
+  private final SlowLeaderDetector slowLeaders;
   private long retryAtMicros;
   private boolean wasLastFull;
 
@@ -70,6 +71,20 @@ final class ShardApplication implements ReplicatedStateMachine {
     this.host = host;
     this.agreement = agreement;
     this.applier = applier;
+    this.slowLeaders =
+        new SlowLeaderDetector(
+            host.self(),
+            validator.applied().head().header().view(),
+            new DelaySampler(validator, pool, this::forward));
+  }
+
+  SlowLeaderDetector slowLeaders() {
+    return slowLeaders;
+  }
+
+  @Override
+  public boolean isLeaderSlow() {
+    return slowLeaders.isLeaderSlow();
   }
 
   @Override

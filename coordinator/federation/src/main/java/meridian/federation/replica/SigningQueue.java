@@ -56,7 +56,10 @@ final class SigningQueue {
     return Loops.any(items, item -> isDue(item, round));
   }
 
-  List<Item> takeDue(RoundPlan round) { if (items.isEmpty()) { return List.of(); }
+  List<Item> takeDue(RoundPlan round) {
+    if (items.isEmpty()) {
+      return List.of();
+    }
     List<Item> due = items.stream().filter(item -> isDue(item, round)).toList();
     items.removeIf(item -> isDue(item, round));
     return due;

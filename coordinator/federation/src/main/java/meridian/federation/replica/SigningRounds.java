@@ -57,7 +57,12 @@ public final class SigningRounds {
   }
 
   private boolean isWaiting() {
-    for (FederatedReplica replica : replicas) { if (!replica.signing().isEmpty()) { return true; } } return false;
+    for (FederatedReplica replica : replicas) {
+      if (!replica.signing().isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean sign(RoundPlan plan, Now now, Effects out) {

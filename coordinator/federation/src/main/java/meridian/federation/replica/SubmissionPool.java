@@ -1,9 +1,11 @@
 package meridian.federation.replica;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.federation.block.Header;
 import meridian.federation.entry.Request;
@@ -89,8 +91,7 @@ final class SubmissionPool {
   void dropExpired(Now now) {
     if (now.monotonicMicros() >= expiryCheckMicros) {
       expiryCheckMicros = now.monotonicMicros() + EXPIRY_CHECK_MICROS;
-      queues()
-          .forEach(queue -> queue.removeIf(item -> hasExpired(item.submission, item.bytes, now)));
+      forEachQueue(queue -> queue.removeIf(item -> hasExpired(item.submission, item.bytes, now)));
     }
   }
 
@@ -177,11 +178,19 @@ final class SubmissionPool {
   /// Returns the queues whose items never wait for locks. Decisions come first, since they release
   /// locks.
   List<SubmissionQueue> urgent() {
-    return Stream.concat(proofs.values().stream(), forwarded.values().stream()).toList();
+    List<SubmissionQueue> urgent = new ArrayList<>(proofs.values());
+    urgent.addAll(forwarded.values());
+    return urgent;
   }
 
   List<SubmissionQueue> ordinary() {
     return List.copyOf(direct.values());
+  }
+
+  void forEachQueue(Consumer<SubmissionQueue> action) {
+    proofs.values().forEach(action);
+    forwarded.values().forEach(action);
+    direct.values().forEach(action);
   }
 
   private Stream<SubmissionQueue> queues() {
@@ -196,13 +205,20 @@ final class SubmissionPool {
   /// the block never commits, the chain's time falls behind, which triggers the view change
   /// instead.
   List<Hash> awaited() {
-    return queues()
-        .flatMap(queue -> queue.items().stream().filter(this::isProposable).findFirst().stream())
-        .map(item -> item.id)
-        .toList();
+    List<Hash> ids = new ArrayList<>();
+    forEachQueue(
+        queue -> {
+          for (SubmissionQueue.Item item : queue.items()) {
+            if (isProposable(item)) {
+              ids.add(item.id);
+              break;
+            }
+          }
+        });
+    return ids;
   }
 
-  private boolean isProposable(SubmissionQueue.Item item) {
+  boolean isProposable(SubmissionQueue.Item item) {
     return item.isOpen() && validator.eligibility(item.submission) == Eligibility.READY;
   }
 
@@ -219,9 +235,9 @@ final class SubmissionPool {
       SubmissionVerifier admission = validator.admission();
       direct.keySet().retainAll(admission.committee().replicas());
       forwarded.keySet().retainAll(admission.committee().replicas());
-      queues().forEach(queue -> queue.removeIf(item -> !admission.admits(item.submission)));
+      forEachQueue(queue -> queue.removeIf(item -> !admission.admits(item.submission)));
     }
-    queues().forEach(queue -> queue.sweep(validator));
+    forEachQueue(queue -> queue.sweep(validator));
     forwarded.values().forEach(queue -> queue.removeIf(this::isBlockedRequest));
   }
 
@@ -240,7 +256,7 @@ final class SubmissionPool {
   }
 
   void reopen() {
-    queues().forEach(SubmissionQueue::reopen);
+    forEachQueue(SubmissionQueue::reopen);
     hasChanged = true;
   }
 

@@ -1,10 +1,11 @@
 package meridian.federation.replica;
 
-import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedCollection;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import meridian.federation.agreement.ResendPacer;
@@ -75,7 +76,7 @@ final class SubmissionQueue {
     }
   }
 
-  private final Map<Hash, Item> items = new LinkedHashMap<>();
+  private final SequencedMap<Hash, Item> items = new LinkedHashMap<>();
   private final long bytesMax;
   private long bytes;
   private long heapBytes;
@@ -106,8 +107,8 @@ final class SubmissionQueue {
     }
   }
 
-  Collection<Item> items() {
-    return items.values();
+  SequencedCollection<Item> items() {
+    return items.sequencedValues();
   }
 
   void removeIf(Predicate<Item> isUnwanted) {

@@ -47,7 +47,7 @@ final class Checkpoints {
   private final Map<NodeId, Offer> logged = new TreeMap<>();
   private final Map<NodeId, Offer> halted = new TreeMap<>();
   private Optional<GarbageCollectionLimit> limit = Optional.empty();
-private long nowMicros;
+  private long nowMicros;
   private long appliedMicros;
 
   Checkpoints(Validator validator, BufferedRecords records) {
@@ -67,11 +67,16 @@ private long nowMicros;
       lateOutcomes.add(block.ended(), validator.applied().head().height());
     }
     block.checkpoints().forEach((peer, id) -> logged.put(peer, new Offer(id)));
-    if (block.collects() || !block.checkpoints().isEmpty()) { offersChanged();
+    if (block.collects() || !block.checkpoints().isEmpty()) {
+      offersChanged();
     }
   }
 
-  private void offersChanged() { limit = offers().map(offer -> offer.reader.limit()).min(Comparator.comparingLong(GarbageCollectionLimit::height));
+  private void offersChanged() {
+    limit =
+        offers()
+            .map(offer -> offer.reader.limit())
+            .min(Comparator.comparingLong(GarbageCollectionLimit::height));
     manifests.retain(number -> offers().anyMatch(offer -> offer.reader.manifestNumber() == number));
   }
 

@@ -148,7 +148,8 @@ class LongAbsenceTest extends MembershipSchedules {
     changeMembers(1, 3, 4, 5);
     outlastTrust();
     var halted = PieceReply.answer(new Query.StillBefore(1, Hash.of()), true);
-    List.of(1, 4, 5).forEach(peer -> deliver(peer, 3, new ReplicaMessage.StateReply(TestParts.S1, halted)));
+    List.of(1, 4, 5)
+        .forEach(peer -> deliver(peer, 3, new ReplicaMessage.StateReply(TestParts.S1, halted)));
     federation.run(100);
 
     outlastTrust();

@@ -184,7 +184,7 @@ public final class FederationRoutes {
   }
 
   private List<String> warnings(FederatedView view) {
-    List<String> warnings = new ArrayList<>();
+    List<String> warnings = new ArrayList<>(view.slowLeaders());
     view.locks().forEach(locks -> locks.warning().ifPresent(warnings::add));
     view.quotas().forEach(quota -> quota.warning().ifPresent(warnings::add));
     if (!view.configuration().schedulesLocks()) {

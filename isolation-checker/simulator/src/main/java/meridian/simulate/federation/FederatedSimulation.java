@@ -134,6 +134,11 @@ public final class FederatedSimulation {
     if (plan.first().managesSpace() && plan.seed() % 5 == 3) {
       new FederatedPruning(cluster, this::await).run();
     }
+    cluster.honest().stream()
+        .flatMap(site -> site.replicas().stream())
+        .flatMap(replica -> replica.slowLeaders().stream())
+        .distinct()
+        .forEach(_ -> cluster.count(FederatedCoveragePoint.SLOW_LEADERS));
     EventCounters counters = world.tally();
     counters.count(FederatedCoveragePoint.SNAPSHOT_READS.label(), isolationOracle.snapshots());
     return new Summary(
