@@ -49,7 +49,7 @@ public final class FederatedSimulation {
   private final ClientHistory history = new ClientHistory(noLosses);
   private final VersionOracle versions = new VersionOracle(noLosses);
   private final IsolationOracle isolationOracle = new IsolationOracle(versions, noLosses);
-  private final WatchOracle watches = new WatchOracle(versions);
+  private final WatchOracle watches;
   private final FederatedOutcomeOracle outcomes;
   private final FederatedChainOracle chains;
   private final FederatedVoteOracle votes;
@@ -67,6 +67,7 @@ public final class FederatedSimulation {
     this.phases = new WorkloadPhases(List.of(workload));
     this.outcomes = new FederatedOutcomeOracle(cluster);
     this.chains = new FederatedChainOracle(cluster, this::applied);
+    this.watches = new WatchOracle(versions, chains::replay);
     this.votes = new FederatedVoteOracle(cluster, chains);
     this.operator = new FederatedOperator(cluster);
     this.notes = new FederatedNoteChecks(cluster);

@@ -27,6 +27,7 @@ public final class WatchOracle implements Observer {
   private record Delivery(WatchSpec spec, WatchToken before, WatchEvent event) {}
 
   private final VersionOracle versions;
+  private final Runnable readLogs;
   private final List<Delivery> deliveries = new ArrayList<>();
   private Timestamp loggedHorizon = Timestamp.ZERO;
   private boolean withholdsTokens;
@@ -35,6 +36,12 @@ public final class WatchOracle implements Observer {
   private final SortedMap<ShardId, SortedMap<NodeId, Timestamp>> storedHorizons = new TreeMap<>();
 
   public WatchOracle(VersionOracle versions) {
+    this(versions, () -> {});
+  }
+
+  /// @param readLogs reports the commands that have been chosen but not yet passed to [#chosen]
+  public WatchOracle(VersionOracle versions, Runnable readLogs) {
+    this.readLogs = readLogs;
     this.versions = versions;
   }
 
@@ -57,6 +64,7 @@ public final class WatchOracle implements Observer {
   /// skip changes that were garbage-collected (rule W7). True if the cursor is behind a horizon
   /// that a shard has logged, or that a majority of a shard's replicas have stored.
   public boolean isTooOld(ChangeCursor cursor, ShardMap map) {
+    readLogs.run();
     return !cursor.covers(loggedHorizon)
         || map.all().stream()
             .anyMatch(shard -> 2 * replicasBeyond(cursor, shard.id()) > shard.replicas().size());

@@ -26,6 +26,13 @@ class FederatedSimulationTest {
     assertEquals(first, FederatedSimulation.run(1, 4, true, Optional.empty()));
   }
 
+  /// A watch fails between a garbage collection and the oracle's next poll of the chains.
+  @Test
+  void aWatchMayFailAsSoonAsItsChangesAreCollected() {
+    Summary run = FederatedSimulation.run(239, 4, true, Optional.empty());
+    assertTrue(run.commits() > 0, run::line);
+  }
+
   @Test
   void latencyIsWithinATenthOfTheNetworkDelays() {
     List<LatencyRow> rows = FederatedLatency.table(4, List.of(), 1);
