@@ -1,5 +1,9 @@
 package meridian.checker;
 
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -400,14 +404,24 @@ public final class History {
 
   /// Returns this history with another initial value for registers.
   ///
-  /// @throws BadHistory if it has scans, whose omission of an initial row would go unnoticed
-  public History startingAt(long initial) {
-    if (initial != ABSENT && ranges().stream().anyMatch(RangeOperation::isScan)) {
-      throw new BadHistory(
-          "--initial does not say which rows a scan must return: omit it, and record the initial rows as a transaction");
-    }
-    return new History(recorded.startingAt(initial), new TreeSet<>(gaps));
-  }
+  /// @throws BadHistory if a scan omits a key that may have been read with that value. The scan would pass as a read of the initial state
+public History startingAt(long initial) {
+var started = new History(recorded.startingAt(initial), new TreeSet<>(gaps));
+if (!ranges().isEmpty()) { started.refuseOmittedInitialRows(); }
+return started;
+}
+
+private void refuseOmittedInitialRows() {
+var initialRows = new TreeMap<String, Integer>();
+IntStream.range(0, operations()).filter(op -> value(op) != ABSENT && canBeInitial(op)).forEach(op -> initialRows.put(Range.sortKey(keyName(key(op))), key(op)));
+for (var scan : ranges().stream().filter(RangeOperation::isScan).toList()) {
+Set<Integer> returned = scan.operations().filter(op -> value(op) != ABSENT).mapToObj(this::key).collect(Collectors.toSet());
+for (int key : initialRows.tailMap(Range.sortKey(scan.range().from())).values()) {
+if (!scan.range().contains(keyName(key))) { break; }
+if (!returned.contains(key)) {
+throw new BadHistory("--initial does not say whether a scan of %s must return %s: omit it, and record the initial rows as a transaction".formatted(name(scan.txn()), keyName(key)));
+}}}
+}
 
   /// Formats an operation, such as `read(x) = [1, 2]`. Shows only the ends of a long list.
   public String text(int operation) {

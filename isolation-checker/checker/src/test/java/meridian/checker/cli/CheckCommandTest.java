@@ -361,15 +361,13 @@ class CheckCommandTest {
   }
 
   @Test
-  void anInitialValueIsRefusedWithScans() throws IOException {
-    var scan =
-        write(
-            "scan",
-            """
-    {"session":1,"outcome":"committed","ops":[["scan","a","b",[]]]}
-    """);
-    assertEquals(0, check("--level", "serializable", scan), out::toString);
-    assertEquals(3, check("--initial", "0", scan));
+  void anInitialValueIsRefusedOnlyIfAScanOmitsAnInitialRow() throws IOException {
+String scans = """
+    {"session":1,"outcome":"committed","ops":[["scan","a","z",[["a",0],["c",0]]]]}
+    {"session":2,"outcome":"committed","ops":[["scan","b","END",[]]]}
+    """;
+assertEquals(0, check("--level", "serializable", "--initial", "0", write("between", scans.replace("END", "c"))), out::toString);
+assertEquals(3, check("--initial", "0", write("omitted", scans.replace("END", "d"))));
     assertTrue(out.toString().contains("record the initial rows"), out::toString);
   }
 }
