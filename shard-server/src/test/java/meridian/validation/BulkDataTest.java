@@ -98,7 +98,8 @@ class BulkDataTest {
 
     void advanceFlush() {
       if (flushing.isEmpty()) {
-        flushing = Optional.of(versions.flush(state.tables()).inBlocks(Optional.empty()).inRuns());
+        StateFlush flush = versions.flush(state.tables()).inBlocks(Optional.empty());
+flushing = Optional.of(slot % 3 == 0 ? flush : flush.inRuns());
       } else {
         flushedBlocks += flushing.get().bulkRows().size();
         store.flush(flushing.get());

@@ -56,12 +56,15 @@ class SortedRunsTest {
   @Test
   void readsAgreeWithTheModel() {
     for (long seed : LongStream.rangeClosed(1, Integer.getInteger("runs.seeds", 4)).toArray()) {
-      assertDoesNotThrow(() -> new SortedRunsTest().run(seed), "seed " + seed);
+      assertDoesNotThrow(() -> new SortedRunsTest().run(seed, false), "seed " + seed);
+assertDoesNotThrow(() -> new SortedRunsTest().run(seed, true), "alternating, seed " + seed);
     }
   }
 
   /// The feature is enabled after a few flushes, as in an upgrade.
-  private void run(long seed) {
+  ///
+/// @param alternates whether some later flushes add no runs, as while scans outnumber writes, and some delete a range of keys, as after a split
+private void run(long seed, boolean alternates) {
     random.setSeed(seed);
     // With slow merging, runs pile up and absorb each other.
     RunPolicy policy = seed % 2 == 0 ? RunPolicy.TINY : new RunPolicy(1, 0, 600, 1, 150, 1, 64);
@@ -74,12 +77,14 @@ class SortedRunsTest {
     for (int step = 0; step < STEPS; step++) {
       store = step % 7 == 0 ? open(policy) : store;
       horizon = Math.min(slot, horizon + (seed % 3 == 0 ? 0 : random.nextInt(20)));
-      flush(random.nextInt(6) == 0 ? olderVersion() : newVersions(), step >= 5);
+      boolean usesRuns = step >= 5 && (!alternates || random.nextBoolean());
+if (alternates && random.nextInt(10) == 0) { flush(deletionsFrom(key()), usesRuns); } else {
+flush(random.nextInt(6) == 0 ? olderVersion() : newVersions(), usesRuns); }
       assertTrue(step >= 5 || !disk.hasRuns());
       stepsWithRuns += disk.hasRuns() ? 1 : 0;
       compare();
     }
-    assertTrue(stepsWithRuns > STEPS / 2, stepsWithRuns + " steps had runs");
+    assertTrue(stepsWithRuns > STEPS / (alternates ? 4 : 2), stepsWithRuns + " steps had runs");
     MemoryDisk erased = disk.copy();
     for (StateStore copy = erased.openState(); copy.tables(SHARD).isPresent(); ) {
       copy.flush(StateFlush.erasure(SHARD));
@@ -229,7 +234,12 @@ class SortedRunsTest {
     return written.entrySet().stream().map(e -> new SnapshotRow(e.getKey(), e.getValue())).toList();
   }
 
-  /// Returns a version between stored ones, as after a state transfer.
+  private List<SnapshotRow> deletionsFrom(Key first) {
+var deletion = new Version(version(++slot).ts(), slot, Optional.empty());
+return model.tailMap(first).keySet().stream().map(key -> new SnapshotRow(key, List.of(deletion))).toList();
+}
+
+/// Returns a version between stored ones, as after a state transfer.
   private List<SnapshotRow> olderVersion() {
     long older = random.nextLong(horizon, ++slot) + 1;
     return List.of(row(key(), older, older));
