@@ -35,6 +35,7 @@ final class ExpressionPrinter {
   private final VisibleNames names;
   private final QueryPrinter queries = new QueryPrinter(this);
   private final CallPrinter calls = new CallPrinter(this, queries);
+private final NetworkCasts networks = new NetworkCasts();
 
   /// The relations and types that the printed texts name.
   private final Set<Definition> used = new LinkedHashSet<>();
@@ -91,7 +92,8 @@ final class ExpressionPrinter {
           .map(
               query -> {
                 kept = Optional.of(new KeptResults(this, query, environment, false));
-                return queries.print(query, view.columns());
+                networks.addResults(query, view.declared(), kept.orElseThrow());
+return queries.print(query, view.columns());
               })
           .orElse(view.query());
     } catch (SqlError unprintable) {
@@ -214,6 +216,10 @@ final class ExpressionPrinter {
 
   /// Returns an operand that needs no further parentheses.
   String print(Expr expression) {
+return networks.applied(expression, text(expression));
+}
+
+private String text(Expr expression) {
     return switch (kept.map(results -> results.rewritten(expression)).orElse(expression)) {
       case Expr.Literal literal -> literal(literal.token());
       case Expr.Parameter parameter -> "$" + parameter.number();

@@ -86,3 +86,9 @@ create table public.router(hops int[], address inet);
 create table public.route(hops int);
 insert into public.router values ('{4,5}', '10.0.0.9');
 create view public.first_hop as select hops[1] as hop, address from public.router where network(address) between '9.0.0.0' and '10.0.0.10';
+create table public.uplink(address inet check (least(address, '10.0.0.10') = address));
+insert into public.uplink values ('10.0.0.9');
+create view public.gateway as select '10.0.0.10'::inet as ip, case when address > '9.0.0.0' then '10/8'::cidr end as net,
+  greatest(address, '10.0.0.10', null) as high, array['::1'::inet] as others from public.uplink
+  union all select '10.0.0.9', null, '::1', null;
+create view public.resolver as select ip from (values ('10.0.0.10'::inet), ('10.0.0.9')) v(ip);
