@@ -99,7 +99,7 @@ class BulkDataTest {
     void advanceFlush() {
       if (flushing.isEmpty()) {
         StateFlush flush = versions.flush(state.tables()).inBlocks(Optional.empty());
-flushing = Optional.of(slot % 3 == 0 ? flush : flush.inRuns());
+        flushing = Optional.of(slot % 3 == 0 ? flush : flush.inRuns());
       } else {
         flushedBlocks += flushing.get().bulkRows().size();
         store.flush(flushing.get());

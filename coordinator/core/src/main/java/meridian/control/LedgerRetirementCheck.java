@@ -1,11 +1,10 @@
 package meridian.control;
 
-import java.util.Set;
-
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap;
@@ -86,18 +85,29 @@ record LedgerRetirementCheck(ControlPlaneHost host, LocalClusterMap local) {
       covered = Math.max(covered, extent.to());
     }
     // A former member does not know where the chain ends.
-boolean isEndKnown = keepers(shard).stream()
-        .anyMatch(
-            keeper -> Optional.ofNullable(answers.get(keeper)).flatMap(Holding::chain).isPresent());
-return isEndKnown || !mayMissMajority(answers.keySet());
-}
+    boolean isEndKnown =
+        keepers(shard).stream()
+            .anyMatch(
+                keeper ->
+                    Optional.ofNullable(answers.get(keeper)).flatMap(Holding::chain).isPresent());
+    return isEndKnown || !mayMissMajority(answers.keySet());
+  }
 
-/// Whether the silent servers are enough for a majority of the smallest shard. If not, they cannot have certified a chain alone. A shard has no chain if its split was canceled, or if it was merged before the ledger began.
-private boolean mayMissMajority(Set<NodeId> answered) {
-ClusterMap map = local.map();
-long silent = map.nodes().values().stream().filter(node -> node.state() != ClusterMap.State.RETIRED && !answered.contains(node.id())).map(ClusterMap.Node::server).distinct().count();
-return map.shards().values().stream().anyMatch(shard -> silent >= Configuration.majority(shard.members()));
-}
+  /// Whether the silent servers are enough for a majority of the smallest shard. If not, they
+  /// cannot have certified a chain alone. A shard has no chain if its split was canceled, or if it
+  /// was merged before the ledger began.
+  private boolean mayMissMajority(Set<NodeId> answered) {
+    ClusterMap map = local.map();
+    long silent =
+        map.nodes().values().stream()
+            .filter(
+                node -> node.state() != ClusterMap.State.RETIRED && !answered.contains(node.id()))
+            .map(ClusterMap.Node::server)
+            .distinct()
+            .count();
+    return map.shards().values().stream()
+        .anyMatch(shard -> silent >= Configuration.majority(shard.members()));
+  }
 
   private List<NodeId> keepers(ShardId shard) {
     ClusterMap map = local.map();

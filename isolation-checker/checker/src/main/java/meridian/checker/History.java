@@ -1,9 +1,5 @@
 package meridian.checker;
 
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -11,11 +7,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// The transactions that a database's clients observed, each a list of operations in program order.
@@ -404,24 +403,39 @@ public final class History {
 
   /// Returns this history with another initial value for registers.
   ///
-  /// @throws BadHistory if a scan omits a key that may have been read with that value. The scan would pass as a read of the initial state
-public History startingAt(long initial) {
-var started = new History(recorded.startingAt(initial), new TreeSet<>(gaps));
-if (!ranges().isEmpty()) { started.refuseOmittedInitialRows(); }
-return started;
-}
+  /// @throws BadHistory if a scan omits a key that may have been read with that value. The scan
+  ///   would pass as a read of the initial state
+  public History startingAt(long initial) {
+    var started = new History(recorded.startingAt(initial), new TreeSet<>(gaps));
+    if (!ranges().isEmpty()) {
+      started.refuseOmittedInitialRows();
+    }
+    return started;
+  }
 
-private void refuseOmittedInitialRows() {
-var initialRows = new TreeMap<String, Integer>();
-IntStream.range(0, operations()).filter(op -> value(op) != ABSENT && canBeInitial(op)).forEach(op -> initialRows.put(Range.sortKey(keyName(key(op))), key(op)));
-for (var scan : ranges().stream().filter(RangeOperation::isScan).toList()) {
-Set<Integer> returned = scan.operations().filter(op -> value(op) != ABSENT).mapToObj(this::key).collect(Collectors.toSet());
-for (int key : initialRows.tailMap(Range.sortKey(scan.range().from())).values()) {
-if (!scan.range().contains(keyName(key))) { break; }
-if (!returned.contains(key)) {
-throw new BadHistory("--initial does not say whether a scan of %s must return %s: omit it, and record the initial rows as a transaction".formatted(name(scan.txn()), keyName(key)));
-}}}
-}
+  private void refuseOmittedInitialRows() {
+    var initialRows = new TreeMap<String, Integer>();
+    IntStream.range(0, operations())
+        .filter(op -> value(op) != ABSENT && canBeInitial(op))
+        .forEach(op -> initialRows.put(Range.sortKey(keyName(key(op))), key(op)));
+    for (var scan : ranges().stream().filter(RangeOperation::isScan).toList()) {
+      Set<Integer> returned =
+          scan.operations()
+              .filter(op -> value(op) != ABSENT)
+              .mapToObj(this::key)
+              .collect(Collectors.toSet());
+      for (int key : initialRows.tailMap(Range.sortKey(scan.range().from())).values()) {
+        if (!scan.range().contains(keyName(key))) {
+          break;
+        }
+        if (!returned.contains(key)) {
+          throw new BadHistory(
+              "--initial does not say whether a scan of %s must return %s: omit it, and record the initial rows as a transaction"
+                  .formatted(name(scan.txn()), keyName(key)));
+        }
+      }
+    }
+  }
 
   /// Formats an operation, such as `read(x) = [1, 2]`. Shows only the ends of a long list.
   public String text(int operation) {

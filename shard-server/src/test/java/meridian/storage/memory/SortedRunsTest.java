@@ -57,14 +57,15 @@ class SortedRunsTest {
   void readsAgreeWithTheModel() {
     for (long seed : LongStream.rangeClosed(1, Integer.getInteger("runs.seeds", 4)).toArray()) {
       assertDoesNotThrow(() -> new SortedRunsTest().run(seed, false), "seed " + seed);
-assertDoesNotThrow(() -> new SortedRunsTest().run(seed, true), "alternating, seed " + seed);
+      assertDoesNotThrow(() -> new SortedRunsTest().run(seed, true), "alternating, seed " + seed);
     }
   }
 
   /// The feature is enabled after a few flushes, as in an upgrade.
   ///
-/// @param alternates whether some later flushes add no runs, as while scans outnumber writes, and some delete a range of keys, as after a split
-private void run(long seed, boolean alternates) {
+  /// @param alternates whether some later flushes add no runs, as while scans outnumber writes, and
+  ///   some delete a range of keys, as after a split
+  private void run(long seed, boolean alternates) {
     random.setSeed(seed);
     // With slow merging, runs pile up and absorb each other.
     RunPolicy policy = seed % 2 == 0 ? RunPolicy.TINY : new RunPolicy(1, 0, 600, 1, 150, 1, 64);
@@ -78,8 +79,11 @@ private void run(long seed, boolean alternates) {
       store = step % 7 == 0 ? open(policy) : store;
       horizon = Math.min(slot, horizon + (seed % 3 == 0 ? 0 : random.nextInt(20)));
       boolean usesRuns = step >= 5 && (!alternates || random.nextBoolean());
-if (alternates && random.nextInt(10) == 0) { flush(deletionsFrom(key()), usesRuns); } else {
-flush(random.nextInt(6) == 0 ? olderVersion() : newVersions(), usesRuns); }
+      if (alternates && random.nextInt(10) == 0) {
+        flush(deletionsFrom(key()), usesRuns);
+      } else {
+        flush(random.nextInt(6) == 0 ? olderVersion() : newVersions(), usesRuns);
+      }
       assertTrue(step >= 5 || !disk.hasRuns());
       stepsWithRuns += disk.hasRuns() ? 1 : 0;
       compare();
@@ -235,11 +239,13 @@ flush(random.nextInt(6) == 0 ? olderVersion() : newVersions(), usesRuns); }
   }
 
   private List<SnapshotRow> deletionsFrom(Key first) {
-var deletion = new Version(version(++slot).ts(), slot, Optional.empty());
-return model.tailMap(first).keySet().stream().map(key -> new SnapshotRow(key, List.of(deletion))).toList();
-}
+    var deletion = new Version(version(++slot).ts(), slot, Optional.empty());
+    return model.tailMap(first).keySet().stream()
+        .map(key -> new SnapshotRow(key, List.of(deletion)))
+        .toList();
+  }
 
-/// Returns a version between stored ones, as after a state transfer.
+  /// Returns a version between stored ones, as after a state transfer.
   private List<SnapshotRow> olderVersion() {
     long older = random.nextLong(horizon, ++slot) + 1;
     return List.of(row(key(), older, older));

@@ -362,12 +362,21 @@ class CheckCommandTest {
 
   @Test
   void anInitialValueIsRefusedOnlyIfAScanOmitsAnInitialRow() throws IOException {
-String scans = """
+    String scans =
+        """
     {"session":1,"outcome":"committed","ops":[["scan","a","z",[["a",0],["c",0]]]]}
     {"session":2,"outcome":"committed","ops":[["scan","b","END",[]]]}
     """;
-assertEquals(0, check("--level", "serializable", "--initial", "0", write("between", scans.replace("END", "c"))), out::toString);
-assertEquals(3, check("--initial", "0", write("omitted", scans.replace("END", "d"))));
+    assertEquals(
+        0,
+        check(
+            "--level",
+            "serializable",
+            "--initial",
+            "0",
+            write("between", scans.replace("END", "c"))),
+        out::toString);
+    assertEquals(3, check("--initial", "0", write("omitted", scans.replace("END", "d"))));
     assertTrue(out.toString().contains("record the initial rows"), out::toString);
   }
 }

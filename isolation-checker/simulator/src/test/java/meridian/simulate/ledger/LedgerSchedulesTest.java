@@ -129,22 +129,26 @@ class LedgerSchedulesTest {
     ledger.verifyChains();
   }
 
-@Test
-void aShardWithoutAChainDelaysRetirementOnlyIfAMajorityIsStopped() {
-operator.stopClients();
-episodes.play(AdminEpisodes.Kind.MERGE);
-operator.await("the end of s1", () -> operator.map().shardMap().isDissolved(new ShardId(1)));
-operator.pause(5 * SECONDS);
-operator.awaitResolved(new LedgerChecks(cluster)::unsettled);
-NodeId founder = cluster.servers().getFirst();
-NodeId leaving = operator.join(cluster.machine(founder).region());
-NodeId other = operator.join(cluster.machine(founder).region());
-List.of(leaving, other).forEach(id -> cluster.world().machine(id).crash());
-operator.pause(5 * SECONDS);
-assertEquals(Optional.empty(), operator.ask(founder, server -> server.admin().retireKeepingLedger(leaving)));
+  @Test
+  void aShardWithoutAChainDelaysRetirementOnlyIfAMajorityIsStopped() {
+    operator.stopClients();
+    episodes.play(AdminEpisodes.Kind.MERGE);
+    operator.await("the end of s1", () -> operator.map().shardMap().isDissolved(new ShardId(1)));
+    operator.pause(5 * SECONDS);
+    operator.awaitResolved(new LedgerChecks(cluster)::unsettled);
+    NodeId founder = cluster.servers().getFirst();
+    NodeId leaving = operator.join(cluster.machine(founder).region());
+    NodeId other = operator.join(cluster.machine(founder).region());
+    List.of(leaving, other).forEach(id -> cluster.world().machine(id).crash());
+    operator.pause(5 * SECONDS);
+    assertEquals(
+        Optional.empty(),
+        operator.ask(founder, server -> server.admin().retireKeepingLedger(leaving)));
 
-operator.restart(List.of(other));
-operator.pause(3 * SECONDS);
-assertEquals(Optional.of(leaving + " is retired"), operator.ask(founder, server -> server.admin().retireKeepingLedger(leaving)));
-}
+    operator.restart(List.of(other));
+    operator.pause(3 * SECONDS);
+    assertEquals(
+        Optional.of(leaving + " is retired"),
+        operator.ask(founder, server -> server.admin().retireKeepingLedger(leaving)));
+  }
 }

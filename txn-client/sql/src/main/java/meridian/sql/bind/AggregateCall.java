@@ -241,11 +241,19 @@ final class AggregateCall {
   }
 
   private Typed jsonArray(Typed value) {
-if (clauses.isDistinct() && clauses.order().isEmpty() && binder.isGatewayStatement() && isSortable(value)) {
-// PostgreSQL removes duplicates by sorting the values, and H2 by sorting their texts.
-Typed elements = finish(Type.TEXT, "LISTAGG(DISTINCT #, ',') WITHIN GROUP (ORDER BY #)", jsonText(value), binder.comparisons.sortKey(canonical(value)));
-return bracketed(elements);
-}
+    if (clauses.isDistinct()
+        && clauses.order().isEmpty()
+        && binder.isGatewayStatement()
+        && isSortable(value)) {
+      // PostgreSQL removes duplicates by sorting the values, and H2 by sorting their texts.
+      Typed elements =
+          finish(
+              Type.TEXT,
+              "LISTAGG(DISTINCT #, ',') WITHIN GROUP (ORDER BY #)",
+              jsonText(value),
+              binder.comparisons.sortKey(canonical(value)));
+      return bracketed(elements);
+    }
     if (clauses.order().isEmpty()) {
       return finish(
           Type.JSON,
@@ -255,22 +263,34 @@ return bracketed(elements);
     }
     // H2 cannot parse its own text for JSON_ARRAYAGG with an order.
     return bracketed(joined(jsonText(value), Typed.string(",")));
-}
+  }
 
-/// Whether a value has a sort key, and may be evaluated again to compute it.
-private static boolean isSortable(Typed value) {
-return !value.has(Sql.Trait.VOLATILE) && value.type().members().stream().map(Type.Member::type).allMatch(type -> type.members().isEmpty() && type.kind() != Kind.JSON && !Enums.occurIn(type) && !Networks.occurIn(type));
-}
+  /// Whether a value has a sort key, and may be evaluated again to compute it.
+  private static boolean isSortable(Typed value) {
+    return !value.has(Sql.Trait.VOLATILE)
+        && value.type().members().stream()
+            .map(Type.Member::type)
+            .allMatch(
+                type ->
+                    type.members().isEmpty()
+                        && type.kind() != Kind.JSON
+                        && !Enums.occurIn(type)
+                        && !Networks.occurIn(type));
+  }
 
-private Typed jsonText(Typed value) {
-// The blank keeps SQL's NULL distinct from JSON's null.
-String ofNull = clauses.isDistinct() ? "' null'" : "'null'";
-return Typed.of(Type.TEXT, "COALESCE(CAST(# AS VARCHAR), #)", canonical(binder.json.converted(value)), ofNull);
-}
+  private Typed jsonText(Typed value) {
+    // The blank keeps SQL's NULL distinct from JSON's null.
+    String ofNull = clauses.isDistinct() ? "' null'" : "'null'";
+    return Typed.of(
+        Type.TEXT,
+        "COALESCE(CAST(# AS VARCHAR), #)",
+        canonical(binder.json.converted(value)),
+        ofNull);
+  }
 
-private Typed bracketed(Typed elements) {
-return binder.casts.convert(elements.wrapped("('[' || # || ']')"), Type.JSON);
-}
+  private Typed bracketed(Typed elements) {
+    return binder.casts.convert(elements.wrapped("('[' || # || ']')"), Type.JSON);
+  }
 
   private Typed neighbor(List<Typed> arguments) {
     Typed offset =

@@ -57,7 +57,9 @@ record CallPrinter(ExpressionPrinter expressions, QueryPrinter queries) {
     String constant =
         arguments.getFirst() instanceof Expr.Literal literal ? literal.token().value() : "";
     Expr last = arguments.getLast();
-if (isLibraryCall(call, "inet_at")) { return NetworkCasts.ofSortKey(last, expressions); }
+    if (isLibraryCall(call, "inet_at")) {
+      return NetworkCasts.ofSortKey(last, expressions);
+    }
     return switch (call.name()) {
       case "meridian_call" ->
           constant.equals("to_json") && last instanceof Expr.Row labels

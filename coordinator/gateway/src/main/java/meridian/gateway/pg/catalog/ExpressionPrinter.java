@@ -35,7 +35,7 @@ final class ExpressionPrinter {
   private final VisibleNames names;
   private final QueryPrinter queries = new QueryPrinter(this);
   private final CallPrinter calls = new CallPrinter(this, queries);
-private final NetworkCasts networks = new NetworkCasts();
+  private final NetworkCasts networks = new NetworkCasts();
 
   /// The relations and types that the printed texts name.
   private final Set<Definition> used = new LinkedHashSet<>();
@@ -93,7 +93,7 @@ private final NetworkCasts networks = new NetworkCasts();
               query -> {
                 kept = Optional.of(new KeptResults(this, query, environment, false));
                 networks.addResults(query, view.declared(), kept.orElseThrow());
-return queries.print(query, view.columns());
+                return queries.print(query, view.columns());
               })
           .orElse(view.query());
     } catch (SqlError unprintable) {
@@ -216,10 +216,10 @@ return queries.print(query, view.columns());
 
   /// Returns an operand that needs no further parentheses.
   String print(Expr expression) {
-return networks.applied(expression, text(expression));
-}
+    return networks.applied(expression, text(expression));
+  }
 
-private String text(Expr expression) {
+  private String text(Expr expression) {
     return switch (kept.map(results -> results.rewritten(expression)).orElse(expression)) {
       case Expr.Literal literal -> literal(literal.token());
       case Expr.Parameter parameter -> "$" + parameter.number();

@@ -201,15 +201,20 @@ final class KeptResults {
     return text.isPresent() ? new Expr.Verbatim(value.at(), text.get()) : value;
   }
 
-  boolean hasAddresses(Expr value) { return type(value).hasAddresses(); }
+  boolean hasAddresses(Expr value) {
+    return type(value).hasAddresses();
+  }
 
-boolean isArray(Expr value) {
+  boolean isArray(Expr value) {
     return stored(value) == Kind.ARRAY;
   }
 
-  private Kind stored(Expr value) { return type(value).stored(); }
+  private Kind stored(Expr value) {
+    return type(value).stored();
+  }
 
-private Type type(Expr value) { if (types.isEmpty()) {
+  private Type type(Expr value) {
+    if (types.isEmpty()) {
       types = Optional.of(Binder.types(query, environment));
     }
     return types.get().apply(value);
