@@ -1,5 +1,7 @@
 package meridian.server;
 
+import java.util.LinkedHashMap;
+
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -30,7 +32,7 @@ import meridian.server.http.HttpApi;
 /// A server or coordinator process. It starts its nodes, prints their addresses, and runs until it
 /// is stopped.
 public final class NodeRunner {
-  private static final long HAND_OVER_MILLIS = 1_500;
+  private static final long HAND_OVER_MILLIS = 5_000;
   private static final long POLL_MILLIS = 20;
   private static final long REMIND_SECONDS = 10;
 
@@ -218,26 +220,26 @@ public final class NodeRunner {
   }
 
   private static void handOver(NodeGroup group) throws InterruptedException {
-    List<HostedNode> nodes = group.all();
-    nodes.forEach(NodeRunner::transferLeaders);
-
-    boolean alone =
-        group.first().server().peers().values().stream()
-            .noneMatch(peer -> peer.connected() && group.named(peer.node().toString()).isEmpty());
-    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(alone ? 0 : HAND_OVER_MILLIS);
-    while (nodes.stream().anyMatch(node -> !node.ledReplicas().isEmpty())
-        && System.nanoTime() < end) {
+    Map<HostedNode, ShutdownHandover> handovers = new LinkedHashMap<>();
+    for (HostedNode node : group.all()) {
+      NodeId self = node.server().self();
+      handovers.put(node, new ShutdownHandover(self, (shard, to) -> node.transferLeader(self, shard, to)));
+    }
+    long beganNanos = System.nanoTime();
+    long millis = 0;
+    while (millis < HAND_OVER_MILLIS && advance(handovers, millis)) {
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
     }
   }
 
-  private static void transferLeaders(HostedNode node) {
-    Map<NodeId, PeerStatus> peers = node.server().peers();
-    for (NodeView.Replica replica : node.ledReplicas()) {
-      replica.members().stream()
-          .filter(member -> peers.containsKey(member) && peers.get(member).connected())
-          .findFirst()
-          .ifPresent(target -> node.transferLeader(node.server().self(), replica.shard(), target));
+  private static boolean advance(Map<HostedNode, ShutdownHandover> handovers, long nowMillis) {
+    boolean isWaiting = false;
+    for (var handover : handovers.entrySet()) {
+      HostedNode node = handover.getKey();
+      Map<NodeId, PeerStatus> peers = node.server().peers();
+      isWaiting |= handover.getValue().advance(node.view().replicas(), member -> peers.containsKey(member) && peers.get(member).connected(), nowMillis);
     }
+    return isWaiting;
   }
 }
