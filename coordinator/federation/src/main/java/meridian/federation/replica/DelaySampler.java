@@ -47,16 +47,20 @@ final class DelaySampler {
     blockHeight = 0;
   }
 
-  /// Returns the age of the oldest sample. It forwards those that are older than `expectedMicros`:
-  /// the leader may lack them, or delay only what no other replica knows.
-  long longestDelayMicros(long expectedMicros, long nowMicros) {
+  long blockDelayMicros(long nowMicros) {
     if (blockHeight <= validator.applied().head().height()) {
       blockHeight = validator.tipHeight();
       blockSinceMicros = nowMicros;
     }
+    return nowMicros - blockSinceMicros;
+  }
+
+  /// Returns the age of the oldest sample. It forwards those that are older than `expectedMicros`:
+  /// the leader may lack them, or delay only what no other replica knows.
+  long longestDelayMicros(long expectedMicros, long nowMicros) {
     samples.entrySet().removeIf(one -> !isPending(one.getValue().item, one.getKey()));
     pool.forEachQueue(queue -> sample(queue, nowMicros));
-    long longest = nowMicros - blockSinceMicros;
+    long longest = blockDelayMicros(nowMicros);
     for (Iterator<Sample> each = samples.values().iterator(); each.hasNext(); ) {
       Sample sample = each.next();
       long age = nowMicros - sample.sinceMicros;

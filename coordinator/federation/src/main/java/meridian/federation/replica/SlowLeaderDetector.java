@@ -29,6 +29,7 @@ final class SlowLeaderDetector {
   /// How long a slow leader is reported, and a raised tolerance lasts.
   private static final long MEMORY_MICROS = 600_000_000;
 
+  private final NodeId self;
   private final DelaySampler sampler;
   private final RoundTrips roundTrips;
   private final Map<NodeId, Long> replacedAtMicros = new TreeMap<>();
@@ -45,6 +46,7 @@ final class SlowLeaderDetector {
   private long raisedAtMicros;
 
   SlowLeaderDetector(NodeId self, View view, DelaySampler sampler) {
+    this.self = self;
     this.roundTrips = new RoundTrips(self);
     this.view = view;
     this.sampler = sampler;
@@ -75,7 +77,12 @@ final class SlowLeaderDetector {
     if (agreement.applied().header().view().equals(view)) {
       leader = agreement.leader();
       long expected = tolerance * (PROCESSING_MICROS + 2 * quorumMicros.get());
-      charge(sampler.longestDelayMicros(expected, micros), expected, elapsed);
+      // A leader holds some requests back on purpose, and only a follower's copy ends that wait.
+      long delay =
+          leader.equals(self)
+              ? sampler.blockDelayMicros(micros)
+              : sampler.longestDelayMicros(expected, micros);
+      charge(delay, expected, elapsed);
     }
   }
 

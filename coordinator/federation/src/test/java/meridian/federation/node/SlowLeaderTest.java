@@ -89,6 +89,26 @@ class SlowLeaderTest {
     assertEquals(List.of("waited"), federation.get(1, "a"));
   }
 
+  /// Only the leader gets server 4's requests. The last one waits, although its key is not locked.
+  @Test
+  void requestsBehindAWaitingOneDoNotDeposeTheLeader() {
+    federation.drop(
+        (to, message) ->
+            to.number() != 2
+                && carriesRequests(message)
+                && ((ReplicaMessage) message).shard().equals(S1));
+    for (int i = 0; i < 20; i++) {
+      TxnId holder = write(4, BOTH, "cancelled");
+      federation.run(50);
+      write(4, List.of(S1), "first", List.of("a", "b"));
+      write(4, List.of(S1), "second", List.of("b"));
+      federation.run(500);
+      submit(4, S2, new Request.Cancel(holder, BOTH));
+      federation.run(100);
+    }
+    assertEquals(0, round());
+  }
+
   @Test
   void leadersStopChangingIfAllAreSlow() {
     delay(
@@ -127,11 +147,16 @@ class SlowLeaderTest {
     return commits;
   }
 
-  /// Submits only the part in s1.
   private TxnId write(int server, List<ShardId> participants, String value) {
+    return write(server, participants, value, List.of("a"));
+  }
+
+  /// Submits only the part in s1.
+  private TxnId write(int server, List<ShardId> participants, String value, List<String> keys) {
     TxnId txn = MemberTxnIds.tag(federation.newTxn(), server);
     Timestamp ts = federation.now();
-    List<Write> writes = List.of(new Write.Put(Key.utf8("a"), Value.utf8(value)));
+    List<Write> writes =
+        keys.stream().<Write>map(key -> new Write.Put(Key.utf8(key), Value.utf8(value))).toList();
     submit(
         server,
         S1,
