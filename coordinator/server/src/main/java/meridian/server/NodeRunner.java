@@ -1,12 +1,10 @@
 package meridian.server;
 
-import java.util.LinkedHashMap;
-
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.System.Logger.Level;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -223,7 +221,8 @@ public final class NodeRunner {
     Map<HostedNode, ShutdownHandover> handovers = new LinkedHashMap<>();
     for (HostedNode node : group.all()) {
       NodeId self = node.server().self();
-      handovers.put(node, new ShutdownHandover(self, (shard, to) -> node.transferLeader(self, shard, to)));
+      handovers.put(
+          node, new ShutdownHandover(self, (shard, to) -> node.transferLeader(self, shard, to)));
     }
     long beganNanos = System.nanoTime();
     long millis = 0;
@@ -238,7 +237,13 @@ public final class NodeRunner {
     for (var handover : handovers.entrySet()) {
       HostedNode node = handover.getKey();
       Map<NodeId, PeerStatus> peers = node.server().peers();
-      isWaiting |= handover.getValue().advance(node.view().replicas(), member -> peers.containsKey(member) && peers.get(member).connected(), nowMillis);
+      isWaiting |=
+          handover
+              .getValue()
+              .advance(
+                  node.view().replicas(),
+                  member -> peers.containsKey(member) && peers.get(member).connected(),
+                  nowMillis);
     }
     return isWaiting;
   }

@@ -1,19 +1,12 @@
 package meridian.server;
 
-import java.util.function.Predicate;
-
 import java.util.List;
-
-import meridian.model.NodeId;
-
-import java.util.TreeMap;
-
 import java.util.Map;
-
-import meridian.model.ShardId;
-
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
-
+import java.util.function.Predicate;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
 import meridian.server.host.NodeView;
 
 /// Decides where a stopping node transfers the leadership of its shards, and when it may exit.
@@ -36,7 +29,10 @@ final class ShutdownHandover {
   boolean advance(List<NodeView.Replica> replicas, Predicate<NodeId> isConnected, long nowMillis) {
     boolean isWaiting = false;
     for (NodeView.Replica replica : replicas) {
-      List<NodeId> successors = replica.members().stream().filter(member -> !member.equals(self) && isConnected.test(member)).toList();
+      List<NodeId> successors =
+          replica.members().stream()
+              .filter(member -> !member.equals(self) && isConnected.test(member))
+              .toList();
       // A leader stops serving when a transfer begins, before it has told its successor. Only
       // another node's ballot shows that the transfer has succeeded.
       if (replica.ballot().leader().equals(self) && !successors.isEmpty()) {

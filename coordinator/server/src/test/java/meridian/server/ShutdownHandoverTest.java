@@ -1,27 +1,20 @@
 package meridian.server;
 
-import java.util.List;
-
-import meridian.model.ShardId;
-
-import java.util.Optional;
-
-import org.junit.jupiter.api.Test;
-
-import java.util.TreeMap;
-
-import meridian.model.KeyRange;
-
-import java.util.ArrayList;
-
-import meridian.model.NodeId;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
 import meridian.entry.Ballot;
 import meridian.entry.Configuration;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
 import meridian.server.host.NodeView;
+import org.junit.jupiter.api.Test;
 
 class ShutdownHandoverTest {
   private static final NodeId SELF = new NodeId(1);
@@ -54,7 +47,33 @@ class ShutdownHandoverTest {
   }
 
   private static List<NodeView.Replica> view(NodeId leader, boolean serves) {
-    var changes = new NodeView.Changes(0, 0, new TreeMap<>(), Optional.empty(), false, Optional.empty(), ShardId.DIRECTORY, false);
-    return List.of(new NodeView.Replica(new ShardId(1), KeyRange.ALL, new Ballot(1, leader), serves, false, 0, 0, 0, 0, 0, 0, 0, Optional.empty(), Configuration.first(List.of(SELF, SECOND, THIRD)), serves, changes));
+    var changes =
+        new NodeView.Changes(
+            0,
+            0,
+            new TreeMap<>(),
+            Optional.empty(),
+            false,
+            Optional.empty(),
+            ShardId.DIRECTORY,
+            false);
+    return List.of(
+        new NodeView.Replica(
+            new ShardId(1),
+            KeyRange.ALL,
+            new Ballot(1, leader),
+            serves,
+            false,
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            Optional.empty(),
+            Configuration.first(List.of(SELF, SECOND, THIRD)),
+            serves,
+            changes));
   }
 }
