@@ -1,5 +1,7 @@
 package meridian.federation.replica;
 
+import meridian.federation.block.CommittedBlock;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -389,6 +391,9 @@ public final class FederatedReplica {
   }
 
   /// Returns the agreement protocol. Callers may use only its read-only methods.
+  /// Returns a committed block that is not archived yet. This server's copy may not be durable.
+  public Optional<CommittedBlock> committed(long height) { return host.committed(height); }
+
   public Agreement agreement() {
     return running.agreement();
   }

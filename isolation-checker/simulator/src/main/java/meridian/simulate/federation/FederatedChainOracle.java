@@ -1,5 +1,7 @@
 package meridian.simulate.federation;
 
+import java.util.function.LongFunction;
+
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -111,14 +113,23 @@ final class FederatedChainOracle implements Observer {
     for (FederatedMachine site : cluster.honest()) {
       var records = new BufferedRecords(site.disk().openLog());
       validators.forEach(
-          (shard, validator) -> {
-            var store = new BlockStore(records, shard);
-            for (var next = store.committed(validator.tipHeight() + 1);
-                next.isPresent();
-                next = store.committed(validator.tipHeight() + 1)) {
-              replay(validator, next.get());
-            }
-          });
+          (shard, validator) -> replayFrom(new BlockStore(records, shard)::committed, validator));
+    }
+  }
+
+  /// Also replays the blocks that clients can see before any server has synced their commit proofs.
+  void replayVisible() {
+    replay();
+    for (FederatedMachine site : cluster.honest()) {
+      for (FederatedReplica replica : site.replicas()) {
+        replayFrom(replica::committed, Objects.requireNonNull(validators.get(replica.state().shard())));
+      }
+    }
+  }
+
+  private void replayFrom(LongFunction<Optional<CommittedBlock>> chain, Validator validator) {
+    for (var next = chain.apply(validator.tipHeight() + 1); next.isPresent(); next = chain.apply(validator.tipHeight() + 1)) {
+      replay(validator, next.get());
     }
   }
 

@@ -67,7 +67,7 @@ public final class FederatedSimulation {
     this.phases = new WorkloadPhases(List.of(workload));
     this.outcomes = new FederatedOutcomeOracle(cluster);
     this.chains = new FederatedChainOracle(cluster, this::applied);
-    this.watches = new WatchOracle(versions, chains::replay);
+    this.watches = new WatchOracle(versions, chains::replayVisible);
     this.votes = new FederatedVoteOracle(cluster, chains);
     this.operator = new FederatedOperator(cluster);
     this.notes = new FederatedNoteChecks(cluster);

@@ -1,5 +1,7 @@
 package meridian.simulate.federation;
 
+import org.junit.jupiter.params.provider.ValueSource;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -26,10 +28,10 @@ class FederatedSimulationTest {
     assertEquals(first, FederatedSimulation.run(1, 4, true, Optional.empty()));
   }
 
-  /// A watch fails between a garbage collection and the oracle's next poll of the chains.
-  @Test
-  void aWatchMayFailAsSoonAsItsChangesAreCollected() {
-    Summary run = FederatedSimulation.run(239, 4, true, Optional.empty());
+  /// A watch fails between a garbage collection and the oracle's next poll of the chains, or
+  /// the next sync.
+@ParameterizedTest @ValueSource(longs = {239, 885}) void aWatchMayFailAsSoonAsItsChangesAreCollected(long seed) {
+    Summary run = FederatedSimulation.run(seed, 4, true, Optional.empty());
     assertTrue(run.commits() > 0, run::line);
   }
 
