@@ -1,7 +1,5 @@
 package meridian.federation.replica;
 
-import meridian.federation.block.CommittedBlock;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -11,6 +9,7 @@ import meridian.federation.agreement.Agreement;
 import meridian.federation.agreement.AgreementMessage;
 import meridian.federation.archive.Archive;
 import meridian.federation.archive.ArchiveMessage;
+import meridian.federation.block.CommittedBlock;
 import meridian.federation.block.Evidence;
 import meridian.federation.entry.ConfigurationChange;
 import meridian.federation.entry.ProvenConfiguration;
@@ -390,9 +389,11 @@ public final class FederatedReplica {
     return running.validator().applied().head().height();
   }
 
-  /// Returns the agreement protocol. Callers may use only its read-only methods.
-  /// Returns a committed block that is not archived yet. This server's copy may not be durable.
-  public Optional<CommittedBlock> committed(long height) { return host.committed(height); }
+  /// Returns the agreement protocol. Callers may use only its read-only methods. Returns a
+  /// committed block that is not archived yet. This server's copy may not be durable.
+  public Optional<CommittedBlock> committed(long height) {
+    return host.committed(height);
+  }
 
   public Agreement agreement() {
     return running.agreement();

@@ -1,7 +1,5 @@
 package meridian.simulate.federation;
 
-import java.util.function.LongFunction;
-
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -10,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.LongFunction;
 import meridian.entry.Decision;
 import meridian.entry.LogEntry;
 import meridian.federation.agreement.BlockStore;
@@ -122,13 +121,16 @@ final class FederatedChainOracle implements Observer {
     replay();
     for (FederatedMachine site : cluster.honest()) {
       for (FederatedReplica replica : site.replicas()) {
-        replayFrom(replica::committed, Objects.requireNonNull(validators.get(replica.state().shard())));
+        replayFrom(
+            replica::committed, Objects.requireNonNull(validators.get(replica.state().shard())));
       }
     }
   }
 
   private void replayFrom(LongFunction<Optional<CommittedBlock>> chain, Validator validator) {
-    for (var next = chain.apply(validator.tipHeight() + 1); next.isPresent(); next = chain.apply(validator.tipHeight() + 1)) {
+    for (var next = chain.apply(validator.tipHeight() + 1);
+        next.isPresent();
+        next = chain.apply(validator.tipHeight() + 1)) {
       replay(validator, next.get());
     }
   }

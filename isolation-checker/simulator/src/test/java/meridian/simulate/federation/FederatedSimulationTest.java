@@ -1,7 +1,5 @@
 package meridian.simulate.federation;
 
-import org.junit.jupiter.params.provider.ValueSource;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 @Tag("slow")
@@ -28,9 +27,11 @@ class FederatedSimulationTest {
     assertEquals(first, FederatedSimulation.run(1, 4, true, Optional.empty()));
   }
 
-  /// A watch fails between a garbage collection and the oracle's next poll of the chains, or
-  /// the next sync.
-@ParameterizedTest @ValueSource(longs = {239, 885}) void aWatchMayFailAsSoonAsItsChangesAreCollected(long seed) {
+  /// A watch fails between a garbage collection and the oracle's next poll of the chains, or the
+  /// next sync.
+  @ParameterizedTest
+  @ValueSource(longs = {239, 885})
+  void aWatchMayFailAsSoonAsItsChangesAreCollected(long seed) {
     Summary run = FederatedSimulation.run(seed, 4, true, Optional.empty());
     assertTrue(run.commits() > 0, run::line);
   }
