@@ -10,6 +10,7 @@ import meridian.federation.validate.Eligibility;
 import meridian.federation.validate.LockConflictFinder;
 import meridian.federation.validate.Validator;
 import meridian.model.TxnPart;
+import meridian.node.Now;
 
 /// Times one submission of each queue, and one block, until they are applied (rule V11).
 ///
@@ -17,6 +18,9 @@ import meridian.model.TxnPart;
 final class DelaySampler {
   /// A larger submission may be slow because of its size, and early copies would congest the link.
   private static final long ITEM_BYTES_MAX = 16 * 1024;
+
+  /// A leader whose clock is half a second behind drops a request that is further ahead than this.
+  private static final long AHEAD_MICROS_MAX = 500_000;
 
   private static final class Sample {
     final SubmissionQueue.Item item;
@@ -57,9 +61,10 @@ final class DelaySampler {
 
   /// Returns the age of the oldest sample. It forwards those that are older than `expectedMicros`:
   /// the leader may lack them, or delay only what no other replica knows.
-  long longestDelayMicros(long expectedMicros, long nowMicros) {
+  long longestDelayMicros(long expectedMicros, Now now) {
+    long nowMicros = now.monotonicMicros();
     samples.entrySet().removeIf(one -> !isPending(one.getValue().item, one.getKey()));
-    pool.forEachQueue(queue -> sample(queue, nowMicros));
+    pool.forEachQueue(queue -> sample(queue, now));
     long longest = blockDelayMicros(nowMicros);
     for (Iterator<Sample> each = samples.values().iterator(); each.hasNext(); ) {
       Sample sample = each.next();
@@ -77,13 +82,20 @@ final class DelaySampler {
     return longest;
   }
 
-  private void sample(SubmissionQueue queue, long nowMicros) {
+  private void sample(SubmissionQueue queue, Now now) {
     if (!queue.items().isEmpty() && !samples.containsKey(queue)) {
       SubmissionQueue.Item newest = queue.items().getLast();
       if (newest.bytes <= ITEM_BYTES_MAX && pool.isProposable(newest)) {
-        samples.put(queue, new Sample(newest, nowMicros));
+        samples.put(queue, new Sample(newest, now.monotonicMicros() + microsUntilDue(newest, now)));
       }
     }
+  }
+
+  private static long microsUntilDue(SubmissionQueue.Item item, Now now) {
+    return item.submission instanceof SignedRequest signed
+        ? Math.max(
+            0, 1_000 * signed.request().time().millis() - now.wallMicros() - AHEAD_MICROS_MAX)
+        : 0;
   }
 
   private boolean isPending(SubmissionQueue.Item item, SubmissionQueue queue) {

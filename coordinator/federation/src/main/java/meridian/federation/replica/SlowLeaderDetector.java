@@ -20,14 +20,16 @@ final class SlowLeaderDetector {
 
   private static final long LATE_FACTOR = 3;
 
-  /// A longer delay is left to the timeouts, which adapt to large blocks on slow links (rule V3).
-  private static final long DELAY_MICROS_MAX = 2_500_000;
+  /// A longer gap between blocks is left to the timeouts, which adapt to slow links (rule V3).
+  private static final long GAP_MICROS_MAX = 2_500_000;
 
   private static final long DEBT_MICROS_MAX = 4_000_000;
   private static final long REPAYMENT_DIVISOR = 8;
 
   /// How long a slow leader is reported, and a raised tolerance lasts.
   private static final long MEMORY_MICROS = 600_000_000;
+
+  private record Progress(long height, long atMicros, long debtMicros) {}
 
   private final NodeId self;
   private final DelaySampler sampler;
@@ -41,6 +43,7 @@ final class SlowLeaderDetector {
   /// How long the leader has been late, less a fraction of the time in which it was not.
   private long debtMicros;
 
+  private Progress lastBlock = new Progress(0, 0, 0);
   private int consecutiveSlowViews;
   private long tolerance = 1;
   private long raisedAtMicros;
@@ -74,22 +77,30 @@ final class SlowLeaderDetector {
     if (micros - raisedAtMicros > MEMORY_MICROS) {
       tolerance = 1;
     }
-    if (agreement.applied().header().view().equals(view)) {
-      leader = agreement.leader();
-      long expected = tolerance * (PROCESSING_MICROS + 2 * quorumMicros.get());
-      // A leader holds some requests back on purpose, and only a follower's copy ends that wait.
-      long delay =
-          leader.equals(self)
-              ? sampler.blockDelayMicros(micros)
-              : sampler.longestDelayMicros(expected, micros);
-      charge(delay, expected, elapsed);
+    if (!agreement.applied().header().view().equals(view)) {
+      return;
     }
+    leader = agreement.leader();
+    if (agreement.applied().height() != lastBlock.height()) {
+      lastBlock = new Progress(agreement.applied().height(), micros, debtMicros);
+    }
+    if (micros - lastBlock.atMicros() > GAP_MICROS_MAX) {
+      // Earlier debt stays, or a leader could cancel it by stalling.
+      debtMicros = lastBlock.debtMicros();
+      sampler.clear();
+      return;
+    }
+    long expected = tolerance * (PROCESSING_MICROS + 2 * quorumMicros.get());
+    // A leader holds some requests back on purpose, and only a follower's copy ends that wait.
+    long delay =
+        leader.equals(self)
+            ? sampler.blockDelayMicros(micros)
+            : sampler.longestDelayMicros(expected, now);
+    charge(delay, expected, elapsed);
   }
 
   private void charge(long delayMicros, long expectedMicros, long elapsedMicros) {
-    if (delayMicros > DELAY_MICROS_MAX) {
-      debtMicros = 0;
-    } else if (delayMicros > LATE_FACTOR * expectedMicros) {
+    if (delayMicros > LATE_FACTOR * expectedMicros) {
       debtMicros = Math.min(debtMicros + elapsedMicros, 2 * DEBT_MICROS_MAX);
     } else {
       debtMicros = Math.max(0, debtMicros - elapsedMicros / REPAYMENT_DIVISOR);

@@ -22,6 +22,7 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
+import meridian.node.ClockStamp;
 import meridian.node.Envelope;
 import meridian.node.Input;
 import meridian.node.Now;
@@ -69,6 +70,31 @@ class SlowLeaderTest {
       federation.run(100);
     }
     assertEquals(List.of(WARNING), ServerHealth.slowLeaders(federation.node(1)));
+  }
+
+  /// All followers get the requests, and the delay grows gradually, so no request stays the oldest
+  /// until a timeout.
+  @Test
+  void aLeaderThatDelaysRequestsBeyondTheTimeoutIsReplaced() {
+    for (int i = 0; i < 120; i++) {
+      delay(Math.min(1_000 + 200 * i, 3_000), this::copyRequestsToFollowers);
+      write(1, List.of(S1), "1");
+      federation.run(100);
+    }
+
+    assertEquals(List.of(WARNING), ServerHealth.slowLeaders(federation.node(1)));
+  }
+
+  @Test
+  void requestsAheadOfTheLeadersClockDoNotDeposeIt() {
+    federation.machine(2).clock().step(-450_000);
+    federation.run(1_000);
+    for (int i = 0; i < 30; i++) {
+      write(4, List.of(S1), "early", List.of("a" + i), federation.now().plusMillis(990));
+      federation.run(500);
+    }
+
+    assertEquals(0, round());
   }
 
   @Test
@@ -120,6 +146,16 @@ class SlowLeaderTest {
     assertEquals(List.of(), ServerHealth.slowLeaders(federation.node(1)));
   }
 
+  private boolean copyRequestsToFollowers(long from, long to, Message message) {
+    boolean isForLeader = to == 2 && carriesRequests(message);
+    if (isForLeader && from == 1) {
+      var copy = new Input.Deliver(new NodeId(1), ClockStamp.NONE, EnvelopeCodec.wrap(message));
+      federation.machine(3).arrive(copy);
+      federation.machine(4).arrive(copy);
+    }
+    return isForLeader;
+  }
+
   private static boolean carriesRequests(Message message) {
     return message instanceof ReplicaMessage.Submit || message instanceof ReplicaMessage.Fast;
   }
@@ -151,10 +187,14 @@ class SlowLeaderTest {
     return write(server, participants, value, List.of("a"));
   }
 
-  /// Submits only the part in s1.
   private TxnId write(int server, List<ShardId> participants, String value, List<String> keys) {
+    return write(server, participants, value, keys, federation.now());
+  }
+
+  /// Submits only the part in s1.
+  private TxnId write(
+      int server, List<ShardId> participants, String value, List<String> keys, Timestamp ts) {
     TxnId txn = MemberTxnIds.tag(federation.newTxn(), server);
-    Timestamp ts = federation.now();
     List<Write> writes =
         keys.stream().<Write>map(key -> new Write.Put(Key.utf8(key), Value.utf8(value))).toList();
     submit(
