@@ -33,9 +33,12 @@ final class ShutdownHandover {
           replica.members().stream()
               .filter(member -> !member.equals(self) && isConnected.test(member))
               .toList();
+      // Without a majority no successor can be elected, so waiting would only delay the exit.
+      boolean canElect =
+          !successors.isEmpty() && successors.size() + 1 >= replica.configuration().majority();
       // A leader stops serving when a transfer begins, before it has told its successor. Only
       // another node's ballot shows that the transfer has succeeded.
-      if (replica.ballot().leader().equals(self) && !successors.isEmpty()) {
+      if (replica.ballot().leader().equals(self) && canElect) {
         isWaiting = true;
         if (replica.serves()) {
           tryNext(replica.shard(), successors, nowMillis);

@@ -46,7 +46,18 @@ class ShutdownHandoverTest {
     assertEquals(List.of(), asked);
   }
 
+  @Test
+  void aNodeWaitsOnlyIfAMajorityIsConnected() {
+    var five = view(SELF, true, List.of(SELF, SECOND, THIRD, new NodeId(4), new NodeId(5)));
+    assertFalse(handover.advance(five, SECOND::equals, 0));
+    assertTrue(handover.advance(five, List.of(SECOND, THIRD)::contains, 0));
+  }
+
   private static List<NodeView.Replica> view(NodeId leader, boolean serves) {
+    return view(leader, serves, List.of(SELF, SECOND, THIRD));
+  }
+
+  private static List<NodeView.Replica> view(NodeId leader, boolean serves, List<NodeId> members) {
     var changes =
         new NodeView.Changes(
             0,
@@ -72,7 +83,7 @@ class ShutdownHandoverTest {
             0,
             0,
             Optional.empty(),
-            Configuration.first(List.of(SELF, SECOND, THIRD)),
+            Configuration.first(members),
             serves,
             changes));
   }
