@@ -4,7 +4,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap;
@@ -69,6 +68,15 @@ record LedgerRetirementCheck(ControlPlaneHost host, LocalClusterMap local) {
                 .formatted(stopped, shard.getKey()));
       }
     }
+    // The map does not record a dissolved shard's last members, nor where its chain ends.
+    for (ShardId shard : shards()) {
+      if (local.map().shardMap().isDissolved(shard)) {
+        throw ChangeRefusedException.temporary(
+            ("%s is down, and only it can tell whether it has ledger blocks of the removed shard %s:"
+                    + " start it and try again. If it is lost, add --accept-lost-blocks")
+                .formatted(stopped, shard));
+      }
+    }
   }
 
   private boolean isComplete(ShardId shard, Map<NodeId, Holding> answers) {
@@ -85,28 +93,9 @@ record LedgerRetirementCheck(ControlPlaneHost host, LocalClusterMap local) {
       covered = Math.max(covered, extent.to());
     }
     // A former member does not know where the chain ends.
-    boolean isEndKnown =
-        keepers(shard).stream()
-            .anyMatch(
-                keeper ->
-                    Optional.ofNullable(answers.get(keeper)).flatMap(Holding::chain).isPresent());
-    return isEndKnown || !mayMissMajority(answers.keySet());
-  }
-
-  /// Whether the silent servers are enough for a majority of the smallest shard. If not, they
-  /// cannot have certified a chain alone. A shard has no chain if its split was canceled, or if it
-  /// was merged before the ledger began.
-  private boolean mayMissMajority(Set<NodeId> answered) {
-    ClusterMap map = local.map();
-    long silent =
-        map.nodes().values().stream()
-            .filter(
-                node -> node.state() != ClusterMap.State.RETIRED && !answered.contains(node.id()))
-            .map(ClusterMap.Node::server)
-            .distinct()
-            .count();
-    return map.shards().values().stream()
-        .anyMatch(shard -> silent >= Configuration.majority(shard.members()));
+    return keepers(shard).stream()
+        .anyMatch(
+            keeper -> Optional.ofNullable(answers.get(keeper)).flatMap(Holding::chain).isPresent());
   }
 
   private List<NodeId> keepers(ShardId shard) {
@@ -115,10 +104,12 @@ record LedgerRetirementCheck(ControlPlaneHost host, LocalClusterMap local) {
   }
 
   private Map<ShardId, Map<NodeId, Holding>> census() throws ChangeRefusedException {
-    List<ShardId> shards =
-        IntStream.range(1, local.map().shardMap().nextId().number())
-            .mapToObj(ShardId::new)
-            .toList();
-    return host.census().takeAll(host, shards, local.servers(), false);
+    return host.census().takeAll(host, shards(), local.servers(), false);
+  }
+
+  private List<ShardId> shards() {
+    return IntStream.range(1, local.map().shardMap().nextId().number())
+        .mapToObj(ShardId::new)
+        .toList();
   }
 }

@@ -84,11 +84,24 @@ class LedgerSchedulesTest {
 
   @Test
   void aServerIsRetiredOnlyAfterItsBlocksAreCopied() {
+    retireFounders(false);
+  }
+
+  @Test
+  void afterAMergeOnlyARunningServerIsRetired() {
+    retireFounders(true);
+  }
+
+  private void retireFounders(boolean merges) {
     operator.stopClients();
     var ledger = new LedgerChecks(cluster);
     operator.awaitResolved(ledger::unsettled);
-    episodes.play(AdminEpisodes.Kind.MERGE);
-    operator.await("the end of s1", () -> operator.map().shardMap().isDissolved(new ShardId(1)));
+    if (merges) {
+      episodes.play(AdminEpisodes.Kind.MERGE);
+      operator.await("the end of s1", () -> operator.map().shardMap().isDissolved(new ShardId(1)));
+    } else {
+      operator.pause(60 * SECONDS); // The logs no longer reach back to the first blocks.
+    }
     List<NodeId> founders = cluster.servers();
     NodeId leaving = founders.getFirst();
     NodeId joined = operator.join(cluster.machine(leaving).region());
@@ -118,7 +131,7 @@ class LedgerSchedulesTest {
     operator.restart(others);
     operator.pause(3 * SECONDS);
     assertEquals(
-        Optional.of(leaving + " is retired"),
+        merges ? Optional.empty() : Optional.of(leaving + " is retired"),
         operator.ask(joined, server -> server.admin().retireKeepingLedger(leaving)));
 
     cluster.machine(joined).setLosesBlocks(false);
@@ -130,7 +143,7 @@ class LedgerSchedulesTest {
   }
 
   @Test
-  void aShardWithoutAChainDelaysRetirementOnlyIfAMajorityIsStopped() {
+  void aChainThatNoRunningServerHasDelaysRetirementUntilTheServerRuns() {
     operator.stopClients();
     episodes.play(AdminEpisodes.Kind.MERGE);
     operator.await("the end of s1", () -> operator.map().shardMap().isDissolved(new ShardId(1)));
@@ -146,6 +159,12 @@ class LedgerSchedulesTest {
         operator.ask(founder, server -> server.admin().retireKeepingLedger(leaving)));
 
     operator.restart(List.of(other));
+    operator.pause(3 * SECONDS);
+    assertEquals(
+        Optional.empty(),
+        operator.ask(founder, server -> server.admin().retireKeepingLedger(leaving)));
+
+    operator.restart(List.of(leaving));
     operator.pause(3 * SECONDS);
     assertEquals(
         Optional.of(leaving + " is retired"),
