@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.LongPredicate;
 import meridian.model.NodeId;
+import meridian.storage.StoreUnusable;
 import meridian.storage.lmdb.DataDirectory;
 import meridian.tls.Certificates;
 import meridian.tls.Credentials;
@@ -71,6 +72,8 @@ public record TlsConfig(Optional<Certificates> certificates, boolean health) {
   private static Revoked savedIn(Path data) {
     try {
       return DataDirectory.readFile(data, REVOKED).map(Revoked::parse).orElse(Revoked.NONE);
+    } catch (StoreUnusable unreadable) {
+      throw new IllegalArgumentException(unreadable.getMessage(), unreadable);
     } catch (IllegalArgumentException damaged) {
       throw new IllegalArgumentException(
           "%s is damaged (%s): check that the revocation list is complete, then delete this file"

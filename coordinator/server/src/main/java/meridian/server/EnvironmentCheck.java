@@ -33,7 +33,7 @@ record EnvironmentCheck(long filesMax, long heapBytes, String system) {
               .formatted(heapBytes >> 20, HEAP_MIB_MIN));
     }
     if (system.startsWith("Mac")) {
-      warnings.add("on macOS a power failure can damage the stored state: use Linux in production");
+      warnings.add("macOS is not tested: use Linux in production");
     }
     return warnings;
   }

@@ -48,15 +48,15 @@ public final class DataDirectory implements AutoCloseable {
 
   static final String FORMAT_WITH_FEATURES = "meridian-data 3";
 
-  private static final String FORMAT_FILE = "FORMAT";
-  private static final String IDENTITY_FILE = "IDENTITY";
+  private static final String FORMAT_FILE = TextFiles.FORMAT_FILE;
+  private static final String IDENTITY_FILE = TextFiles.IDENTITY_FILE;
   private static final String LOCK_FILE = "LOCK";
   private static final String LOG_FOLDER = "log";
   private static final String STATE_FOLDER = "state";
   private static final List<String> STORES = List.of(LOG_FOLDER, STATE_FOLDER);
   private static final long FIRST_MAP_BYTES = 64 * 1024;
   private static final long UNLIMITED_BYTES = 1L << 60;
-  private static final String UNFINISHED = ".new";
+  private static final String UNFINISHED = TextFiles.UNFINISHED;
 
   /// The folder for damaged stores, and the file in it that records the reason. The folder gets its
   /// final name once the new stores exist.
@@ -156,8 +156,7 @@ public final class DataDirectory implements AutoCloseable {
   /// Deletes a small file next to the stores, durably.
   public static void deleteFile(Path where, String name) {
     try {
-      Files.deleteIfExists(where.resolve(name));
-      sync(where);
+      TextFiles.delete(where, name);
     } catch (IOException failure) {
       throw new StoreUnusable(
           where.resolve(name) + " cannot be deleted (" + failure + "). Check its disk.", failure);
@@ -228,7 +227,7 @@ public final class DataDirectory implements AutoCloseable {
   public static void writeFile(Path where, String name, String text) {
     Invariant.check(SMALL_FILES.contains(name), "%s is no file of a data directory", name);
     try {
-      write(ensureDirectory(where), name, text);
+      TextFiles.write(ensureDirectory(where), name, text);
     } catch (IOException failure) {
       throw new StoreUnusable(
           where.resolve(name) + " cannot be written (" + failure + "). Check its disk.", failure);
@@ -264,7 +263,7 @@ public final class DataDirectory implements AutoCloseable {
   public static Optional<String> readFile(Path where, String name) {
     Path file = where.resolve(name);
     try {
-      return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
+      return Files.exists(file) ? Optional.of(TextFiles.read(where, name)) : Optional.empty();
     } catch (IOException failure) {
       throw new StoreUnusable(file + " cannot be read (" + failure + "). Check its disk.", failure);
     }
@@ -291,7 +290,8 @@ public final class DataDirectory implements AutoCloseable {
     features.forEach(
         (each, since) -> text.append(each.label()).append(' ').append(since).append('\n'));
     try {
-      write(path, FORMAT_FILE, text.toString());
+      TextFiles.write(path, FORMAT_FILE, text.toString());
+      TextFiles.addChecksums(path);
       recorded = Set.copyOf(features.keySet());
     } catch (IOException failure) {
       throw new StoreUnusable(
@@ -344,7 +344,7 @@ public final class DataDirectory implements AutoCloseable {
       }
       // A successful write proves that the disk is present, and not merely detached.
       Path unfinished = Files.createDirectories(path.resolve(ASIDE_FOLDER + UNFINISHED));
-      write(unfinished, ASIDE_REASON, reason(damage));
+      TextFiles.write(unfinished, ASIDE_REASON, reason(damage));
       sync(path);
       replaceStores(path);
       return aside;
@@ -466,6 +466,7 @@ public final class DataDirectory implements AutoCloseable {
       sync(path); // A process that was killed may have left a rename unsynced.
       SortedMap<Feature, String> features = features(path);
       check(path, identity);
+      TextFiles.addChecksums(path);
       if (Files.exists(path.resolve(ASIDE_FOLDER + UNFINISHED).resolve(ASIDE_REASON))) {
         replaceStores(path);
       }
@@ -536,9 +537,9 @@ public final class DataDirectory implements AutoCloseable {
               + FORMAT_FILE
               + " is missing. Put that back, or name an empty directory.");
     }
-    write(path, IDENTITY_FILE, identityText(identity));
+    TextFiles.write(path, IDENTITY_FILE, identityText(identity));
     makeStores(path);
-    write(path, FORMAT_FILE, FORMAT + "\n");
+    TextFiles.write(path, FORMAT_FILE, FORMAT + "\n");
   }
 
   /// Returns the files that a first start does not create, ignoring `lost+found`.
@@ -570,8 +571,13 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private static SortedMap<Feature, String> features(Path path) throws IOException {
-    List<String> lines = Files.readString(path.resolve(FORMAT_FILE)).strip().lines().toList();
-    String format = lines.isEmpty() ? "" : lines.getFirst();
+    // The version comes first, since another format may have another checksum.
+    String format =
+        Files.readString(path.resolve(FORMAT_FILE)).strip().lines().findFirst().orElse("");
+    List<String> lines =
+        format.equals(FORMAT) || format.equals(FORMAT_WITH_FEATURES)
+            ? TextFiles.read(path, FORMAT_FILE).strip().lines().toList()
+            : List.of();
     SortedMap<Feature, String> features = new TreeMap<>();
     if (format.equals(FORMAT) && lines.size() == 1) {
       return features;
@@ -611,7 +617,7 @@ public final class DataDirectory implements AutoCloseable {
     if (!Files.exists(file)) {
       throw new StoreUnusable(file + " is missing. Put it back, or " + StoreUnusable.START_EMPTY);
     }
-    String found = Files.readString(file);
+    String found = TextFiles.read(path, IDENTITY_FILE);
     if (!found.equals(identityText(identity))) {
       throw new StoreUnusable(
           path
@@ -627,22 +633,8 @@ public final class DataDirectory implements AutoCloseable {
     return "cluster " + identity.cluster() + "\nnode " + identity.node().number() + "\n";
   }
 
-  /// Writes a file atomically and durably.
-  private static void write(Path path, String name, String text) throws IOException {
-    Path unfinished = path.resolve(name + UNFINISHED);
-    Files.writeString(
-        unfinished,
-        text,
-        StandardOpenOption.CREATE,
-        StandardOpenOption.TRUNCATE_EXISTING,
-        StandardOpenOption.WRITE,
-        StandardOpenOption.SYNC);
-    Files.move(unfinished, path.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-    sync(path);
-  }
-
   /// Makes a folder's directory entries durable.
-  private static void sync(Path folder) throws IOException {
+  static void sync(Path folder) throws IOException {
     try (FileChannel channel = FileChannel.open(folder)) {
       channel.force(true);
     }

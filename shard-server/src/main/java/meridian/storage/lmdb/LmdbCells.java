@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -33,6 +34,7 @@ import org.lmdbjava.Txn;
 /// releases its snapshot on return, so no pages stay pinned.
 final class LmdbCells implements Cells {
   private static final System.Logger LOG = System.getLogger("meridian.storage");
+  private static final boolean IS_MAC = System.getProperty("os.name", "").startsWith("Mac");
 
   /// With less free space than this, an I/O error counts as a full disk, because LMDB reports a
   /// short write as an I/O error. Retrying is safe even after a failed sync: the next transaction
@@ -46,8 +48,7 @@ final class LmdbCells implements Cells {
   // The `errno` values for lack of space (EFBIG, ENOSPC, EDQUOT), and EIO.
   private static final int FILE_TOO_LARGE = 27;
   private static final int NO_SPACE = 28;
-  private static final int QUOTA_EXCEEDED =
-      System.getProperty("os.name", "").startsWith("Mac") ? 69 : 122;
+  private static final int QUOTA_EXCEEDED = IS_MAC ? 69 : 122;
   private static final int IO_ERROR = 5;
 
   private static final long SMALL_BYTES = 64 * 1024 * 1024;
@@ -57,6 +58,7 @@ final class LmdbCells implements Cells {
   private final Path folder;
   private final LmdbFile file;
   private final UncleanExitCounter uncleanExits;
+  private final Optional<CommitBarrier> barrier;
   private final MapLimits limits;
   private final Env<ByteBuffer> env;
   private final Dbi<ByteBuffer> dbi;
@@ -106,7 +108,12 @@ final class LmdbCells implements Cells {
   ///
   /// @throws StoreUnusable if the file is missing or must not be opened
   static LmdbCells open(Path folder, MapLimits limits) {
+    return open(folder, limits, IS_MAC);
+  }
+
+  static LmdbCells open(Path folder, MapLimits limits, boolean needsBarrier) {
     try {
+      new CommitBarrier(folder).recover();
       LmdbFile file = new LmdbFile(folder);
       LmdbFile.Meta meta = file.check();
       new DamageMark(folder).check();
@@ -117,7 +124,8 @@ final class LmdbCells implements Cells {
       }
       long mapBytes = Math.max(limits.bytesFirst(), meta.mapBytes());
       file.extend(mapBytes);
-      return new LmdbCells(folder, file, limits, environment(folder, mapBytes), mapBytes);
+      return new LmdbCells(
+          folder, file, limits, environment(folder, mapBytes), mapBytes, needsBarrier);
     } catch (IOException | LmdbException failure) {
       throw new StoreUnusable(
           "Cannot open the store in "
@@ -142,10 +150,16 @@ final class LmdbCells implements Cells {
   }
 
   private LmdbCells(
-      Path folder, LmdbFile file, MapLimits limits, Env<ByteBuffer> env, long mapBytes) {
+      Path folder,
+      LmdbFile file,
+      MapLimits limits,
+      Env<ByteBuffer> env,
+      long mapBytes,
+      boolean needsBarrier) {
     this.folder = folder;
     this.file = file;
     this.uncleanExits = new UncleanExitCounter(folder);
+    this.barrier = needsBarrier ? Optional.of(new CommitBarrier(folder)) : Optional.empty();
     this.limits = limits;
     this.env = env;
     this.mapBytes = mapBytes;
@@ -166,8 +180,27 @@ final class LmdbCells implements Cells {
       throw new UncheckedIOException(
           new IOException("writing to " + folder + " has failed before"));
     }
+    barrier.ifPresent(this::beginCommit);
     while (!tryUpdate(step, ATTEMPTS_MAX)) {
       grow();
+    }
+    barrier.ifPresent(this::endCommit);
+  }
+
+  private void beginCommit(CommitBarrier commit) {
+    try {
+      commit.begin();
+    } catch (IOException failure) {
+      throw bytesLeft() < BYTES_LEFT_MIN ? noSpace() : failure("Writing", failure);
+    }
+  }
+
+  private void endCommit(CommitBarrier commit) {
+    try {
+      commit.end();
+    } catch (IOException failure) {
+      failed = true;
+      throw failure("Writing", failure);
     }
   }
 
@@ -245,7 +278,8 @@ final class LmdbCells implements Cells {
           slot.txn.close();
         }
         env.close();
-        if (!unreadable) {
+        boolean needsUndo = failed && barrier.isPresent();
+        if (!unreadable && !needsUndo) {
           uncleanExits.reset();
         }
       }
@@ -268,8 +302,7 @@ final class LmdbCells implements Cells {
       return false;
     } catch (LmdbException failure) {
       if (isOutOfSpace(failure) && isUntouchedBy(id)) {
-        throw new LogStore.NoSpace(
-            "No free space for " + folder + ": free some space on its disk.");
+        throw noSpace();
       }
       if (code(failure) == IO_ERROR && attempts > 1 && isUntouchedBy(id)) {
         LOG.log(
@@ -338,6 +371,10 @@ final class LmdbCells implements Cells {
     } catch (LmdbException broken) {
       return false;
     }
+  }
+
+  private LogStore.NoSpace noSpace() {
+    return new LogStore.NoSpace("No free space for " + folder + ": free some space on its disk.");
   }
 
   private UncheckedIOException failure(String what, Throwable cause) {

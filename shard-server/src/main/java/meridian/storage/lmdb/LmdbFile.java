@@ -42,6 +42,8 @@ final class LmdbFile {
   private static final int PAGE_NUMBER_BITS = 40;
   private static final int META_PAGES = 2;
 
+  static final int HEADERS_BYTES = META_PAGES * META_BYTES;
+
   private final Path path;
   private final RetryingFileReader.Pause pause;
 
@@ -105,10 +107,34 @@ final class LmdbFile {
     Files.deleteIfExists(path);
   }
 
-  /// Syncs the file, since LMDB does not sync the header of a new one.
+  /// Syncs the file and the drive's cache. LMDB does not sync the header of a new file.
   void sync() throws IOException {
     try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
       file.force(true);
+    }
+  }
+
+  /// Returns the bytes of both headers.
+  byte[] headers() throws IOException {
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+      var file = new RetryingFileReader(channel::read, pause);
+      return ByteBuffer.allocate(HEADERS_BYTES)
+          .put(read(file, 0, META_BYTES))
+          .put(read(file, meta(file, 0).pageBytes(), META_BYTES))
+          .array();
+    }
+  }
+
+  /// Writes back what [#headers] has returned, without a sync.
+  void restoreHeaders(byte[] headers) throws IOException {
+    int pageBytes = ByteBuffer.wrap(headers).order(ByteOrder.nativeOrder()).getInt(PAGE_BYTES_AT);
+    try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
+      for (int page = 0; page < META_PAGES; page++) {
+        ByteBuffer header = ByteBuffer.wrap(headers).slice(page * META_BYTES, META_BYTES);
+        while (header.hasRemaining()) {
+          file.write(header, (long) page * pageBytes + header.position());
+        }
+      }
     }
   }
 
@@ -149,8 +175,12 @@ final class LmdbFile {
     checking(
         file -> {
           Meta meta = check(file);
+          var pages = new PageCheck(file, meta);
+          if (meta.freeRoot() != NO_ROOT) {
+            pages.checkFree();
+          }
           if (meta.mainRoot() != NO_ROOT) {
-            new PageCheck(file, meta).checkMain();
+            pages.checkMain();
           }
           return meta;
         });

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
 import meridian.storage.lmdb.RetryingFileReader.Damaged;
 
 /// Validates the used pages of an LMDB file with ordinary reads. LMDB itself uses a memory map,
@@ -28,12 +30,14 @@ final class PageCheck {
   private static final int DEPTH_MAX = 32;
   private static final int PAGES_PER_READ = 256;
   private static final int NUMBERS_PER_READ = 8_192;
+  private static final int PAGES_PER_GROUP = 1 << 20;
 
   private final RetryingFileReader file;
   private final LmdbFile.Meta meta;
 
-  /// The number of pages visited. A count above the file's page count indicates a cycle.
-  private long treePages;
+  /// The pages that were found in a tree or a free list. They are grouped, since a page number can
+  /// exceed the index of a `BitSet`.
+  private final Map<Long, BitSet> claimed = new HashMap<>();
 
   /// Records in the leaves that were read.
   private long records;
@@ -128,7 +132,8 @@ final class PageCheck {
     ByteBuffer page = treePage(number);
     int flags = flags(page);
     int nodes = nodes(page);
-    if (depth > DEPTH_MAX || ++treePages > meta.lastPage()) {
+    claim(number);
+    if (depth > DEPTH_MAX) {
       throw damaged(number);
     }
     records += flags == FLAG_LEAF ? nodes : 0;
@@ -171,6 +176,7 @@ final class PageCheck {
         if (list.getLong(i * Long.BYTES) == meta.mainRoot()) {
           throw new Damaged("its root is a free page");
         }
+        claim(list.getLong(i * Long.BYTES));
       }
     }
   }
@@ -187,15 +193,34 @@ final class PageCheck {
     if (!isWhole) {
       throw damaged(number);
     }
+    for (long page = number; page < number + pages; page++) {
+      claim(page);
+    }
     for (long done = 1; done < pages; done += PAGES_PER_READ) {
       var _ = read(number + done, (int) Math.min(PAGES_PER_READ, pages - done));
     }
   }
 
-  private ByteBuffer read(long number, int pages) throws IOException {
+  /// Checks that nothing else refers to a page. A damaged page number can name a valid page, which
+  /// hides records, brings back old ones, or makes LMDB overwrite them (rule M9).
+  private void claim(long number) throws Damaged {
+    checkExists(number, 1);
+    BitSet group = claimed.computeIfAbsent(number / PAGES_PER_GROUP, _ -> new BitSet());
+    int index = (int) (number % PAGES_PER_GROUP);
+    if (group.get(index)) {
+      throw new Damaged("page " + number + " is listed twice");
+    }
+    group.set(index);
+  }
+
+  private void checkExists(long number, int pages) throws Damaged {
     if (number < 2 || number + pages - 1 > meta.lastPage()) {
       throw new Damaged("page " + number + " does not exist");
     }
+  }
+
+  private ByteBuffer read(long number, int pages) throws IOException {
+    checkExists(number, pages);
     return readAt(number * meta.pageBytes(), pages * meta.pageBytes());
   }
 

@@ -7,16 +7,19 @@ import java.nio.file.StandardOpenOption;
 
 /// Counts consecutive process exits that did not close an LMDB environment, in a file with one byte
 /// per exit. An unreadable page can kill the process inside LMDB and leave no other trace. The
-/// count is only a hint: it is not synced, and write failures are ignored.
+/// count is only a hint: it is not synced, and write failures are ignored. [CommitBarrier] shares
+/// the file.
 final class UncleanExitCounter {
   /// The count that suggests damage. A single unclean exit is normal after a kill or a power
   /// failure.
-  private static final int MANY = 2;
+  static final int MANY = 2;
+
+  static final String FILE = "UNCLEAN";
 
   private final Path file;
 
   UncleanExitCounter(Path folder) {
-    this.file = folder.resolve("UNCLEAN");
+    this.file = folder.resolve(FILE);
   }
 
   boolean suggestsDamage() {

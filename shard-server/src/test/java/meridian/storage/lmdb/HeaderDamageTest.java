@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.ToLongFunction;
 import meridian.storage.StoreUnusable;
@@ -113,6 +114,34 @@ class HeaderDamageTest {
         }
       }
     }
+  }
+
+  /// Overwrites leave old leaves behind that have as many records as the current ones.
+  @Test
+  void noOtherPagePassesForAChildOrAFreePage() throws IOException {
+    LmdbCells.create(folder, SMALL.bytesFirst());
+    put(0, 500);
+    put(0, 500);
+    LmdbFile file = new LmdbFile(folder);
+    LmdbFile.Meta intact = file.check();
+    ByteBuffer bytes =
+        ByteBuffer.wrap(Files.readAllBytes(folder.resolve("data.mdb")))
+            .order(ByteOrder.nativeOrder());
+    int root = (int) intact.mainRoot() * intact.pageBytes();
+    int free = (int) intact.freeRoot() * intact.pageBytes();
+    int firstChild = root + bytes.getChar(root + 16);
+    int firstFree = free + bytes.getChar(free + 16) + 3 * Long.BYTES;
+    for (int at : new int[] {firstChild, firstFree}) {
+      for (long page = 0; page <= intact.lastPage() + 1; page++) {
+        long bits = page ^ bytes.getInt(at);
+        if (bits != 0) {
+          flip(at, bits);
+          assertTrue(assertThrows(StoreUnusable.class, file::checkPages).isDamage());
+          flip(at, bits);
+        }
+      }
+    }
+    file.checkPages();
   }
 
   private void assertDamaged(String damage) {

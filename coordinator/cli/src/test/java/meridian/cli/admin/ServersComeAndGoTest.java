@@ -74,6 +74,7 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.storage.Feature;
 import meridian.storage.StoreUnusable;
+import meridian.storage.lmdb.TextFiles;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -425,13 +426,18 @@ class ServersComeAndGoTest {
     found(1);
     await(() -> node("n1").featuresInUse().contains(Feature.REBUILD_MARKS.label()));
     stop("n1");
-    Path format = folder.resolve("n1/FORMAT");
-    Files.writeString(format, Files.readString(format).replaceAll("rebuild-marks .*\n", ""));
+    removeFeature("n1", Feature.REBUILD_MARKS);
     HostedNode server = founder(1);
     assertEquals(1, attemptsAcrossRebuild(server, Configuration.REBUILD_STEP));
 
     await(() -> server.finishUpgrade().await().isEmpty());
     assertEquals(2, attemptsAcrossRebuild(server, 2 * Configuration.REBUILD_STEP));
+  }
+
+  private void removeFeature(String server, Feature feature) throws Exception {
+    Path data = folder.resolve(server);
+    TextFiles.write(
+        data, "FORMAT", TextFiles.read(data, "FORMAT").replaceAll(feature.label() + " .*\n", ""));
   }
 
   private int attemptsAcrossRebuild(HostedNode server, int number) throws Exception {
@@ -579,8 +585,7 @@ class ServersComeAndGoTest {
     stop("n1", "n2", "n3");
     for (int id = 1; id <= 3; id++) {
       Files.delete(folder.resolve("n" + id + "/ROSTER"));
-      Path format = folder.resolve("n" + id + "/FORMAT");
-      Files.writeString(format, Files.readString(format).replaceAll("identities .*\n", ""));
+      removeFeature("n" + id, Feature.IDENTITIES);
       founder(id);
     }
     assertValue(3, "old");

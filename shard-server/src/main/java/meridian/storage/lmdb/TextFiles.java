@@ -1,0 +1,169 @@
+package meridian.storage.lmdb;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import meridian.storage.Feature;
+import meridian.storage.StoreUnusable;
+
+/// Reads and writes the text files of a data directory, whose last line is a checksum (rule M26).
+/// Release 0.3.0 cannot read that line, so it is added only once `FORMAT` excludes that release.
+public final class TextFiles {
+  static final String FORMAT_FILE = "FORMAT";
+  static final String IDENTITY_FILE = "IDENTITY";
+  static final String UNFINISHED = ".new";
+
+  /// `IDENTITY` comes last, so that its checksum shows that all must have one. `PROGRESS` has a
+  /// checksum in its own format.
+  private static final List<String> CHECKED =
+      List.of(
+          FORMAT_FILE,
+          "JOINED",
+          "MAP",
+          "ROSTER",
+          "REVOKED",
+          "LEDGER_KEY",
+          "PASSWORD_RESET",
+          IDENTITY_FILE);
+
+  private static final String LABEL = "\nchecksum ";
+  private static final int CHECKSUM_CHARS = withChecksum("").length();
+
+  /// Keeps [#addChecksums] from undoing another thread's change. Changes share the lock.
+  private static final ReadWriteLock CONVERSION = new ReentrantReadWriteLock();
+
+  private TextFiles() {}
+
+  /// Returns a file's text without its checksum.
+  ///
+  /// @throws StoreUnusable if the checksum is wrong, or is required and missing
+  public static String read(Path folder, String name) throws IOException {
+    boolean isRequired = CHECKED.contains(name) && isConverted(folder);
+    String stored = Files.readString(folder.resolve(name));
+    String text = withoutChecksum(stored);
+    if ((isRequired || hasChecksum(stored)) && !stored.equals(withChecksum(text))) {
+      throw new StoreUnusable(
+          folder.resolve(name)
+              + " is damaged: its checksum is wrong or missing. Check its disk, and "
+              + remedy(name));
+    }
+    return text;
+  }
+
+  private static String remedy(String name) {
+    return switch (name) {
+      case "LEDGER_KEY" -> "delete the file to give this server a new key.";
+      case "REVOKED" -> "delete the file if the revocation list is complete.";
+      case "PASSWORD_RESET" -> "repeat the reset.";
+      default -> "replace the server.";
+    };
+  }
+
+  /// Writes a file atomically and durably.
+  public static void write(Path folder, String name, String text) throws IOException {
+    CONVERSION.readLock().lock();
+    try {
+      boolean isChecked = CHECKED.contains(name) && allowsChecksums(folder);
+      ByteBuffer bytes = StandardCharsets.UTF_8.encode(isChecked ? withChecksum(text) : text);
+      Path unfinished = folder.resolve(name + UNFINISHED);
+      try (var file =
+          FileChannel.open(
+              unfinished,
+              StandardOpenOption.CREATE,
+              StandardOpenOption.TRUNCATE_EXISTING,
+              StandardOpenOption.WRITE)) {
+        while (bytes.hasRemaining()) {
+          file.write(bytes);
+        }
+        file.force(true); // On macOS, O_SYNC would not flush the drive's cache.
+      }
+      Files.move(unfinished, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+      DataDirectory.sync(folder);
+    } finally {
+      CONVERSION.readLock().unlock();
+    }
+  }
+
+  /// Deletes a file durably.
+  static void delete(Path folder, String name) throws IOException {
+    CONVERSION.readLock().lock();
+    try {
+      Files.deleteIfExists(folder.resolve(name));
+      DataDirectory.sync(folder);
+    } finally {
+      CONVERSION.readLock().unlock();
+    }
+  }
+
+  /// Rewrites the files with checksums, if that is due. It can be repeated after a crash.
+  static void addChecksums(Path folder) throws IOException {
+    if (isConverted(folder) || !allowsChecksums(folder)) {
+      return;
+    }
+    CONVERSION.writeLock().lock();
+    try {
+      for (String name : CHECKED) {
+        if (Files.exists(folder.resolve(name))) {
+          keepPermissions(folder, name);
+          write(folder, name, read(folder, name));
+        }
+      }
+    } finally {
+      CONVERSION.writeLock().unlock();
+    }
+  }
+
+  private static void keepPermissions(Path folder, String name) throws IOException {
+    if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      var permissions = new HashSet<>(Files.getPosixFilePermissions(folder.resolve(name)));
+      permissions.add(PosixFilePermission.OWNER_WRITE);
+      Path unfinished = folder.resolve(name + UNFINISHED);
+      Files.deleteIfExists(unfinished);
+      Files.createFile(unfinished, PosixFilePermissions.asFileAttribute(permissions));
+    }
+  }
+
+  /// Whether `FORMAT` lists a feature with which a cluster or a federation leaves release 0.3.0.
+  private static boolean allowsChecksums(Path folder) throws IOException {
+    String format = storedOrEmpty(folder.resolve(FORMAT_FILE));
+    return Stream.of(Feature.SORTED_RUNS, Feature.RECORD_JOURNAL)
+        .anyMatch(feature -> format.contains("\n" + feature.label() + " "));
+  }
+
+  private static boolean isConverted(Path folder) throws IOException {
+    return Files.exists(folder.resolve(FORMAT_FILE))
+        && hasChecksum(storedOrEmpty(folder.resolve(IDENTITY_FILE)));
+  }
+
+  private static String storedOrEmpty(Path file) throws IOException {
+    return Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+  }
+
+  private static boolean hasChecksum(String stored) {
+    return stored.startsWith(LABEL, stored.length() - CHECKSUM_CHARS);
+  }
+
+  private static String withoutChecksum(String stored) {
+    return hasChecksum(stored) ? stored.substring(0, stored.length() - CHECKSUM_CHARS) : stored;
+  }
+
+  private static String withChecksum(String text) {
+    var crc = new CRC32C();
+    crc.update(text.getBytes(StandardCharsets.UTF_8));
+    return text + LABEL + HexFormat.of().toHexDigits((int) crc.getValue()) + "\n";
+  }
+}

@@ -1,0 +1,86 @@
+package meridian.storage.lmdb;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.storage.Feature;
+import meridian.storage.StoreUnusable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TextFilesTest {
+  private static final List<String> NAMES =
+      List.of("JOINED", "MAP", "ROSTER", "REVOKED", "LEDGER_KEY", "PASSWORD_RESET");
+  private static final String TEXT = "zürich\n";
+
+  private @TempDir Path folder;
+
+  @BeforeEach
+  void writeFiles() {
+    use(Feature.PROGRAMS);
+    NAMES.forEach(name -> DataDirectory.writeSecretFile(folder, name, TEXT));
+  }
+
+  @Test
+  void filesKeepTheReleasedFormatUntilTheUpgradeIsFinished() throws IOException {
+    start();
+    assertEquals(TEXT, Files.readString(folder.resolve("ROSTER")));
+  }
+
+  @Test
+  @Tag("slow")
+  void flippedBitsAndTruncationAreDetected() throws IOException {
+    use(Feature.SORTED_RUNS);
+    DataDirectory.writeFile(folder, "ROSTER", TEXT);
+    for (String name : Stream.concat(NAMES.stream(), Stream.of("FORMAT", "IDENTITY")).toList()) {
+      Path file = folder.resolve(name);
+      byte[] intact = Files.readAllBytes(file);
+      for (int at = 0; at < intact.length; at++) {
+        byte[] flipped = intact.clone();
+        flipped[at] ^= (byte) (1 << (at % Byte.SIZE));
+        Files.write(file, flipped);
+        assertThrows(StoreUnusable.class, this::start, name + " at " + at);
+        Files.write(file, Arrays.copyOf(intact, at));
+        if (name.equals("IDENTITY") && at == "cluster test\nnode 1\n".length()) {
+          start(); // It looks like an interrupted conversion, and has lost no content.
+        } else {
+          assertThrows(StoreUnusable.class, this::start, name + " cut at " + at);
+        }
+      }
+      Files.write(file, intact);
+    }
+    start();
+  }
+
+  @Test
+  void anInterruptedConversionIsCompletedAndKeepsSecretsPrivate() throws IOException {
+    Files.writeString(folder.resolve("FORMAT"), "meridian-data 3\nsorted-runs 0.4.0\n");
+    DataDirectory.writeFile(folder, "MAP", TEXT);
+    start();
+    Path key = folder.resolve("LEDGER_KEY");
+    assertTrue(Files.readString(key).contains("checksum"));
+    assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(key)));
+  }
+
+  private void use(Feature feature) {
+    try (DataDirectory directory = DataDirectory.open(folder, LmdbStoresTest.NODE)) {
+      directory.use(feature, "0.4.0");
+    }
+  }
+
+  private void start() {
+    DataDirectory.open(folder, LmdbStoresTest.NODE).close();
+    NAMES.forEach(name -> assertEquals(Optional.of(TEXT), DataDirectory.readFile(folder, name)));
+  }
+}
