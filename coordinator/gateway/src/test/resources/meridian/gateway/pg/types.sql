@@ -101,3 +101,6 @@ insert into ticket default values returning n
 create domain tenth real check (value between 0 and 0.1)
 select 0.1::tenth
 select x between symmetric 0.1 and 0 as a, abs(x) not between 0 and 0.1 as b from (values (0.1::real), (0.05::real), (null)) v(x)
+select length('10.0.0.1'::inet)
+select '10.0.0.1'::inet like '10.%'
+select length('10.0.0.1'::inet::text), '10.0.0.1'::inet::text like '%/32'

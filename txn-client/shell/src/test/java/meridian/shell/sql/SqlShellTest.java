@@ -386,8 +386,28 @@ class SqlShellTest {
   }
 
   @Test
-  void anExtractOfAnOldDumpCausesANotice() {
-    run("CREATE TABLE t(\n  d DATE CHECK (EXTRACT(MONTH FROM \"d\") / 2 = 1)\n);");
+  void anOldDumpKeepsItsValues() {
+    run(
+        """
+        CREATE TABLE t(
+          d TIMESTAMP,
+          g INTEGER GENERATED ALWAYS AS ((EXTRACT(YEAR FROM "d") / 10) * 10)
+        );
+        INSERT INTO t(d) VALUES
+        (TIMESTAMP '2027-01-01 00:00:01.5');
+        CREATE VIEW v(g, s) AS
+        SELECT "g", EXTRACT(SECOND FROM "d") AS "s" FROM "t";
+        CREATE TABLE doc(j JSON);
+        INSERT INTO doc VALUES (JSON '[7,8]');
+        CREATE VIEW w(e) AS
+        SELECT "j"[1] AS "e" FROM "doc";
+        """);
+    assertEquals("g,s,e\n2020,1,7\n", run(".mode csv\nselect * from v, w;"));
+  }
+
+  @Test
+  void anExtractOfAnEditedDumpCausesANotice() {
+    run("CREATE TABLE t(d DATE CHECK (EXTRACT(MONTH FROM \"d\") / 2 = 1));");
     assertTrue(err.toString().contains("by YEAR(d)"), err::toString);
     String dump = run(".dump t");
     run("drop table t;\n" + dump);

@@ -93,6 +93,14 @@ final class Calls {
     return switch (name) {
       case "coalesce", "ifnull", "nvl", "greatest", "least" -> Optional.of(choice(name, arguments));
       case "enum_range", "enum_first", "enum_last" -> Enums.function(name, arguments);
+      case Convention.MARKER -> {
+        if (binder.hasPostgresConventions()) {
+          throw SqlError.unsupported(
+              name + " with PostgreSQL's conventions",
+              "restore this dump with meridian.conventions = meridian");
+        }
+        yield Optional.of(first).filter(any -> arguments.size() == 1);
+      }
       case "nullif" ->
           arguments.size() == 2
               ? Optional.of(nullIf(first, arguments.getLast()))

@@ -1,5 +1,7 @@
 package meridian.sql.bind;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import meridian.sql.lower.Place;
 
@@ -32,6 +34,14 @@ public enum Convention {
   CARRIED_HOURS(Place.STATEMENT, "24 hours of a computed interval become a day"),
   REPEATED_VIEWS(Place.STATEMENT, "a volatile view or subquery is evaluated for each use");
 
+  /// The function with which `pg_dump` encloses an expression that depends on a convention. It
+  /// returns its argument, and is refused wherever PostgreSQL's rules apply.
+  public static final String MARKER = "meridian_convention";
+
+  /// The syntax that the frozen regular expressions of tables read differently.
+  private static final Pattern RARE_REGEX =
+      Pattern.compile("\\\\v|\\[([.=]).\\1]|\\[:[<>]|\\(\\?\\w*m");
+
   private static final Pattern COMMON_FORMAT =
       Pattern.compile(
           "(?i)(FM)?9*+0++(\\.0++)?|(?:YYYY|YY(?!Y)|MON(?:TH)?|MM|DD|DA?Y|HH(?:24|12)?|MI|SS(?!SS)|MS|US|\"[^\"]*+\"|[- :/.,])*+");
@@ -54,6 +64,18 @@ public enum Convention {
     return "in this definition, unlike in PostgreSQL, "
         + effect
         + ": for PostgreSQL's rule, create it with meridian.conventions = postgres";
+  }
+
+  /// Whether a call may depend on [#REGULAR_EXPRESSIONS].
+  ///
+  /// @param arguments the text of each argument that is a constant
+  public static boolean affectsRegex(String function, List<Optional<String>> arguments) {
+    String pattern = arguments.stream().skip(1).findFirst().flatMap(text -> text).orElse("(?m)");
+    return RARE_REGEX.matcher(pattern).find()
+        || (pattern.contains("|") && !function.endsWith("like"))
+        || arguments.stream()
+            .skip(function.endsWith("replace") ? 3 : 2)
+            .anyMatch(option -> !option.orElse("n").matches("[gic]*"));
   }
 
   /// Whether a format of `to_char` or `to_date` means the same with and without [#FORMATS].

@@ -13,9 +13,11 @@ import meridian.sql.types.Type;
 
 /// The functions on strings that need more than a signature, and LIKE.
 final class TextCalls {
-  /// The syntax that the frozen regular expressions of tables read differently.
-  private static final Pattern RARE_REGEX =
-      Pattern.compile("\\\\v|\\[([.=]).\\1]|\\[:[<>]|\\(\\?\\w*m");
+
+  /// The functions that would see an `inet` without the mask that its cast to TEXT has.
+  private static final Pattern NEEDS_TEXT =
+      Pattern.compile(
+          "~~\\*?|regexp_\\w+|((char|character|octet|bit)_)?length|[blr]?trim|[lr]pad|upper|lower|replace|reverse|translate|md5");
 
   private final Binder binder;
   private final String name;
@@ -34,6 +36,9 @@ final class TextCalls {
   Optional<Typed> bind() {
     boolean isStatement = binder.isIn(Place.STATEMENT);
     int count = arguments.size();
+    if (first.kind() == Kind.INET && NEEDS_TEXT.matcher(name).matches()) {
+      throw Operators.undefined(name, arguments);
+    }
     if (name.startsWith("concat") || name.equals("array_to_string")) {
       binder.dependsOnSession(name);
     }
@@ -43,7 +48,8 @@ final class TextCalls {
           case "regexp_like", "regexp_replace", "regexp_substr" ->
               versioned(
                   binder.isIn(Place.TABLE)
-                      && dependsOnRegexRules()
+                      && Convention.affectsRegex(
+                          name, arguments.stream().map(Typed::literal).toList())
                       && binder.overrides(Convention.REGULAR_EXPRESSIONS));
           case "concat" ->
               Typed.of(Type.TEXT, count == 1 ? "CONCAT(#, '')" : "CONCAT(#)", outputs());
@@ -112,15 +118,6 @@ final class TextCalls {
     return isExact && binder.isIn(Place.TABLE)
         ? binder.library(name, call.type(), arguments)
         : call;
-  }
-
-  private boolean dependsOnRegexRules() {
-    String pattern = arguments.stream().skip(1).findFirst().flatMap(Typed::literal).orElse("(?m)");
-    return RARE_REGEX.matcher(pattern).find()
-        || (pattern.contains("|") && !name.endsWith("like"))
-        || arguments.stream()
-            .skip(name.endsWith("replace") ? 3 : 2)
-            .anyMatch(option -> !option.literal().orElse("n").matches("[gic]*"));
   }
 
   private Typed trim(String function) {

@@ -216,11 +216,21 @@ final class ExpressionPrinter {
 
   /// Returns an operand that needs no further parentheses.
   String print(Expr expression) {
-    return networks.applied(expression, text(expression));
+    if (kept.isEmpty()) {
+      return text(expression);
+    }
+    networks.addOperands(expression, kept.get());
+    Expr rewritten = kept.get().rewritten(expression);
+    var dump = new DumpedConventions(this, kept.get());
+    return networks.applied(
+        expression,
+        names.areForDump()
+            ? dump.marked(expression, text(dump.rewritten(rewritten)))
+            : text(rewritten));
   }
 
   private String text(Expr expression) {
-    return switch (kept.map(results -> results.rewritten(expression)).orElse(expression)) {
+    return switch (expression) {
       case Expr.Literal literal -> literal(literal.token());
       case Expr.Parameter parameter -> "$" + parameter.number();
       case Expr.Name name ->

@@ -213,7 +213,7 @@ final class KeptResults {
     return type(value).stored();
   }
 
-  private Type type(Expr value) {
+  Type type(Expr value) {
     if (types.isEmpty()) {
       types = Optional.of(Binder.types(query, environment));
     }

@@ -33,6 +33,26 @@ final class NetworkCasts {
             });
   }
 
+  /// Finds the operands that an operation takes for addresses, but that PostgreSQL would take for
+  /// texts, such as a CASE of constants.
+  void addOperands(Expr operation, KeptResults types) {
+    switch (operation) {
+      case Expr.Infix(_, _, Expr.Cast(_, Expr.Call call, _, _), _) -> addOperands(call, types);
+
+      case Expr.Call call
+          when CallPrinter.isLibraryCall(
+              call, "inet_(order|compare|text)|network.*|host|masklen|family") ->
+          addTexts(call.arguments().stream().skip(1), types);
+      default -> {}
+    }
+  }
+
+  private void addTexts(Stream<Expr> operands, KeptResults types) {
+    operands
+        .filter(one -> !(one instanceof Expr.Literal) && !types.hasAddresses(one))
+        .forEach(one -> casts.put(one, "inet"));
+  }
+
   private static Stream<List<Expr>> results(Query query) {
     return switch (query) {
       case Query.Select select ->

@@ -23,6 +23,11 @@ record VisibleNames(Catalog catalog, List<String> path) {
         session.catalog(), isEmpty ? List.of() : session.searchPath().existing());
   }
 
+  /// Whether the path is empty, as `pg_dump` sets it.
+  boolean areForDump() {
+    return path.isEmpty();
+  }
+
   String relation(String stored) {
     return shown(stored, catalog::hasRelation);
   }

@@ -121,6 +121,43 @@ class ClientsTest {
     assertEquals(List.of(), differences(original, onGateway("computed", directory, restoring)));
   }
 
+  /// Each definition in the script depends on a convention for which PostgreSQL has no equivalent.
+  @ParameterizedTest
+  @ValueSource(strings = {"meridian", "postgres"})
+  void aDumpMarksWhatPostgresWouldComputeDifferently(String conventions, @TempDir Path directory)
+      throws Exception {
+    String setting = "set meridian.conventions = " + conventions + ";\n";
+    Files.writeString(
+        directory.resolve("marked.sql"),
+        setting
+            + """
+        create table t(s text, c char(3), d char(5), j jsonb,
+          tail text generated always as (right(s, 1)) stored,
+          head text generated always as (s::varchar(2)) stored,
+          same bool generated always as (j = '{"a": 1.0}') stored,
+          word text generated always as (regexp_replace(s, 'a|ab', '')) stored,
+          check (s::timestamp > '2000-01-01'));
+        create view v as select case when s = '' then c else d end::text as padded, 'x' like s as matches,
+          s::date as day, s::time as moment, quote_ident(s) as quoted from t;
+        """);
+    for (int pass = 0; pass < 2; pass++) {
+      List<String> dump =
+          onGateway(
+              "marked",
+              directory,
+              endpoint -> {
+                load(endpoint, directory, "marked.sql");
+                return endpoint.run(directory, List.of(program("pg_dump")));
+              });
+      String text = String.join("\n", dump);
+      assertEquals(
+          conventions.equals("postgres") ? 0 : 10,
+          dump.stream().filter(line -> line.contains("meridian_convention(")).count(),
+          text);
+      Files.writeString(directory.resolve("marked.sql"), setting + text);
+    }
+  }
+
   private static List<String> dumpLibrary(Endpoint endpoint, Path directory, String file)
       throws Exception {
     load(endpoint, directory, "library.sql");

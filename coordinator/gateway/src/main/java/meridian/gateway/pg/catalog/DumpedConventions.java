@@ -1,0 +1,176 @@
+package meridian.gateway.pg.catalog;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.sql.bind.Convention;
+import meridian.sql.syntax.Expr;
+import meridian.sql.types.Kind;
+import meridian.sql.types.Type;
+
+/// Keeps a restored dump from computing other values where a [Convention] affects only some inputs.
+/// An operation gets operands for which both rules agree, or else [Convention#MARKER].
+record DumpedConventions(ExpressionPrinter printer, KeptResults types) {
+  /// Replaces each character beyond U+FFFF by two noncharacters, since H2 counts it twice.
+  private static final String CODE_UNITS =
+      "regexp_replace(#, '[^\\u0001-\\uFFFF]', chr(65535) || chr(65535), 'g')";
+
+  Expr rewritten(Expr expression) {
+    return switch (expression) {
+      case Expr.Infix like when like.operator().startsWith("~~") && hasWildcard(like.right()) ->
+          new Expr.Infix(like.at(), like.operator(), filled(CODE_UNITS, like.left()), like.right());
+      case Expr.Call call when !call.arguments().isEmpty() -> call(call);
+      default -> expression;
+    };
+  }
+
+  private Expr call(Expr.Call call) {
+    List<Expr> arguments = call.arguments();
+    Expr first = arguments.getFirst();
+    return switch (call.name()) {
+      case "~~", "~~*" ->
+          hasWildcard(arguments.get(1)) ? withFirst(call, filled(CODE_UNITS, first)) : call;
+      case "power", "exp", "sqrt", "ln", "log", "log10" ->
+          new Expr.Call(
+              call.at(),
+              call.name(),
+              arguments.stream()
+                  .map(
+                      one ->
+                          types.type(one).stored().isFloat()
+                              ? one
+                              : filled("(#)::double precision", one))
+                  .toList());
+      case "meridian_json_get", "meridian_json_text" ->
+          types.type(arguments.getLast()).kind().isInteger()
+                  && !constant(arguments.getLast()).orElse("0").matches("[1-9]\\d*")
+                  && !isCall(first, "json_enclose_scalar")
+              ? withFirst(
+                  call, filled("CASE WHEN jsonb_typeof((#)::jsonb) = 'array' THEN # END", first))
+              : call;
+      default -> call;
+    };
+  }
+
+  /// Marks the text of an expression if PostgreSQL has no equivalent for it.
+  String marked(Expr expression, String text) {
+    return differs(expression) ? Convention.MARKER + "(" + text + ")" : text;
+  }
+
+  private boolean differs(Expr expression) {
+    return switch (expression) {
+      case Expr.Infix like when like.operator().startsWith("~~") ->
+          maySplitCharacters(like.right());
+      case Expr.Infix infix when infix.operator().matches("=|<>|IS.*") ->
+          // These values have only one text.
+          isJson(infix.left())
+              && Stream.of(infix.left(), infix.right())
+                  .noneMatch(one -> constant(one).orElse("").matches("\\{}|\\[]|null|true|false"));
+      case Expr.Infix infix -> infix.operator().matches("[<>]=?") && isJson(infix.left());
+      case Expr.In in -> isJson(in.operand());
+      case Expr.Between range -> isJson(range.operand());
+      case Expr.Quantified some -> isJson(some.operand());
+      case Expr.Case choice ->
+          choice.operand().filter(this::isJson).isPresent()
+              || mixesPadding(
+                  Stream.concat(choice.results().stream(), choice.otherwise().stream()).toList());
+      case Expr.Cast cast -> castDiffers(cast.operand(), types.type(cast));
+      case Expr.Call call -> callDiffers(call.name(), call.arguments());
+      default -> false;
+    };
+  }
+
+  private boolean callDiffers(String name, List<Expr> arguments) {
+    return switch (name) {
+      case "~~", "~~*" -> maySplitCharacters(arguments.get(1));
+      case "left", "right", "quote_ident" -> true;
+      case "regexp_like", "regexp_replace", "regexp_substr" ->
+          types.isInTable()
+              && Convention.affectsRegex(
+                  name, arguments.stream().map(DumpedConventions::constant).toList());
+      case "coalesce", "greatest", "least" -> mixesPadding(arguments);
+      case "nullif" ->
+          isJson(arguments.getFirst())
+              && !isNull(arguments.getLast())
+              && !(arguments.getLast() instanceof Expr.Case);
+      default -> false;
+    };
+  }
+
+  /// The named calls are those with which the binder applies PostgreSQL's rule.
+  private boolean castDiffers(Expr value, Type target) {
+    if (constant(value).isPresent() || !types.type(value).kind().isText()) {
+      return false;
+    }
+    return switch (target.kind()) {
+      case DATE, TIMESTAMP, TIMESTAMPTZ -> !isCall(value, "meridian_with(out)?_offset");
+      case TIME ->
+          !(value instanceof Expr.Call call
+              && call.arguments().stream()
+                  .anyMatch(one -> constant(one).orElse("").contains("Z|UTC")));
+      default ->
+          types.isInTable()
+              && target.kind().isText()
+              && target.precision() > 0
+              && !isCall(value, "scalar_text|meridian_text");
+    };
+  }
+
+  private boolean mixesPadding(List<Expr> values) {
+    return values.stream().anyMatch(one -> types.type(one).stored() == Kind.BPCHAR)
+        && values.stream().filter(one -> !isNull(one)).map(this::fixedLength).distinct().count()
+            > 1;
+  }
+
+  private long fixedLength(Expr value) {
+    Type type = types.type(value);
+    return type.stored() == Kind.BPCHAR
+        ? type.precision()
+        : constant(value).filter(text -> !text.endsWith(" ")).map(String::length).orElse(-1);
+  }
+
+  private boolean isJson(Expr value) {
+    return types.type(value).kind() == Kind.JSON;
+  }
+
+  private static boolean hasWildcard(Expr pattern) {
+    return constant(pattern).orElse("").contains("_") && !maySplitCharacters(pattern);
+  }
+
+  /// Whether a pattern of LIKE is beyond [#CODE_UNITS].
+  private static boolean maySplitCharacters(Expr pattern) {
+    return constant(pattern)
+        .map(text -> text.contains("_") && text.codePoints().anyMatch(one -> one >= 0xFFFF))
+        .orElse(!isCall(pattern, "like_prefix"));
+  }
+
+  private static boolean isCall(Expr value, String names) {
+    return uncast(value) instanceof Expr.Call call
+        && (call.name().matches(names) || CallPrinter.isLibraryCall(call, names));
+  }
+
+  private static boolean isNull(Expr value) {
+    return uncast(value) instanceof Expr.Literal literal && literal.token().is("NULL");
+  }
+
+  private static Optional<String> constant(Expr value) {
+    return uncast(value) instanceof Expr.Literal literal
+        ? Optional.of(literal.token().value())
+        : Optional.empty();
+  }
+
+  private static Expr uncast(Expr value) {
+    return value instanceof Expr.Cast cast ? uncast(cast.operand()) : value;
+  }
+
+  private Expr filled(String form, Expr value) {
+    return new Expr.Verbatim(value.at(), form.replace("#", printer.print(value)));
+  }
+
+  private static Expr withFirst(Expr.Call call, Expr first) {
+    return new Expr.Call(
+        call.at(),
+        call.name(),
+        Stream.concat(Stream.of(first), call.arguments().stream().skip(1)).toList());
+  }
+}
