@@ -218,7 +218,8 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
       spawn(
           () -> {
             try {
-              outbox.add(new Effects.Send(client, new FeedAdmin(this).answer(feed)));
+              outbox.add(
+                  new Effects.Send(client, new FeedAdmin(this).answer(feed, Optional.empty())));
             } catch (ChangeRefusedException | MeridianException failure) {
               log(Level.DEBUG, feed + " has failed: " + failure.getMessage());
             }
