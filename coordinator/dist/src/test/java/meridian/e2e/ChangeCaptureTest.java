@@ -271,8 +271,39 @@ class ChangeCaptureTest {
       Files.writeString(file, "");
       awaitText(file, "cut/1.*cut/2");
       assertTrue(command.hasSaid("is empty, and changes up to"));
-      assertTrue(command.hasSaid("was truncated, and changes up to"));
+      assertTrue(command.hasSaid("was truncated by another program"));
     }
+  }
+
+  @Test
+  void aTruncationThatCannotBeRepairedAlsoStopsARestart() throws Exception {
+    Path file = folder.resolve("gap.jsonl");
+    db.put(Key.utf8("gap/1"), ONE);
+    Object[] snapshot = {"-c", at, "--prefix=gap/", "--snapshot", "--to", file};
+    Object[] follow = {"-c", at, "--prefix=gap/", "--follow", "--to", file};
+    run(0, new ChangesCommand(), snapshot);
+    try (var command = new InProcessCommand(new ChangesCommand(), follow)) {
+      db.put(Key.utf8("gap/2"), ONE);
+      awaitText(file, "gap/2");
+      Files.writeString(file, "");
+      command.awaitExit(ExitCode.IO);
+    }
+    assertTrue(run(ExitCode.IO, new ChangesCommand(), follow).contains("may lack lines"));
+    run(0, new ChangesCommand(), snapshot);
+    assertFalse(Files.exists(folder.resolve(".gap.jsonl.truncated")));
+  }
+
+  @Test
+  void anExportHasACommitThatIsAheadOfTheClock() throws Exception {
+    Path file = folder.resolve("ahead.jsonl");
+    try (Database other = Meridian.connect(at)) {
+      assertEquals(Optional.empty(), other.learnShardTime(KeyRange.from(Key.utf8("zz"))));
+      assertTrue(other.seen().isAfter(Timestamp.ZERO), "the shard has voted");
+      other.saw(other.now().plusMillis(1_950));
+      other.put(Key.utf8("ahead/1"), ONE);
+    }
+    run(0, new ExportCommand(), "-c", at, "--prefix=ahead/", "--to", file);
+    assertTrue(Files.readString(file).contains("ahead/1"));
   }
 
   private static void awaitText(Path file, String pattern) throws Exception {

@@ -19,7 +19,7 @@ import meridian.backup.feed.EventFormat;
 import meridian.backup.feed.EventOutput;
 import meridian.backup.feed.FeedReader;
 import meridian.backup.feed.KeyEventWriter;
-import meridian.backup.feed.RecentResumeTokens;
+import meridian.backup.feed.SyncPoints;
 import meridian.backup.feed.TableEventWriter;
 import meridian.backup.job.PinnedSnapshot;
 import meridian.client.Database;
@@ -28,6 +28,7 @@ import meridian.client.PermanentException;
 import meridian.client.Revision;
 import meridian.client.Watch;
 import meridian.exit.ExitCode;
+import meridian.files.DirectorySync;
 import meridian.model.ChangeFeed;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
@@ -132,7 +133,10 @@ public final class ChangesCommand implements Callable<Integer> {
 
   /// The resume tokens of recently synced output. If a snapshot was requested, there are none until
   /// the snapshot is synced.
-  private final RecentResumeTokens synced = new RecentResumeTokens();
+  private final SyncPoints synced = new SyncPoints();
+
+  /// The latest timestamp that was synced, and so may be confirmed.
+  private Timestamp reached = Timestamp.ZERO;
 
   @Override
   public Integer call() {
@@ -155,11 +159,15 @@ public final class ChangesCommand implements Callable<Integer> {
             .isPresent(),
         "--rotate must be at least 1, and requires --to and --feed");
     Optional<WatchToken> start = after.map(ChangesCommand::position);
+    if (start.isEmpty() && !hasSnapshot && gapMarker().filter(Files::exists).isPresent()) {
+      throw gap();
+    }
     try (Database database = connection.open(err)) {
       if (feedName.isPresent()) {
         FederationChecks.refuse(database, "--feed", "use --follow, and resume with --after");
       }
       Optional<ChangeFeed> feed = feedName.map(name -> feed(database, name));
+      reached = feed.map(ChangeFeed::position).orElse(Timestamp.ZERO);
       KeyRange keys = keys(feed, err);
       Optional<WatchToken> first =
           start.or(() -> feed.map(named -> WatchToken.after(named.position())));
@@ -169,7 +177,7 @@ public final class ChangesCommand implements Callable<Integer> {
           return;
         } catch (EventFile.Displaced rotated) {
           if (rotated.isTruncated) {
-            rewind(rotated, err);
+            rewind();
           }
           err.println(
               "warning: "
@@ -183,25 +191,34 @@ public final class ChangesCommand implements Callable<Integer> {
     }
   }
 
-  private void rewind(EventFile.Displaced truncation, PrintWriter err) {
-    if (hasSnapshot && synced.isShorterThanPeriod()) {
-      throw new BackupException(
-          ExitCode.IO,
-          truncation.getMessage()
-              + ", and the end of the snapshot may be lost: start again with --snapshot");
+  /// A file that exists until the lines that a truncation may have destroyed are written again, so
+  /// that a restart cannot skip them.
+  private Optional<Path> gapMarker() {
+    return file.map(path -> path.resolveSibling("." + path.getFileName() + ".truncated"));
+  }
+
+  private BackupException gap() {
+    return new BackupException(
+        ExitCode.IO,
+        file.orElseThrow()
+            + " was truncated by another program, and its copy may lack lines: start again with --after and the copy's last token, or with --snapshot");
+  }
+
+  private void rewind() throws IOException {
+    DirectorySync.syncParent(Files.writeString(gapMarker().orElseThrow(), ""));
+    boolean hadSynced = synced.last().isPresent();
+    synced.rewind(file.orElseThrow());
+    if (hadSynced && synced.last().isEmpty()) {
+      throw gap();
     }
-    synced.rewind();
-    synced
-        .last()
-        .ifPresent(token -> warnOfGap("was truncated", position(token).cursor().timestamp(), err));
   }
 
   /// Warns that lines removed from the output file will not be written again. Only the operator can
   /// tell whether they were copied elsewhere first.
-  private void warnOfGap(String state, Timestamp start, PrintWriter err) {
+  private void warnOfEmptyFile(Timestamp start, PrintWriter err) {
     err.printf(
-        "warning: %s %s, and changes up to %s are not written again: if your copies of it lack any, start again with --after and their last token, or with --snapshot%n",
-        file.orElseThrow(), state, TimestampText.text(start));
+        "warning: %s is empty, and changes up to %s are not written again: if your copies of it lack any, start again with --after and their last token, or with --snapshot%n",
+        file.orElseThrow(), TimestampText.text(start));
     err.flush();
   }
 
@@ -228,7 +245,7 @@ public final class ChangesCommand implements Callable<Integer> {
       try (Watch watch =
           FeedReader.open(database, keys, from.withOldValues(), Ticker.SYSTEM, err)) {
         if (continuesFile && out.lacksToken()) {
-          warnOfGap("is empty", watch.start(), err);
+          warnOfEmptyFile(watch.start(), err);
         }
         copy(database, watch, feed, out, err);
         err.println("continue with --after " + watch.token());
@@ -244,7 +261,7 @@ public final class ChangesCommand implements Callable<Integer> {
     boolean isFirst = synced.last().isEmpty();
     boolean writesSnapshot = hasSnapshot && isFirst;
     if (!writesSnapshot) {
-      synced.add(System.nanoTime(), watch.token());
+      synced.add(out.contents(), watch.token());
     }
     try (EventFormat format =
         tables.isEmpty()
@@ -370,7 +387,13 @@ public final class ChangesCommand implements Callable<Integer> {
         resolved(through, () -> token);
       }
       out.sync();
-      lastComplete.ifPresent(revision -> synced.add(System.nanoTime(), revision.token()));
+      if (lastComplete.isPresent()) {
+        synced.add(out.contents(), lastComplete.get().token());
+        if (file.isPresent() && !through.isBefore(reached)) {
+          reached = through;
+          Files.deleteIfExists(gapMarker().orElseThrow());
+        }
+      }
     }
   }
 }

@@ -128,7 +128,7 @@ public final class ExportCommand extends ImportExportCommand {
     KeyRange keys = KeyRange.prefix(start);
     try (Database database = open();
         PinnedSnapshot moment =
-            PinnedSnapshot.pin(database, () -> PinnedSnapshot.next(database), keys);
+            PinnedSnapshot.pin(database, () -> PinnedSnapshot.afterAllCommits(database), keys);
         var rows =
             new ClusterRowScanner(
                 database,

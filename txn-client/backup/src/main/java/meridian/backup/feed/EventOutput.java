@@ -51,6 +51,13 @@ public final class EventOutput implements Closeable {
     return file.isPresent() && earlierToken.isEmpty() && !hasWrittenToken;
   }
 
+  /// Identifies what was flushed to the current file.
+  public SyncPoints.Contents contents() throws IOException {
+    return file.isPresent()
+        ? SyncPoints.Contents.of(file.get().channel(), fileBytes)
+        : SyncPoints.Contents.EMPTY;
+  }
+
   /// Begins a line, for the caller to fill.
   public ObjectNode add(String op) throws IOException {
     release();

@@ -159,7 +159,7 @@ public final class BackupRun {
   }
 
   private Timestamp nextTimestamp() {
-    Timestamp moment = PinnedSnapshot.next(database);
+    Timestamp moment = PinnedSnapshot.afterAllCommits(database);
     if (base.filter(before -> !before.timestamp().isBefore(moment)).isPresent()) {
       throw new BackupException(
           ExitCode.DATA,

@@ -1,6 +1,7 @@
 package meridian.backup.job;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 import meridian.backup.BackupException;
 import meridian.backup.ClusterRowScanner;
@@ -13,12 +14,12 @@ import meridian.client.Snapshot;
 import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Limits;
 import meridian.model.Timestamp;
 
 /// A snapshot of all shards, which the cluster retains until this is closed.
 public final class PinnedSnapshot implements AutoCloseable {
-  /// The tolerated clock skew. Within it, the snapshot includes every commit acknowledged before
-  /// the snapshot was requested.
+  /// How far the client's time, or a shard's closed timestamp, may trail a leader's clock.
   private static final long CLOCK_SKEW_MILLIS = 1_000;
 
   private static final Key ANY = Key.utf8("m");
@@ -38,7 +39,14 @@ public final class PinnedSnapshot implements AutoCloseable {
     this.witness = witness;
   }
 
-  /// Returns a timestamp for a new snapshot, slightly in the future to allow for clock skew.
+  /// Returns a timestamp for [#pin] that follows every acknowledged commit. A fast clock can put a
+  /// commit ahead of its leader's clock, but only up to a limit (rule K6).
+  public static Timestamp afterAllCommits(Database database) {
+    return Timestamp.max(database.now(), database.seen())
+        .plusMillis(CLOCK_SKEW_MILLIS + Limits.AHEAD_MILLIS_MAX);
+  }
+
+  /// Returns the present, slightly in the future to allow for clock skew.
   public static Timestamp next(Database database) {
     return database.now().plusMillis(CLOCK_SKEW_MILLIS);
   }
@@ -58,6 +66,9 @@ public final class PinnedSnapshot implements AutoCloseable {
         database.snapshot(Duration.ofMillis(Math.max(0, ageMillis + CLOCK_SKEW_MILLIS)));
     try {
       var witness = ClusterIdentityCheck.take(database, keys, earliest);
+      if (ageMillis < 0) { // a resumed backup already has its timestamp
+        learnLeadersTime(database, keys);
+      }
       Timestamp at = choice.get();
       while (!database.now().isAfter(at)) {
         Thread.sleep(Math.max(1, at.millis() - database.now().millis()));
@@ -70,6 +81,19 @@ public final class PinnedSnapshot implements AutoCloseable {
       Thread.currentThread().interrupt();
       kept.close();
       throw new BackupException(ExitCode.UNAVAILABLE, "interrupted");
+    }
+  }
+
+  private static void learnLeadersTime(Database database, KeyRange keys) {
+    // A learner cannot commit. In a federation, whose procedures have their own rights, replicas
+    // check the time of blocks (rule J5).
+    if (database.isOnLearner() || database.procedures().haveOwnRights()) {
+      return;
+    }
+    Optional<Key> next = Optional.of(keys.start());
+    while (next.filter(keys::contains).isPresent()) {
+      var rest = new KeyRange(next.get(), keys.end());
+      next = new RequestRetrier().retry(() -> database.learnShardTime(rest));
     }
   }
 

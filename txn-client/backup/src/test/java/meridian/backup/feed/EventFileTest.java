@@ -76,14 +76,28 @@ class EventFileTest {
   }
 
   @Test
-  void aTruncationRepeatsTheLastPeriod() {
-    var synced = new RecentResumeTokens();
-    for (long second = 0; second <= 70; second += 7) {
-      synced.add(second * 1_000_000_000, "at " + second);
-      assertEquals(second < 30, synced.isShorterThanPeriod());
+  void aTruncationRepeatsWhatTheCopyLacks() throws IOException {
+    Path path = directory.resolve("out");
+    var synced = new SyncPoints();
+    try (var out = new EventOutput(Optional.of(path), Long.MAX_VALUE)) {
+      for (int i = 0; i < 50; i++) {
+        synced.add(out.contents(), "at " + i);
+        synced.add(out.contents(), "idle after " + i);
+        if (i == 3) {
+          Files.copy(path, directory.resolve("out.1"));
+        }
+        out.add("put").put("key", i);
+        out.endRevision(() -> "w");
+        out.flush();
+      }
     }
-    synced.rewind();
-    assertEquals(Optional.of("at 35"), synced.last());
+    Files.writeString(directory.resolve("out.2"), KEY.repeat(100));
+    synced.rewind(Files.writeString(path, ""));
+    assertEquals(Optional.of("idle after 3"), synced.last());
+
+    Files.delete(directory.resolve("out.1"));
+    synced.rewind(path);
+    assertEquals(Optional.of("idle after 0"), synced.last());
   }
 
   @Test

@@ -55,7 +55,7 @@ class RebuiltShardTest {
 
     @Override
     public void send(int endpoint, ClientMessage.Request request) {
-      if (request instanceof ClientMessage.Read read) {
+      if (request instanceof ClientMessage.Read read && read.at().isAfter(Timestamp.ZERO)) {
         Key start = read.ranges().getFirst().keys().start();
         isRebuilt |= start.compareTo(REBUILT.end().orElseThrow()) >= 0;
         if (isRebuilt && REBUILT.contains(start)) {
