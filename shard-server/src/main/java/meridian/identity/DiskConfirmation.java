@@ -110,6 +110,17 @@ record DiskConfirmation(
         : own;
   }
 
+  /// Returns why another founder's `--join` addresses forbid a new cluster (rule I7).
+  Optional<String> initRefusal(boolean ignoresUnreachable) {
+    return answering().stream()
+        .filter(peer -> greeting(peer).probes().forbidInit(ignoresUnreachable))
+        .findFirst()
+        .map(
+            peer ->
+                "a --join address of %1$s may have a server with data: for details, set --at to %1$s"
+                    .formatted(peer));
+  }
+
   private boolean awaitsProposal(NodeIdentity own) {
     return own.isBlank() && own.vote() == 0 && committed().findAny().isEmpty();
   }

@@ -73,6 +73,7 @@ public final class Gatekeeper {
   private final Set<Feature> requested = EnumSet.noneOf(Feature.class);
   private GatekeeperState memory;
   private Greeting greeting;
+  private int rebuilds;
   private Optional<NodeRejectedException> dismissal = Optional.empty();
 
   /// All servers known to this node, including retired ones.
@@ -115,10 +116,16 @@ public final class Gatekeeper {
     if (!greeting.identity().equals(own())
         || !greeting.history().equals(copies.shown())
         || !greeting.recovery().equals(splitBrain.progress(epoch()))
+        || greeting.rebuilds() != rebuilds
+        || !greeting.probes().equals(splitBrain.joinProbes(own()))
         || greeting.inUse().size() != features.inUse().size()) {
       greeting =
           Greeting.of(features.inUse(), isNew, own())
-              .with(copies.shown(), splitBrain.progress(epoch()));
+              .with(
+                  copies.shown(),
+                  splitBrain.progress(epoch()),
+                  rebuilds,
+                  splitBrain.joinProbes(own()));
     }
     return greeting;
   }
@@ -140,7 +147,10 @@ public final class Gatekeeper {
   /// @param ignoresUnreachable whether to proceed although a `--join` address does not answer
   /// @return why there is no cluster yet, or empty if this server belongs to one
   public Optional<String> initialize(boolean ignoresUnreachable) {
-    Optional<String> refusal = splitBrain.initRefusal(ignoresUnreachable);
+    Optional<String> refusal =
+        splitBrain
+            .initRefusal(ignoresUnreachable)
+            .or(() -> confirmation().initRefusal(ignoresUnreachable));
     if (own().isBlank() && refusal.isPresent()) {
       return refusal;
     }
@@ -508,6 +518,7 @@ public final class Gatekeeper {
       if (theirs != null) {
         keep(memory.knowing(peer, theirs.known()));
         features.heard(peer, theirs);
+        noteRebuilds(theirs.rebuilds());
       }
     }
     features.enableForNewCluster(others());
@@ -542,6 +553,11 @@ public final class Gatekeeper {
   }
 
   // ---- the cluster's map
+
+  /// Records a count of rebuilds, which peers then hear before any later message (rule N33).
+  public void noteRebuilds(int count) {
+    rebuilds = Math.max(rebuilds, count);
+  }
 
   /// Adds the servers that the shard map lists.
   public void servers(Collection<NodeId> more) {

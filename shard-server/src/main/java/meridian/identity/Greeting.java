@@ -15,13 +15,16 @@ import meridian.storage.Feature;
 /// @param known labels of the features that the node supports
 /// @param inUse labels of the features that it uses
 /// @param isNew whether it took part in no cluster before this start
+/// @param rebuilds the highest count of rebuilds that it has read or heard of (rule N33)
 public record Greeting(
     SortedSet<String> known,
     SortedSet<String> inUse,
     boolean isNew,
     NodeIdentity identity,
     DiskHistory history,
-    RecoveryProgress recovery) {
+    RecoveryProgress recovery,
+    int rebuilds,
+    JoinProbes probes) {
   /// The labels of all features that this release supports.
   static final SortedSet<String> ALL =
       Collections.unmodifiableSortedSet(labels(EnumSet.allOf(Feature.class)));
@@ -59,11 +62,19 @@ public record Greeting(
 
   public Greeting(
       SortedSet<String> known, SortedSet<String> inUse, boolean isNew, NodeIdentity identity) {
-    this(known, inUse, isNew, identity, DiskHistory.NONE, RecoveryProgress.FINISHED);
+    this(
+        known,
+        inUse,
+        isNew,
+        identity,
+        DiskHistory.NONE,
+        RecoveryProgress.FINISHED,
+        0,
+        JoinProbes.NONE);
   }
 
-  Greeting with(DiskHistory other, RecoveryProgress phase) {
-    return new Greeting(known, inUse, isNew, identity, other, phase);
+  Greeting with(DiskHistory other, RecoveryProgress phase, int count, JoinProbes found) {
+    return new Greeting(known, inUse, isNew, identity, other, phase, count, found);
   }
 
   /// Returns the greeting of a node of this release.
@@ -101,7 +112,7 @@ public record Greeting(
     labels(OPTIONAL_FOR_COORDINATORS).stream()
         .filter(optional -> !theirs.known().contains(optional))
         .forEach(rest::remove);
-    return new Greeting(known, rest, isNew, identity, history, recovery);
+    return new Greeting(known, rest, isNew, identity, history, recovery, rebuilds, probes);
   }
 
   public boolean knows(Feature feature) {

@@ -61,6 +61,12 @@ public final class SplitBrainDetector {
     return rivals.contains(server);
   }
 
+  JoinProbes joinProbes(NodeIdentity own) {
+    return own.isBlank()
+        ? new JoinProbes(probes.containsValue(Optional.empty()), initRefusal(true).isPresent())
+        : JoinProbes.NONE;
+  }
+
   /// Returns why a new cluster might not be the only one.
   Optional<String> initRefusal(boolean ignoresUnreachable) {
     for (var probe : probes.entrySet()) {

@@ -49,6 +49,30 @@ class ExplicitInitTest {
   }
 
   @Test
+  void theCommandHeedsTheJoinAddressesOfEveryServer() {
+    Run survivor = create(world(1)).getFirst();
+    World world = world(3);
+    List<Run> all = world.found();
+    SplitBrainDetector other = all.getLast().gate().splitBrain();
+    Gatekeeper asked = all.getFirst().gate();
+
+    other.onProbe("host:7101", Optional.empty());
+    world.meet(all);
+    assertTrue(asked.initialize(false).orElseThrow().contains("--join address of n3"));
+    other.onProbe(
+        "host:7101",
+        Optional.of(new SplitBrainDetector.Answer(survivor.id(), survivor.gate().greeting())));
+    world.meet(all);
+    assertTrue(asked.initialize(true).orElseThrow().contains("--join address of n3"));
+
+    other.onProbe("host:7101", Optional.empty());
+    world.meet(all);
+    var _ = asked.initialize(true);
+    world.settle();
+    assertEquals(Optional.empty(), asked.obstacle());
+  }
+
+  @Test
   void anEmptyDiskDoesNotLockOutAnUnmountedOne() {
     World world = world(3);
     List<Run> all = create(world);

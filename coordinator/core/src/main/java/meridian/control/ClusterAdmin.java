@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import meridian.client.MeridianException;
 import meridian.directory.ChangeRefusedException;
@@ -558,6 +559,11 @@ public final class ClusterAdmin {
   /// records the rebuild first, so that two rebuilds cannot give one configuration number to
   /// different members.
   public Rebuild rebuild(ShardId id) throws ChangeRefusedException {
+    return rebuild(id, UnaryOperator.identity());
+  }
+
+  /// @param note a further change of the map, which commits with the rebuild of a data shard
+  Rebuild rebuild(ShardId id, UnaryOperator<ClusterMap> note) throws ChangeRefusedException {
     if (id.equals(ShardId.DIRECTORY)) {
       return rebuildDirectory();
     }
@@ -566,7 +572,8 @@ public final class ClusterAdmin {
     checkAllHaveReported(id, local.map());
     Map<NodeId, Holding> census = census(id, false);
     Rebuild planned = prepareRebuild(id, census);
-    ClusterMap.Shard next = local.change(map -> rebuilt(id, map, census)).shard(id).orElseThrow();
+    ClusterMap.Shard next =
+        local.change(map -> note.apply(rebuilt(id, map, census))).shard(id).orElseThrow();
     host.broadcast(ClusterMapSync.announcement(next));
     return new Rebuild(next, planned.lost());
   }

@@ -1,6 +1,7 @@
 package meridian.control;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -11,12 +12,14 @@ import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap;
 import meridian.directory.MapRecovery;
 import meridian.directory.MapText;
+import meridian.directory.RebuildHistory;
 import meridian.directory.RecoveryFinding;
 import meridian.directory.RecoveryPlan;
 import meridian.directory.RecoveryPlan.Fate;
 import meridian.directory.RecoveryState;
 import meridian.identity.Epoch;
 import meridian.model.KeyRange;
+import meridian.model.LostReceipts;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -70,6 +73,27 @@ public final class ClusterRecovery {
     return host.epoch().isFirst()
         ? List.of()
         : RecoveryFinding.load(host.directory(), RecoveryState.report(local.map(), host.epoch()));
+  }
+
+  /// Describes the remaining effects of rebuilds, which the report does not record.
+  public List<RecoveryFinding> notices() {
+    ClusterMap map = local.map();
+    List<RecoveryFinding> notices = new ArrayList<>();
+    if (RebuildHistory.count(map) > 0) {
+      notices.add(
+          new RecoveryFinding(
+              "rebuild", "shards", "`admin rebuild` has run, and has recorded no losses"));
+    }
+    if (RebuildHistory.doubtsRequests(Timestamp.ofMillis(host.wallTime().toEpochMilli()), map)) {
+      notices.add(new RecoveryFinding("refused", "request ids", LostReceipts.MESSAGE));
+    }
+    return notices;
+  }
+
+  /// Admits the requests that may repeat one whose receipt is lost (rule N35).
+  public void acceptRepeats() throws ChangeRefusedException {
+    local.change(RebuildHistory::acceptingRepeats);
+    local.recordEvent("an operator has accepted that requests may be applied twice");
   }
 
   /// Takes the next step. The caller repeats this, also after a temporary refusal.
@@ -177,7 +201,9 @@ public final class ClusterRecovery {
     StringJoiner done = new StringJoiner(" ", "rebuilt ", "");
     for (RecoveryPlan.Shard shard : shards) {
       try {
-        var _ = admin.rebuild(shard.id());
+        var _ =
+            admin.rebuild(
+                shard.id(), map -> RebuildHistory.rebuilt(map, shard.id(), host.directory().now()));
       } catch (ChangeRefusedException outdated) {
         // An earlier step's rebuild may have taken effect since the plan.
         throw ChangeRefusedException.temporary(String.valueOf(outdated.getMessage()));
@@ -219,7 +245,10 @@ public final class ClusterRecovery {
                   "SQL",
                   "its definitions are unavailable: if you use SQL, restore a backup into a new cluster")));
     }
-    local.change(map -> RecoveryState.finished(map, host.epoch()));
+    local.change(
+        map ->
+            RebuildHistory.invalidated(
+                RecoveryState.finished(map, host.epoch()), RebuildHistory.count(plan.map())));
     local.recordEvent(
         "an operator has recovered the cluster from " + MapText.names(host.epoch().survivors()));
     return "clients are admitted again";

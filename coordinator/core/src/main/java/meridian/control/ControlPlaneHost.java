@@ -68,6 +68,9 @@ public interface ControlPlaneHost {
 
   Epoch epoch();
 
+  /// The highest count of rebuilds that this node has read or heard of (rule N33).
+  int reportedRebuilds();
+
   /// Calls the node's gatekeeper on its own thread, and waits for the result.
   <T> T askGatekeeper(Function<Gatekeeper, T> call);
 

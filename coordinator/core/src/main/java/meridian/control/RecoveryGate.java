@@ -1,15 +1,23 @@
 package meridian.control;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import meridian.directory.ClusterMap;
+import meridian.directory.RebuildHistory;
 import meridian.directory.RecoveryState;
 import meridian.identity.Epoch;
 import meridian.model.Complaint;
 import meridian.model.ErrorReason;
+import meridian.model.KeyRange;
+import meridian.model.LostReceipts;
 import meridian.model.NodeId;
+import meridian.model.SqlSpace;
+import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.model.Write;
 import meridian.rights.RequestAuthorizer;
 import meridian.txn.ClientMessage;
 
@@ -17,10 +25,12 @@ import meridian.txn.ClientMessage;
 /// definitions and sequence values that the rebuild has lost (rule N28). It also does so while
 /// another part of the cluster serves different data (rule I10).
 ///
+/// @param reportedRebuilds see [ControlPlaneHost#reportedRebuilds]
 /// @param bypassesSqlFence whether a commit changes an SQL catalog that no recovery has fenced
 public record RecoveryGate(
     RequestAuthorizer rights,
     Supplier<Epoch> epoch,
+    IntSupplier reportedRebuilds,
     Supplier<Optional<String>> conflict,
     Supplier<ClusterMap> map,
     Predicate<ClientMessage.Commit> bypassesSqlFence)
@@ -28,6 +38,15 @@ public record RecoveryGate(
   public static final String MESSAGE =
       "the cluster is being recovered: try again. If `meridian admin recover --apply` was interrupted, repeat it";
 
+  private static final KeyRange SQL_KEYS = KeyRange.prefix(SqlSpace.ROOT);
+  private static final Complaint OUTDATED_MAP =
+      new Complaint(
+          ErrorReason.UNAVAILABLE,
+          "a shard was rebuilt, and this node has yet to read that from the directory: try again");
+  private static final Complaint AWAITS_SQL_FENCE =
+      new Complaint(
+          ErrorReason.UNAVAILABLE,
+          "SQL writes resume once the rebuilt shards and the SQL definitions are available: try again, or rebuild the remaining shards");
   private static final Complaint UNFENCED_CATALOG =
       new Complaint(
           ErrorReason.INVALID_ARGUMENT,
@@ -41,10 +60,15 @@ public record RecoveryGate(
     if (reason.isPresent() && !isExempt(client, request)) {
       return Optional.of(new Complaint(ErrorReason.UNAVAILABLE, reason.get()));
     }
+    Optional<Complaint> ofRebuild =
+        isExempt(client, request) ? Optional.empty() : refusalAfterRebuild(request);
+    if (ofRebuild.isPresent()) {
+      return ofRebuild;
+    }
     // A commit from before the recovery may have been applied, so it must not be reported as
     // refused.
-    if (!present.isFirst()
-        && request instanceof ClientMessage.Commit commit
+    if (request instanceof ClientMessage.Commit commit
+        && epochNumber() > 0
         && !mayHaveLostVotes(client, commit.txn())
         && bypassesSqlFence.test(commit)) {
       return Optional.of(UNFENCED_CATALOG);
@@ -52,14 +76,86 @@ public record RecoveryGate(
     return rights.refusal(client, request);
   }
 
+  private Optional<Complaint> refusalAfterRebuild(ClientMessage.Request request) {
+    ClusterMap known = map.get();
+    if (lacksRebuild(known)) {
+      return Optional.of(OUTDATED_MAP);
+    }
+    if (RebuildHistory.awaitsInvalidation(known) && writesSql(request)) {
+      return Optional.of(AWAITS_SQL_FENCE);
+    }
+    return mayRepeatRequest(request, known)
+        ? Optional.of(Complaint.invalid(LostReceipts.MESSAGE))
+        : Optional.empty();
+  }
+
+  private boolean lacksRebuild(ClusterMap known) {
+    return reportedRebuilds.getAsInt() > RebuildHistory.count(known);
+  }
+
+  private static boolean writesSql(ClientMessage.Request request) {
+    return switch (request) {
+      case ClientMessage.Commit m -> Write.anyIn(m.writes(), SQL_KEYS);
+      case ClientMessage.Execute m ->
+          m.call().footprint().writes().stream().anyMatch(SQL_KEYS::contains);
+      default -> false;
+    };
+  }
+
+  /// Whether a gateway stores a receipt that may replace a lost one (rule N35). A gateway reads the
+  /// receipt first, and a restore does not.
+  private static boolean mayRepeatRequest(ClientMessage.Request request, ClusterMap known) {
+    return switch (request) {
+      case ClientMessage.Commit m ->
+          RebuildHistory.doubtsRequests(m.txn().begin(), known)
+              && !m.reads().isEmpty()
+              && storesUncheckedReceipt(m.writes());
+      case ClientMessage.Execute m ->
+          RebuildHistory.doubtsRequests(m.txn().begin(), known)
+              && m.call().footprint().writes().stream().anyMatch(LostReceipts::isReceipt);
+      default -> false;
+    };
+  }
+
+  private static boolean storesUncheckedReceipt(List<Write> writes) {
+    return writes.stream()
+        .filter(write -> write instanceof Write.Put && LostReceipts.isReceipt(write.key()))
+        .anyMatch(put -> !writes.contains(new Write.Delete(LostReceipts.epochProof(put.key()))));
+  }
+
+  @Override
+  public Optional<Complaint> snapshotRefusal(NodeId client, Timestamp at) {
+    if (at.equals(Timestamp.ZERO) || isInternal(client)) {
+      return Optional.empty();
+    }
+    ClusterMap known = map.get();
+    if (RebuildHistory.precedes(at, known)) {
+      // Released backup tools match the words "is gone".
+      return Optional.of(
+          new Complaint(
+              ErrorReason.SNAPSHOT_TOO_OLD,
+              "the state as of "
+                  + at
+                  + " is gone: a shard was rebuilt since, so read a later state"));
+    }
+    return lacksRebuild(known) || RecoveryState.isRecovering(known, epoch.get())
+        ? Optional.of(OUTDATED_MAP)
+        : Optional.empty();
+  }
+
   @Override
   public int epochNumber() {
-    return epoch.get().number();
+    return epoch.get().number()
+        + Math.max(reportedRebuilds.getAsInt(), RebuildHistory.count(map.get()));
   }
 
   @Override
   public boolean mayHaveLostVotes(NodeId client, TxnId txn) {
-    return !isInternal(client) && RecoveryState.precedes(txn.begin(), map.get(), epoch.get());
+    ClusterMap known = map.get();
+    return !isInternal(client)
+        && (RecoveryState.precedes(txn.begin(), known, epoch.get())
+            || lacksRebuild(known)
+            || RebuildHistory.precedes(txn.begin(), known));
   }
 
   private static boolean isExempt(NodeId client, ClientMessage.Request request) {

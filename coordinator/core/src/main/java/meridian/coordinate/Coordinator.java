@@ -216,9 +216,23 @@ public final class Coordinator implements Node {
     int first = replies.size();
     handle(input, now, out);
     for (int i = first; i < replies.size(); i++) {
-      replies.set(i, withoutUnprovenAbort(replies.get(i)));
+      replies.set(i, withoutLostSnapshot(withoutUnprovenAbort(replies.get(i))));
       shedder.sent(replies.get(i), now);
     }
+  }
+
+  /// Withholds a snapshot from before a rebuild, even that of an intact shard. The reader may have
+  /// seen another part of a lost transaction (rule N34). Replies are checked, since a read can wait
+  /// for the rebuild.
+  private Effects.Send withoutLostSnapshot(Effects.Send send) {
+    if (send.message() instanceof ClientMessage.ReadDone done) {
+      Optional<Complaint> refusal = gate.snapshotRefusal(send.to(), done.at());
+      if (refusal.isPresent()) {
+        return new Effects.Send(
+            send.to(), ClientMessage.Refused.of(done.id(), refusal.get(), 0, done.clock()));
+      }
+    }
+    return send;
   }
 
   /// Reports an abort as unknown if a recovery may have lost one of the votes. Another shard may

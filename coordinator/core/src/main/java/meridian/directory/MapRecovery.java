@@ -286,7 +286,8 @@ public final class MapRecovery {
   /// are retired, migrations, configurations, and the clock rule. Lost drains, policies and
   /// settings are not restored, since an operator may have changed them again.
   public static ClusterMap merged(ClusterMap map, ClusterMap earlier) {
-    return withClockRule(withShards(withNodes(map, earlier), earlier), earlier);
+    return RebuildHistory.merged(
+        withClockRule(withShards(withNodes(map, earlier), earlier), earlier), earlier);
   }
 
   /// Merges a standalone coordinator's map from before a rebuild, except for its migrations.

@@ -4,6 +4,7 @@ import java.util.Optional;
 import meridian.model.ClusterEpoch;
 import meridian.model.Complaint;
 import meridian.model.NodeId;
+import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.txn.ClientMessage;
 
@@ -46,6 +47,12 @@ public interface RequestAuthorizer {
   /// The epoch that clients are told, given the cluster's identity.
   default ClusterEpoch epoch(long cluster) {
     return new ClusterEpoch(cluster, epochNumber());
+  }
+
+  /// Returns why a client must not see what it has read at a timestamp, which is zero for the
+  /// latest versions.
+  default Optional<Complaint> snapshotRefusal(NodeId client, Timestamp at) {
+    return Optional.empty();
   }
 
   /// Whether a recovery may have lost a vote on a client's transaction.

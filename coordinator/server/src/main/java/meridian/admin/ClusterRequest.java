@@ -83,10 +83,12 @@ public sealed interface ClusterRequest extends Request {
   /// Plans a recovery, or takes its next step.
   ///
   /// @param absent the servers to fence, as the plan has listed them
+  /// @param acceptRepeats whether to admit request ids without an epoch, instead of taking a step
   record Recover(
       List<String> absent,
       @QueryParameters.Flag boolean acceptLostKeys,
       @QueryParameters.Flag boolean resume,
+      @QueryParameters.Flag boolean acceptRepeats,
       @QueryParameters.Flag boolean dry)
       implements ClusterRequest {}
 

@@ -399,10 +399,14 @@ public final class NodeServer {
   ///
   /// @param finishedEpoch the number of the last epoch whose recovery has finished
   /// @param servers the addresses of all servers, including retired ones
-  public void followRecovery(int finishedEpoch, Map<NodeId, HostPort> servers) {
+  public void followRecovery(int finishedEpoch, int rebuilds, Map<NodeId, HostPort> servers) {
     loop.runOnContext(
         go -> {
-          peers.updateGatekeeper(gatekeeper -> gatekeeper.splitBrain().finished(finishedEpoch));
+          peers.updateGatekeeper(
+              gatekeeper -> {
+                gatekeeper.splitBrain().finished(finishedEpoch);
+                gatekeeper.noteRebuilds(rebuilds);
+              });
           peers.probes().watchRetired(servers);
         });
   }

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import meridian.codec.MessageCodec;
 import meridian.identity.DiskHistory;
 import meridian.identity.Greeting;
+import meridian.identity.JoinProbes;
 import meridian.identity.NodeIdentity;
 import meridian.identity.RecoveryProgress;
 import meridian.model.Limits;
@@ -255,6 +256,9 @@ record PeerFrame(
     if (!hello.greeting().recovery().isFinished()) {
       out.message(14, hello.greeting().recovery(), IdentityCodec::recovery);
     }
+    out.number(15, hello.greeting().rebuilds());
+    out.flag(16, hello.greeting().probes().hasSilent());
+    out.flag(17, hello.greeting().probes().hasCluster());
   }
 
   private static Hello hello(WireReader in) throws BadMessage {
@@ -280,7 +284,9 @@ record PeerFrame(
             isNew,
             identity,
             in.optional(13, IdentityCodec::history).orElse(DiskHistory.NONE),
-            in.optional(14, IdentityCodec::recovery).orElse(RecoveryProgress.FINISHED));
+            in.optional(14, IdentityCodec::recovery).orElse(RecoveryProgress.FINISHED),
+            in.smallNatural(15),
+            new JoinProbes(in.flag(16), in.flag(17)));
     return new Hello(protocol, node, cluster, region, greeting, proof, life, callee, siblingOf);
   }
 }

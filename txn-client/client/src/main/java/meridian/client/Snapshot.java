@@ -55,10 +55,9 @@ public final class Snapshot implements AutoCloseable {
   }
 
   /// Verifies that every shard of a range still has this snapshot, using one small read per shard.
-  /// Call this method after the last read, to detect that a shard was rebuilt in the meantime. A
-  /// rebuild can abort a transaction whose writes the caller has already read from that shard.
-  /// Later reads of other shards omit the transaction's writes, so the caller would have seen only
-  /// part of the transaction.
+  /// Call this method after the last read, to detect that a rebuild has since lost commits that
+  /// were read. Consistency does not depend on it: every read after a rebuild fails, unless its
+  /// coordinator runs release 0.3.0.
   ///
   /// @throws PermanentException if the snapshot is no longer available
   public void confirm(KeyRange range) {

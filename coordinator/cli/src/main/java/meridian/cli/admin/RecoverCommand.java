@@ -77,6 +77,12 @@ final class RecoverCommand extends ClusterCommand {
   private boolean resumes;
 
   @Option(
+      names = "--accept-repeats",
+      description =
+          "After a recovery or rebuild, admit HTTP and gRPC request ids without firstEpoch at once. A repeat of an earlier request may then apply twice.")
+  private boolean acceptsRepeats;
+
+  @Option(
       names = "--backup",
       paramLabel = "LOCATION",
       description = "A backup to compare with the survivors. If it is newer, --apply is refused.")
@@ -95,8 +101,12 @@ final class RecoverCommand extends ClusterCommand {
 
   @Override
   void run() throws AdminException, InterruptedException {
+    if (acceptsRepeats) {
+      acceptRepeats();
+      return;
+    }
     Optional<Instant> restorable = backup.map(this::restorableTime);
-    RecoveryReport plan = ask(new ClusterRequest.Recover(List.of(), false, false, true));
+    RecoveryReport plan = ask(new ClusterRequest.Recover(List.of(), false, false, false, true));
     var advice = new RecoveryAdvice(plan, restorable);
     if (!applies) {
       print(advice.findings(), advice.text());
@@ -130,6 +140,17 @@ final class RecoverCommand extends ClusterCommand {
             : advice.text());
   }
 
+  private void acceptRepeats() throws AdminException, InterruptedException {
+    if (applies) {
+      throw new AdminException(
+          ErrorReason.INVALID_ARGUMENT,
+          "--accept-repeats cannot be combined with --apply: run it after the recovery");
+    }
+    print(
+        ask(new ClusterRequest.Recover(List.of(), false, false, true, false)).findings(),
+        "Request ids no longer need firstEpoch.");
+  }
+
   @Override
   int exitCode() {
     return hasDamage ? ExitCode.FAILED : ExitCode.OK;
@@ -137,7 +158,7 @@ final class RecoverCommand extends ClusterCommand {
 
   private List<RecoveryFinding> apply(RecoveryReport plan)
       throws AdminException, InterruptedException {
-    var request = new ClusterRequest.Recover(plan.absent(), acceptsLostKeys, resumes, false);
+    var request = new ClusterRequest.Recover(plan.absent(), acceptsLostKeys, resumes, false, false);
     RecoveryReport step;
     do {
       step = ask(request);

@@ -316,7 +316,7 @@ final class ShardCommands {
       description = {
         "Rebuilds a shard from its surviving replicas after the permanent loss of a majority.",
         "Without --force-data-loss it only shows what may be lost.",
-        "Prefer `admin recover`, which also fences the lost servers and SQL connections.",
+        "Prefer `admin recover`, which also fences the lost servers and reports the damage.",
         "",
         "  meridian admin rebuild s3 --force-data-loss --at localhost:8101"
       },
@@ -337,10 +337,9 @@ final class ShardCommands {
       checkSurvivors(name, plan);
       if (!MapFile.shard(shard).equals(ShardId.DIRECTORY)) {
         warn(
-            "close every SQL connection that was open before this rebuild. It may have cached lost"
-                + " definitions, and would then use another table's rows");
+            "nodes of release 0.3.0 do not protect their clients from wrong outcomes. If any is running, stop all clients and close every SQL connection first");
         warn(
-            "stop all clients first, or use `meridian admin recover`. A half-applied transaction can be reported as aborted, and then be applied again");
+            "HTTP and gRPC request ids may need firstEpoch for the next hour: see `meridian admin recover`");
       }
       String loss = loss(name, plan);
       if (!isForced && !isDry) {

@@ -491,7 +491,7 @@ class ServersComeAndGoTest {
     assertEquals(ExitCode.OK, new CommandLine(new OfflineCommand()).execute(reset));
     start("n1", "cluster: cluster.yaml, node: 1, rights: {audit: audit.log}");
 
-    var step = new ClusterRequest.Recover(List.of("n2", "n3"), false, false, false);
+    var step = new ClusterRequest.Recover(List.of("n2", "n3"), false, false, false, false);
     try (AdminClient stale = loggedIn("first-secret");
         AdminClient ada = loggedIn("second-secret")) {
       assertEquals(
@@ -565,6 +565,34 @@ class ServersComeAndGoTest {
         assertTrue(row.getLong(1) > 1_000_000);
         assertTrue(row.getLong(2) > 7_000_000);
       }
+    }
+  }
+
+  @Test
+  void aRebuildBeginsAnEpochAndFencesOpenSqlConnections() throws Exception {
+    found(3);
+    try (Database db = Meridian.connect("meridian://" + address(1));
+        var connection = MeridianDriver.connect(db);
+        var sql = connection.createStatement()) {
+      sql.execute("create table t(id serial primary key)");
+      sql.execute("insert into t default values");
+      stop("n2", "n3");
+      Files.createFile(folder.resolve("n1/ALLOW_REBUILD"));
+      var shards = node("n1").map().map().shards().keySet();
+      for (var shard : shards) {
+        await(
+            () ->
+                run(new AdminCommand(), "rebuild " + shard + " --force-data-loss")
+                    .contains("now runs"));
+      }
+
+      sql.execute("insert into t default values");
+      try (var row = sql.executeQuery("select max(id) from t")) {
+        assertTrue(row.next());
+        assertTrue(row.getLong(1) > 1_000_000);
+      }
+      assertEquals(shards.size() - 1, db.epoch().number());
+      assertTrue(run(new AdminCommand(), "recover --accept-repeats").contains("no longer need"));
     }
   }
 

@@ -25,6 +25,7 @@ import meridian.client.UnknownOutcomeException;
 import meridian.model.ClusterEpoch;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.LostReceipts;
 import meridian.model.RequestResults;
 import meridian.model.Timestamp;
 import meridian.model.UserSpace;
@@ -119,6 +120,26 @@ record IdempotencyReceipt(
       Message type,
       Function<Transaction, Message> work,
       Function<Transaction, Message> rest) {
+    try {
+      return transact(db, type, work, rest, false);
+    } catch (PermanentException refused) {
+      if (!String.valueOf(refused.getMessage()).contains(LostReceipts.MESSAGE)) {
+        throw refused;
+      }
+      if (firstEpoch.isEmpty()) {
+        throw new CallFailure(FailureReason.OUTCOME_UNKNOWN, LostReceipts.MESSAGE).resendable();
+      }
+      return transact(db, type, work, rest, true);
+    }
+  }
+
+  /// @param provesEpoch whether to show the coordinator that the epoch was checked (rule N35)
+  private WriteCallResult transact(
+      Database db,
+      Message type,
+      Function<Transaction, Message> work,
+      Function<Transaction, Message> rest,
+      boolean provesEpoch) {
     Result<Stored> result;
     try {
       result =
@@ -126,6 +147,9 @@ record IdempotencyReceipt(
               tx -> {
                 Optional<Entry> receipt = tx.getEntry(key);
                 firstEpoch.ifPresent(first -> requireEpoch(db, first));
+                if (provesEpoch) {
+                  tx.delete(LostReceipts.epochProof(key));
+                }
                 return receipt
                     .map(found -> read(found, rest.apply(tx)))
                     .orElseGet(() -> write(tx, work));

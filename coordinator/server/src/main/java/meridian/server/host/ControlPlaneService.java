@@ -19,20 +19,25 @@ import meridian.control.PolicyAdmin;
 import meridian.control.ReplicaCensus;
 import meridian.control.ServerEnrollment;
 import meridian.control.ShardLoadSampler;
+import meridian.control.SingleShardRebuild;
 import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterEventLog;
 import meridian.directory.ClusterMap;
 import meridian.directory.ClusterMeasurements;
 import meridian.directory.MapText;
 import meridian.directory.PolledDirectoryValue;
+import meridian.directory.RebuildHistory;
+import meridian.directory.RecoveryFinding;
 import meridian.directory.ReplicaPlanner;
 import meridian.directory.SplitPlanner;
+import meridian.model.KeyRange;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.paxos.PaxosMessage;
 import meridian.runtime.GatekeeperView;
 import meridian.runtime.grpc.NodeServer;
 import meridian.server.monitor.TaskHealth;
+import meridian.sql.catalog.CatalogFence;
 import meridian.storage.Feature;
 import meridian.storage.cells.ShardSizeScanner;
 
@@ -54,7 +59,10 @@ public final class ControlPlaneService implements AutoCloseable {
     this.admin = new ClusterAdmin(host, local);
     this.sync =
         new PeriodicTaskRunner(
-            List.of(new ClusterMapSync(host, local).periodicTask(), local.feeds().periodicTask()),
+            List.of(
+                new ClusterMapSync(host, local).periodicTask(),
+                local.feeds().periodicTask(),
+                rebuild().periodicTask(this::fenceSql)),
             tasks);
   }
 
@@ -90,6 +98,26 @@ public final class ControlPlaneService implements AutoCloseable {
 
   public ClusterRecovery recovery() {
     return new ClusterRecovery(host, local);
+  }
+
+  public SingleShardRebuild rebuild() {
+    return new SingleShardRebuild(host, local);
+  }
+
+  /// Invalidates what SQL connections have cached, and returns the damage that this reveals.
+  public List<RecoveryFinding> fenceSql(List<KeyRange> lost) {
+    try {
+      return CatalogFence.raise(
+              host.server().reaper(), RebuildHistory.clientEpoch(map(), host.epoch()), lost)
+          .entrySet()
+          .stream()
+          .map(table -> new RecoveryFinding("damaged", table.getKey(), table.getValue()))
+          .toList();
+    } catch (IllegalArgumentException unreadable) {
+      return List.of(
+          new RecoveryFinding(
+              "damaged", "SQL", "its definitions are unreadable: " + unreadable.getMessage()));
+    }
   }
 
   public FeedAdmin feedAdmin() {

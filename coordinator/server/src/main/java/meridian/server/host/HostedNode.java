@@ -177,8 +177,8 @@ public final class HostedNode {
   /// Dials the other nodes.
   public void join(Cluster cluster) throws IOException {
     joined = cluster.members();
+    probeJoinAddresses(); // First, so that greetings report the addresses that have yet to answer.
     await(server.join(cluster));
-    probeJoinAddresses();
   }
 
   /// Looks for an existing cluster. If all servers of the cluster file are retired, no other server

@@ -284,6 +284,7 @@ final class HostedNodeFactory {
             new RecoveryGate(
                 directory.logins(),
                 gatekeeper::epoch,
+                () -> gatekeeper.greeting().rebuilds(),
                 gatekeeper::conflict,
                 controlPlane::map,
                 CatalogFence::isBypassedBy),

@@ -28,6 +28,7 @@ import meridian.control.LocalReplica;
 import meridian.control.ReplicaCensus;
 import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap;
+import meridian.directory.RebuildHistory;
 import meridian.directory.RecoveryState;
 import meridian.directory.SiblingMapOperations;
 import meridian.identity.Epoch;
@@ -219,6 +220,7 @@ final class ProcessControlPlaneHost implements ControlPlaneHost {
             .toList());
     server.followRecovery(
         RecoveryState.finishedEpoch(now),
+        RebuildHistory.count(now),
         now.nodes().values().stream()
             .filter(any -> any.address().port() != 0)
             .collect(Collectors.toMap(ClusterMap.Node::id, ClusterMap.Node::address)));
@@ -291,6 +293,11 @@ final class ProcessControlPlaneHost implements ControlPlaneHost {
   @Override
   public Epoch epoch() {
     return features.epoch();
+  }
+
+  @Override
+  public int reportedRebuilds() {
+    return features.greeting().rebuilds();
   }
 
   @Override

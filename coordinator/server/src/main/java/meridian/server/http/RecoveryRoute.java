@@ -3,6 +3,7 @@ package meridian.server.http;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.admin.ClusterRequest;
 import meridian.admin.RecoveryReport;
 import meridian.admin.Routes;
@@ -10,10 +11,8 @@ import meridian.config.MapFile;
 import meridian.control.ClusterRecovery;
 import meridian.directory.ChangeRefusedException;
 import meridian.directory.RecoveryFinding;
-import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.server.host.HostedNode;
-import meridian.sql.catalog.CatalogFence;
 
 /// Serves `admin recover`.
 record RecoveryRoute(HostedNode node) {
@@ -46,19 +45,22 @@ record RecoveryRoute(HostedNode node) {
         Optional.empty(),
         address(),
         shown(
-            preview.isDue() || completeThrough.isPresent() ? preview.losses() : recovery.report(),
+            preview.isDue() || completeThrough.isPresent() ? preview.losses() : report(recovery),
             hidesKeys));
   }
 
   private RecoveryReport step(ClusterRequest.Recover request, boolean hidesKeys)
       throws ChangeRefusedException {
+    if (request.acceptRepeats()) {
+      return acceptRepeats();
+    }
     ClusterRecovery recovery = node.map().recovery();
     var consent =
         new ClusterRecovery.Consent(
             request.absent().stream().map(MapFile::node).sorted().toList(),
             request.acceptLostKeys(),
             request.resume());
-    Optional<String> progress = recovery.step(consent, this::fenceSql);
+    Optional<String> progress = recovery.step(consent, node.map()::fenceSql);
     return new RecoveryReport(
         progress.isPresent(),
         List.of(),
@@ -66,22 +68,17 @@ record RecoveryRoute(HostedNode node) {
         0,
         progress,
         address(),
-        progress.isPresent() ? List.of() : shown(recovery.report(), hidesKeys));
+        progress.isPresent() ? List.of() : shown(report(recovery), hidesKeys));
   }
 
-  private List<RecoveryFinding> fenceSql(List<KeyRange> lost) {
-    try {
-      return CatalogFence.raise(
-              node.server().reaper(), node.server().features().epoch().number(), lost)
-          .entrySet()
-          .stream()
-          .map(table -> new RecoveryFinding("damaged", table.getKey(), table.getValue()))
-          .toList();
-    } catch (IllegalArgumentException unreadable) {
-      return List.of(
-          new RecoveryFinding(
-              "damaged", "SQL", "its definitions are unreadable: " + unreadable.getMessage()));
-    }
+  private RecoveryReport acceptRepeats() throws ChangeRefusedException {
+    node.map().recovery().acceptRepeats();
+    return new RecoveryReport(
+        false, List.of(), Optional.empty(), 0, Optional.empty(), address(), List.of());
+  }
+
+  private static List<RecoveryFinding> report(ClusterRecovery recovery) {
+    return Stream.concat(recovery.report().stream(), recovery.notices().stream()).toList();
   }
 
   private String address() {

@@ -103,7 +103,7 @@ final class ReplicaRoutes {
     if (request.dry()) {
       rebuild = request.forced() ? admin.planForcedRebuild(id) : admin.planRebuild(id);
     } else {
-      rebuild = admin.rebuild(id);
+      rebuild = keeper.rebuild().run(id);
     }
     ClusterMap.Shard next = rebuild.shard();
     return new RebuildPlan(

@@ -200,6 +200,7 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
             new RecoveryGate(
                 new SimAuthors(machine.id()),
                 this::epoch,
+                this::reportedRebuilds,
                 () -> peer.features().conflict(),
                 local::map,
                 CatalogFence::isBypassedBy),
@@ -528,6 +529,11 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
   @Override
   public Epoch epoch() {
     return peer.features().epoch();
+  }
+
+  @Override
+  public int reportedRebuilds() {
+    return peer.features().greeting().rebuilds();
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import meridian.directory.ClusterMap;
+import meridian.directory.RebuildHistory;
 import meridian.directory.RecoveryState;
 import meridian.identity.AdmissionVerdict;
 import meridian.identity.Gatekeeper;
@@ -144,6 +145,7 @@ public final class SimTransport {
           gatekeeper.servers(dialled.keySet());
           gatekeeper.retired(retired);
           gatekeeper.splitBrain().finished(RecoveryState.finishedEpoch(map));
+          gatekeeper.noteRebuilds(RebuildHistory.count(map));
         });
   }
 

@@ -17,12 +17,15 @@ import java.util.concurrent.CompletionException;
 import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.From;
+import meridian.client.MeridianException;
 import meridian.client.PermanentException;
 import meridian.client.ReadOptions;
 import meridian.client.Snapshot;
+import meridian.client.UnknownOutcomeException;
 import meridian.client.Watch;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
+import meridian.control.SingleShardRebuild;
 import meridian.directory.ClusterMap.State;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
@@ -49,10 +52,20 @@ class HalfAppliedTest {
     boolean test(NodeId from, NodeId to, Message message);
   }
 
-  /// N14: no read of the snapshot fails, since it has finished with the rebuilt shard. Only the
-  /// final confirmation detects that it shows half a transaction.
+  /// N14: after a rebuild by release 0.3.0, which leaves no record, only the final confirmation
+  /// detects that a snapshot shows half a transaction.
   @Test
   void aSnapshotThatHasShownHalfIsNotConfirmed() {
+    readAcrossRebuild(false);
+  }
+
+  /// N34.
+  @Test
+  void aSnapshotNeverShowsTheOtherHalf() {
+    readAcrossRebuild(true);
+  }
+
+  private static void readAcrossRebuild(boolean isRecorded) {
     play(
         (cluster, operator) -> {
           NodeId other = prepare(cluster, operator);
@@ -72,8 +85,15 @@ class HalfAppliedTest {
               writer.call(operator, db -> db.execute(both).commitTimestamp().orElseThrow());
           ReadOptions then = ReadOptions.at(at);
           assertEquals(Optional.of(ONE), reader.call(operator, db -> db.get(REBUILT, then)));
-          loseAndRebuild(cluster, operator, other);
-          assertEquals(Optional.empty(), reader.call(operator, db -> db.get(KEPT, then)));
+          if (isRecorded) {
+            loseAndRebuild(cluster, operator, other);
+            reader.call(
+                operator, db -> assertThrows(PermanentException.class, () -> db.get(KEPT, then)));
+          } else {
+            lose(cluster, operator);
+            assertTrue(rebuild(operator, other, S2).isPresent());
+            assertEquals(Optional.empty(), reader.call(operator, db -> db.get(KEPT, then)));
+          }
           var failure =
               assertThrows(
                   CompletionException.class, () -> reader.call(operator, db -> confirm(db, at)));
@@ -103,9 +123,58 @@ class HalfAppliedTest {
         });
   }
 
-  /// Demonstrates a limitation of `admin rebuild` that `docs/operate/rebuild.md` documents.
+  /// N33.
   @Test
-  void anAutomaticRetryRepeatsTheAppliedHalf() {
+  void noRetryRepeatsTheAppliedHalf() {
+    commitAcrossRebuild(0);
+  }
+
+  @Test
+  void aCoordinatorWithAnOldMapHearsOfTheRebuild() {
+    commitAcrossRebuild(15 * SECONDS);
+  }
+
+  @Test
+  void sqlWritesWaitForTheInvalidation() {
+    play(
+        (cluster, operator) -> {
+          NodeId other = prepare(cluster, operator);
+          var client = new ScriptedClient(cluster, other);
+          loseAndRebuild(cluster, operator, other);
+          Key row = Key.utf8("sql-row");
+          client.call(operator, db -> db.put(REBUILT, ONE));
+          client.call(
+              operator, db -> assertThrows(MeridianException.class, () -> db.put(row, ONE)));
+          var waiting = client.start(db -> db.put(row, ONE));
+          operator.pause(SECONDS);
+          complete(operator, other);
+          operator.await("the write", waiting::isDone);
+          var _ = waiting.join();
+          assertEquals(1, client.call(operator, Database::epoch).number());
+          LOST.forEach(id -> operator.set(id, State.RETIRED));
+        });
+  }
+
+  @Test
+  void aCountThatTheDirectoryLacksIsRestored() {
+    play(
+        (cluster, operator) -> {
+          NodeId other = join(operator, 1).getFirst();
+          operator.ask(
+              SURVIVOR,
+              server ->
+                  server.askGatekeeper(
+                      gatekeeper -> {
+                        gatekeeper.noteRebuilds(1);
+                        return true;
+                      }));
+          operator.pause(SECONDS);
+          complete(operator, other);
+          new ScriptedClient(cluster, other).call(operator, db -> db.put(KEPT, ONE));
+        });
+  }
+
+  private static void commitAcrossRebuild(long mapDelayMicros) {
     play(
         (cluster, operator) -> {
           NodeId via = join(operator, 1).getFirst();
@@ -121,14 +190,16 @@ class HalfAppliedTest {
           var result =
               writer.start(db -> db.transaction(tx -> tx.add(KEPT, 1) + tx.add(REBUILT, 1)));
           operator.pause(3 * SECONDS);
+          cluster.messageFaults().withholdMaps(via, mapDelayMicros);
           loseAndRebuild(cluster, operator, other);
           operator.pause(3 * SECONDS);
           drop(cluster, (from, to, m) -> false);
           operator.await("the end of the transaction", result::isDone);
-          assertEquals(3, result.join());
+          assertInstanceOf(
+              UnknownOutcomeException.class,
+              assertThrows(CompletionException.class, result::join).getCause());
           assertEquals(
-              Map.of(KEPT, Value.number(2), REBUILT, ONE),
-              reader.call(operator, db -> db.getAll(List.of(KEPT, REBUILT))));
+              Map.of(KEPT, ONE), reader.call(operator, db -> db.getAll(List.of(KEPT, REBUILT))));
           LOST.forEach(id -> operator.set(id, State.RETIRED));
         });
   }
@@ -143,11 +214,27 @@ class HalfAppliedTest {
     return other.getFirst();
   }
 
-  private static void loseAndRebuild(ControlCluster cluster, SimOperator operator, NodeId at) {
+  private static void lose(ControlCluster cluster, SimOperator operator) {
     LOST.forEach(cluster::remove);
     cluster.world().machine(SURVIVOR).boot();
     operator.pause(2 * SECONDS);
-    assertTrue(rebuild(operator, at, S2).isPresent());
+  }
+
+  private static void loseAndRebuild(ControlCluster cluster, SimOperator operator, NodeId at) {
+    lose(cluster, operator);
+    assertTrue(
+        operator
+            .ask(at, server -> new SingleShardRebuild(server, server.local()).run(S2))
+            .isPresent());
+  }
+
+  private static void complete(SimOperator operator, NodeId at) {
+    operator.ask(
+        at,
+        server -> {
+          new SingleShardRebuild(server, server.local()).periodicTask(_ -> List.of()).work().run();
+          return true;
+        });
   }
 
   private static void drop(ControlCluster cluster, Drop drop) {

@@ -17,10 +17,12 @@ import java.util.Optional;
 import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.MeridianException;
+import meridian.client.ReadOptions;
 import meridian.control.ClusterRecovery;
 import meridian.directory.RecoveryFinding;
 import meridian.directory.RecoveryPlan;
 import meridian.directory.RecoveryState;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.Outcome;
@@ -94,7 +96,7 @@ class PlannedRecoveryTest {
         });
   }
 
-  /// N32: the counter is in s1, and its receipt and the lock are in s2.
+  /// N32, N35: the counter is in s1, and its receipt and the lock are in s2.
   @Test
   void aRequestWhoseReceiptIsLostIsNotAppliedAgain() {
     play(
@@ -109,11 +111,47 @@ class PlannedRecoveryTest {
           lose(cluster, operator);
           new RecoveryEpisode(cluster, operator, LOST).recover(() -> {});
 
+          assertEquals("OUTCOME_UNKNOWN", second.failure(add));
           Failure refusal = second.call(add.setFirstEpoch(epoch), Failure.class);
           assertEquals("OUTCOME_UNKNOWN never", refusal.getReason() + " " + refusal.getRetry());
           add.setRequestId("next").setFirstEpoch(refusal.getEpoch());
           assertEquals(2, second.call(add, AddResponse.class).getValue());
           assertTrue(second.lock(second.claim("z-lock")).getToken() > lostToken);
+          assertEquals(2, second.call(add.clearFirstEpoch(), AddResponse.class).getValue());
+
+          operator.ask(
+              SURVIVOR,
+              server -> {
+                RecoveryEpisode.on(server).acceptRepeats();
+                return true;
+              });
+          assertEquals(3, second.call(add.setRequestId("last"), AddResponse.class).getValue());
+          add.setRequestId("torn").setFirstEpoch(epoch);
+          assertEquals("OUTCOME_UNKNOWN", second.failure(add));
+        });
+  }
+
+  @Test
+  void anIntactShardLosesItsSnapshotsButKeepsItsReceipts() {
+    play(
+        (cluster, operator) -> {
+          StalledChangeTest.move(operator, S2, List.of(SURVIVOR));
+          var gateway = new ScriptedGateway(cluster, operator, SURVIVOR);
+          Key intact = Key.utf8("z-intact");
+          var then = ReadOptions.at(gateway.client().call(operator, db -> db.put(intact, ONE)));
+          lose(cluster, operator);
+          new RecoveryEpisode(cluster, operator, LOST).recover(() -> {});
+
+          var failure =
+              gateway
+                  .client()
+                  .call(
+                      operator,
+                      db -> assertThrows(MeridianException.class, () -> db.get(intact, then)));
+          assertEquals(ErrorReason.SNAPSHOT_TOO_OLD, failure.errorReason());
+          gateway.call(
+              AddRequest.newBuilder().setKey("a-new").setDelta(1).setRequestId("new"),
+              AddResponse.class);
         });
   }
 
