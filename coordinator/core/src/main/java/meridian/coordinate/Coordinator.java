@@ -226,10 +226,10 @@ public final class Coordinator implements Node {
   /// for the rebuild.
   private Effects.Send withoutLostSnapshot(Effects.Send send) {
     if (send.message() instanceof ClientMessage.ReadDone done) {
-      Optional<Complaint> refusal = gate.snapshotRefusal(send.to(), done.at());
-      if (refusal.isPresent()) {
+      Optional<Complaint> lost = gate.snapshotRefusal(send.to(), done.at());
+      if (lost.isPresent()) {
         return new Effects.Send(
-            send.to(), ClientMessage.Refused.of(done.id(), refusal.get(), 0, done.clock()));
+            send.to(), ClientMessage.Refused.of(done.id(), lost.get(), 0, done.clock()));
       }
     }
     return send;

@@ -190,6 +190,7 @@ class HalfAppliedTest {
           var result =
               writer.start(db -> db.transaction(tx -> tx.add(KEPT, 1) + tx.add(REBUILT, 1)));
           operator.pause(3 * SECONDS);
+          cluster.messageFaults().begin();
           cluster.messageFaults().withholdMaps(via, mapDelayMicros);
           loseAndRebuild(cluster, operator, other);
           operator.pause(3 * SECONDS);
