@@ -1,9 +1,7 @@
 package meridian.control;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
@@ -32,21 +30,19 @@ public final class FeedAdmin {
   }
 
   /// Answers a client whose rights were checked.
-  ///
-  /// @param user the client's user, if it has one
-  public ClientMessage.FeedReply answer(ClientMessage.FeedRequest request, Optional<String> user)
+  public ClientMessage.FeedReply answer(ClientMessage.FeedRequest request)
       throws ChangeRefusedException {
     ChangeFeed feed = request.feed();
     return new ClientMessage.FeedReply(
         request.id(),
         switch (request.action()) {
-          case FIND -> find(feed.name(), user);
+          case FIND -> find(feed.name());
           case CREATE -> {
             create(feed);
-            yield find(feed.name(), user);
+            yield find(feed.name());
           }
           case CONFIRM -> {
-            confirm(feed, user);
+            confirm(feed);
             yield Optional.empty();
           }
           case DROP -> {
@@ -66,22 +62,8 @@ public final class FeedAdmin {
   }
 
   public Optional<ChangeFeed> find(String name) throws ChangeRefusedException {
-    return find(name, Optional.empty());
-  }
-
-  /// Returns a feed at the last position that a user has confirmed, if any, so that no other user
-  /// can make that one skip changes (rule W13).
-  public Optional<ChangeFeed> find(String name, Optional<String> user)
-      throws ChangeRefusedException {
     checkName(name);
-    return host.directory()
-        .read(
-            ReadOptions.STRICT,
-            tx ->
-                FeedRows.find(tx, name)
-                    .map(
-                        feed ->
-                            user.map(FeedRows.readers(tx, name)::get).map(feed::at).orElse(feed)));
+    return host.directory().read(ReadOptions.STRICT, tx -> FeedRows.find(tx, name));
   }
 
   /// Creates a feed, unless it exists with the same keys and retention.
@@ -108,7 +90,7 @@ public final class FeedAdmin {
                       "the cluster has %s feeds, which is the limit: drop one"
                           .formatted(ChangeFeed.COUNT_MAX));
                 }
-                FeedRows.put(tx, feed, Map.of());
+                FeedRows.put(tx, feed);
               } else if (!existing.get().at(feed.position()).equals(feed)) {
                 throw new ChangeRefusedException(
                     "the feed %s exists with other keys or another retention: drop it, or choose another name"
@@ -117,24 +99,16 @@ public final class FeedAdmin {
             });
   }
 
-  /// Advances a feed, and a user's own position in it. Neither ever moves back.
-  public void confirm(ChangeFeed feed, Optional<String> user) throws ChangeRefusedException {
+  /// Advances a feed to the given position. It never moves back.
+  public void confirm(ChangeFeed feed) throws ChangeRefusedException {
     check(feed);
     host.directory()
         .<ChangeRefusedException>transact(
             tx -> {
               ChangeFeed stored = stored(tx, feed);
               checkPosition(feed);
-              Map<String, Timestamp> before = FeedRows.readers(tx, feed.name());
-              var readers = new TreeMap<>(before);
-              boolean advances = feed.position().isAfter(stored.position());
-              // A reader can be behind the feed only if another has confirmed it. It confirms zero
-              // during a snapshot.
-              if (advances || (!before.isEmpty() && feed.position().isAfter(Timestamp.ZERO))) {
-                user.ifPresent(name -> readers.merge(name, feed.position(), Timestamp::max));
-              }
-              if (advances || !readers.equals(before)) {
-                FeedRows.put(tx, advances ? stored.at(feed.position()) : stored, readers);
+              if (feed.position().isAfter(stored.position())) {
+                FeedRows.put(tx, stored.at(feed.position()));
               }
             });
   }

@@ -3,9 +3,7 @@ package meridian.directory;
 import io.vertx.core.json.JsonObject;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
 import meridian.model.ChangeFeed;
@@ -31,20 +29,8 @@ public final class FeedRows {
     return tx.getEntry(Key.tuple(TAG, name)).map(FeedRows::decode);
   }
 
-  /// Returns the last position that each user has confirmed.
-  public static Map<String, Timestamp> readers(ReadTransaction tx, String name) {
-    var readers = new TreeMap<String, Timestamp>();
-    tx.get(Key.tuple(TAG, name))
-        .map(row -> new JsonObject(row.toUtf8()).getJsonObject("readers"))
-        .ifPresent(
-            json ->
-                json.fieldNames()
-                    .forEach(user -> readers.put(user, new Timestamp(json.getLong(user)))));
-    return readers;
-  }
-
   /// Stores a feed. A position of zero means the commit timestamp of the stored row.
-  public static void put(Transaction tx, ChangeFeed feed, Map<String, Timestamp> readers) {
+  public static void put(Transaction tx, ChangeFeed feed) {
     JsonObject json =
         JsonObject.of(
             "position",
@@ -54,11 +40,6 @@ public final class FeedRows {
             "start",
             HEX.formatHex(feed.keys().start().unsafeBytes()));
     feed.keys().end().ifPresent(end -> json.put("end", HEX.formatHex(end.unsafeBytes())));
-    var positions = new JsonObject();
-    readers.forEach((user, position) -> positions.put(user, position.packed()));
-    if (!readers.isEmpty()) {
-      json.put("readers", positions);
-    }
     tx.put(Key.tuple(TAG, feed.name()), Value.utf8(json.encode()));
   }
 

@@ -49,8 +49,7 @@ public final class ChangeFeeds {
                     "the feed " + name + " was created, and another client has dropped it"));
   }
 
-  /// Returns a feed, if it exists, at the last position that this user has confirmed. Before its
-  /// first confirmation, that is the latest of any user.
+  /// Returns a feed with its current position, if it exists.
   public Optional<ChangeFeed> find(String name) {
     return ask(FeedRequest.Action.FIND, new ChangeFeed(name, KeyRange.NONE, Timestamp.ZERO, 0));
   }

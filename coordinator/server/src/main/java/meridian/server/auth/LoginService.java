@@ -178,14 +178,6 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
     return stream == null || !store.areThereUsers() ? "" : stream.caller.user().name();
   }
 
-  /// Returns the name of a connected client's user.
-  public Optional<String> userOf(NodeId client) {
-    return Optional.ofNullable(loggedIn.get(client))
-        .map(login -> login.caller.user())
-        .filter(user -> !user.equals(User.UNRESTRICTED))
-        .map(User::name);
-  }
-
   /// Returns a callback that audits an event under the client's user, even after the client
   /// disconnects.
   Consumer<JsonObject> auditOf(NodeId client, String event) {

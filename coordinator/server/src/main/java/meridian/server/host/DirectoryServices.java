@@ -160,10 +160,8 @@ public final class DirectoryServices implements AutoCloseable {
           procedures.cached(m).or(() -> procedureRequests.submit(m, client, procedures::answer));
       case ClientMessage.ChangeAccess m ->
           accessRequests.submit(m, client, new GrantRequestHandler(store, logins, client)::answer);
-      case ClientMessage.FeedRequest m -> {
-        Optional<String> user = logins.userOf(client);
-        yield feedRequests.submit(m, client, asked -> feeds.join().answer(asked, user));
-      }
+      case ClientMessage.FeedRequest m ->
+          feedRequests.submit(m, client, asked -> feeds.join().answer(asked));
       case ClientMessage.OfMetadata m -> metadataRequests.submit(m, client, metadata::answer);
     };
   }

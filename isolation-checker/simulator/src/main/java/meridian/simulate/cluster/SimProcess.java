@@ -219,8 +219,7 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
       spawn(
           () -> {
             try {
-              outbox.add(
-                  new Effects.Send(client, new FeedAdmin(this).answer(feed, Optional.empty())));
+              outbox.add(new Effects.Send(client, new FeedAdmin(this).answer(feed)));
             } catch (ChangeRefusedException | MeridianException failure) {
               log(Level.DEBUG, feed + " has failed: " + failure.getMessage());
             }

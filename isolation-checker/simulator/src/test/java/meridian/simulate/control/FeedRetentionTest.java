@@ -116,7 +116,7 @@ class FeedRetentionTest {
     operator.retryUntilDone(
         "a confirmation",
         server -> {
-          new FeedAdmin(server).confirm(advanced, Optional.empty());
+          new FeedAdmin(server).confirm(advanced);
           return true;
         });
     operator.await("collection behind the feed", () -> hasLost(KEYS, feed));

@@ -2,8 +2,6 @@ package meridian.simulate.workload;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import meridian.control.FeedAdmin;
@@ -58,37 +56,6 @@ class MixedLoadTest {
   /// While the map is unchanged, an idle standalone coordinator never reads the directory by
   /// itself.
   @Test
-  void eachUserResumesAFeedAtItsOwnPosition() {
-    var cluster =
-        new ControlCluster(1, ControlPlan.of(3, 3, Tuning.DEFAULT, 1_000), Trace.silent());
-    try {
-      var operator = new SimOperator(cluster, 10 * SimOperator.SECONDS);
-      operator.awaitSetup();
-      List<Long> positions =
-          operator.retryUntilDone(
-              "a feed",
-              server -> {
-                var feeds = new FeedAdmin(server);
-                var feed =
-                    new ChangeFeed("f", KeyRange.ALL, new Timestamp(1), ChangeFeed.KEEP_MILLIS_MAX);
-                feeds.create(feed);
-                feeds.confirm(feed.at(new Timestamp(3)), Optional.of("ada"));
-                feeds.confirm(feed.at(new Timestamp(9)), Optional.of("bob"));
-                feeds.confirm(feed.at(new Timestamp(2)), Optional.of("ada"));
-                feeds.confirm(feed.at(new Timestamp(5)), Optional.of("late"));
-                var found = new ArrayList<Long>();
-                for (String user : List.of("ada", "bob", "late", "new")) {
-                  found.add(feeds.find("f", Optional.of(user)).orElseThrow().position().packed());
-                }
-                return found;
-              });
-      assertEquals(List.of(3L, 9L, 5L, 9L), positions);
-    } finally {
-      cluster.close();
-    }
-  }
-
-  @Test
   void anIdleStandaloneCoordinatorConfirmsAFeed() {
     var cluster =
         new ControlCluster(1, ControlPlan.of(3, 3, Tuning.DEFAULT, 1_000), Trace.silent());
@@ -112,7 +79,7 @@ class MixedLoadTest {
               ControlCluster.COORDINATOR,
               node -> {
                 var feeds = new FeedAdmin(node);
-                feeds.confirm(advanced, Optional.empty());
+                feeds.confirm(advanced);
                 return feeds.find("f").orElseThrow();
               }));
     } finally {
