@@ -59,6 +59,7 @@ final class PgConnection implements Runnable, SessionActivity.Control {
       if (parameters.isPresent()) {
         var settings = new SessionSettings(parameters.get(), (int) (key >>> 32), server.options());
         try (CallerConnectionPool.Lease lease = handshake.login(settings.user())) {
+          login.clear(); // The first session loads the SQL engine, which is slow on a busy machine.
           serve(lease, settings);
         }
       }
@@ -98,7 +99,6 @@ final class PgConnection implements Runnable, SessionActivity.Control {
       channel.send(new BackendMessage.KeyData(key));
       var protocol = new QueryProtocol(channel, session, settings, canceller, activity);
       protocol.ready();
-      login.clear();
       while (awaitMessage(protocol.isReady(), session.transaction(), settings)) {
         session.requireLocks();
         protocol.answerNext();
