@@ -276,6 +276,22 @@ class ChangeCaptureTest {
   }
 
   @Test
+  void aTruncationIsRepairedEvenIfItCannotBeMarked() throws Exception {
+    Path file = folder.resolve("unmarked.jsonl");
+    Files.createSymbolicLink(folder.resolve(".unmarked.jsonl.truncated"), Path.of("missing/file"));
+    try (var command =
+        new InProcessCommand(
+            new ChangesCommand(), "-c", at, "--prefix=unmarked/", "--follow", "--to", file)) {
+      Look.await("the first line", () -> file.toFile().length() > 0);
+      db.put(Key.utf8("unmarked/1"), ONE);
+      awaitText(file, "unmarked/1");
+      Files.writeString(file, "");
+      awaitText(file, "unmarked/1");
+      assertTrue(command.hasSaid("cannot create"));
+    }
+  }
+
+  @Test
   void aTruncationThatCannotBeRepairedAlsoStopsARestart() throws Exception {
     Path file = folder.resolve("gap.jsonl");
     db.put(Key.utf8("gap/1"), ONE);

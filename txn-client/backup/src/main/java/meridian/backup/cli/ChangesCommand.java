@@ -177,6 +177,7 @@ public final class ChangesCommand implements Callable<Integer> {
           return;
         } catch (EventFile.Displaced rotated) {
           if (rotated.isTruncated) {
+            markGap(err);
             rewind();
           }
           err.println(
@@ -204,8 +205,21 @@ public final class ChangesCommand implements Callable<Integer> {
             + " was truncated by another program, and its copy may lack lines: start again with --after and the copy's last token, or with --snapshot");
   }
 
+  /// A failure must not prevent the repair. Files are often rotated by truncation because their
+  /// writer may not create files in their directory.
+  private void markGap(PrintWriter err) {
+    Path marker = gapMarker().orElseThrow();
+    try {
+      DirectorySync.syncParent(Files.writeString(marker, ""));
+    } catch (IOException failure) {
+      err.printf(
+          "warning: cannot create %s (%s): if this command stops now, start it with --after and the copy's last token%n",
+          marker, failure);
+      err.flush();
+    }
+  }
+
   private void rewind() throws IOException {
-    DirectorySync.syncParent(Files.writeString(gapMarker().orElseThrow(), ""));
     boolean hadSynced = synced.last().isPresent();
     synced.rewind(file.orElseThrow());
     if (hadSynced && synced.last().isEmpty()) {
@@ -391,7 +405,9 @@ public final class ChangesCommand implements Callable<Integer> {
         synced.add(out.contents(), lastComplete.get().token());
         if (file.isPresent() && !through.isBefore(reached)) {
           reached = through;
-          Files.deleteIfExists(gapMarker().orElseThrow());
+          if (gapMarker().filter(Files::exists).isPresent()) {
+            Files.delete(gapMarker().orElseThrow());
+          }
         }
       }
     }
