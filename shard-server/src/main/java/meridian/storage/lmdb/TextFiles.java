@@ -54,6 +54,9 @@ public final class TextFiles {
   public static String read(Path folder, String name) throws IOException {
     boolean isRequired = CHECKED.contains(name) && isConverted(folder);
     String stored = Files.readString(folder.resolve(name));
+    if (name.equals("LEDGER_KEY") && stored.matches("[0-9a-f]{64}\\s*")) {
+      return stored; // A copy from before the upgrade. Its length shows that it is complete.
+    }
     String text = withoutChecksum(stored);
     if ((isRequired || hasChecksum(stored)) && !stored.equals(withChecksum(text))) {
       throw new StoreUnusable(
@@ -66,7 +69,7 @@ public final class TextFiles {
 
   private static String remedy(String name) {
     return switch (name) {
-      case "LEDGER_KEY" -> "delete the file to give this server a new key.";
+      case "LEDGER_KEY" -> "restore the file, or delete it to give this server a new key.";
       case "REVOKED" -> "delete the file if the revocation list is complete.";
       case "PASSWORD_RESET" -> "repeat the reset.";
       default -> "replace the server.";

@@ -73,6 +73,16 @@ class TextFilesTest {
     assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(key)));
   }
 
+  @Test
+  void aLedgerKeyCanBeRestoredFromACopyWithoutAChecksum() throws IOException {
+    use(Feature.SORTED_RUNS);
+    String key = "5a".repeat(32) + "\n";
+    Files.writeString(folder.resolve("LEDGER_KEY"), key);
+    assertEquals(Optional.of(key), DataDirectory.readFile(folder, "LEDGER_KEY"));
+    Files.writeString(folder.resolve("LEDGER_KEY"), key.substring(0, 63));
+    assertThrows(StoreUnusable.class, () -> DataDirectory.readFile(folder, "LEDGER_KEY"));
+  }
+
   private void use(Feature feature) {
     try (DataDirectory directory = DataDirectory.open(folder, LmdbStoresTest.NODE)) {
       directory.use(feature, "0.4.0");
