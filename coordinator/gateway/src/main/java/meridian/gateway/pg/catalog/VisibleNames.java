@@ -13,19 +13,15 @@ import meridian.sql.syntax.Identifiers;
 /// Prints the stored names of objects, with a schema unless the search path finds them.
 ///
 /// @param path the existing schemas of the search path
-record VisibleNames(Catalog catalog, List<String> path) {
+/// @param areForDump whether the client has emptied its search path, as `pg_dump` does
+record VisibleNames(Catalog catalog, List<String> path, boolean areForDump) {
   static VisibleNames of(SqlSession session, SessionValues values) throws SQLException {
     // pg_dump asks for qualified names with an empty path, under which statements still find
     // `public`.
     boolean isEmpty =
         values.settings().getOrDefault("search_path", "public").matches("[\" ]*|pg_catalog");
     return new VisibleNames(
-        session.catalog(), isEmpty ? List.of() : session.searchPath().existing());
-  }
-
-  /// Whether the path is empty, as `pg_dump` sets it.
-  boolean areForDump() {
-    return path.isEmpty();
+        session.catalog(), isEmpty ? List.of() : session.searchPath().existing(), isEmpty);
   }
 
   String relation(String stored) {

@@ -158,6 +158,35 @@ class ClientsTest {
     }
   }
 
+  @Test
+  void aPathOfMissingSchemasShowsNoMarker() throws Exception {
+    try (var gateway = new TestGateway();
+        Connection connection = gateway.connect();
+        Statement statement = connection.createStatement()) {
+      statement.execute("create table t(s text check (right(s, 1) <> '/'))");
+      statement.execute("set search_path = missing");
+      var rows = statement.executeQuery("select pg_get_constraintdef(oid) from pg_constraint");
+      rows.next();
+      assertFalse(rows.getString(1).contains("meridian_convention"), rows.getString(1));
+    }
+  }
+
+  @Test
+  void aDumpOfCommonDefinitionsRestores(@TempDir Path directory) throws Exception {
+    copyScripts(directory);
+    Function<String, Client> loading =
+        file ->
+            endpoint -> {
+              load(endpoint, directory, file);
+              endpoint.run(directory, List.of(program("pg_dump"), "-f", file + ".dump"));
+              return endpoint.run(directory, List.of(program("psql"), "-XAc", "table shown"));
+            };
+    List<String> original = onGateway("common", directory, loading.apply("common.sql"));
+    Client restoring = loading.apply("common.sql.dump");
+    assertEquals(original, onGateway("common", directory, restoring));
+    assertEquals(original, restoring.run(newDatabase("common")));
+  }
+
   private static List<String> dumpLibrary(Endpoint endpoint, Path directory, String file)
       throws Exception {
     load(endpoint, directory, "library.sql");
