@@ -88,6 +88,12 @@ public final class LocalClusterMap {
     return map.changes() == 0 ? first() : map;
   }
 
+  /// Like [#map], but an initial map lacks its default automation. Adding that copies the map,
+  /// which is too slow for every request.
+  public ClusterMap routingMap() {
+    return map;
+  }
+
   /// Returns the servers in the map, this server, and all connected servers. A new server may get
   /// replicas before the local map lists it, and a census must not miss those (rule N15).
   public List<NodeId> servers() {

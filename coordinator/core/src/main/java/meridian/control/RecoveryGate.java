@@ -68,7 +68,7 @@ public record RecoveryGate(
     // A commit from before the recovery may have been applied, so it must not be reported as
     // refused.
     if (request instanceof ClientMessage.Commit commit
-        && epochNumber() > 0
+        && (!present.isFirst() || RebuildHistory.mayHaveLostSqlKeys(map.get()))
         && !mayHaveLostVotes(client, commit.txn())
         && bypassesSqlFence.test(commit)) {
       return Optional.of(UNFENCED_CATALOG);

@@ -20,13 +20,15 @@ public record SingleShardRebuild(ControlPlaneHost host, LocalClusterMap local) {
   private static final Duration LEADER_TIME = Duration.ofSeconds(10);
 
   public ClusterAdmin.Rebuild run(ShardId id) throws ChangeRefusedException {
-    return new ClusterAdmin(host, local)
-        .rebuild(
-            id,
-            map ->
-                RebuildHistory.counted(
-                    RebuildHistory.rebuilt(map, id, host.directory().now()),
-                    RebuildHistory.count(map) + 1));
+    return new ClusterAdmin(host, local).rebuild(id, map -> recorded(map, id));
+  }
+
+  /// Restores a lost count first, so that two rebuilds do not share an epoch.
+  private ClusterMap recorded(ClusterMap map, ShardId id) {
+    Timestamp now = host.directory().now();
+    ClusterMap restored = RebuildHistory.presumed(map, host.reportedRebuilds(), now);
+    return RebuildHistory.counted(
+        RebuildHistory.rebuilt(restored, id, now), RebuildHistory.count(restored) + 1);
   }
 
   /// Returns the task that completes rebuilds. The command cannot, since that may need a shard that

@@ -3,8 +3,10 @@ package meridian.directory;
 import java.util.List;
 import java.util.Map;
 import meridian.identity.Epoch;
+import meridian.model.KeyRange;
 import meridian.model.RequestResults;
 import meridian.model.ShardId;
+import meridian.model.SqlSpace;
 import meridian.model.Timestamp;
 
 /// What the cluster map records of the rebuilds of data shards, so that coordinators can protect
@@ -14,6 +16,7 @@ public final class RebuildHistory {
   private static final String INVALIDATED = "rebuild.invalidated";
   private static final String LAST = "rebuild.last";
   private static final String RECEIPTS_LOST = "rebuild.receipts-lost";
+  private static final String SQL_LOST = "rebuild.sql-lost";
   private static final String REPEATS_ACCEPTED = "rebuild.repeats-accepted";
 
   private RebuildHistory() {}
@@ -34,30 +37,41 @@ public final class RebuildHistory {
 
   /// Returns the map with the time of a shard's rebuild.
   public static ClusterMap rebuilt(ClusterMap map, ShardId id, Timestamp now) {
-    return withTime(map, now, mayLoseOnlyReceipts(map, id));
+    return withTime(
+        map, now, mayLoseOnlyReceipts(map, id), mayHold(map, id, KeyRange.prefix(SqlSpace.ROOT)));
   }
 
   /// Returns the map with rebuilds of which only the count has survived.
   public static ClusterMap presumed(ClusterMap map, int count, Timestamp now) {
-    return count > count(map) ? counted(withTime(map, now, true), count) : map;
+    return count > count(map) ? counted(withTime(map, now, true, true), count) : map;
   }
 
-  private static ClusterMap withTime(ClusterMap map, Timestamp now, boolean losesReceipts) {
-    return raised(raised(map, LAST, now.millis()), RECEIPTS_LOST, losesReceipts ? now.millis() : 0);
+  private static ClusterMap withTime(
+      ClusterMap map, Timestamp now, boolean losesReceipts, boolean losesSql) {
+    ClusterMap next = raised(map, LAST, now.millis());
+    next = raised(next, RECEIPTS_LOST, losesReceipts ? now.millis() : 0);
+    return raised(next, SQL_LOST, losesSql ? now.millis() : 0);
   }
 
   /// Whether a shard may hold the receipts of writes that another shard keeps.
   private static boolean mayLoseOnlyReceipts(ClusterMap map, ShardId id) {
-    var migrations = map.cuts().migrations();
-    boolean wasAlwaysAlone = map.shardMap().all().size() == 1 && migrations.count() == 0;
+    boolean wasAlwaysAlone =
+        map.shardMap().all().size() == 1 && map.cuts().migrations().count() == 0;
+    return !wasAlwaysAlone && mayHold(map, id, RequestResults.ALL);
+  }
+
+  private static boolean mayHold(ClusterMap map, ShardId id, KeyRange keys) {
     boolean mayHaveReceived =
-        migrations
+        map.cuts()
+            .migrations()
             .plan()
-            .filter(plan -> plan.target().equals(id) && plan.keys().overlaps(RequestResults.ALL))
+            .filter(plan -> plan.target().equals(id) && plan.keys().overlaps(keys))
             .isPresent();
-    return !wasAlwaysAlone
-        && (mayHaveReceived
-            || map.shard(id).orElseThrow().shard().range().overlaps(RequestResults.ALL));
+    return mayHaveReceived || map.shard(id).orElseThrow().shard().range().overlaps(keys);
+  }
+
+  public static boolean mayHaveLostSqlKeys(ClusterMap map) {
+    return number(map, SQL_LOST) > 0;
   }
 
   /// Whether a timestamp precedes the last rebuild.
@@ -89,7 +103,7 @@ public final class RebuildHistory {
   /// Restores what a rebuild of the directory has lost.
   static ClusterMap merged(ClusterMap map, ClusterMap earlier) {
     ClusterMap all = map;
-    for (String name : List.of(COUNT, LAST, RECEIPTS_LOST, REPEATS_ACCEPTED)) {
+    for (String name : List.of(COUNT, LAST, RECEIPTS_LOST, SQL_LOST, REPEATS_ACCEPTED)) {
       all = raised(all, name, number(earlier, name));
     }
     return all;

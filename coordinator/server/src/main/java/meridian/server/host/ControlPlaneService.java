@@ -148,6 +148,10 @@ public final class ControlPlaneService implements AutoCloseable {
     return new ServerEnrollment(host, local);
   }
 
+  ClusterMap routingMap() {
+    return local.routingMap();
+  }
+
   /// The map as this node knows it.
   public ClusterMap map() {
     return local.map();

@@ -286,7 +286,7 @@ final class HostedNodeFactory {
                 gatekeeper::epoch,
                 () -> gatekeeper.greeting().rebuilds(),
                 gatekeeper::conflict,
-                controlPlane::map,
+                controlPlane::routingMap,
                 CatalogFence::isBypassedBy),
             directory::answer));
   }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import meridian.control.SingleShardRebuild;
 import meridian.directory.Automation;
 import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap;
@@ -247,7 +248,7 @@ final class MajorityLossEpisode {
           if (id.equals(ShardId.DIRECTORY) && !acceptedBy.stream().allMatch(server::isUp)) {
             throw ChangeRefusedException.temporary("s0 was rebuilt on an unreachable server");
           }
-          var rebuilt = server.admin().rebuild(id);
+          var rebuilt = new SingleShardRebuild(server, server.local()).run(id);
           server.self().ifPresent(acceptedBy::add);
           return rebuilt;
         },

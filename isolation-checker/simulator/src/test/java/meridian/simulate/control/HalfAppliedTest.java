@@ -35,6 +35,7 @@ import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.sql.catalog.Catalog;
 import org.junit.jupiter.api.Test;
 
 /// What clients see of a transaction whose vote in `s2` a rebuild has lost (rule N12).
@@ -140,6 +141,7 @@ class HalfAppliedTest {
         (cluster, operator) -> {
           NodeId other = prepare(cluster, operator);
           var client = new ScriptedClient(cluster, other);
+          cluster.messageFaults().stallRebuildCompletion();
           loseAndRebuild(cluster, operator, other);
           Key row = Key.utf8("sql-row");
           client.call(operator, db -> db.put(REBUILT, ONE));
@@ -160,18 +162,69 @@ class HalfAppliedTest {
     play(
         (cluster, operator) -> {
           NodeId other = join(operator, 1).getFirst();
-          operator.ask(
-              SURVIVOR,
-              server ->
-                  server.askGatekeeper(
-                      gatekeeper -> {
-                        gatekeeper.noteRebuilds(1);
-                        return true;
-                      }));
+          reportRebuild(operator, SURVIVOR);
           operator.pause(SECONDS);
-          complete(operator, other);
           new ScriptedClient(cluster, other).call(operator, db -> db.put(KEPT, ONE));
         });
+  }
+
+  @Test
+  void aRebuildDoesNotReuseACountThatTheDirectoryLacks() {
+    play(
+        (cluster, operator) -> {
+          NodeId other = prepare(cluster, operator);
+          cluster.messageFaults().stallRebuildCompletion();
+          reportRebuild(operator, other);
+          loseAndRebuild(cluster, operator, other);
+          assertEquals(
+              2, new ScriptedClient(cluster, other).call(operator, Database::epoch).number());
+          LOST.forEach(id -> operator.set(id, State.RETIRED));
+        });
+  }
+
+  /// The SQL keys are in s2.
+  @Test
+  void aReleasedDriverCreatesTheFirstTableUnlessSqlKeysMayBeLost() {
+    for (ShardId rebuilt : List.of(S1, S2)) {
+      play(
+          (cluster, operator) -> {
+            NodeId other = join(operator, 1).getFirst();
+            move(operator, rebuilt.equals(S1) ? S2 : S1, List.of(other));
+            move(operator, ShardId.DIRECTORY, List.of(other));
+            LOST.forEach(cluster::remove);
+            operator.pause(5 * SECONDS);
+            assertTrue(
+                operator
+                    .ask(
+                        other,
+                        server -> new SingleShardRebuild(server, server.local()).run(rebuilt))
+                    .isPresent());
+            operator.pause(3 * SECONDS);
+            var created =
+                new ScriptedClient(cluster, other)
+                    .start(
+                        db ->
+                            db.transact(
+                                tx -> {
+                                  Catalog.EMPTY.nextVersion(Catalog.EMPTY).write(tx, Catalog.EMPTY);
+                                  return true;
+                                }));
+            operator.await("the schema change", created::isDone);
+            assertEquals(rebuilt.equals(S2), created.isCompletedExceptionally());
+            LOST.forEach(id -> operator.set(id, State.RETIRED));
+          });
+    }
+  }
+
+  private static void reportRebuild(SimOperator operator, NodeId at) {
+    operator.ask(
+        at,
+        server ->
+            server.askGatekeeper(
+                gatekeeper -> {
+                  gatekeeper.noteRebuilds(1);
+                  return true;
+                }));
   }
 
   private static void commitAcrossRebuild(long mapDelayMicros) {
