@@ -146,13 +146,13 @@ public abstract class LogStoreContract {
     batch.add(new LogWrite.Cut(SHARD, 2, 1, 100));
     store.commit(batch);
     store.commit(List.of(new LogWrite.Cut(SHARD, 4, 2, 100)));
-    assertEquals(entries.subList(0, 2), store.archive().read(SHARD, 1, 9, Long.MAX_VALUE));
+    assertEquals(entries.subList(0, 4), store.archive().read(SHARD, 1, 9, Long.MAX_VALUE));
     assertEquals(entries.subList(2, 3), store.archive().read(SHARD, 3, 9, 1));
 
     store.commit(List.of(new LogWrite.Cut(SHARD, 5, 3, 100)));
     assertEquals(2, store.archive().droppedThrough(SHARD));
     assertEquals(List.of(), store.archive().read(SHARD, 2, 9, Long.MAX_VALUE));
-    assertEquals(entries.subList(3, 4), store.archive().read(SHARD, 4, 9, Long.MAX_VALUE));
+    assertEquals(entries.subList(3, 5), store.archive().read(SHARD, 4, 9, Long.MAX_VALUE));
     assertEquals(List.of(6L), slotsOf(SHARD));
   }
 

@@ -1,5 +1,6 @@
 package meridian.storage.legacylog;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
@@ -47,19 +48,21 @@ public record ArchiveIndex(Map<ShardId, ArchivedLog> shelves, List<Run> dropped)
       return runs.stream().mapToLong(Run::bytes).sum();
     }
 
-    /// Returns up to `most` cells, starting at `slot` and within one run.
+    /// Returns up to `most` cells, starting at `slot`. They span runs, or a follower would need a
+    /// message for each truncation, however small.
     public List<Long> cellsFrom(long slot, int most) {
+      if (slot <= droppedThrough) {
+        return List.of();
+      }
+      List<Long> cells = new ArrayList<>();
       long skipped = slot - droppedThrough - 1;
       for (Run run : runs) {
-        if (skipped >= 0 && skipped < run.cells().length) {
-          return Arrays.stream(run.cells(), (int) skipped, run.cells().length)
-              .limit(most)
-              .boxed()
-              .toList();
+        for (long i = Math.max(0, skipped); i < run.cells().length && cells.size() < most; i++) {
+          cells.add(run.cells()[(int) i]);
         }
         skipped -= run.cells().length;
       }
-      return List.of();
+      return cells;
     }
   }
 

@@ -2,6 +2,7 @@ package meridian.storage.legacylog;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.List;
 import meridian.model.ShardId;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +17,21 @@ class ArchiveIndexTest {
           .with(110, new ArchiveIndex.Run(MANY, new long[10], 10))
           .with(200, new ArchiveIndex.Run(LARGE, new long[1], 500))
           .with(201, new ArchiveIndex.Run(LARGE, new long[1], 500));
+
+  @Test
+  void aReadSpansRuns() {
+    ArchiveIndex.ArchivedLog log =
+        ArchiveIndex.EMPTY
+            .with(100, new ArchiveIndex.Run(MANY, new long[] {1, 2}, 10))
+            .with(102, new ArchiveIndex.Run(MANY, new long[] {3}, 10))
+            .with(103, new ArchiveIndex.Run(MANY, new long[] {4, 5}, 10))
+            .of(MANY);
+
+    assertEquals(List.of(2L, 3L, 4L), log.cellsFrom(102, 3));
+    assertEquals(List.of(5L), log.cellsFrom(105, 3));
+    assertEquals(List.of(), log.cellsFrom(100, 3));
+    assertEquals(List.of(), log.cellsFrom(106, 3));
+  }
 
   @Test
   void withinTheLimitsNothingIsDropped() {
