@@ -486,7 +486,7 @@ public final class Coordinator implements Node {
         fetches.on(m, now, out);
       }
       case CoordinatorMessage.ReadQueued m -> fetches.on(m, now, out);
-      case CoordinatorMessage.ReadTooOld m -> fetches.on(m, now, out);
+      case CoordinatorMessage.ReadTooOld m -> fetches.on(m, from, now, out);
       case CoordinatorMessage.ChangesReply m -> watches.on(m, from, now, out);
       case CoordinatorMessage.ChangesRefused m -> watches.on(m, from, now, out);
       case CoordinatorMessage.MapReply m -> router.learn(m.map());

@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import meridian.client.Database;
 import meridian.client.From;
 import meridian.client.MeridianException;
+import meridian.client.ReadOptions;
 import meridian.client.Watch;
 import meridian.model.Change;
 import meridian.model.ErrorReason;
@@ -87,6 +88,22 @@ class LaggingFeedTest {
     assertEquals(
         ErrorReason.SNAPSHOT_TOO_OLD,
         assertThrows(MeridianException.class, this::firstChangedKey).errorReason());
+  }
+
+  @Test
+  void aSnapshotReadFailsOnlyIfAMajorityLacksItsHistory() {
+    db.put(key(0), Value.EMPTY);
+    Timestamp commit = db.seen();
+    ReadOptions then = ReadOptions.at(commit);
+    cluster.pass(2_000);
+
+    cluster.state(SERVERS.getFirst()).raiseHorizon(commit.plusMillis(1));
+    assertTrue(db.get(key(0), then).isPresent());
+
+    SERVERS.forEach(server -> cluster.state(server).raiseHorizon(commit.plusMillis(1)));
+    assertEquals(
+        ErrorReason.SNAPSHOT_TOO_OLD,
+        assertThrows(MeridianException.class, () -> db.get(key(0), then)).errorReason());
   }
 
   private void trimAndAppend(int rounds) {

@@ -61,9 +61,9 @@ class RefusalCompatibilityTest {
   void backupMatchesASnapshotThatIsTooOld() {
     fixture.from(new NodeId(1L << 40), read());
     var asked = fixture.takeOne(ParticipantMessage.ReadRequest.class);
-    fixture.from(
-        new NodeId(1),
-        new CoordinatorMessage.ReadTooOld(asked.shard(), asked.id(), fixture.clock()));
+    var tooOld = new CoordinatorMessage.ReadTooOld(asked.shard(), asked.id(), fixture.clock());
+    fixture.from(new NodeId(1), tooOld);
+    fixture.from(new NodeId(2), tooOld);
     Refused refused = fixture.takeOne(Refused.class);
     assertEquals(ErrorReason.SNAPSHOT_TOO_OLD, refused.reason());
     assertTrue(refused.message().contains(" is gone: "), refused.message());

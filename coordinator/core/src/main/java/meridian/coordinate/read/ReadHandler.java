@@ -57,6 +57,9 @@ public final class ReadHandler {
     /// The number of refusals so far, which determines the backoff.
     int refusals;
 
+    /// The replicas that no longer have the snapshot.
+    final TreeSet<NodeId> lackingHistory = new TreeSet<>();
+
     /// Whether the request was refused during a failover, and should be resent without backoff.
     boolean awaitsLeader;
 
@@ -531,9 +534,19 @@ public final class ReadHandler {
     ask.nextMicros = Math.min(ask.nextMicros, now.monotonicMicros() + waitMicros);
   }
 
-  public void on(CoordinatorMessage.ReadTooOld m, Now now, Effects out) {
+  /// Fails a read once a majority lacks its snapshot. A repair may have discarded history on one
+  /// replica alone (rule W7).
+  public void on(CoordinatorMessage.ReadTooOld m, NodeId from, Now now, Effects out) {
     PendingShardRead ask = asked.get(m.id());
-    if (ask != null) {
+    if (ask == null) {
+      return;
+    }
+    boolean isRepeat = !ask.lackingHistory.add(from);
+    List<NodeId> replicas = router.replicas(ask.question.shard().id());
+    long lacking = replicas.stream().filter(ask.lackingHistory::contains).count();
+    if (2 * lacking <= replicas.size()) {
+      askLater(ask, isRepeat ? TICK_MICROS : 0, now);
+    } else {
       asked.values().removeIf(other -> other.fetch == ask.fetch);
       String why =
           "the state as of "
