@@ -148,6 +148,8 @@ public abstract class LogStoreContract {
     store.commit(List.of(new LogWrite.Cut(SHARD, 4, 2, 100)));
     assertEquals(entries.subList(0, 4), store.archive().read(SHARD, 1, 9, Long.MAX_VALUE));
     assertEquals(entries.subList(2, 3), store.archive().read(SHARD, 3, 9, 1));
+    long intoNextRun = entries.get(1).sizeBytes() + 1L;
+    assertEquals(entries.subList(1, 3), store.archive().read(SHARD, 2, 9, intoNextRun));
 
     store.commit(List.of(new LogWrite.Cut(SHARD, 5, 3, 100)));
     assertEquals(2, store.archive().droppedThrough(SHARD));
