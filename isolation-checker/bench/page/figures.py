@@ -3,6 +3,7 @@
 from statistics import median
 
 ROUNDS = 3
+NOT_MEASURED = "not measured"
 
 
 class Rows(list):
@@ -35,7 +36,7 @@ def number(value):
 def spread(values):
     """The median and the range. A cell with too few rounds says so."""
     if not values:
-        return "not measured"
+        return NOT_MEASURED
     if len(values) == 1:
         return f"{number(values[0])} (one round)"
     shortfall = f"; {len(values)} rounds" if len(values) < ROUNDS else ""

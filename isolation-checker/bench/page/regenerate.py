@@ -20,7 +20,7 @@ import traceback
 from collections import Counter
 from pathlib import Path
 
-from figures import Rows
+from figures import NOT_MEASURED, Rows
 from sections import SECTIONS, Output
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -31,6 +31,9 @@ JVM_VARIABLES = ["MERIDIAN_JAVA_HEAP", "MERIDIAN_JAVA_OPTS", "JAVA_TOOL_OPTIONS"
 CODE = ["--", ".", ":!docs", ":!*.md", ":!isolation-checker/bench/page"]
 
 TRIAL_SIZES = {"--warm-up": 1, "--seconds": 1, "--keys": 1000, "--megabytes": 10, "--scale": 1, "--duration": "1s"}
+
+SAMPLE_SECONDS = 0.5
+IDLE_CORES_MAX = 0.25
 
 
 class Failure(Exception):
@@ -54,11 +57,30 @@ def hardware():
     return f"{len(os.sched_getaffinity(0))} {cores} ({name}), {gibibytes:.0f} GiB of memory"
 
 
+def busy_cores():
+    def busy_seconds():
+        user, nice, system = map(int, Path("/proc/stat").read_text().split()[1:4])
+        return (user + nice + system) / os.sysconf("SC_CLK_TCK")
+
+    before = busy_seconds()
+    time.sleep(SAMPLE_SECONDS)
+    return (busy_seconds() - before) / SAMPLE_SECONDS
+
+
 def find_etcd(directory):
     program = shutil.which("etcd", path=directory)
     if not program:
         raise Failure(f"there is no etcd in {directory or 'PATH'}: specify its directory with --peer")
     return Path(program).absolute()
+
+
+def etcd_version(options):
+    program = find_etcd(options.peer)
+    version = output_of(program, "--version").split()[2]
+    # Debian 12 has 3.4.23, whose slow reads would flatter Meridian.
+    if not options.trial and [int(part) for part in version.split(".")[:2]] < [3, 5]:
+        raise Failure(f"{program} is etcd {version}: specify the directory of 3.5 or later with --peer")
+    return version
 
 
 def needs_etcd(name):
@@ -79,7 +101,7 @@ def describe_setup(name, options):
     """What the page records about a measurement, besides its commit."""
     machine = [hardware()]
     if needs_etcd(name):
-        machine.append("etcd " + output_of(find_etcd(options.peer), "--version").split()[2])
+        machine.append("etcd " + etcd_version(options))
     if options.launcher:
         machine.append("a custom launcher")
     return {
@@ -89,13 +111,19 @@ def describe_setup(name, options):
     }
 
 
+def has_code_of(commit):
+    """Whether the working tree has exactly this commit's code."""
+    differs = subprocess.call(["git", "diff", "--quiet", commit, *CODE], cwd=ROOT)
+    return not differs and not output_of("git", "status", "--porcelain", *CODE)
+
+
 def prepare(directory, setup, again):
     """Keeps the results in a directory if they can be continued. Otherwise moves them aside."""
     record = directory / "setup.json"
     if record.exists():
         saved = json.loads(record.read_text())
-        changed = subprocess.call(["git", "diff", "--quiet", saved.pop("commit"), *CODE], cwd=ROOT)
-        if saved == setup and not changed and not again:
+        commit = saved.pop("commit")
+        if saved == setup and has_code_of(commit) and not again:
             return
         move_aside(directory, directory.parent)
     directory.mkdir(parents=True, exist_ok=True)
@@ -141,13 +169,19 @@ def run_step(step, directory, options):
 
 
 def measure(name, directory, options):
-    if not options.trial and output_of("git", "status", "--porcelain", *CODE):
+    commit = output_of("git", "rev-parse", "HEAD")
+    if not options.trial and not has_code_of(commit):
         raise Failure("the code has uncommitted changes, so no commit describes it: commit them, or use --trial")
     prepare(directory, describe_setup(name, options), options.again)
     steps = SECTIONS[name].steps
     for index, step in enumerate(steps, 1):
         own = directory / str(index)
         if not (own / "finished").exists():
+            # The launcher would build the new code, and the page would name the old commit.
+            if not options.trial and not has_code_of(commit):
+                raise Failure("the code changed during this section: restore or commit it, and run this again")
+            if not options.trial and (busy := busy_cores()) > IDLE_CORES_MAX:
+                say(f"warning: other processes use {busy:.1f} cores, which distorts figures: stop them and use --again")
             if own.exists():
                 move_aside(own, directory.parent)
             say(f"{name}, step {index} of {len(steps)}: meridian {arguments_of(step, options)}")
@@ -202,6 +236,8 @@ def regenerate(name, options):
         measure(name, directory, options)
     text, charts = render(name, directory)
     print(f"## {name}\n\n{text}\n", flush=True)
+    if NOT_MEASURED in text:
+        say(f'warning: {name} has cells that say "{NOT_MEASURED}": see the results in {directory}')
     if not options.trial:
         for chart in charts:
             shutil.copy(chart, PAGE.parent)
@@ -237,7 +273,7 @@ def main():
     for name in names:
         page_with(name, "")
         if needs_etcd(name) and not (options.render or options.list):
-            find_etcd(options.peer)
+            etcd_version(options)
     if options.list:
         for name in names:
             print(f"{name}, about {SECTIONS[name].minutes} minutes")

@@ -48,14 +48,14 @@ def workload_name(workload):
     return WORKLOADS.get(workload, f"`{workload}`")
 
 
-def throughput(runs, stores=None):
+def throughput(runs, stores=None, corner="Per second"):
     """Compares two stores. The ratio divides the first by the second."""
     stores = stores or stores_of(runs)
     rows = []
     for workload in runs.distinct("workload"):
         ours, theirs = (runs.where(workload=workload, store=store).values("perSecond") for store in stores)
         rows.append([workload_name(workload), spread(ours), spread(theirs), ratio(ours, theirs)])
-    return table(["Per second", *map(store_name, stores), "Ratio"], rows)
+    return table([corner, *map(store_name, stores), "Ratio"], rows)
 
 
 def by_workload_and_store(runs):
@@ -136,7 +136,21 @@ def contention(runs):
 
 
 def federation(runs):
-    return [throughput(runs, ["federation", "meridian"]), conditions(runs)]
+    tables = [
+        throughput(runs.where(clients=clients), ["federation", "meridian"], f"Per second, {clients} clients")
+        for clients in runs.distinct("clients")
+    ]
+    return ["The federation has the latest validation rules: `rules: 2` in release 0.4.0.", *tables, conditions(runs)]
+
+
+def tls(runs):
+    stores = {"on": "meridian with TLS", "off": "meridian"}
+    runs = Rows({**run, "store": stores[run["secure"]]} for run in runs)
+    rows = []
+    for name, title in {"perSecond": "per second", "serverCpu": "server CPU per put, µs"}.items():
+        secure, plain = (runs.where(store=store).values(name) for store in stores.values())
+        rows.append([title, spread(secure), spread(plain), ratio(secure, plain)])
+    return [table(["Puts", "With TLS", "Without", "Ratio"], rows), conditions(runs)]
 
 
 def grid(rows, corner, figures, sides):
@@ -285,9 +299,10 @@ SECTIONS = {
     ),
     "failover": Section(3, repeated("failover --runs 1"), failover),
     "federation": Section(
-        13, workloads("put,transfer,get --keys 20000 --warm-up 150,60,18 --federation 4"), federation
+        17, workloads("put,transfer,get --clients 64,512 --keys 20000 --warm-up 150,60,18 --federation 4"), federation
     ),
     "large-data": Section(4, repeated("large --megabytes 300 --split-mebibytes 128 --duration 10s"), large_data),
     "backup": Section(7, repeated("backup --megabytes 300 --rounds 0"), backup),
     "idle": Section(9, repeated("changes --measure idle --warm-up 120 --seconds 20"), idle),
+    "tls": Section(7, workloads("put --keys 20000 --warm-up 150 --retention 10 --secure off,on"), tls),
 }
