@@ -17,6 +17,7 @@ import meridian.config.NodeCount;
 import meridian.exit.ExitCode;
 import meridian.identity.NodeRejectedException;
 import meridian.server.ClusterJoin;
+import meridian.server.DataVolume;
 import meridian.server.Logging;
 import meridian.server.ProcessFailure;
 import meridian.storage.StoreUnusable;
@@ -164,6 +165,9 @@ public final class ServerCommand implements Callable<Integer> {
                 "--print-config: this server gets its configuration when it joins: start it once without this option"));
       }
       Logging.toStandardError(); // Set up logging first: reading certificates may log.
+      if (!flags.printConfig()) {
+        DataVolume.requireMounted(told);
+      }
       ClusterJoin.joinIfConfigured(told);
       NodeConfig config = NodeConfig.server(told);
       try {
