@@ -6,6 +6,7 @@ import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableSet;
@@ -57,6 +58,7 @@ final class LmdbCells implements Cells {
 
   private final Path folder;
   private final LmdbFile file;
+  private final PageScrub scrub;
   private final UncleanExitCounter uncleanExits;
   private final Optional<CommitBarrier> barrier;
   private final MapLimits limits;
@@ -80,6 +82,10 @@ final class LmdbCells implements Cells {
   private long mapBytes;
 
   private volatile boolean unreadable;
+  private volatile Optional<Thread> scrubThread = Optional.empty();
+
+  /// The damage that the scrub has found. All reads and writes then fail, which stops the server.
+  private volatile Optional<String> damage = Optional.empty();
 
   /// Whether a failed resize has left the environment without a memory map. LMDB removes the old
   /// map before it creates the new one, so starting a transaction would then crash the process.
@@ -158,6 +164,7 @@ final class LmdbCells implements Cells {
       boolean needsBarrier) {
     this.folder = folder;
     this.file = file;
+    this.scrub = new PageScrub(file);
     this.uncleanExits = new UncleanExitCounter(folder);
     this.barrier = needsBarrier ? Optional.of(new CommitBarrier(folder)) : Optional.empty();
     this.limits = limits;
@@ -169,13 +176,16 @@ final class LmdbCells implements Cells {
 
   private ReadSlot newSlot() {
     Txn<ByteBuffer> txn = env.txnRead();
-    var view = new LmdbCursor(dbi, txn, ByteBuffer.allocateDirect(NAME_BYTES_MAX));
+    var view =
+        new LmdbCursor(
+            dbi, txn, ByteBuffer.allocateDirect(NAME_BYTES_MAX), LmdbCursor.Listener.NONE);
     txn.reset();
     return new ReadSlot(txn, view);
   }
 
   @Override
   public synchronized void update(Consumer<Writer> step) {
+    refuseIfDamaged();
     if (failed) {
       throw new UncheckedIOException(
           new IOException("writing to " + folder + " has failed before"));
@@ -206,6 +216,7 @@ final class LmdbCells implements Cells {
 
   @Override
   public <R> R read(Function<Reader, R> query) {
+    refuseIfDamaged();
     gate.acquireUninterruptibly();
     try {
       if (env.isClosed()) {
@@ -231,6 +242,47 @@ final class LmdbCells implements Cells {
       throw failure("Reading", failure);
     } finally {
       gate.release();
+    }
+  }
+
+  /// Checks the pages in the background, from `delay` on until the store is closed.
+  void startScrub(Duration delay) {
+    scrubThread = Optional.of(ScrubThread.start(this, delay));
+  }
+
+  /// Checks the next slice of pages. Returns nothing if the store is closed, failed or damaged.
+  ///
+  /// @throws StoreUnusable if the check fails for a reason other than damage
+  synchronized Optional<PageScrub.Progress> scrub(int pages) {
+    if (failed || env.isClosed()) {
+      return Optional.empty();
+    }
+    try {
+      PageScrub.Progress progress = scrub.step(pages);
+      if (progress == PageScrub.Progress.MISCOUNTED) {
+        LOG.log(
+            Level.WARNING,
+            "Records may be missing in {0}. Flushes wait while all its pages are checked.",
+            folder);
+        file.checkPages();
+      }
+      return Optional.of(progress);
+    } catch (StoreUnusable unusable) {
+      if (!unusable.isDamage()) {
+        throw unusable;
+      }
+      // The next start decides, since the disk may only have been unreachable for a while.
+      unreadable = true;
+      uncleanExits.recordReadFailure();
+      damage = Optional.of(unusable.damage());
+      return Optional.empty();
+    }
+  }
+
+  private void refuseIfDamaged() {
+    if (damage.isPresent()) {
+      throw new UncheckedIOException(
+          new IOException(damage.get() + ". Check the disk, and restart the server."));
     }
   }
 
@@ -266,7 +318,12 @@ final class LmdbCells implements Cells {
   }
 
   @Override
-  public synchronized void close() {
+  public void close() {
+    scrubThread.ifPresent(Thread::interrupt); // It may hold the lock for a check of all pages.
+    closeEnvironment();
+  }
+
+  private synchronized void closeEnvironment() {
     gate.acquireUninterruptibly(READERS_MAX);
     try {
       if (!env.isClosed()) {
@@ -293,10 +350,11 @@ final class LmdbCells implements Cells {
     long id = 0;
     try (Txn<ByteBuffer> txn = env.txnWrite()) {
       id = txn.getId();
-      try (LmdbCursor view = new LmdbCursor(dbi, txn, nameIn)) {
+      PageScrub.Changes changes = scrub.follow(() -> dbi.stat(txn).entries);
+      try (LmdbCursor view = new LmdbCursor(dbi, txn, nameIn, changes)) {
         step.accept(view);
       }
-      txn.commit();
+      changes.commit(txn::commit);
       return true;
     } catch (Env.MapFullException full) {
       return false;

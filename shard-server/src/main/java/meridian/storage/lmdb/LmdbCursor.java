@@ -25,11 +25,25 @@ final class LmdbCursor implements Cells.Writer, AutoCloseable {
   private final Cursor<ByteBuffer> cursor;
   private final ByteBuffer nameIn;
   private final ScanReadAhead readAhead = new ScanReadAhead();
+  private final Listener listener;
+
+  /// Is told the name of each cell that is about to be written or deleted.
+  interface Listener {
+    Listener NONE = _ -> {};
+
+    void beforeChange(byte[] name);
+
+    /// If false, the cursor may omit the names that it would have to look up.
+    default boolean isListening() {
+      return false;
+    }
+  }
 
   /// Opens a cursor in a transaction.
   ///
   /// @param nameIn a direct buffer for names, for this cursor's exclusive use
-  LmdbCursor(Dbi<ByteBuffer> dbi, Txn<ByteBuffer> txn, ByteBuffer nameIn) {
+  LmdbCursor(Dbi<ByteBuffer> dbi, Txn<ByteBuffer> txn, ByteBuffer nameIn, Listener listener) {
+    this.listener = listener;
     this.dbi = dbi;
     this.txn = txn;
     this.cursor = dbi.openCursor(txn);
@@ -129,6 +143,7 @@ final class LmdbCursor implements Cells.Writer, AutoCloseable {
 
   @Override
   public void put(byte[] name, byte[] content) {
+    listener.beforeChange(name);
     dbi.reserve(txn, in(name), checked(content.length)).put(content);
   }
 
@@ -144,6 +159,7 @@ final class LmdbCursor implements Cells.Writer, AutoCloseable {
 
   @Override
   public boolean putCopyIfAbsent(byte[] name, byte[] buffer, int length) {
+    listener.beforeChange(name);
     readAhead.inserting();
 
     try {
@@ -159,16 +175,22 @@ final class LmdbCursor implements Cells.Writer, AutoCloseable {
 
   @Override
   public void append(byte[] name, byte[] content) {
+    listener.beforeChange(name);
     dbi.reserve(txn, in(name), checked(content.length), PutFlags.MDB_APPEND).put(content);
   }
 
   @Override
   public void delete(byte[] name) {
+    listener.beforeChange(name);
     dbi.delete(txn, in(name));
   }
 
   @Override
   public void deleteHere() {
+    // A write since the last move may have shifted the name within its page.
+    if (listener.isListening() && cursor.seek(SeekOp.MDB_GET_CURRENT)) {
+      listener.beforeChange(name());
+    }
     cursor.delete();
   }
 

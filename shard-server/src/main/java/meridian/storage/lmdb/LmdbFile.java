@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import meridian.storage.StoreUnusable;
 import meridian.storage.lmdb.RetryingFileReader.Damaged;
 
@@ -145,11 +146,11 @@ final class LmdbFile {
     return checking(this::check);
   }
 
-  private interface Check {
-    Meta of(RetryingFileReader file) throws IOException;
+  private interface Check<R> {
+    R of(RetryingFileReader file) throws IOException;
   }
 
-  private Meta checking(Check check) {
+  private <R> R checking(Check<R> check) {
     try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
       return check.of(new RetryingFileReader(file::read, pause));
     } catch (NoSuchFileException missing) {
@@ -183,6 +184,26 @@ final class LmdbFile {
             pages.checkMain();
           }
           return meta;
+        });
+  }
+
+  /// Validates the lists of free pages, and a slice of the main tree against them. No commit may
+  /// run meanwhile.
+  ///
+  /// @throws StoreUnusable as [#checkPages] does
+  PageCheck.Slice checkSlice(byte[] from, int pagesMax) {
+    return checking(
+        file -> {
+          Meta first = meta(file, 0);
+          Meta second = meta(file, first.pageBytes());
+          Meta meta = second.txn() > first.txn() ? second : first;
+          var slice = new PageCheck(file, meta);
+          if (meta.freeRoot() != NO_ROOT) {
+            slice.checkFree();
+          }
+          return meta.mainRoot() == NO_ROOT
+              ? new PageCheck.Slice(0, Optional.empty(), meta.records())
+              : slice.checkSlice(from, pagesMax);
         });
   }
 

@@ -6,6 +6,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Supplier;
 import meridian.storage.CorruptRecord;
@@ -27,6 +28,9 @@ public final class LmdbStores {
 
   private static final int SEGMENT_BYTES_MIN = 256 << 10;
   private static final int SEGMENT_BYTES_MAX = 32 << 20;
+
+  /// Leaves the disk to a starting server while it catches up.
+  private static final Duration SCRUB_DELAY = Duration.ofMinutes(1);
 
   private LmdbStores() {}
 
@@ -185,6 +189,7 @@ public final class LmdbStores {
         () -> {
           CellStateStore state = new CellStateStore(cells, new WireRecordFormat());
           state.checkMetadata();
+          cells.startScrub(SCRUB_DELAY);
           return state;
         });
   }
