@@ -69,6 +69,7 @@ final class StateCodec {
     out.flag(7, holding.leads());
     out.flag(8, holding.lacksMap());
     out.optional(9, holding.chain(), StateCodec::chainExtent);
+    ModelCodec.ts(out, 10, holding.closed());
   }
 
   private static Holding holding(WireReader in) throws BadMessage {
@@ -81,7 +82,8 @@ final class StateCodec {
         in.natural(6),
         in.flag(7),
         in.flag(8),
-        in.optional(9, StateCodec::chainExtent));
+        in.optional(9, StateCodec::chainExtent),
+        ModelCodec.ts(in, 10));
   }
 
   private static void chainExtent(WireWriter out, ChainExtent extent) {

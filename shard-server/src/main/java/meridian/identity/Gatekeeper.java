@@ -554,9 +554,9 @@ public final class Gatekeeper {
 
   // ---- the cluster's map
 
-  /// Records a count of rebuilds, which peers then hear before any later message (rule N33).
-  public void noteRebuilds(int count) {
-    rebuilds = Math.max(rebuilds, count);
+  /// Records a rebuild serial, which peers then hear before any later message (rule N33).
+  public void noteRebuilds(int serial) {
+    rebuilds = Math.max(rebuilds, serial);
   }
 
   /// Adds the servers that the shard map lists.

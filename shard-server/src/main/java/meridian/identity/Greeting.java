@@ -15,7 +15,7 @@ import meridian.storage.Feature;
 /// @param known labels of the features that the node supports
 /// @param inUse labels of the features that it uses
 /// @param isNew whether it took part in no cluster before this start
-/// @param rebuilds the highest count of rebuilds that it has read or heard of (rule N33)
+/// @param rebuilds the highest rebuild serial that it has read or heard of (rule N33)
 public record Greeting(
     SortedSet<String> known,
     SortedSet<String> inUse,

@@ -48,6 +48,18 @@ final class RecoveryEvidence {
     }
   }
 
+  /// Returns a replica's last closed timestamp, applied or not, without reading its whole log.
+  static Timestamp lastClosed(ShardReplica replica) {
+    ShardState state = replica.shardState();
+    Log log = replica.group().log();
+    for (long slot = log.slotLast(); slot >= log.slotFirst() && slot > state.slot(); slot--) {
+      if (log.get(slot).command() instanceof Command.ClosedTimestamp(Timestamp limit)) {
+        return Timestamp.max(limit, state.closedTimestamp());
+      }
+    }
+    return state.closedTimestamp();
+  }
+
   private void read(Command command, boolean isUnapplied) {
     if (command instanceof Command.Prepare prepare) {
       addVote(prepare.part());

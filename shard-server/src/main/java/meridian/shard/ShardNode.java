@@ -537,6 +537,10 @@ public final class ShardNode implements Node {
   private StateMessage.Holding censusReply(ShardId shard, long census) {
     boolean lacksMap = !host.isListed();
     Optional<ChainExtent> chain = activeLedger().flatMap(_ -> chains.extent(shard));
+    Timestamp closed =
+        replicas.values().stream()
+            .map(RecoveryEvidence::lastClosed)
+            .reduce(Timestamp.ZERO, Timestamp::max);
     ShardReplica held = replicas.get(shard);
     if (held == null) {
       Optional<Configuration> successors =
@@ -550,7 +554,8 @@ public final class ShardNode implements Node {
           0,
           false,
           lacksMap,
-          chain);
+          chain,
+          closed);
     }
     return new StateMessage.Holding(
         shard,
@@ -563,7 +568,8 @@ public final class ShardNode implements Node {
         held.replica().acceptor().log().slotLast(),
         held.replica().leader().isPresent(),
         lacksMap,
-        chain);
+        chain,
+        closed);
   }
 
   /// Sends the asker the configuration that removed this node. All members that the asker knows may

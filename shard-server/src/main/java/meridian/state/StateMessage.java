@@ -143,6 +143,7 @@ public sealed interface StateMessage extends Message {
   /// @param configuration the newest configuration that the server knows, even if its replica has
   ///   left
   /// @param lacksMap whether the server has joined the cluster, but has no map that lists it yet
+  /// @param closed the highest closed timestamp of any replica on the server (rule N37)
   record Holding(
       ShardId shard,
       long census,
@@ -152,7 +153,8 @@ public sealed interface StateMessage extends Message {
       long slotLast,
       boolean leads,
       boolean lacksMap,
-      Optional<ChainExtent> chain)
+      Optional<ChainExtent> chain,
+      Timestamp closed)
       implements StateMessage {
     /// Creates the reply of a server that stores no ledger blocks.
     public Holding(
@@ -173,7 +175,8 @@ public sealed interface StateMessage extends Message {
           slotLast,
           leads,
           lacksMap,
-          Optional.empty());
+          Optional.empty(),
+          Timestamp.ZERO);
     }
 
     /// Creates the reply of a server that is listed in its own cluster map, and stores no ledger

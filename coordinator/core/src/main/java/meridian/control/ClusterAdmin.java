@@ -1,6 +1,7 @@
 package meridian.control;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -570,12 +571,32 @@ public final class ClusterAdmin {
     refreshBeforeRebuild(id);
     awaitRebuiltMap(map -> unreported(map).isEmpty());
     checkAllHaveReported(id, local.map());
-    Map<NodeId, Holding> census = census(id, false);
+    Map<NodeId, Holding> census = censusOnceClockHasPassed(id);
     Rebuild planned = prepareRebuild(id, census);
     ClusterMap.Shard next =
         local.change(map -> note.apply(rebuilt(id, map, census))).shard(id).orElseThrow();
     host.broadcast(ClusterMapSync.announcement(next));
     return new Rebuild(next, planned.lost());
+  }
+
+  /// Takes a census, and requires this node's time to pass every timestamp that a server may have
+  /// served. The time of a rebuild decides which snapshots and aborts are in doubt (rule N37).
+  private Map<NodeId, Holding> censusOnceClockHasPassed(ShardId id) throws ChangeRefusedException {
+    Map<NodeId, Holding> census = census(id, false);
+    long closed = census.values().stream().mapToLong(one -> one.closed().millis()).max().orElse(0);
+    BooleanSupplier hasPassed = () -> host.directory().now().millis() > closed;
+    if (hasPassed.getAsBoolean()) {
+      return census;
+    }
+    await(hasPassed);
+    if (!hasPassed.getAsBoolean()) {
+      throw ChangeRefusedException.temporary(
+          "a surviving replica has reached %s, but the cluster's time is only %s: set the servers' clocks or wait until then, and repeat this command"
+              .formatted(
+                  Instant.ofEpochMilli(closed),
+                  Instant.ofEpochMilli(host.directory().now().millis())));
+    }
+    return census(id, false); // The first one is outdated after the wait.
   }
 
   /// Refreshes the map, because one from before a directory rebuild does not list the servers that

@@ -79,12 +79,12 @@ public final class ClusterRecovery {
   public List<RecoveryFinding> notices() {
     ClusterMap map = local.map();
     List<RecoveryFinding> notices = new ArrayList<>();
-    if (RebuildHistory.count(map) > 0) {
+    if (RebuildHistory.of(map).serial() > 0) {
       notices.add(
           new RecoveryFinding(
               "rebuild", "shards", "`admin rebuild` has run, and has recorded no losses"));
     }
-    if (RebuildHistory.doubtsRequests(Timestamp.ofMillis(host.wallTime().toEpochMilli()), map)) {
+    if (RebuildHistory.of(map).doubtsRequests(Timestamp.ofMillis(host.wallTime().toEpochMilli()))) {
       notices.add(new RecoveryFinding("refused", "request ids", LostReceipts.MESSAGE));
     }
     return notices;
@@ -138,7 +138,7 @@ public final class ClusterRecovery {
       throw ChangeRefusedException.temporary("the directory is collecting the survivors' maps");
     }
     Timestamp now = host.directory().now();
-    local.change(map -> RecoveryState.begun(map, host.epoch(), now));
+    local.change(map -> RecoveryState.begun(map, host.epoch(), now, host.randomLong()));
     record(survey.losses(plan));
     List<RecoveryPlan.Shard> broken = plan.with(Fate::isRebuilt);
     return Optional.of(broken.isEmpty() ? finish(plan, invalidation) : rebuild(broken));
@@ -248,7 +248,7 @@ public final class ClusterRecovery {
     local.change(
         map ->
             RebuildHistory.invalidated(
-                RecoveryState.finished(map, host.epoch()), RebuildHistory.count(plan.map())));
+                RecoveryState.finished(map, host.epoch()), RebuildHistory.of(plan.map()).serial()));
     local.recordEvent(
         "an operator has recovered the cluster from " + MapText.names(host.epoch().survivors()));
     return "clients are admitted again";

@@ -68,7 +68,7 @@ public interface ControlPlaneHost {
 
   Epoch epoch();
 
-  /// The highest count of rebuilds that this node has read or heard of (rule N33).
+  /// The highest rebuild serial that this node has read or heard of (rule N33).
   int reportedRebuilds();
 
   /// Calls the node's gatekeeper on its own thread, and waits for the result.
@@ -104,6 +104,8 @@ public interface ControlPlaneHost {
 
   /// Enables a feature without checking the other servers, which may be lost.
   void force(Feature feature);
+
+  long randomLong();
 
   long monotonicNanos();
 

@@ -9,6 +9,7 @@ import meridian.directory.ClusterMap;
 import meridian.directory.RebuildHistory;
 import meridian.directory.RecoveryState;
 import meridian.identity.Epoch;
+import meridian.model.ClusterEpoch;
 import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.KeyRange;
@@ -24,17 +25,7 @@ import meridian.txn.ClientMessage;
 /// Turns clients away during a recovery. They would otherwise act on rebuilt shards with cached SQL
 /// definitions and sequence values that the rebuild has lost (rule N28). It also does so while
 /// another part of the cluster serves different data (rule I10).
-///
-/// @param reportedRebuilds see [ControlPlaneHost#reportedRebuilds]
-/// @param bypassesSqlFence whether a commit changes an SQL catalog that no recovery has fenced
-public record RecoveryGate(
-    RequestAuthorizer rights,
-    Supplier<Epoch> epoch,
-    IntSupplier reportedRebuilds,
-    Supplier<Optional<String>> conflict,
-    Supplier<ClusterMap> map,
-    Predicate<ClientMessage.Commit> bypassesSqlFence)
-    implements RequestAuthorizer {
+public final class RecoveryGate implements RequestAuthorizer {
   public static final String MESSAGE =
       "the cluster is being recovered: try again. If `meridian admin recover --apply` was interrupted, repeat it";
 
@@ -52,6 +43,43 @@ public record RecoveryGate(
           ErrorReason.INVALID_ARGUMENT,
           "this schema change could reuse table versions that a recovery has lost: create the first table with a driver or shell newer than 0.3.0, or, if the tables were imported, run `meridian admin recover --apply`");
 
+  private record Parsed(long changes, RebuildHistory history) {}
+
+  private final RequestAuthorizer rights;
+  private final Supplier<Epoch> epoch;
+  private final IntSupplier reportedRebuilds;
+  private final Supplier<Optional<String>> conflict;
+  private final Supplier<ClusterMap> map;
+  private final Predicate<ClientMessage.Commit> bypassesSqlFence;
+  private volatile Optional<Parsed> parsed = Optional.empty();
+
+  /// @param reportedRebuilds see [ControlPlaneHost#reportedRebuilds]
+  /// @param bypassesSqlFence whether a commit changes an SQL catalog that no recovery has fenced
+  public RecoveryGate(
+      RequestAuthorizer rights,
+      Supplier<Epoch> epoch,
+      IntSupplier reportedRebuilds,
+      Supplier<Optional<String>> conflict,
+      Supplier<ClusterMap> map,
+      Predicate<ClientMessage.Commit> bypassesSqlFence) {
+    this.rights = rights;
+    this.epoch = epoch;
+    this.reportedRebuilds = reportedRebuilds;
+    this.conflict = conflict;
+    this.map = map;
+    this.bypassesSqlFence = bypassesSqlFence;
+  }
+
+  /// Parses each map once, since every request needs the result.
+  private RebuildHistory history(ClusterMap known) {
+    Optional<Parsed> last = parsed;
+    if (last.isEmpty() || last.get().changes() != known.changes()) {
+      last = Optional.of(new Parsed(known.changes(), RebuildHistory.of(known)));
+      parsed = last;
+    }
+    return last.orElseThrow().history();
+  }
+
   @Override
   public Optional<Complaint> refusal(NodeId client, ClientMessage.Request request) {
     Epoch present = epoch.get();
@@ -68,7 +96,7 @@ public record RecoveryGate(
     // A commit from before the recovery may have been applied, so it must not be reported as
     // refused.
     if (request instanceof ClientMessage.Commit commit
-        && (!present.isFirst() || RebuildHistory.mayHaveLostSqlKeys(map.get()))
+        && (!present.isFirst() || history(map.get()).mayHaveLostSqlKeys())
         && !mayHaveLostVotes(client, commit.txn())
         && bypassesSqlFence.test(commit)) {
       return Optional.of(UNFENCED_CATALOG);
@@ -81,7 +109,7 @@ public record RecoveryGate(
     if (lacksRebuild(known)) {
       return Optional.of(OUTDATED_MAP);
     }
-    if (RebuildHistory.awaitsInvalidation(known) && writesSql(request)) {
+    if (history(known).awaitsInvalidation() && writesSql(request)) {
       return Optional.of(AWAITS_SQL_FENCE);
     }
     return mayRepeatRequest(request, known)
@@ -90,7 +118,7 @@ public record RecoveryGate(
   }
 
   private boolean lacksRebuild(ClusterMap known) {
-    return reportedRebuilds.getAsInt() > RebuildHistory.count(known);
+    return reportedRebuilds.getAsInt() > history(known).serial();
   }
 
   private static boolean writesSql(ClientMessage.Request request) {
@@ -104,14 +132,14 @@ public record RecoveryGate(
 
   /// Whether a gateway stores a receipt that may replace a lost one (rule N35). A gateway reads the
   /// receipt first, and a restore does not.
-  private static boolean mayRepeatRequest(ClientMessage.Request request, ClusterMap known) {
+  private boolean mayRepeatRequest(ClientMessage.Request request, ClusterMap known) {
     return switch (request) {
       case ClientMessage.Commit m ->
-          RebuildHistory.doubtsRequests(m.txn().begin(), known)
+          history(known).doubtsRequests(m.txn().begin())
               && !m.reads().isEmpty()
               && storesUncheckedReceipt(m.writes());
       case ClientMessage.Execute m ->
-          RebuildHistory.doubtsRequests(m.txn().begin(), known)
+          history(known).doubtsRequests(m.txn().begin())
               && m.call().footprint().writes().stream().anyMatch(LostReceipts::isReceipt);
       default -> false;
     };
@@ -129,7 +157,7 @@ public record RecoveryGate(
       return Optional.empty();
     }
     ClusterMap known = map.get();
-    if (RebuildHistory.precedes(at, known)) {
+    if (history(known).isAfter(at)) {
       // Released backup tools match the words "is gone".
       return Optional.of(
           new Complaint(
@@ -144,9 +172,13 @@ public record RecoveryGate(
   }
 
   @Override
-  public int epochNumber() {
-    return epoch.get().number()
-        + Math.max(reportedRebuilds.getAsInt(), RebuildHistory.count(map.get()));
+  public ClusterEpoch epoch(long cluster) {
+    return history(map.get()).clientEpoch(cluster, epoch.get(), reportedRebuilds.getAsInt());
+  }
+
+  @Override
+  public long epochId(NodeId client) {
+    return isInternal(client) ? 0 : history(map.get()).epochId(reportedRebuilds.getAsInt());
   }
 
   @Override
@@ -155,7 +187,7 @@ public record RecoveryGate(
     return !isInternal(client)
         && (RecoveryState.precedes(txn.begin(), known, epoch.get())
             || lacksRebuild(known)
-            || RebuildHistory.precedes(txn.begin(), known));
+            || history(known).isAfter(txn.begin()));
   }
 
   private static boolean isExempt(NodeId client, ClientMessage.Request request) {

@@ -23,12 +23,11 @@ public record SingleShardRebuild(ControlPlaneHost host, LocalClusterMap local) {
     return new ClusterAdmin(host, local).rebuild(id, map -> recorded(map, id));
   }
 
-  /// Restores a lost count first, so that two rebuilds do not share an epoch.
+  /// Restores a lost serial first, so that nodes notice the new one.
   private ClusterMap recorded(ClusterMap map, ShardId id) {
     Timestamp now = host.directory().now();
     ClusterMap restored = RebuildHistory.presumed(map, host.reportedRebuilds(), now);
-    return RebuildHistory.counted(
-        RebuildHistory.rebuilt(restored, id, now), RebuildHistory.count(restored) + 1);
+    return RebuildHistory.counted(RebuildHistory.rebuilt(restored, id, now), host.randomLong());
   }
 
   /// Returns the task that completes rebuilds. The command cannot, since that may need a shard that
@@ -40,16 +39,16 @@ public record SingleShardRebuild(ControlPlaneHost host, LocalClusterMap local) {
         "rebuild-completion",
         CachedDirectoryValue.INTERVAL,
         () -> {
-          restoreCount();
+          restoreSerial();
           invalidate(invalidation);
         });
   }
 
-  /// This node refuses clients until its map has the count that peers have reported. A rebuilt
-  /// directory may have lost that count.
-  private void restoreCount() throws ChangeRefusedException {
+  /// This node refuses clients until its map has the serial that peers have reported. A rebuilt
+  /// directory may have lost that serial.
+  private void restoreSerial() throws ChangeRefusedException {
     int reported = host.reportedRebuilds();
-    if (reported > RebuildHistory.count(local.map())) {
+    if (reported > RebuildHistory.of(local.map()).serial()) {
       local.change(map -> RebuildHistory.presumed(map, reported, host.directory().now()));
     }
   }
@@ -57,7 +56,7 @@ public record SingleShardRebuild(ControlPlaneHost host, LocalClusterMap local) {
   private void invalidate(Function<List<KeyRange>, List<RecoveryFinding>> invalidation)
       throws ChangeRefusedException {
     ClusterMap known = local.map();
-    if (!RebuildHistory.awaitsInvalidation(known) || !isResponsible(known)) {
+    if (!RebuildHistory.of(known).awaitsInvalidation() || !isResponsible(known)) {
       return;
     }
     var admin = new ClusterAdmin(host, local);
@@ -76,12 +75,12 @@ public record SingleShardRebuild(ControlPlaneHost host, LocalClusterMap local) {
         invalidation.apply(unavailable).stream()
             .map(damage -> "a rebuild has damaged " + damage.subject() + ": " + damage.detail())
             .toList());
-    local.change(map -> RebuildHistory.invalidated(map, RebuildHistory.count(known)));
+    local.change(map -> RebuildHistory.invalidated(map, RebuildHistory.of(known).serial()));
   }
 
   private boolean isResponsible(ClusterMap known) {
     Timestamp earlier = host.directory().now().minusMillis(LEADER_TIME.toMillis());
-    return !RebuildHistory.precedes(earlier, known)
+    return !RebuildHistory.of(known).isAfter(earlier)
         || host.replicas().stream()
             .anyMatch(own -> own.shard().equals(ShardId.DIRECTORY) && own.isSettled());
   }

@@ -231,6 +231,10 @@ public final class Coordinator implements Node {
         return new Effects.Send(
             send.to(), ClientMessage.Refused.of(done.id(), lost.get(), 0, done.clock()));
       }
+      long epochId = done.at().equals(Timestamp.ZERO) ? 0 : gate.epochId(send.to());
+      if (epochId != 0) {
+        return new Effects.Send(send.to(), done.inEpoch(epochId)); // Rule N38.
+      }
     }
     return send;
   }

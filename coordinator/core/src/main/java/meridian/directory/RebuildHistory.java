@@ -1,8 +1,12 @@
 package meridian.directory;
 
+import static meridian.directory.RisingSettings.number;
+import static meridian.directory.RisingSettings.raised;
+
 import java.util.List;
 import java.util.Map;
 import meridian.identity.Epoch;
+import meridian.model.ClusterEpoch;
 import meridian.model.KeyRange;
 import meridian.model.RequestResults;
 import meridian.model.ShardId;
@@ -10,29 +14,65 @@ import meridian.model.SqlSpace;
 import meridian.model.Timestamp;
 
 /// What the cluster map records of the rebuilds of data shards, so that coordinators can protect
-/// their clients (rules N33 to N35). Every value only rises.
-public final class RebuildHistory {
-  private static final String COUNT = "rebuild.count";
+/// their clients (rules N33 to N36).
+///
+/// @param serial orders the runs of `admin rebuild` by the directory's generation, then by count. A
+///   rebuilt directory may have lost the count
+/// @param random drawn by the last recovery or `admin rebuild`. All other values only rise
+/// @param invalidated the last serial for which the caches of SQL connections were invalidated
+/// @param doubtsUntilMillis see [#doubtsRequests]
+public record RebuildHistory(
+    int serial,
+    long random,
+    int invalidated,
+    long lastMillis,
+    long doubtsUntilMillis,
+    boolean mayHaveLostSqlKeys) {
+  private static final int SERIALS_PER_GENERATION = 1 << 16;
+
+  private static final String SERIAL = "rebuild.serial";
+  private static final String RANDOM = "rebuild.random";
   private static final String INVALIDATED = "rebuild.invalidated";
   private static final String LAST = "rebuild.last";
   private static final String RECEIPTS_LOST = "rebuild.receipts-lost";
   private static final String SQL_LOST = "rebuild.sql-lost";
   private static final String REPEATS_ACCEPTED = "rebuild.repeats-accepted";
 
-  private RebuildHistory() {}
-
-  /// How many data shards were rebuilt outside a recovery.
-  public static int count(ClusterMap map) {
-    return Math.toIntExact(number(map, COUNT));
+  public static RebuildHistory of(ClusterMap map) {
+    long lost = number(map, RECEIPTS_LOST);
+    return new RebuildHistory(
+        RisingSettings.count(map, SERIAL),
+        number(map, RANDOM),
+        RisingSettings.count(map, INVALIDATED),
+        number(map, LAST),
+        lost > number(map, REPEATS_ACCEPTED) ? lost + RequestResults.LIFETIME_MILLIS : 0,
+        number(map, SQL_LOST) > 0);
   }
 
-  /// The epoch number that clients are told.
-  public static int clientEpoch(ClusterMap map, Epoch epoch) {
-    return epoch.number() + count(map);
+  /// The epoch that clients are told.
+  ///
+  /// @param reported the highest serial that this node has heard of
+  public ClusterEpoch clientEpoch(long cluster, Epoch epoch, int reported) {
+    int latest = Math.max(serial, reported);
+    return new ClusterEpoch(
+        cluster, epoch.number() + latest % SERIALS_PER_GENERATION, epochId(reported));
   }
 
-  public static ClusterMap counted(ClusterMap map, int count) {
-    return raised(map, COUNT, count);
+  /// The serial changes the id even if the directory has lost that rebuild's random number.
+  public long epochId(int reported) {
+    return random + Math.max(serial, reported);
+  }
+
+  /// Returns the map with one more run of `admin rebuild`.
+  public static ClusterMap counted(ClusterMap map, long random) {
+    int last = of(map).serial();
+    int generation = Math.max(MapRecovery.generation(map), last / SERIALS_PER_GENERATION);
+    int next = generation * SERIALS_PER_GENERATION + last % SERIALS_PER_GENERATION + 1;
+    return withRandom(raised(map, SERIAL, next), random);
+  }
+
+  static ClusterMap withRandom(ClusterMap map, long random) {
+    return map.with(map.wishes().with(Map.of(RANDOM, String.valueOf(random))));
   }
 
   /// Returns the map with the time of a shard's rebuild.
@@ -41,9 +81,11 @@ public final class RebuildHistory {
         map, now, mayLoseOnlyReceipts(map, id), mayHold(map, id, KeyRange.prefix(SqlSpace.ROOT)));
   }
 
-  /// Returns the map with rebuilds of which only the count has survived.
-  public static ClusterMap presumed(ClusterMap map, int count, Timestamp now) {
-    return count > count(map) ? counted(withTime(map, now, true, true), count) : map;
+  /// Returns the map with rebuilds of which only the serial has survived.
+  public static ClusterMap presumed(ClusterMap map, int serial, Timestamp now) {
+    return serial > number(map, SERIAL)
+        ? raised(withTime(map, now, true, true), SERIAL, serial)
+        : map;
   }
 
   private static ClusterMap withTime(
@@ -70,21 +112,15 @@ public final class RebuildHistory {
     return mayHaveReceived || map.shard(id).orElseThrow().shard().range().overlaps(keys);
   }
 
-  public static boolean mayHaveLostSqlKeys(ClusterMap map) {
-    return number(map, SQL_LOST) > 0;
-  }
-
-  /// Whether a timestamp precedes the last rebuild.
-  public static boolean precedes(Timestamp time, ClusterMap map) {
-    return time.millis() < number(map, LAST);
+  /// Whether the last rebuild is later than a timestamp.
+  public boolean isAfter(Timestamp time) {
+    return time.millis() < lastMillis;
   }
 
   /// Whether a request at this time may repeat one whose receipt is lost, unless an operator has
   /// accepted that.
-  public static boolean doubtsRequests(Timestamp time, ClusterMap map) {
-    long lost = number(map, RECEIPTS_LOST);
-    return lost > number(map, REPEATS_ACCEPTED)
-        && time.millis() < lost + RequestResults.LIFETIME_MILLIS;
+  public boolean doubtsRequests(Timestamp time) {
+    return time.millis() < doubtsUntilMillis;
   }
 
   public static ClusterMap acceptingRepeats(ClusterMap map) {
@@ -92,30 +128,21 @@ public final class RebuildHistory {
   }
 
   /// Whether SQL connections may still use what they cached before a rebuild.
-  public static boolean awaitsInvalidation(ClusterMap map) {
-    return number(map, INVALIDATED) < count(map);
+  public boolean awaitsInvalidation() {
+    return invalidated < serial;
   }
 
-  public static ClusterMap invalidated(ClusterMap map, int count) {
-    return raised(map, INVALIDATED, count);
+  public static ClusterMap invalidated(ClusterMap map, int serial) {
+    return raised(map, INVALIDATED, serial);
   }
 
-  /// Restores what a rebuild of the directory has lost.
+  /// Restores what a rebuild of the directory has lost, except for the random number, which could
+  /// revive an epoch that has ended.
   static ClusterMap merged(ClusterMap map, ClusterMap earlier) {
     ClusterMap all = map;
-    for (String name : List.of(COUNT, LAST, RECEIPTS_LOST, SQL_LOST, REPEATS_ACCEPTED)) {
+    for (String name : List.of(SERIAL, LAST, RECEIPTS_LOST, SQL_LOST, REPEATS_ACCEPTED)) {
       all = raised(all, name, number(earlier, name));
     }
     return all;
-  }
-
-  private static long number(ClusterMap map, String name) {
-    return Long.parseLong(map.wishes().settings().getOrDefault(name, "0"));
-  }
-
-  private static ClusterMap raised(ClusterMap map, String name, long value) {
-    return value > number(map, name)
-        ? map.with(map.wishes().with(Map.of(name, String.valueOf(value))))
-        : map;
   }
 }

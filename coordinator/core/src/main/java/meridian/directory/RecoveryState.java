@@ -1,6 +1,9 @@
 package meridian.directory;
 
-import java.util.Map;
+import static meridian.directory.RisingSettings.count;
+import static meridian.directory.RisingSettings.number;
+import static meridian.directory.RisingSettings.raised;
+
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,29 +26,27 @@ public final class RecoveryState {
 
   /// Whether the recovery that began an epoch is unfinished, as far as this map shows.
   public static boolean isRecovering(ClusterMap map, Epoch epoch) {
-    return number(map, FINISHED) < epoch.number();
+    return !epoch.isFirst() && number(map, FINISHED) < epoch.number();
   }
 
-  /// Returns the map with the time at which an epoch's recovery began, unless it has one.
-  public static ClusterMap begun(ClusterMap map, Epoch epoch, Timestamp now) {
+  /// Returns the map with the time at which an epoch's recovery began and with a new random number
+  /// (rule N36), unless it has that time.
+  public static ClusterMap begun(ClusterMap map, Epoch epoch, Timestamp now, long random) {
     String name = BEGAN + epoch.number();
-    return map.wishes().settings().containsKey(name)
+    return number(map, name) > 0
         ? map
-        : map.with(map.wishes().with(Map.of(name, String.valueOf(now.millis()))));
+        : RebuildHistory.withRandom(raised(map, name, now.millis()), random);
   }
 
   /// Whether a timestamp may precede the recovery that began an epoch.
   public static boolean precedes(Timestamp time, ClusterMap map, Epoch epoch) {
     return !epoch.isFirst()
-        && (isRecovering(map, epoch)
-            || time.millis()
-                <= Long.parseLong(
-                    map.wishes().settings().getOrDefault(BEGAN + epoch.number(), "0")));
+        && (isRecovering(map, epoch) || time.millis() <= number(map, BEGAN + epoch.number()));
   }
 
   /// The number of the last epoch whose recovery has finished.
   public static int finishedEpoch(ClusterMap map) {
-    return number(map, FINISHED);
+    return count(map, FINISHED);
   }
 
   static boolean hasRecovered(ClusterMap map) {
@@ -59,7 +60,7 @@ public final class RecoveryState {
   /// The number of the last recovery's report: its first epoch. It has several if it lost a
   /// survivor.
   public static int report(ClusterMap map, Epoch epoch) {
-    return isRecovering(map, epoch) ? number(map, FINISHED) + 1 : number(map, REPORT);
+    return isRecovering(map, epoch) ? count(map, FINISHED) + 1 : count(map, REPORT);
   }
 
   /// Returns the map with the fenced servers retired, and with the sizes of the shards to rebuild.
@@ -85,7 +86,7 @@ public final class RecoveryState {
 
   /// The replica count that a shard has yet to regain, or 0.
   public static int wantedReplicas(ClusterMap map, ShardId id) {
-    return number(map, REPLICAS + id);
+    return count(map, REPLICAS + id);
   }
 
   /// Passes a source's count on to its planned target, which starts with the same few members.
@@ -117,15 +118,5 @@ public final class RecoveryState {
             .collect(Collectors.toSet());
     settings.keySet().removeIf(name -> name.startsWith(REPLICAS) && !open.contains(name));
     return map.with(new OperatorSettings(map.automation(), map.wishes().policies(), settings));
-  }
-
-  private static int number(ClusterMap map, String name) {
-    return Integer.parseInt(map.wishes().settings().getOrDefault(name, "0"));
-  }
-
-  private static ClusterMap raised(ClusterMap map, String name, int value) {
-    return value > number(map, name)
-        ? map.with(map.wishes().with(Map.of(name, String.valueOf(value))))
-        : map;
   }
 }

@@ -39,14 +39,14 @@ public interface RequestAuthorizer {
     return 0;
   }
 
-  /// The number of the cluster's epoch, which increases with each recovery.
-  default int epochNumber() {
+  /// The [ClusterEpoch#id] for a client's snapshot reads, or 0 if they need none.
+  default long epochId(NodeId client) {
     return 0;
   }
 
   /// The epoch that clients are told, given the cluster's identity.
   default ClusterEpoch epoch(long cluster) {
-    return new ClusterEpoch(cluster, epochNumber());
+    return new ClusterEpoch(cluster, 0, 0);
   }
 
   /// Returns why a client must not see what it has read at a timestamp, which is zero for the

@@ -537,6 +537,7 @@ public sealed interface ClientMessage extends Message {
   ///   session orders its later reads after it, and so never sees a value again after seeing its
   ///   deletion
   /// @param isQuiet whether the server has recently served almost no commits or strict reads
+  /// @param epochId the [ClusterEpoch#id] of a read at a timestamp, or 0
   record ReadDone(
       long id,
       List<RangeResult> results,
@@ -545,10 +546,29 @@ public sealed interface ClientMessage extends Message {
       Timestamp at,
       Timestamp revealed,
       boolean isQuiet,
-      Turns.Answer turns)
+      Turns.Answer turns,
+      long epochId)
       implements Reply {
     public ReadDone {
       results = List.copyOf(results);
+    }
+
+    /// Creates a reply that names no epoch.
+    public ReadDone(
+        long id,
+        List<RangeResult> results,
+        boolean strong,
+        Timestamp clock,
+        Timestamp at,
+        Timestamp revealed,
+        boolean isQuiet,
+        Turns.Answer turns) {
+      this(id, results, strong, clock, at, revealed, isQuiet, turns, 0);
+    }
+
+    /// Returns this reply with the id of an epoch.
+    public ReadDone inEpoch(long epoch) {
+      return new ReadDone(id, results, strong, clock, at, revealed, isQuiet, turns, epoch);
     }
 
     /// Creates the reply to a read without a claim.

@@ -78,6 +78,7 @@ public final class Session {
 
   private boolean isServerQuiet;
   private ClusterEpoch recentEpoch = ClusterEpoch.UNKNOWN;
+  private final LostSnapshotGuard lostSnapshots = new LostSnapshotGuard();
   private long epochRefreshMicros = Long.MIN_VALUE;
 
   /// @param incarnation the client's ID, chosen at random at startup; it must be above all server
@@ -173,7 +174,7 @@ public final class Session {
       case ClientMessage.MetadataPage page -> {}
       case ClientMessage.FeedReply feed -> {}
     }
-    requests.onReply(endpoint, reply);
+    requests.onReply(endpoint, lostSnapshots.checked(reply));
   }
 
   // --- from the application ---

@@ -252,6 +252,7 @@ public final class ClientCodec {
     out.flag(30, welcome.knowsTurns());
     out.fixed(31, welcome.epoch().cluster());
     out.number(32, welcome.epoch().number());
+    out.fixed(33, welcome.epoch().id());
   }
 
   private static Welcome welcome(WireReader in) throws BadMessage {
@@ -272,7 +273,7 @@ public final class ClientCodec {
         in.optional(20, HintsCodec::read),
         in.smallNatural(21),
         in.flag(30),
-        new ClusterEpoch(in.fixed(31), in.smallNatural(32)));
+        new ClusterEpoch(in.fixed(31), in.smallNatural(32), in.fixed(33)));
   }
 
   private static void readDone(WireWriter out, ReadDone done) {
@@ -284,6 +285,7 @@ public final class ClientCodec {
     ModelCodec.ts(out, 6, done.revealed());
     out.flag(7, done.isQuiet());
     TurnCodec.answer(out, 8, done.turns());
+    out.fixed(15, done.epochId());
   }
 
   private static ReadDone readDone(WireReader in) throws BadMessage {
@@ -295,7 +297,8 @@ public final class ClientCodec {
         ModelCodec.ts(in, 5),
         ModelCodec.ts(in, 6),
         in.flag(7),
-        TurnCodec.answer(in, 8));
+        TurnCodec.answer(in, 8),
+        in.fixed(15));
   }
 
   private static void rangeResult(WireWriter out, RangeResult result) {

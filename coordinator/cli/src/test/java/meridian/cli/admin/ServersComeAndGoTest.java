@@ -52,6 +52,7 @@ import meridian.entry.Configuration;
 import meridian.exit.ExitCode;
 import meridian.identity.NodeRejectedException;
 import meridian.jdbc.MeridianDriver;
+import meridian.model.ClusterEpoch;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -542,7 +543,7 @@ class ServersComeAndGoTest {
     try (Database db = Meridian.connect("meridian://" + address(1));
         var connection = MeridianDriver.connect(db);
         var sql = connection.createStatement()) {
-      assertEquals(Map.of(), CatalogFence.raise(db, 1, List.of()));
+      assertEquals(Map.of(), CatalogFence.raise(db, new ClusterEpoch(0, 1, 0), List.of()));
       assertEquals(1, db.scan(KeyRange.ALL).stream().count());
       sql.execute("create sequence s");
       sql.execute("create table t(id serial primary key, n bigint default nextval('s'))");
@@ -553,7 +554,9 @@ class ServersComeAndGoTest {
           .forEach(one -> db.delete(SqlKeyLayout.counter(one.number())));
       db.put(SqlKeyLayout.stamp(9), Value.number(9));
 
-      assertEquals(Set.of("table number 9"), CatalogFence.raise(db, 1, List.of()).keySet());
+      assertEquals(
+          Set.of("table number 9"),
+          CatalogFence.raise(db, new ClusterEpoch(0, 1, 0), List.of()).keySet());
       assertEquals(
           List.of("advanced", "checked"),
           new RecoveredTablesCheck(db, new PrintWriter(new StringWriter()))
@@ -683,7 +686,9 @@ class ServersComeAndGoTest {
       Key stamp = SqlKeyLayout.stamp(before.table("t").orElseThrow().number());
       db.put(SqlKeyLayout.stamp(50_000), Value.number(1));
       var lost = KeyRange.of(stamp, SqlKeyLayout.stamp(40_000));
-      assertEquals(Set.of("table number 50000"), CatalogFence.raise(db, 2, List.of(lost)).keySet());
+      assertEquals(
+          Set.of("table number 50000"),
+          CatalogFence.raise(db, new ClusterEpoch(0, 2, 0), List.of(lost)).keySet());
       Catalog after = db.read(ReadOptions.STRICT, Catalog::read);
       assertTrue(after.isOfOtherEpoch(before));
       assertEquals(before.table("t"), after.table("t"));

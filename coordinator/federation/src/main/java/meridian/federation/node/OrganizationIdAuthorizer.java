@@ -33,7 +33,7 @@ final class OrganizationIdAuthorizer implements RequestAuthorizer {
   /// the results of earlier requests, and must refuse to repeat them (rule U7).
   @Override
   public ClusterEpoch epoch(long cluster) {
-    return new ClusterEpoch(cluster + number.getAsInt(), 0);
+    return new ClusterEpoch(cluster + number.getAsInt(), 0, 0);
   }
 
   @Override

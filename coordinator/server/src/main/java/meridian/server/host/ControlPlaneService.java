@@ -108,7 +108,9 @@ public final class ControlPlaneService implements AutoCloseable {
   public List<RecoveryFinding> fenceSql(List<KeyRange> lost) {
     try {
       return CatalogFence.raise(
-              host.server().reaper(), RebuildHistory.clientEpoch(map(), host.epoch()), lost)
+              host.server().reaper(),
+              RebuildHistory.of(map()).clientEpoch(0, host.epoch(), host.reportedRebuilds()),
+              lost)
           .entrySet()
           .stream()
           .map(table -> new RecoveryFinding("damaged", table.getKey(), table.getValue()))

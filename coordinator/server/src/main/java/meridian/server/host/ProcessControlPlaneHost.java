@@ -1,6 +1,7 @@
 package meridian.server.host;
 
 import java.lang.System.Logger.Level;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -53,6 +54,8 @@ import meridian.storage.lmdb.DataDirectory;
 
 /// Gives the control plane the clock, files and connections of a real process.
 final class ProcessControlPlaneHost implements ControlPlaneHost {
+  private static final SecureRandom RANDOM = new SecureRandom();
+
   /// The file that stores the latest map for the next start, when the servers in the cluster file
   /// may all be gone.
   private static final String MAP_FILE = "MAP";
@@ -220,7 +223,7 @@ final class ProcessControlPlaneHost implements ControlPlaneHost {
             .toList());
     server.followRecovery(
         RecoveryState.finishedEpoch(now),
-        RebuildHistory.count(now),
+        RebuildHistory.of(now).serial(),
         now.nodes().values().stream()
             .filter(any -> any.address().port() != 0)
             .collect(Collectors.toMap(ClusterMap.Node::id, ClusterMap.Node::address)));
@@ -293,6 +296,11 @@ final class ProcessControlPlaneHost implements ControlPlaneHost {
   @Override
   public Epoch epoch() {
     return features.epoch();
+  }
+
+  @Override
+  public long randomLong() {
+    return RANDOM.nextLong();
   }
 
   @Override

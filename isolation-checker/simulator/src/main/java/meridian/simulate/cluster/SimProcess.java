@@ -545,6 +545,11 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
   }
 
   @Override
+  public long randomLong() {
+    return boot.chance().split("random number at " + monotonicNanos()).nextLong();
+  }
+
+  @Override
   public int reportedRebuilds() {
     return peer.features().greeting().rebuilds();
   }

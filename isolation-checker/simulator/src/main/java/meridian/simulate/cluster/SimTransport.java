@@ -145,7 +145,7 @@ public final class SimTransport {
           gatekeeper.servers(dialled.keySet());
           gatekeeper.retired(retired);
           gatekeeper.splitBrain().finished(RecoveryState.finishedEpoch(map));
-          gatekeeper.noteRebuilds(RebuildHistory.count(map));
+          gatekeeper.noteRebuilds(RebuildHistory.of(map).serial());
         });
   }
 

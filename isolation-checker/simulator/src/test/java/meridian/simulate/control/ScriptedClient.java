@@ -25,7 +25,7 @@ final class ScriptedClient implements Node {
   /// The base of client ids. [ControlClients#home] derives a client's node from the offset.
   private static final long NUMBERS_FROM = 300_000;
 
-  private final NodeId node;
+  private NodeId node;
   private final Session session;
   private final ApplicationThread thread;
   private final Database database;
@@ -38,6 +38,11 @@ final class ScriptedClient implements Node {
     this.thread = new ApplicationThread(session);
     this.database = Meridian.over(thread, Options.defaults());
     cluster.addMachine(id, new SimStores(false), boot -> this).boot();
+  }
+
+  /// Sends later requests to another node, as a load balancer would.
+  void moveTo(NodeId other) {
+    node = other;
   }
 
   <T> CompletableFuture<T> start(Function<Database, T> call) {

@@ -24,6 +24,7 @@ import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
 import meridian.exit.ExitCode;
 import meridian.jdbc.MeridianDriver;
+import meridian.model.ClusterEpoch;
 import meridian.shell.AnsiStyle;
 import meridian.shell.ClusterCommands;
 import meridian.shell.ShellError;
@@ -377,7 +378,7 @@ class SqlShellTest {
 
   @Test
   void aScriptStopsAfterARecovery() {
-    CatalogFence.raise(database, 1, List.of());
+    CatalogFence.raise(database, new ClusterEpoch(0, 1, 0), List.of());
     assertEquals(
         ExitCode.FAILED,
         shell.run("select 1;\ninsert into city(id) values (4);\ninsert into city(id) values (5);"));

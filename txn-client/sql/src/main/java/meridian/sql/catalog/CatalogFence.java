@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.Transaction;
+import meridian.model.ClusterEpoch;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
@@ -28,16 +29,25 @@ public final class CatalogFence {
   /// left.
   private static final long SEQUENCE_STEP = 1_000_000;
 
+  /// The most version steps that an epoch's id adds. It leaves room for thousands of fences.
+  private static final int RANDOM_STEPS = 1 << 20;
+
   private CatalogFence() {}
+
+  /// Depends on the id, since a lost fence may have had the same epoch number (rule N36).
+  private static long skippedVersions(ClusterEpoch epoch) {
+    return (epoch.number() + Math.floorMod(epoch.id(), RANDOM_STEPS)) * VERSION_STEP;
+  }
 
   /// Raises the fence. Repeating this only skips more numbers. A store without SQL keys is
   /// unchanged.
   ///
-  /// @param epoch the number of the recovery. A later one skips further, since it may lose this
+  /// @param epoch the epoch of the recovery. A later one skips more numbers, since it may lose this
   ///   change
   /// @param lost the key ranges that stay unavailable
   /// @return the tables whose rows and definitions disagree, each with a description
-  public static SortedMap<String, String> raise(Database kv, int epoch, List<KeyRange> lost) {
+  public static SortedMap<String, String> raise(
+      Database kv, ClusterEpoch epoch, List<KeyRange> lost) {
     return kv.transact(
         tx -> {
           Catalog stored = Catalog.read(tx);
@@ -62,8 +72,8 @@ public final class CatalogFence {
             restamped(
                     stored,
                     tables,
-                    stored.version() + epoch * VERSION_STEP,
-                    numberLast + epoch * NUMBER_STEP)
+                    Math.addExact(stored.version(), skippedVersions(epoch)),
+                    numberLast + epoch.number() * NUMBER_STEP)
                 .write(tx, stored);
           }
           return damage;
@@ -74,19 +84,19 @@ public final class CatalogFence {
   /// has done so. A recovery cannot tell a store that has lost all its SQL keys from one that never
   /// had any.
   public static boolean raiseIfEmpty(Database kv, Transaction tx) {
-    int epoch = Catalog.version(tx) == 0 ? kv.epoch().number() : 0;
-    if (epoch > 0) {
-      new Catalog(epoch * VERSION_STEP, epoch * NUMBER_STEP, new TreeMap<>())
+    ClusterEpoch epoch = Catalog.version(tx) == 0 ? kv.epoch() : ClusterEpoch.UNKNOWN;
+    if (epoch.number() > 0) {
+      new Catalog(skippedVersions(epoch), epoch.number() * NUMBER_STEP, new TreeMap<>())
           .write(tx, Catalog.EMPTY);
     }
-    return epoch > 0;
+    return epoch.number() > 0;
   }
 
   /// Raises the fence over definitions that were copied into a recovered store, since open
   /// connections may have cached later versions of them.
   public static void raiseOverCopy(Database kv) {
-    int epoch = kv.epoch().number();
-    if (epoch > 0) {
+    ClusterEpoch epoch = kv.epoch();
+    if (epoch.number() > 0) {
       raise(kv, epoch, List.of());
     }
   }
