@@ -477,6 +477,28 @@ class ChangeCaptureTest {
   }
 
   @Test
+  void aRestartRepeatsWhatAnotherReaderOrARotationHasTaken() throws Exception {
+    Path file = folder.resolve("shared.jsonl");
+    var _ = db.feeds().create("shared", KeyRange.prefix(Key.utf8("s/")), Duration.ofDays(1));
+    Object[] own = {"-c", at, "--feed=shared", "--to", file};
+    db.put(Key.utf8("s/1"), ONE);
+    run(0, new ChangesCommand(), own);
+    Files.copy(file, folder.resolve("shared.jsonl.1"));
+    db.put(Key.utf8("s/2"), ONE);
+    run(0, new ChangesCommand(), "-c", at, "--feed=shared", "--to", folder.resolve("other.jsonl"));
+    assertTrue(run(0, new ChangesCommand(), own).contains("another reader"));
+    assertEquals("{key:s/1}\n{key:s/2}\n", lines(file, "key"));
+
+    Files.writeString(file, "");
+    assertTrue(run(0, new ChangesCommand(), own).contains("lacks lines"));
+    assertEquals("{key:s/2}\n", lines(file, "key"));
+
+    Files.writeString(file, ""); // by a consumer, since there is no new copy
+    run(0, new ChangesCommand(), own);
+    assertEquals("", lines(file, "key"));
+  }
+
+  @Test
   void aRestartBeforeTheFirstChangeSkipsNothing() throws Exception {
     for (boolean hasSnapshot : List.of(false, true)) {
       Path file = folder.resolve("snapshot-" + hasSnapshot + ".jsonl");

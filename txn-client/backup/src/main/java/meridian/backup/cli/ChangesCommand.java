@@ -19,6 +19,7 @@ import meridian.backup.feed.EventFormat;
 import meridian.backup.feed.EventOutput;
 import meridian.backup.feed.FeedReader;
 import meridian.backup.feed.KeyEventWriter;
+import meridian.backup.feed.OutputProgress;
 import meridian.backup.feed.SyncPoints;
 import meridian.backup.feed.TableEventWriter;
 import meridian.backup.job.PinnedSnapshot;
@@ -30,6 +31,7 @@ import meridian.client.Watch;
 import meridian.exit.ExitCode;
 import meridian.files.DirectorySync;
 import meridian.model.ChangeFeed;
+import meridian.model.ErrorReason;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.txn.InvalidRequest;
@@ -133,10 +135,17 @@ public final class ChangesCommand implements Callable<Integer> {
 
   /// The resume tokens of recently synced output. If a snapshot was requested, there are none until
   /// the snapshot is synced.
-  private final SyncPoints synced = new SyncPoints();
+  private SyncPoints synced = new SyncPoints();
 
   /// The latest timestamp that was synced, and so may be confirmed.
   private Timestamp reached = Timestamp.ZERO;
+
+  private Optional<OutputProgress> progress = Optional.empty();
+
+  /// The changes before the usual start that this run is fetching, until it has synced them.
+  private Optional<OutputProgress.Gap> missed = Optional.empty();
+
+  private boolean skipsMissed;
 
   @Override
   public Integer call() {
@@ -171,10 +180,19 @@ public final class ChangesCommand implements Callable<Integer> {
       KeyRange keys = keys(feed, err);
       Optional<WatchToken> first =
           start.or(() -> feed.map(named -> WatchToken.after(named.position())));
+      if (file.isPresent()) {
+        String source = feedName.orElse("keys " + prefix.orElse("") + tables);
+        progress = Optional.of(new OutputProgress(file.get(), source, err));
+      }
       while (true) {
         try {
           write(database, keys, feed, first, err);
           return;
+        } catch (PermanentException never) {
+          if (missed.isEmpty() || never.errorReason() != ErrorReason.SNAPSHOT_TOO_OLD) {
+            throw never;
+          }
+          giveUpMissed(err);
         } catch (EventFile.Displaced rotated) {
           if (rotated.isTruncated) {
             markGap(err);
@@ -189,6 +207,42 @@ public final class ChangesCommand implements Callable<Integer> {
       }
     } catch (PermanentException never) {
       throw FeedReader.explained(never, "start again with --snapshot");
+    }
+  }
+
+  /// Fails, or falls back to the usual start, once the missed changes have proved too old.
+  private void giveUpMissed(PrintWriter err) {
+    OutputProgress.Gap gap = missed.orElseThrow();
+    String problem =
+        "%s, and the cluster no longer has the changes after %s"
+            .formatted(gap.cause(), TimestampText.text(gap.after()));
+    if (gap.isRequired()) {
+      throw new BackupException(
+          ExitCode.GONE,
+          problem
+              + ": start again with --snapshot, or skip them "
+              + (feedName.isPresent()
+                  ? "with --after " + WatchToken.after(reached).format()
+                  : "by deleting the file"));
+    }
+    err.println("warning: " + problem + ": if your output lacks any, start again with --snapshot");
+    err.flush();
+    missed = Optional.empty();
+    skipsMissed = true;
+    synced = new SyncPoints();
+  }
+
+  private void findMissed(EventOutput out, Optional<ChangeFeed> feed, PrintWriter err)
+      throws IOException {
+    missed = progress.orElseThrow().gap(out.lastToken(), feed.map(ChangeFeed::position));
+    if (missed.isPresent() && missed.get().isRequired()) {
+      if (missed.get().after().equals(Timestamp.ZERO)) {
+        throw gap();
+      }
+      err.printf(
+          "warning: %s: continuing after %s%n",
+          missed.get().cause(), TimestampText.text(missed.get().after()));
+      err.flush();
     }
   }
 
@@ -244,21 +298,21 @@ public final class ChangesCommand implements Callable<Integer> {
       PrintWriter err)
       throws IOException {
     long rotateBytes = rotateMegabytes.map(size -> size * BYTES_PER_MB).orElse(Long.MAX_VALUE);
-    boolean continuesFile =
-        synced.last().isEmpty()
-            && after.isEmpty()
-            && !hasSnapshot
-            && file.filter(Files::exists).isPresent();
+    boolean resumes = synced.last().isEmpty() && after.isEmpty() && !hasSnapshot;
+    boolean continuesFile = resumes && file.filter(Files::exists).isPresent();
     try (var out = new EventOutput(file, rotateBytes)) {
+      if (resumes && file.isPresent() && !skipsMissed) {
+        findMissed(out, feed, err);
+      }
+      Optional<WatchToken> start = missed.map(gap -> WatchToken.after(gap.after())).or(() -> first);
       From from =
           synced
               .last()
               .map(From::after)
-              .orElseGet(
-                  () -> from(first.or(() -> out.earlierToken().map(ChangesCommand::position))));
+              .orElseGet(() -> from(start.or(() -> out.lastToken().map(ChangesCommand::position))));
       try (Watch watch =
           FeedReader.open(database, keys, from.withOldValues(), Ticker.SYSTEM, err)) {
-        if (continuesFile && out.lacksToken()) {
+        if (continuesFile && out.lacksToken() && missed.isEmpty()) {
           warnOfEmptyFile(watch.start(), err);
         }
         copy(database, watch, feed, out, err);
@@ -274,6 +328,9 @@ public final class ChangesCommand implements Callable<Integer> {
     Timestamp end = follows ? Timestamp.MAX : PinnedSnapshot.next(database);
     boolean isFirst = synced.last().isEmpty();
     boolean writesSnapshot = hasSnapshot && isFirst;
+    if (progress.isPresent()) {
+      progress.get().opened(out, writesSnapshot ? Timestamp.ZERO : watch.start());
+    }
     if (!writesSnapshot) {
       synced.add(out.contents(), watch.token());
     }
@@ -403,8 +460,13 @@ public final class ChangesCommand implements Callable<Integer> {
       out.sync();
       if (lastComplete.isPresent()) {
         synced.add(out.contents(), lastComplete.get().token());
+        // A checkpoint within an optional gap would make the rest of that gap required.
+        if (!through.isBefore(reached) || missed.map(OutputProgress.Gap::isRequired).orElse(true)) {
+          progress.ifPresent(own -> own.save(out, through));
+        }
         if (file.isPresent() && !through.isBefore(reached)) {
           reached = through;
+          missed = Optional.empty();
           if (gapMarker().filter(Files::exists).isPresent()) {
             Files.delete(gapMarker().orElseThrow());
           }

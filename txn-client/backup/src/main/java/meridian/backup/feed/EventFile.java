@@ -17,6 +17,8 @@ import meridian.backup.store.LockedFile;
 import meridian.backup.store.PathReportingOutputStream;
 import meridian.exit.ExitCode;
 import meridian.files.DirectorySync;
+import meridian.model.Timestamp;
+import meridian.txn.WatchToken;
 
 /// The locked output file of `meridian changes`, positioned after its last complete revision.
 ///
@@ -76,6 +78,18 @@ public record EventFile(
         file.truncate(end).position(end),
         revision.map(match -> match.groups().group(1)),
         Optional.ofNullable(attributes(path).fileKey()));
+  }
+
+  static Optional<String> lastTokenOf(FileChannel file) throws IOException {
+    return last(file, REVISION_END).map(match -> match.groups().group(1));
+  }
+
+  static Optional<String> tokenOf(String line) {
+    return REVISION_END.matcher(line + "\n").results().findFirst().map(found -> found.group(1));
+  }
+
+  static Timestamp timestamp(String token) {
+    return WatchToken.parse(token).cursor().timestamp();
   }
 
   private static BasicFileAttributes attributes(Path path) throws IOException {

@@ -19,7 +19,6 @@ public final class EventOutput implements Closeable {
   private static final int BLOCK_BYTES = 64 * 1024;
 
   private final long rotateBytes;
-  private final Optional<String> earlierToken;
 
   /// Standard output, opened directly because `System.out` would hide a closed pipe.
   private final OutputStream standardOutput = new FileOutputStream(FileDescriptor.out);
@@ -30,7 +29,11 @@ public final class EventOutput implements Closeable {
   private Optional<EventFile> file;
   private long fileBytes;
   private Optional<ObjectNode> held = Optional.empty();
-  private boolean hasWrittenToken;
+  private Optional<String> lastToken;
+  private Optional<Rotation> lastRotation = Optional.empty();
+
+  /// The token after which a new file was begun, and that file's first modification time.
+  record Rotation(String token, long millis) {}
 
   /// @param path a file to append to; empty for standard output
   /// @param rotateBytes once the file has this size, it is rotated at the end of a revision
@@ -38,17 +41,21 @@ public final class EventOutput implements Closeable {
     this.rotateBytes = rotateBytes;
     file = path.isPresent() ? Optional.of(EventFile.open(path.get())) : Optional.empty();
     fileBytes = file.isPresent() ? file.get().channel().position() : 0;
-    earlierToken = file.flatMap(EventFile::lastToken);
+    lastToken = file.flatMap(EventFile::lastToken);
   }
 
-  /// The last token that an earlier command wrote to the file.
-  public Optional<String> earlierToken() {
-    return earlierToken;
+  /// The last token of the output, which an earlier command may have written.
+  public Optional<String> lastToken() {
+    return lastToken;
+  }
+
+  Optional<Rotation> lastRotation() {
+    return lastRotation;
   }
 
   /// Whether the output is a file that has no resume token yet.
   public boolean lacksToken() {
-    return file.isPresent() && earlierToken.isEmpty() && !hasWrittenToken;
+    return file.isPresent() && lastToken.isEmpty();
   }
 
   /// Identifies what was flushed to the current file.
@@ -67,16 +74,19 @@ public final class EventOutput implements Closeable {
 
   /// Ends a revision, and adds a resume token to its last line if it produced any lines.
   public void endRevision(Supplier<String> token) throws IOException {
-    hasWrittenToken |= held.isPresent();
-    held.ifPresent(
-        line ->
-            (line.get("source") instanceof ObjectNode source ? source : line)
-                .put("token", token.get()));
+    if (held.isPresent()) {
+      ObjectNode line = held.get();
+      lastToken = Optional.of(token.get());
+      (line.get("source") instanceof ObjectNode source ? source : line)
+          .put("token", lastToken.get());
+    }
     release();
     if (file.isPresent() && fileBytes + pending.size() >= rotateBytes) {
       flush();
       file = Optional.of(file.get().rotate());
       fileBytes = 0;
+      lastRotation =
+          Optional.of(new Rotation(token.get(), file.get().path().toFile().lastModified()));
     }
   }
 

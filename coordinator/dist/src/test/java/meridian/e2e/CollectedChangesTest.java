@@ -1,0 +1,116 @@
+package meridian.e2e;
+
+import static meridian.e2e.InProcessCommand.run;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.vertx.core.Vertx;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.backup.cli.ChangesCommand;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.client.PermanentException;
+import meridian.client.ReadOptions;
+import meridian.config.ConfigSources;
+import meridian.config.NodeConfig;
+import meridian.dev.FreePorts;
+import meridian.exit.ExitCode;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.runtime.NodeDriver;
+import meridian.runtime.Wan;
+import meridian.server.NodeStarter;
+import meridian.server.host.HostedNode;
+import meridian.txn.WatchToken;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Restarts `changes` after a server with a short MVCC retention has collected history.
+@Tag("slow")
+class CollectedChangesTest {
+  @TempDir private Path folder;
+  private final Vertx vertx = Vertx.vertx();
+  private HostedNode node;
+  private String at;
+  private Database db;
+
+  @BeforeEach
+  void start() throws Exception {
+    int port = FreePorts.take(1).getFirst();
+    String text =
+        """
+        cluster:
+          cluster: shop
+          nodes: [{id: 1, region: oregon, host: 127.0.0.1, port: %s}]
+          shards: {count: 1}
+        node: 1
+        data: data
+        tuning: {snapshots: 5s, outcomes: 10s}
+        """
+            .formatted(port);
+    Path file = Files.writeString(folder.resolve("node.yaml"), text);
+    NodeConfig config = NodeConfig.server(new ConfigSources(Optional.of(file), Map.of(), Map.of()));
+    node = NodeStarter.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
+    node.join(config.cluster().cluster());
+    at = "127.0.0.1:" + port;
+    db = Meridian.connect(at);
+  }
+
+  @AfterEach
+  void stop() {
+    db.close();
+    node.crash();
+    vertx.close().await();
+  }
+
+  @Test
+  void aRestartFailsOnlyIfItIsKnownToLackCollectedChanges() throws Exception {
+    Path file = folder.resolve("late.jsonl");
+    Timestamp old = db.now().minusMillis(60_000);
+    db.put(Key.utf8("late/0"), Value.number(1));
+    Look.await("the history is collected", () -> isCollected(old));
+    var _ = db.feeds().create("late", KeyRange.prefix(Key.utf8("late/")), Duration.ofDays(1));
+    Object[] own = {"-c", at, "--feed=late", "--to", file};
+    db.put(Key.utf8("late/1"), Value.number(1));
+    String line =
+        "{\"op\":\"put\",\"timestamp\":\"1\",\"token\":\"%s\"}\n"
+            .formatted(WatchToken.after(old).format());
+    Files.writeString(file, line); // as release 0.3.0 leaves the file of an idle feed
+    assertTrue(run(0, new ChangesCommand(), own).contains("no recorded position"));
+    assertTrue(Files.readString(file).contains("late/1"));
+
+    Files.writeString(file, line);
+    run(ExitCode.GONE, new ChangesCommand(), own);
+    String said = run(ExitCode.GONE, new ChangesCommand(), own).strip();
+    run(
+        0,
+        new ChangesCommand(),
+        "-c",
+        at,
+        "--feed=late",
+        "--to",
+        file,
+        "--after",
+        said.substring(said.lastIndexOf(' ') + 1));
+    run(0, new ChangesCommand(), own);
+  }
+
+  /// Uses a read, since a watch would retain the history.
+  private boolean isCollected(Timestamp time) {
+    try {
+      var _ = db.get(Key.utf8("late/0"), ReadOptions.at(time));
+      return false;
+    } catch (PermanentException tooOld) {
+      return true;
+    }
+  }
+}

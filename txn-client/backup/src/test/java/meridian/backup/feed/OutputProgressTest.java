@@ -1,0 +1,119 @@
+package meridian.backup.feed;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Optional;
+import java.util.zip.GZIPOutputStream;
+import meridian.model.Timestamp;
+import meridian.txn.WatchToken;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Where a restarted `meridian changes` continues (rule W13).
+class OutputProgressTest {
+  @TempDir private Path directory;
+  private final StringWriter err = new StringWriter();
+
+  private Path file() {
+    return directory.resolve("out");
+  }
+
+  @BeforeEach
+  void firstRun() throws IOException {
+    Files.setLastModifiedTime(Files.createFile(file()), FileTime.fromMillis(1_000));
+    run(10, Long.MAX_VALUE);
+  }
+
+  /// Writes one change at `start + 5`, and confirms `start + 10`.
+  private void run(long start, long rotateBytes) throws IOException {
+    var progress = new OutputProgress(file(), "feed", new PrintWriter(err));
+    try (var out = new EventOutput(Optional.of(file()), rotateBytes)) {
+      progress.opened(out, new Timestamp(start));
+      KeyEventWriter.stamp(out.add("put"), new Timestamp(start + 5));
+      out.endRevision(WatchToken.after(new Timestamp(start + 5))::format);
+      out.sync();
+      progress.save(out, new Timestamp(start + 10));
+    }
+  }
+
+  private String gap(long feedPosition) throws IOException {
+    var progress = new OutputProgress(file(), "feed", new PrintWriter(err));
+    try (var out = new EventOutput(Optional.of(file()), Long.MAX_VALUE)) {
+      return progress
+          .gap(out.lastToken(), Optional.of(new Timestamp(feedPosition)))
+          .map(gap -> (gap.isRequired() ? "required " : "optional ") + gap.after().packed())
+          .orElse("none");
+    }
+  }
+
+  private String gapAfterTruncation(long feedPosition) throws IOException {
+    Files.writeString(file(), "");
+    return gap(feedPosition);
+  }
+
+  @Test
+  void onlyAnotherReadersConfirmationIsAGap() throws IOException {
+    assertEquals("none", gap(20));
+    assertEquals("required 20", gap(21));
+    assertEquals("required 20", gapAfterTruncation(21));
+    Files.delete(file());
+    assertEquals("none", gap(21));
+    assertTrue(err.toString().contains("the feed has advanced"));
+  }
+
+  @Test
+  void linesAfterTheCopyAreRepeated() throws IOException {
+    Path copy = Files.copy(file(), directory.resolve("out.1"));
+    run(20, Long.MAX_VALUE);
+    assertEquals("required 15", gapAfterTruncation(30));
+    try (var compressed =
+        new GZIPOutputStream(Files.newOutputStream(directory.resolve("out.1.gz")))) {
+      Files.copy(copy, compressed);
+    }
+    Files.delete(copy);
+    assertEquals("required 15", gap(30));
+  }
+
+  @Test
+  void aCopyWithoutATokenIsJudgedByItsTime() throws IOException {
+    Path copy = Files.writeString(directory.resolve("out.1.xz"), "?");
+    assertEquals("none", gapAfterTruncation(20));
+    Files.setLastModifiedTime(copy, FileTime.fromMillis(2_000));
+    assertEquals("required 10", gap(20));
+  }
+
+  @Test
+  void aConsumerMayEmptyTheFileBesideCompleteOrEarlierCopies() throws IOException {
+    Files.copy(file(), directory.resolve("out.1"));
+    assertEquals("none", gapAfterTruncation(20));
+    run(20, Long.MAX_VALUE);
+    assertEquals("none", gapAfterTruncation(30));
+    run(20, Long.MAX_VALUE);
+    Files.delete(Checkpoint.path(file())); // as if release 0.3.0 had begun the file
+    run(20, Long.MAX_VALUE);
+    assertEquals("none", gapAfterTruncation(30));
+    run(30, 1);
+    assertEquals("none", gap(40));
+    run(40, Long.MAX_VALUE);
+    assertEquals("none", gapAfterTruncation(50));
+  }
+
+  @Test
+  void withoutACheckpointTheLastTokenIsTried() throws IOException {
+    Files.writeString(Checkpoint.path(file()), "damaged");
+    assertThrows(IOException.class, () -> gap(20));
+    Files.delete(Checkpoint.path(file()));
+    assertEquals("optional 15", gap(20));
+    Files.copy(file(), directory.resolve("out.1"));
+    assertEquals("optional 15", gapAfterTruncation(20));
+  }
+}
