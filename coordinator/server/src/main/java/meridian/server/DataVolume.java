@@ -32,7 +32,7 @@ public final class DataVolume {
     Optional<Path> missing = tables.missingMount(data);
     if (missing.isPresent() && DataDirectory.isUnused(data)) {
       throw new IOException(
-          "The data directory %s has no data, and its volume %s is not mounted. Mount it, or remove its line from /etc/fstab if it is gone for good."
+          "The data directory %s has no data, and its volume %s is not mounted. Mount it, or remove its line from /etc/fstab if it is gone for good. A new server can also use a directory elsewhere."
               .formatted(data, missing.get()));
     }
   }

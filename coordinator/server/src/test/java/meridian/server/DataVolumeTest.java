@@ -111,6 +111,7 @@ class DataVolumeTest {
   private void assertRefused(String data) {
     String refusal = assertThrows(IOException.class, () -> start(data)).toString();
     assertTrue(refusal.contains("is not mounted"), refusal);
+    assertTrue(refusal.contains("/etc/fstab") && refusal.contains("directory elsewhere"), refusal);
   }
 
   private void start(String data) throws IOException {
