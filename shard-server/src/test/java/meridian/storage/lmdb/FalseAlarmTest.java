@@ -3,6 +3,7 @@ package meridian.storage.lmdb;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
@@ -20,13 +21,14 @@ import java.util.function.Consumer;
 import meridian.storage.LogStore;
 import meridian.storage.StoreUnusable;
 import meridian.storage.cells.Cells;
+import meridian.storage.lmdb.PageScrub.Progress;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Every file that LMDB can leave passes the checks of rule M9. A false alarm would set aside
-/// healthy stores, perhaps on all servers at once.
+/// Every file that LMDB can leave passes the checks of rules M9 and M27. A false alarm would set
+/// aside healthy stores, perhaps on all servers at once.
 @EnabledOnOs(OS.LINUX)
 class FalseAlarmTest {
   private static final int SEEDS = Integer.getInteger("meridian.seeds", 12);
@@ -43,6 +45,7 @@ class FalseAlarmTest {
     DEEP_FREE_TREE,
     MAP_GROWTH,
     MAP_FULL,
+    PARTIAL_SCRUB,
     FAILED_HEADER
   }
 
@@ -170,6 +173,13 @@ class FalseAlarmTest {
       note(Event.DEEP_FREE_TREE, now.freeDepth() > 1);
       note(Event.MAP_GROWTH, now.mapBytes() > durable.mapBytes());
       durable = now;
+      scrub();
+    }
+
+    private void scrub() {
+      Progress progress = cells.scrub(1 + (int) (durable.txn() % 16)).orElseThrow();
+      assertNotEquals(Progress.MISCOUNTED, progress);
+      note(Event.PARTIAL_SCRUB, progress != Progress.COMPLETE);
     }
 
     private void abort() {
@@ -258,6 +268,7 @@ class FalseAlarmTest {
     private void assertUnchanged() {
       new LmdbFile(live).checkPages();
       assertEquals(durable, new LmdbFile(live).check());
+      scrub();
     }
 
     private void note(Event event, boolean hasHappened) {

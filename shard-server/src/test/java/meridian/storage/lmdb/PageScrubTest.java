@@ -1,6 +1,7 @@
 package meridian.storage.lmdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -112,6 +113,33 @@ class PageScrubTest {
     assertThrows(StoreUnusable.class, this::finishPass);
     Files.move(away, folder.resolve("data.mdb"));
     assertEquals(Optional.of(Progress.COMPLETE), finishPass());
+  }
+
+  @Test
+  void anInterruptedSliceIsNoDamage() {
+    assertEquals(Optional.of(Progress.ADVANCING), cells.scrub(3));
+    Thread.currentThread().interrupt();
+    try {
+      assertFalse(assertThrows(StoreUnusable.class, () -> cells.scrub(3)).isDamage());
+    } finally {
+      assertTrue(Thread.interrupted());
+    }
+    put(0, 1);
+    assertEquals(Optional.of(Progress.COMPLETE), finishPass());
+  }
+
+  @Test
+  void closingEndsTheThreadAndIsACleanExit() throws InterruptedException {
+    for (int round = 0; round < 20; round++) {
+      var group = new ThreadGroup("store");
+      Thread.ofPlatform().group(group).start(() -> cells.startScrub(Duration.ZERO)).join();
+      Thread[] scrub = new Thread[1];
+      assertEquals(1, group.enumerate(scrub));
+      cells.close();
+      assertTrue(scrub[0].join(Duration.ofMinutes(1)));
+      assertFalse(Files.exists(folder.resolve(UncleanExitCounter.FILE)));
+      cells = LmdbCells.open(folder, SMALL, false);
+    }
   }
 
   private static void change(Cells.Writer writer, SplittableRandom random) {
