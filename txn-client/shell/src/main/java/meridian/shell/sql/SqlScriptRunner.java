@@ -80,11 +80,12 @@ final class SqlScriptRunner {
   }
 
   /// After a recovery, the first statement on a table loads a catalog of the new epoch (rule N28).
+  /// Its version may be lower, if the recovery has lost an earlier fence (rule N36).
   private void checkForRecovery(String where) {
     Catalog before = catalog;
     catalog = shell.session().knownCatalog();
     if (before.version() > 0
-        && catalog.version() > before.version()
+        && catalog.isOfOtherEpoch(Catalog.EMPTY)
         && catalog.isOfOtherEpoch(before)) {
       fail(
           new ShellError(

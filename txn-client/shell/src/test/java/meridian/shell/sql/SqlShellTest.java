@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
+import meridian.client.ReadOptions;
 import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
 import meridian.exit.ExitCode;
@@ -28,6 +29,7 @@ import meridian.model.ClusterEpoch;
 import meridian.shell.AnsiStyle;
 import meridian.shell.ClusterCommands;
 import meridian.shell.ShellError;
+import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.TableDefinition;
 import meridian.txn.ClientMessage;
@@ -374,6 +376,23 @@ class SqlShellTest {
     // progress, and commits the rows; then records its completion.
     assertEquals(
         "Read Read " + "Read Read Commit " + "Read Commit", String.join(" ", sent.values()));
+  }
+
+  @Test
+  void aScriptStopsAfterARecoveryThatLowersTheCatalogVersion() throws SQLException {
+    Catalog surviving = database.read(ReadOptions.STRICT, Catalog::read);
+    CatalogFence.raise(database, new ClusterEpoch(0, 1, 900), List.of());
+    shell.close();
+    shell = shell(false);
+    run("select * from city;");
+    database.transact(
+        tx -> {
+          surviving.write(tx, Catalog.read(tx));
+        });
+    CatalogFence.raise(database, new ClusterEpoch(0, 1, 7), List.of());
+
+    assertEquals(ExitCode.FAILED, shell.run("select 1;\ninsert into city(id) values (4);"));
+    assertTrue(err.toString().contains("recovered meanwhile"), err::toString);
   }
 
   @Test
