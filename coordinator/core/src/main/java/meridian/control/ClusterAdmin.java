@@ -20,6 +20,7 @@ import meridian.directory.ClusterMap.Node;
 import meridian.directory.ClusterMap.State;
 import meridian.directory.ClusterMeasurements;
 import meridian.directory.MapRecovery;
+import meridian.directory.MapText;
 import meridian.directory.PendingMemberChanges;
 import meridian.directory.PolledDirectoryValue;
 import meridian.directory.RecoveryState;
@@ -590,9 +591,16 @@ public final class ClusterAdmin {
     }
     await(hasPassed);
     if (!hasPassed.getAsBoolean()) {
+      List<NodeId> ahead =
+          census.entrySet().stream()
+              .filter(one -> one.getValue().closed().millis() == closed)
+              .map(Map.Entry::getKey)
+              .sorted()
+              .toList();
       throw ChangeRefusedException.temporary(
-          "a surviving replica has reached %s, but the cluster's time is only %s: set the servers' clocks or wait until then, and repeat this command"
+          "a replica on %s has reached %s, but the cluster's time is only %s: wait until then, or set the servers' clocks past that time, and repeat this command"
               .formatted(
+                  MapText.names(ahead),
                   Instant.ofEpochMilli(closed),
                   Instant.ofEpochMilli(host.directory().now().millis())));
     }

@@ -1,7 +1,10 @@
 package meridian.txn;
 
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import meridian.model.ClusterEpoch;
 import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.Timestamp;
@@ -9,23 +12,34 @@ import meridian.model.Timestamp;
 /// Keeps a session from reading at one timestamp both before and after a rebuild (rule N38).
 /// Coordinators cannot ensure that, since the lost servers' clocks may have been ahead of theirs.
 final class LostSnapshotGuard {
-  /// Includes the ended epochs, so that a late reply does not look like another rebuild.
-  private final Set<Long> epochIds = new TreeSet<>();
+  /// The highest timestamp read under each epoch id. Ids have no order, and replies of an ended
+  /// epoch can arrive after those of the current one.
+  private final Map<Long, Timestamp> readThrough = new TreeMap<>();
 
-  private Timestamp readThrough = Timestamp.ZERO;
-  private Timestamp lostThrough = Timestamp.ZERO;
+  /// The endpoints whose id 0 means the first epoch. Learners and release 0.3.0 always send 0.
+  private final Set<Integer> reportingEpochs = new TreeSet<>();
 
-  /// Returns the reply, or a refusal if it may continue a snapshot of an earlier epoch.
-  ClientMessage.Reply checked(ClientMessage.Reply reply) {
+  private long lastEpochId;
+
+  /// Returns the reply, or a refusal if it may continue a snapshot of another epoch.
+  ClientMessage.Reply checked(int endpoint, ClientMessage.Reply reply) {
+    if (reply instanceof ClientMessage.Welcome welcome) {
+      if (welcome.isLearner() || welcome.epoch().equals(ClusterEpoch.UNKNOWN)) {
+        reportingEpochs.remove(endpoint);
+      } else {
+        reportingEpochs.add(endpoint);
+      }
+    }
     if (!(reply instanceof ClientMessage.ReadDone done) || done.at().equals(Timestamp.ZERO)) {
       return reply;
     }
-    if (done.epochId() != 0 && epochIds.add(done.epochId())) {
-      lostThrough = readThrough;
+    if (done.epochId() != 0 || reportingEpochs.contains(endpoint)) {
+      lastEpochId = done.epochId();
     }
-    readThrough = Timestamp.max(readThrough, done.at());
+    Timestamp lostThrough = readInOtherEpochs();
     // A strict read gets a new timestamp, and so continues no snapshot.
     if (done.strong() || done.at().isAfter(lostThrough)) {
+      readThrough.merge(lastEpochId, done.at(), Timestamp::max);
       return reply;
     }
     String why =
@@ -33,5 +47,15 @@ final class LostSnapshotGuard {
             .formatted(done.at(), lostThrough);
     return ClientMessage.Refused.of(
         done.id(), new Complaint(ErrorReason.SNAPSHOT_TOO_OLD, why), 0, done.clock());
+  }
+
+  private Timestamp readInOtherEpochs() {
+    Timestamp highest = Timestamp.ZERO;
+    for (Map.Entry<Long, Timestamp> epoch : readThrough.entrySet()) {
+      if (epoch.getKey() != lastEpochId) {
+        highest = Timestamp.max(highest, epoch.getValue());
+      }
+    }
+    return highest;
   }
 }

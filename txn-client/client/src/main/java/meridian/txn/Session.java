@@ -174,7 +174,7 @@ public final class Session {
       case ClientMessage.MetadataPage page -> {}
       case ClientMessage.FeedReply feed -> {}
     }
-    requests.onReply(endpoint, lostSnapshots.checked(reply));
+    requests.onReply(endpoint, lostSnapshots.checked(endpoint, reply));
   }
 
   // --- from the application ---

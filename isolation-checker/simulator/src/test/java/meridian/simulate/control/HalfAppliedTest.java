@@ -135,6 +135,36 @@ class HalfAppliedTest {
     commitAcrossRebuild(15 * SECONDS);
   }
 
+  /// N34: the read is admitted before the rebuild, and answered by a replica that still has the
+  /// snapshot. A survivor's refusal would not have ended it (rule W7).
+  @Test
+  void aCoordinatorWithAnOldMapWithholdsAWaitingSnapshot() {
+    play(
+        (cluster, operator) -> {
+          NodeId via = join(operator, 1).getFirst();
+          NodeId other = prepare(cluster, operator);
+          var reader = new ScriptedClient(cluster, via);
+          ReadOptions then = ReadOptions.at(reader.call(operator, db -> db.put(KEPT, ONE)));
+          lose(cluster, operator);
+          cluster.messageFaults().begin();
+          cluster.messageFaults().withholdMaps(via, 15 * SECONDS);
+          drop(
+              cluster,
+              (from, to, m) -> to.equals(via) && m instanceof CoordinatorMessage.ReadReply);
+          var read = reader.start(db -> db.get(KEPT, then));
+          operator.pause(SECONDS / 4);
+          assertTrue(
+              operator
+                  .ask(other, server -> new SingleShardRebuild(server, server.local()).run(S2))
+                  .isPresent());
+          drop(cluster, (from, to, m) -> false);
+
+          operator.await("the read", read::isDone);
+          assertTrue(read.isCompletedExceptionally());
+          LOST.forEach(id -> operator.set(id, State.RETIRED));
+        });
+  }
+
   @Test
   void sqlWritesWaitForTheInvalidation() {
     play(

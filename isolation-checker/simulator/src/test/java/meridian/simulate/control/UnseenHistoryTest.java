@@ -140,6 +140,30 @@ class UnseenHistoryTest {
     advanceClocks(60, joined);
     assertTrue(rebuild(joined, S2));
     assertTrue(RebuildHistory.of(operator.map()).isAfter(at));
+
+    advanceClocks(-60, joined, N3);
+    assertTrue(
+        new ScriptedClient(cluster, joined).call(operator, db -> db.put(IN_S2, ONE)).isAfter(at));
+  }
+
+  @Test
+  void aSurvivorsFastClockDoesNotDelayARecovery() {
+    recoverAfterFastClocks(N3);
+  }
+
+  @Test
+  void correctedClocksDoNotDelayARecovery() {
+    recoverAfterFastClocks(N1, N2, N3);
+  }
+
+  private void recoverAfterFastClocks(NodeId... fast) {
+    advanceClocks(86_400, fast);
+    Timestamp at = new ScriptedClient(cluster, N3).call(operator, db -> db.put(IN_S2, ONE));
+    advanceClocks(-86_400, fast);
+    cluster.world().machine(N3).crash();
+    leaveOnlyN3();
+    recover(N1, N2);
+    assertTrue(RebuildHistory.of(operator.map()).isAfter(at));
   }
 
   private record Seen(ClusterEpoch epoch, Catalog catalog) {}
