@@ -45,6 +45,9 @@ public final class OldDump {
   /// The tokens of types, expressions and the query, as written.
   private final List<String> body = new ArrayList<>();
 
+  /// A dump has no space before the list of columns, unlike most other SQL.
+  private final boolean hasSpaceAfterName;
+
   private boolean hasColumnConstraint;
 
   private OldDump(String sql) {
@@ -53,6 +56,7 @@ public final class OldDump {
     this.isTable = tokens.get(1).is("TABLE");
     int name = tokens.get(1).is("FORCE") ? 3 : 2;
     declared.add(written(tokens.get(name)));
+    this.hasSpaceAfterName = !sql.startsWith("(", tokens.get(name).end());
     int start = name + 2;
     for (int i = start; i < tokens.size(); i++) {
       Token token = tokens.get(i);
@@ -69,7 +73,7 @@ public final class OldDump {
 
   /// Returns empty unless a statement may be from such a dump, and would then have another meaning.
   public static Optional<Reading> read(String statement) {
-    if (!statement.contains("CREATE")) {
+    if (!statement.contains("CREATE ")) {
       return Optional.empty();
     }
     String sql = Dialect.withoutComments(statement).strip();
@@ -126,7 +130,7 @@ public final class OldDump {
         return false;
       }
     }
-    return !hasColumnConstraint;
+    return !hasColumnConstraint && !hasSpaceAfterName;
   }
 
   private boolean quotesDeclaredName() {

@@ -40,6 +40,8 @@ class OldDumpTest {
     for (String sql :
         List.of(
             "CREATE VIEW v(s) AS\nSELECT EXTRACT(SECOND FROM \"createdAt\") FROM \"User\"",
+            "CREATE VIEW v (id, s) AS SELECT \"id\", EXTRACT(SECOND FROM \"d\") FROM \"t\"",
+            "CREATE TABLE t (d DATE, CHECK (EXTRACT(MONTH FROM \"d\") / 2 = 1))",
             "CREATE VIEW v(e) AS select \"j\"[1] as \"e\" from \"t\"",
             "CREATE TABLE t(\n  d DATE,\n  g REAL GENERATED ALWAYS AS (EXTRACT(YEAR FROM \"d\") / 2) STORED\n)")) {
       assertEquals(sql, OldDump.read(sql).orElseThrow().sql());
