@@ -477,7 +477,7 @@ class ChangeCaptureTest {
   }
 
   @Test
-  void aRestartRepeatsWhatAnotherReaderOrARotationHasTaken() throws Exception {
+  void readersTakeTurnsAndARestartRepeatsWhatARotationHasTaken() throws Exception {
     Path file = folder.resolve("shared.jsonl");
     var _ = db.feeds().create("shared", KeyRange.prefix(Key.utf8("s/")), Duration.ofDays(1));
     Object[] own = {"-c", at, "--feed=shared", "--to", file};
@@ -486,7 +486,15 @@ class ChangeCaptureTest {
     Files.copy(file, folder.resolve("shared.jsonl.1"));
     db.put(Key.utf8("s/2"), ONE);
     run(0, new ChangesCommand(), "-c", at, "--feed=shared", "--to", folder.resolve("other.jsonl"));
-    assertTrue(run(0, new ChangesCommand(), own).contains("another reader"));
+    String warning =
+        run(0, new ChangesCommand(), own)
+            .lines()
+            .filter(line -> line.contains("another reader"))
+            .findFirst()
+            .orElseThrow();
+    assertEquals("{key:s/1}\n", lines(file, "key"));
+    String token = warning.substring(warning.lastIndexOf(' ') + 1);
+    run(0, new ChangesCommand(), "-c", at, "--feed=shared", "--to", file, "--after", token);
     assertEquals("{key:s/1}\n{key:s/2}\n", lines(file, "key"));
 
     Files.writeString(file, "");

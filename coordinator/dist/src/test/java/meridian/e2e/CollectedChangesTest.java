@@ -1,6 +1,7 @@
 package meridian.e2e;
 
 import static meridian.e2e.InProcessCommand.run;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.Vertx;
@@ -85,8 +86,15 @@ class CollectedChangesTest {
         "{\"op\":\"put\",\"timestamp\":\"1\",\"token\":\"%s\"}\n"
             .formatted(WatchToken.after(old).format());
     Files.writeString(file, line); // as release 0.3.0 leaves the file of an idle feed
-    assertTrue(run(0, new ChangesCommand(), own).contains("no recorded position"));
+    assertFalse(run(0, new ChangesCommand(), own).contains("warning"));
     assertTrue(Files.readString(file).contains("late/1"));
+
+    Files.delete(folder.resolve(".late.jsonl.position"));
+    Files.writeString(folder.resolve("late.jsonl.1"), line);
+    Files.writeString(file, "");
+    db.put(Key.utf8("late/2"), Value.number(1));
+    assertTrue(run(0, new ChangesCommand(), own).contains("no recorded position"));
+    assertTrue(Files.readString(file).contains("late/2"));
 
     Files.writeString(file, line);
     run(ExitCode.GONE, new ChangesCommand(), own);

@@ -460,10 +460,7 @@ public final class ChangesCommand implements Callable<Integer> {
       out.sync();
       if (lastComplete.isPresent()) {
         synced.add(out.contents(), lastComplete.get().token());
-        // A checkpoint within an optional gap would make the rest of that gap required.
-        if (!through.isBefore(reached) || missed.map(OutputProgress.Gap::isRequired).orElse(true)) {
-          progress.ifPresent(own -> own.save(out, through));
-        }
+        progress.ifPresent(own -> own.save(out, through));
         if (file.isPresent() && !through.isBefore(reached)) {
           reached = through;
           missed = Optional.empty();

@@ -7,9 +7,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 import meridian.backup.feed.Checkpoint.Mark;
 import meridian.model.Timestamp;
+import meridian.txn.WatchToken;
 
-/// Records how far an output file was written, and finds the changes that a restart would skip
-/// because another reader has advanced the feed, or a rotation has destroyed lines (rule W13).
+/// Records how far an output file was written, and finds the lines that a rotation has destroyed,
+/// so that a restart repeats them (rule W13).
 public final class OutputProgress {
   /// Changes that the output may lack.
   ///
@@ -23,6 +24,7 @@ public final class OutputProgress {
   private final boolean isNewFile;
   private Optional<Checkpoint> saved;
   private Mark begin = Mark.UNKNOWN;
+  private Timestamp gapEnd = Timestamp.ZERO;
   private boolean hasWarned;
 
   /// Call it before the file is opened.
@@ -43,40 +45,48 @@ public final class OutputProgress {
         || (feedPosition.isEmpty() && lastToken.isPresent())) {
       return Optional.empty();
     }
-    if (isNewFile) {
-      // Deleting the file is the way to start over, for example with a recreated feed.
-      if (saved.flatMap(known -> feedPosition.filter(known.through()::isBefore)).isPresent()) {
-        warn(
-            "the feed has advanced since the previous %s was written: for the changes in between, start again with --after and its last token"
-                .formatted(file));
-      }
-      return Optional.empty();
-    }
     Optional<Timestamp> last = lastToken.map(EventFile::timestamp);
-    Optional<RotatedCopy> copy = last.isEmpty() ? RotatedCopy.newest(file) : Optional.empty();
-    Optional<Gap> gap =
-        saved.isPresent()
-            ? Optional.of(gapAfter(saved.get(), last, copy, feedPosition.isPresent()))
-            : last.or(() -> copy.flatMap(RotatedCopy::end))
-                .map(end -> new Gap(end, false, file + " has no recorded position"));
+    // Deleting the file is the way to start over.
+    Optional<Gap> gap = isNewFile ? Optional.empty() : lostLines(last, feedPosition.isPresent());
+    gapEnd = gap.flatMap(_ -> feedPosition).orElse(Timestamp.ZERO);
+    if (gap.isEmpty() && saved.isPresent() && feedPosition.isPresent()) {
+      warnIfOvertaken(
+          Timestamp.max(saved.get().through(), last.orElse(Timestamp.ZERO)), feedPosition.get());
+    }
     return gap.filter(found -> found.after().isBefore(feedPosition.orElse(Timestamp.MAX)));
   }
 
-  private Gap gapAfter(
-      Checkpoint known, Optional<Timestamp> last, Optional<RotatedCopy> copy, boolean hasFeed) {
+  private Optional<Gap> lostLines(Optional<Timestamp> last, boolean hasFeed) throws IOException {
+    if (last.isPresent()) {
+      return saved
+          .filter(known -> last.get().isBefore(known.end().position()))
+          .map(_ -> new Gap(last.get(), true, file + " lacks its latest lines"));
+    }
+    Optional<RotatedCopy> copy = RotatedCopy.newest(file);
+    if (saved.isEmpty()) {
+      return copy.flatMap(RotatedCopy::end)
+          .map(end -> new Gap(end, false, file + " has no recorded position"));
+    }
+    Checkpoint known = saved.get();
     if (copy.isPresent() && copy.get().lacksLinesOf(known)) {
-      return new Gap(
-          Timestamp.max(known.begin().position(), copy.get().end().orElse(Timestamp.ZERO)),
-          true,
-          "%s was truncated, and its copy %s lacks lines".formatted(file, copy.get().path()));
+      return Optional.of(
+          new Gap(
+              Timestamp.max(known.begin().position(), copy.get().end().orElse(Timestamp.ZERO)),
+              true,
+              "%s was truncated, and its copy %s lacks lines".formatted(file, copy.get().path())));
     }
-    if (last.isPresent() && last.get().isBefore(known.end().position())) {
-      return new Gap(last.get(), true, file + " lacks its latest lines");
+    return hasFeed
+        ? Optional.empty()
+        : Optional.of(new Gap(known.through(), false, file + " is empty"));
+  }
+
+  /// This is no gap: a confirmation applies to every reader, so that readers can take turns.
+  private void warnIfOvertaken(Timestamp own, Timestamp feedPosition) {
+    if (own.isBefore(feedPosition)) {
+      warn(
+          "the feed has advanced since %s was written, because it has another reader or was recreated: for the changes in between, start again with --after %s"
+              .formatted(file, WatchToken.after(own).format()));
     }
-    return new Gap(
-        Timestamp.max(known.through(), last.orElse(Timestamp.ZERO)),
-        hasFeed,
-        hasFeed ? "the feed was recreated, or another reader has advanced it" : file + " is empty");
   }
 
   /// @param start the timestamp after which lines will be added; zero for a snapshot
@@ -97,6 +107,9 @@ public final class OutputProgress {
   /// Call it after syncing the output and before confirming the feed, so that only another reader
   /// can move the feed beyond the checkpoint.
   public void save(EventOutput out, Timestamp through) {
+    if (through.isBefore(gapEnd)) {
+      return; // the old checkpoint is the only evidence of the gap
+    }
     Mark first =
         out.lastRotation()
             .map(rotation -> new Mark(EventFile.timestamp(rotation.token()), rotation.millis()))

@@ -35,7 +35,10 @@ class OutputProgressTest {
 
   /// Writes one change at `start + 5`, and confirms `start + 10`.
   private void run(long start, long rotateBytes) throws IOException {
-    var progress = new OutputProgress(file(), "feed", new PrintWriter(err));
+    run(new OutputProgress(file(), "feed", new PrintWriter(err)), start, rotateBytes);
+  }
+
+  private void run(OutputProgress progress, long start, long rotateBytes) throws IOException {
     try (var out = new EventOutput(Optional.of(file()), rotateBytes)) {
       progress.opened(out, new Timestamp(start));
       KeyEventWriter.stamp(out.add("put"), new Timestamp(start + 5));
@@ -61,10 +64,13 @@ class OutputProgressTest {
   }
 
   @Test
-  void onlyAnotherReadersConfirmationIsAGap() throws IOException {
+  void anotherReadersConfirmationAppliesWithAWarning() throws IOException {
     assertEquals("none", gap(20));
-    assertEquals("required 20", gap(21));
-    assertEquals("required 20", gapAfterTruncation(21));
+    assertEquals("", err.toString());
+    assertEquals("none", gap(21));
+    assertTrue(err.toString().contains("--after " + WatchToken.after(new Timestamp(20)).format()));
+    assertEquals("none", gapAfterTruncation(21));
+    err.getBuffer().setLength(0);
     Files.delete(file());
     assertEquals("none", gap(21));
     assertTrue(err.toString().contains("the feed has advanced"));
@@ -81,6 +87,17 @@ class OutputProgressTest {
     }
     Files.delete(copy);
     assertEquals("required 15", gap(30));
+  }
+
+  @Test
+  void anInterruptedRepairContinues() throws IOException {
+    Files.copy(file(), directory.resolve("out.1"));
+    run(40, Long.MAX_VALUE);
+    Files.writeString(file(), "");
+    var repair = new OutputProgress(file(), "feed", new PrintWriter(err));
+    assertTrue(repair.gap(Optional.empty(), Optional.of(new Timestamp(50))).isPresent());
+    run(repair, 15, Long.MAX_VALUE);
+    assertEquals("required 20", gap(50));
   }
 
   @Test
@@ -108,11 +125,11 @@ class OutputProgressTest {
   }
 
   @Test
-  void withoutACheckpointTheLastTokenIsTried() throws IOException {
+  void withoutACheckpointOnlyTheTokenOfACopyIsTried() throws IOException {
     Files.writeString(Checkpoint.path(file()), "damaged");
     assertThrows(IOException.class, () -> gap(20));
     Files.delete(Checkpoint.path(file()));
-    assertEquals("optional 15", gap(20));
+    assertEquals("none", gap(20));
     Files.copy(file(), directory.resolve("out.1"));
     assertEquals("optional 15", gapAfterTruncation(20));
   }
