@@ -6,7 +6,6 @@ import java.sql.BatchUpdateException;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +18,6 @@ import meridian.jdbc.StatementExecution.Batched;
 import meridian.jdbc.StatementExecution.Result;
 import meridian.sql.SqlSession;
 import meridian.sql.bind.Translation;
-import meridian.sql.dialect.OldDump;
 import meridian.sql.dialect.Script;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.tools.SimpleResultSet;
@@ -53,9 +51,6 @@ final class StatementHandler implements InvocationHandler {
 
   private Optional<ResultSet> keys = Optional.empty();
   private int timeoutSeconds;
-
-  /// The statements of the last execution, until its warnings are cleared.
-  private List<H2Statement> executed = List.of();
 
   /// Whether rows are fetched on demand, because the user has set a fetch size.
   private boolean isToStream;
@@ -173,7 +168,6 @@ final class StatementHandler implements InvocationHandler {
                   : statements.getFirst().plan(parameters).translation(),
               parameters,
               script.parameters());
-      case "getWarnings" -> warnings().orElse(null);
       case "getQueryTimeout" -> timeoutSeconds;
       case "getConnection" -> connection.proxy();
       default -> change(method, given);
@@ -183,7 +177,6 @@ final class StatementHandler implements InvocationHandler {
   private @Nullable Object change(Method method, Object[] given) throws SQLException {
     switch (method.getName()) {
       case "addBatch" -> addBatch(given);
-      case "clearWarnings" -> executed = List.of();
       case "clearBatch" -> batch.clear();
       case "clearParameters" -> parameters.clear();
       case "setQueryTimeout" -> {
@@ -212,7 +205,6 @@ final class StatementHandler implements InvocationHandler {
       keysWanted = given.length > 1 && given[1] != null ? given[1] : Statement.NO_GENERATED_KEYS;
     }
     parameters.checkComplete();
-    executed = statements;
     StatementExecution execution = execution(expected);
     results.addAll(
         cancellable(
@@ -251,7 +243,6 @@ final class StatementHandler implements InvocationHandler {
     closeResults();
     List<Batched> all = List.copyOf(batch);
     batch.clear();
-    executed = all.stream().map(Batched::statement).distinct().toList();
     if (all.isEmpty()) {
       return List.of();
     }
@@ -301,16 +292,6 @@ final class StatementHandler implements InvocationHandler {
         .flatMap(Result::rows)
         .map(ResultSetHandler::proxy)
         .orElse(null);
-  }
-
-  private Optional<SQLWarning> warnings() {
-    List<SQLWarning> all =
-        executed.stream()
-            .flatMap(statement -> OldDump.read(statement.sql()).stream())
-            .map(reading -> new SQLWarning(reading.warning(), "01000"))
-            .toList();
-    all.stream().skip(1).forEach(next -> all.getFirst().setNextWarning(next));
-    return all.stream().findFirst();
   }
 
   private long count() {

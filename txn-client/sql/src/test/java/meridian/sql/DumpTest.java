@@ -138,23 +138,6 @@ class DumpTest {
     }
   }
 
-  @Test
-  void theStoredTextThatEarlierDumpsHaveKeepsItsMeaning() throws SQLException {
-    each(
-        a,
-        "create table t(id serial primary key, n text unique default 'a', j jsonb, d timestamp check (month(d) / 2 = 1), g numeric(5, 1) generated always as (year(d) / 10))",
-        "insert into t(j, d) values ('[7,8]', '2024-03-09 10:11:12.5')",
-        "create view v(a, b, c) as select g, second(d), j[ordinal(1)] from t",
-        "create view w(y) as with q as (select d, j from t where n like 'a%') select year(q.d) / 10 from q left join t on q.j ->> 0 = t.n union select count(*) + 201 from t");
-    String old =
-        dump(a).replaceAll("(YEAR|MONTH|SECOND)\\(", "EXTRACT($1 FROM ").replace("ORDINAL(1)", "1");
-    try (var other = new Local(2);
-        Connection c = other.connect()) {
-      load(old, c);
-      assertEquals("202.0 12 7 202", rows(c, "select * from v, w"), old);
-    }
-  }
-
   /// Identity columns keep their counters, even if the table was renamed.
   @Test
   void numbersGoOnWhereTheyWere() throws SQLException {

@@ -9,6 +9,7 @@ import meridian.exit.ExitCode;
 import meridian.shell.ShellError;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.dialect.Dialect;
 
 /// One run of a script: statements and commands, or the dump of another database.
 final class SqlScriptRunner {
@@ -137,7 +138,7 @@ final class SqlScriptRunner {
     }
     source = source.or(() -> recognize(masked.text()));
     if (source.isEmpty()) {
-      note(shell.statement(text, where));
+      note(shell.statement(ofOldDump(text, where), where));
       return;
     }
     try {
@@ -146,6 +147,20 @@ final class SqlScriptRunner {
       failAfterRows(error, where);
     }
     source = source.filter(one -> !(one instanceof SqliteDump dump && dump.isOver()));
+  }
+
+  private String ofOldDump(String definition, String where) {
+    Optional<String> restored = Dialect.ofOldDump(definition);
+    if (restored.isPresent()) {
+      shell.notice(
+          where
+              + "this definition has the form of a dump of release 0.3.0, so EXTRACT and subscripts keep their stored meaning: for the current one, write create in lower case");
+    } else if (Dialect.hasDumpedExtract(definition)) {
+      shell.notice(
+          where
+              + "EXTRACT keeps fractions, also in a division: if this is from a dump of release 0.3.0, replace EXTRACT(YEAR FROM d) by YEAR(d), and likewise for other fields, and load it again");
+    }
+    return restored.orElse(definition);
   }
 
   private Optional<DumpDialect> recognize(String masked) {

@@ -147,8 +147,6 @@ final class SqlShell implements AutoCloseable {
       progress.clear();
       boolean hasRows = statement.execute(sql);
       progress.clear();
-      Optional.ofNullable(statement.getWarnings())
-          .ifPresent(warning -> notice(where + warning.getMessage()));
       if (hasRows) {
         try (ResultSet rows = statement.getResultSet()) {
           if (mode == RowOutputMode.TABLE && rows.getMetaData().getColumnLabel(1).equals("PLAN")) {

@@ -28,6 +28,19 @@ public final class Dialect {
       Pattern.compile(
           "\\bEXTRACT\\((YEAR|QUARTER|MONTH|DAY|DAY_OF_YEAR|HOUR|MINUTE|SECOND|ISO_\\w+) FROM |'[^']*+'|\"[^\"]*+\"");
 
+  /// Dumps have keywords in upper case, and quote the names in expressions.
+  private static final Pattern DUMPED_DEFINITION =
+      Pattern.compile("\\s*+(CREATE|ALTER) (TABLE|(FORCE )?VIEW) [^\"]*+\"");
+
+  /// The exact layout of a dump's tables and views.
+  private static final Pattern DUMP_LAYOUT =
+      Pattern.compile(
+          "CREATE TABLE [^\\s(]++\\((\\R  \\S.*+)++\\R\\);?|CREATE (FORCE )?VIEW [^\\s(]++\\(.*\\) AS\\R(?s:.*)");
+
+  /// H2 prints no lower case outside quotes.
+  private static final Pattern HANDWRITTEN =
+      Pattern.compile("EXTRACT\\(.*[a-z]|\\) AS\\R(?s:.*)[a-z]");
+
   private Dialect() {}
 
   /// Translates a transaction control statement to H2's syntax. Returns empty for any other
@@ -44,12 +57,35 @@ public final class Dialect {
     return withFieldFunctions(withOrdinals(stored));
   }
 
-  static String withFieldFunctions(String stored) {
+  /// Gives a definition the meaning that it had when release 0.3.0 dumped it. Returns empty unless
+  /// it has exactly the form of such a dump, and needs a change.
+  public static Optional<String> ofOldDump(String sql) {
+    if (!DUMPED_DEFINITION.matcher(sql).lookingAt()) {
+      return Optional.empty();
+    }
+    String masked = sql.strip().replaceAll("'[^']*+'|\"[^\"]*+\"", "?");
+    if (!DUMP_LAYOUT.matcher(masked).matches() || HANDWRITTEN.matcher(masked).find()) {
+      return Optional.empty();
+    }
+    // A table refuses the old subscripts, and later dumps have ORDINAL.
+    boolean keepsSubscripts = masked.startsWith("CREATE TABLE") || masked.contains("ORDINAL(");
+    return Optional.of(keepsSubscripts ? withFieldFunctions(sql) : reloadable(sql))
+        .filter(restored -> !restored.equals(sql));
+  }
+
+  private static String withFieldFunctions(String stored) {
     return EXTRACT_OR_QUOTED
         .matcher(stored)
         .replaceAll(
             found ->
                 found.group(1) == null ? "$0" : found.group(1).replace("WEEK_YEAR", "YEAR") + "(");
+  }
+
+  /// Whether a statement looks like a definition that release 0.3.0 has dumped, with an EXTRACT
+  /// that [#reloadable] would have rewritten.
+  public static boolean hasDumpedExtract(String sql) {
+    return DUMPED_DEFINITION.matcher(sql).lookingAt()
+        && EXTRACT_OR_QUOTED.matcher(sql).results().anyMatch(found -> found.group(1) != null);
   }
 
   /// Rewrites the subscripts of a stored definition as `[ORDINAL(n)]`, so that they still count

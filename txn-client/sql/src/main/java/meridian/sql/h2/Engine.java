@@ -26,7 +26,6 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.coordination.AdvisoryLocks;
 import meridian.sql.dialect.Dialect;
-import meridian.sql.dialect.OldDump;
 import meridian.sql.h2.function.TextFunctions;
 import meridian.sql.stats.Statistics;
 import meridian.sql.syntax.Profile;
@@ -492,7 +491,6 @@ public final class Engine implements AutoCloseable {
         if (definition.isEmpty()) {
           BoundDefinition bound = plan.translation().definition().orElseThrow();
           warnings.addAll(bound.warnings());
-          OldDump.read(plan.sql()).map(OldDump.Reading::warning).ifPresent(warnings::add);
           definition = Optional.of(new DefinitionRun(this, bound));
           definition.get().prepare(keys, warnings::add);
         }

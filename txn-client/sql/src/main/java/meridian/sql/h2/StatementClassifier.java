@@ -9,7 +9,6 @@ import meridian.sql.bind.Binder;
 import meridian.sql.bind.Translation;
 import meridian.sql.dialect.Dialect;
 import meridian.sql.dialect.ExpiryClause;
-import meridian.sql.dialect.OldDump;
 import meridian.sql.dialect.SequenceRestart;
 import meridian.sql.h2.ClassifiedStatement.Kind;
 import meridian.sql.lower.Write;
@@ -89,10 +88,7 @@ final class StatementClassifier {
     if (SequenceRestart.of(bare, engine.searchPath()).isPresent()) {
       return ClassifiedStatement.own(bare, Kind.RESTART_SEQUENCE);
     }
-    String standard =
-        ExpiryClause.translate(bare, engine.searchPath())
-            .or(() -> OldDump.read(written).map(OldDump.Reading::sql))
-            .orElse(written);
+    String standard = ExpiryClause.translate(bare, engine.searchPath()).orElse(written);
     Optional<String> control = Dialect.ofTransactionControl(bare);
     Translation translation =
         control.isPresent()
