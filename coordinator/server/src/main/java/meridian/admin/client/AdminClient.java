@@ -166,7 +166,10 @@ public final class AdminClient implements AutoCloseable {
     if (isUnknownRoute(response)) {
       throw new AdminException(
           ErrorReason.NOT_FOUND,
-          address + " does not serve " + route.path() + ": it may run an earlier release");
+          address
+              + " does not serve "
+              + route.path()
+              + ": it may run an earlier release, or be `meridian dev`, which serves only some routes");
     }
     if (response.statusCode() != HttpURLConnection.HTTP_OK) {
       throw AdminException.ofResponse(
