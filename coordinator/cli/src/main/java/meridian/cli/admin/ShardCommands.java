@@ -208,7 +208,7 @@ final class ShardCommands {
         names = "--commit",
         paramLabel = "leader|leaderless",
         description =
-            "Whether commits need the shard's leader; leaderless is experimental. Alone, it keeps the placement. Default: unchanged.")
+            "Whether commits need the shard's leader. Alone, it keeps the placement. Default: unchanged.")
     private Optional<String> commit = Optional.empty();
 
     @Option(names = "--remove", description = "Remove the policy without moving replicas.")
