@@ -73,12 +73,13 @@ public final class HorizonTracker {
 
   /// Drops the sample whose removal leaves the smallest gap relative to its age. The oldest sample
   /// is kept: the horizon advances only to a sample, so it could not follow a reader older than all
-  /// samples.
+  /// samples. So is the second oldest, or the horizon's next step could recede just before a
+  /// lagging reader reaches it.
   private void thin(Now now) {
     List<Map.Entry<Long, Sample>> all = List.copyOf(samples.entrySet());
-    int densest = 1;
+    int densest = 2;
     double gapMin = Double.MAX_VALUE;
-    for (int i = 1; i < all.size() - 1; i++) {
+    for (int i = 2; i < all.size() - 1; i++) {
       long earlier = all.get(i - 1).getValue().micros();
       long later = all.get(i + 1).getValue().micros();
       double gap = (later - earlier) / (double) (now.monotonicMicros() - earlier);

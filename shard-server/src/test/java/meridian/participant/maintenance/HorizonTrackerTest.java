@@ -22,6 +22,7 @@ import meridian.state.VersionStore;
 import meridian.storage.ShardMetadata;
 import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryDisk;
+import meridian.validation.WorkLimits;
 import org.junit.jupiter.api.Test;
 
 /// Tests that the horizon follows an old reader, so that its versions are not collected (rule G5).
@@ -36,12 +37,23 @@ class HorizonTrackerTest {
           SHARD,
           new VersionStore(SHARD, new MemoryDisk(new WireRecordFormat()).openState()),
           ShardMetadata.empty());
-  private final HorizonTracker horizon = new HorizonTracker(Settings.DEFAULT, shardState);
+  private HorizonTracker horizon = new HorizonTracker(Settings.DEFAULT, shardState);
+  private long lagMax;
 
   @Test
   void aReaderThatStaysAQuarterOfAnHourBehindHoldsNoMoreThanThat() {
     long lag = lagAfter(HOUR_MILLIS, 1_000, clock -> clock.minusMillis(15 * MINUTE_MILLIS));
     assertTrue(lag < 16 * MINUTE_MILLIS, lag + " ms");
+  }
+
+  @Test
+  void withFewSamplesAReaderHoldsAtMostTwiceItsLag() {
+    var fewSamples = new WorkLimits(WorkLimits.DEFAULT.scanKeysMax(), 4);
+    horizon = new HorizonTracker(Settings.builder().budgets(fewSamples).build(), shardState);
+
+    lagAfter(3 * HOUR_MILLIS, 15_000, clock -> clock.minusMillis(15 * MINUTE_MILLIS));
+
+    assertTrue(lagMax <= 30 * MINUTE_MILLIS, lagMax + " ms");
   }
 
   @Test
@@ -78,6 +90,8 @@ class HorizonTrackerTest {
       Timestamp owed =
           Timestamp.max(read.apply(clock), clock.minusMillis(Limits.SNAPSHOT_KEPT_MILLIS_MAX));
       assertFalse(shardState.horizon().isAfter(owed));
+      lagMax =
+          Math.max(lagMax, clock.millis() - Timestamp.max(START, shardState.horizon()).millis());
     }
     return START.millis() + millis - shardState.horizon().millis();
   }
