@@ -88,8 +88,11 @@ class HalfAppliedTest {
           assertEquals(Optional.of(ONE), reader.call(operator, db -> db.get(REBUILT, then)));
           if (isRecorded) {
             loseAndRebuild(cluster, operator, other);
-            reader.call(
-                operator, db -> assertThrows(PermanentException.class, () -> db.get(KEPT, then)));
+            // The second client has read nothing, so only the coordinator can refuse it.
+            for (var client : List.of(reader, new ScriptedClient(cluster, SURVIVOR))) {
+              client.call(
+                  operator, db -> assertThrows(PermanentException.class, () -> db.get(KEPT, then)));
+            }
           } else {
             lose(cluster, operator);
             assertTrue(rebuild(operator, other, S2).isPresent());
