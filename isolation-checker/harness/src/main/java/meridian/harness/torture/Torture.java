@@ -39,6 +39,7 @@ final class Torture {
   /// first reconfigurations.
   private static final Duration CHANGE_MAX = Duration.ofMinutes(2);
 
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
   private static final long POLL_MILLIS = 500;
   private static final int WARM_UP_COMMITS = 5;
 
@@ -61,6 +62,9 @@ final class Torture {
   private final SqlTallies tallies = new SqlTallies();
   private final OutcomeCounters viaGateways = new OutcomeCounters();
   private final List<TortureResult.WorkloadResult> features = new ArrayList<>();
+
+  /// Whether the last fault has been reverted, and the last reconfiguration has ended.
+  private volatile boolean isSettled;
 
   /// What a client does after its last step.
   private interface Finish extends AutoCloseable {
@@ -127,11 +131,14 @@ final class Torture {
       nemesis.join();
       progress.show("waiting for the changes that are under way");
       changes.finish(CHANGE_MAX);
+      isSettled = true;
       for (Thread client : clients) {
         client.join();
       }
     } finally {
-      over.countDown(); // Stops all threads after a failure too.
+      // Stops all threads after a failure too.
+      over.countDown();
+      isSettled = true;
     }
     target.audit().ifPresent(features::add);
     return result(strikes, changes);
@@ -247,7 +254,7 @@ final class Torture {
       Finish finish =
           () -> {
             try (db) {
-              client.awaitRecovery(done);
+              client.awaitRecovery(done, () -> isSettled, RECOVERY_TIMEOUT);
               client.finish();
             }
           };
