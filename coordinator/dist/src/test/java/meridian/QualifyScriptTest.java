@@ -17,7 +17,7 @@ class QualifyScriptTest {
       """
       if [[ $* =~ --seeds.([0-9]+)..([0-9]+) ]]; then
         seq "${BASH_REMATCH[@]:1}" | grep -Evx "${OMIT:-0}" | sed 's/.*/{"seed":&,"passed":true}/'
-      else
+      elif [ "$1" != quick-start ]; then
         [[ $* != *"/${FAIL_RUN:-none}."* ]] || exit 2
         mkdir "${*: -1}/round-001"
         echo '{"outcome":"committed"}' >"${*: -1}/round-001/history.jsonl"
@@ -38,10 +38,10 @@ class QualifyScriptTest {
   @Test
   void onlyWhatHasNotPassedRunsAgain() throws Exception {
     checkout.run(1, "mkdir target/lib; FAIL_RUN=run-3 .ci/qualify --previous target");
-    assertEquals(17, checkout.takeCalls().size());
+    assertEquals(20, checkout.takeCalls().size());
     checkout.run(1, ".ci/qualify --status");
     checkout.run(0, ".ci/qualify");
-    assertEquals(2, checkout.takeCalls().size(), "the third and fourth torture run");
+    assertEquals(4, checkout.takeCalls().size(), "two torture runs, each with a startup cache");
 
     checkout.standIn(".ci/run", "# a fix");
     String status = checkout.run(0, ".ci/qualify --again quick");
