@@ -16,7 +16,17 @@ public record WorkLimits(
   private static final int INDEX_POSITIONS_MIN = 8;
   private static final int CONTENDED_KEYS_MAX = 6;
 
+  /// Thinning keeps the two oldest samples and the newest.
+  private static final int HORIZON_SAMPLES_MIN = 3;
+
   public static final WorkLimits DEFAULT = new WorkLimits(ScanBudget.KEYS_MAX, 600);
+
+  public WorkLimits {
+    if (horizonSamplesMax < HORIZON_SAMPLES_MIN) {
+      throw new IllegalArgumentException(
+          "horizonSamplesMax is " + horizonSamplesMax + ": use at least " + HORIZON_SAMPLES_MIN);
+    }
+  }
 
   /// Creates budgets with the defaults for leaderless shards and watches.
   public WorkLimits(int scanKeysMax, int horizonSamplesMax) {

@@ -2,6 +2,7 @@ package meridian.participant.maintenance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -44,6 +45,12 @@ class HorizonTrackerTest {
   void aReaderThatStaysAQuarterOfAnHourBehindHoldsNoMoreThanThat() {
     long lag = lagAfter(HOUR_MILLIS, 1_000, clock -> clock.minusMillis(15 * MINUTE_MILLIS));
     assertTrue(lag < 16 * MINUTE_MILLIS, lag + " ms");
+  }
+
+  @Test
+  void fewerThanThreeSamplesAreRefused() {
+    assertThrows(IllegalArgumentException.class, () -> new WorkLimits(1, 2));
+    assertEquals(3, new WorkLimits(1, 3).horizonSamplesMax());
   }
 
   @Test
