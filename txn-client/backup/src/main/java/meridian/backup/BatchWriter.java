@@ -3,6 +3,7 @@ package meridian.backup;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -10,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.RetriableException;
@@ -71,6 +73,19 @@ public final class BatchWriter {
   public static BatchWriter ofAbsentKeys(Database database, LongAdder kept) {
     return new BatchWriter(
         rows -> kept.add(database.transaction(tx -> putAbsent(tx, rows))), THREADS);
+  }
+
+  /// Returns a writer whose batches commit only while a key has a value, and otherwise throw
+  /// `failure`.
+  public static BatchWriter requiring(
+      Database database, Key key, Value value, Supplier<RuntimeException> failure) {
+    return new BatchWriter(
+        rows -> {
+          if (!commit(database, batchOf(rows).require(key, Optional.of(value)))) {
+            throw failure.get();
+          }
+        },
+        THREADS);
   }
 
   private static long putAbsent(Transaction tx, Collection<Row> rows) {
@@ -178,15 +193,16 @@ public final class BatchWriter {
 
   /// Commits a batch, retrying only if the earlier attempt cannot commit. A late commit could
   /// overwrite newer writes.
-  private static void commit(Database database, Batch full) {
+  ///
+  /// @return false if a precondition failed
+  private static boolean commit(Database database, Batch full) {
     for (int tries = 1; ; tries++) {
       try {
-        database.batch(full);
-        return;
+        return database.batch(full);
       } catch (UnknownOutcomeException unknown) {
         Outcome outcome = database.outcome(unknown.outcomeToken());
         if (outcome instanceof Outcome.Committed) {
-          return;
+          return true;
         }
         if (outcome instanceof Outcome.Unknown || tries == TRIES_MAX) {
           throw unknown;

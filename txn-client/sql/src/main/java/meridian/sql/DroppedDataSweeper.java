@@ -3,10 +3,12 @@ package meridian.sql;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.PermanentException;
+import meridian.client.Transaction;
 import meridian.model.Key;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
@@ -39,7 +41,7 @@ final class DroppedDataSweeper {
     try {
       for (Definition.Dropped dropped : engine.catalog().all(Definition.Dropped.class)) {
         if (sweep(dropped, !dropped.equals(before.definitions().get(dropped.number())))) {
-          Catalog.forget(kv, dropped);
+          whileDropped(dropped, tx -> Catalog.forget(tx, dropped));
           done.add(dropped.number());
         }
       }
@@ -49,7 +51,7 @@ final class DroppedDataSweeper {
     engine.accept(engine.catalog().without(done));
   }
 
-  /// @return whether no keys are left
+  /// @return whether nothing is left to delete
   private boolean sweep(Definition.Dropped dropped, boolean isOwn) {
     if (mustStop(isOwn)) {
       return false;
@@ -65,7 +67,11 @@ final class DroppedDataSweeper {
           if (deleted == 0 && deleteAtOnce(dropped)) {
             return true;
           }
-          deleted += delete(keys);
+          if (!delete(dropped, keys)) {
+            return true;
+          }
+          deleted += keys.size();
+          keys.clear();
           bytes = 0;
           engine.steps().report("deleting old keys", deleted);
           inheritedSteps += isOwn ? 0 : 1;
@@ -76,7 +82,7 @@ final class DroppedDataSweeper {
       }
     }
     if (!keys.isEmpty()) {
-      delete(keys);
+      delete(dropped, keys);
     }
     return true;
   }
@@ -87,7 +93,11 @@ final class DroppedDataSweeper {
   /// @return false if the cluster refuses, as it does until its upgrade is finished
   private boolean deleteAtOnce(Definition.Dropped dropped) {
     try {
-      kv.deleteRange(dropped.range());
+      if (mayReuseNumbers()) {
+        whileDropped(dropped, tx -> tx.deleteRange(dropped.range()));
+      } else {
+        kv.deleteRange(dropped.range());
+      }
       return true;
     } catch (PermanentException refused) {
       return false;
@@ -99,12 +109,29 @@ final class DroppedDataSweeper {
         || (!isOwn && inheritedSteps == INHERITED_STEPS_MAX);
   }
 
-  private int delete(List<Key> keys) {
+  private boolean delete(Definition.Dropped dropped, List<Key> keys) {
+    if (mayReuseNumbers()) {
+      return whileDropped(dropped, tx -> keys.forEach(tx::delete));
+    }
     var batch = new Batch();
     keys.forEach(batch::delete);
-    kv.batch(batch);
-    int count = keys.size();
-    keys.clear();
-    return count;
+    return kv.batch(batch);
+  }
+
+  /// Commits a deletion, or returns false if its keys may now be those of another table (rule N40).
+  private boolean whileDropped(Definition.Dropped dropped, Consumer<Transaction> deletion) {
+    return kv.transact(
+        tx -> {
+          boolean isDropped = !mayReuseNumbers() || Catalog.records(tx, dropped);
+          if (isDropped) {
+            deletion.accept(tx);
+          }
+          return isDropped;
+        });
+  }
+
+  /// A recovery that misses an earlier one issues the same table numbers again.
+  private boolean mayReuseNumbers() {
+    return engine.catalog().isOfOtherEpoch(Catalog.EMPTY);
   }
 }

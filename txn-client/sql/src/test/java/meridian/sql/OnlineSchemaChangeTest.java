@@ -19,13 +19,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import meridian.client.Database;
 import meridian.client.ReadOptions;
+import meridian.model.ClusterEpoch;
 import meridian.model.Key;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.h2.Engine;
 import meridian.sql.h2.SchemaPrinter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -654,6 +658,42 @@ class OnlineSchemaChangeTest {
     assertEquals(8, rows.get());
     assertTrue(schema().contains("\nCREATE INDEX i ON t(u)"), schema());
     assertHealthy();
+  }
+
+  @Test
+  void aLostDropSparesTheNextTableWithItsNumber() throws SQLException {
+    Database kv = local.database();
+    for (int count : new int[] {2, 20}) {
+      Catalog surviving = stored();
+      CatalogFence.raise(kv, new ClusterEpoch(0, 1, 900), List.of());
+      each(c, "create table lost(id int primary key)");
+      Catalog before = stored();
+      long number = before.table("lost").orElseThrow().number();
+      Catalog dropped =
+          before.nextVersion(
+              before.without(List.of(number)).all(Definition.Named.class), before.numberLast());
+      kv.transact(
+          tx -> {
+            surviving.write(tx, before);
+            tx.delete(SqlKeyLayout.stamp(number));
+          });
+      CatalogFence.raise(kv, new ClusterEpoch(0, 1, 7), List.of());
+      each(
+          other,
+          "create table kept(id int primary key)",
+          "insert into kept select x from system_range(1, " + count + ")");
+      assertEquals(number, stored().table("kept").orElseThrow().number());
+
+      try (Engine engine = new Engine()) {
+        engine.steps().setRows(4);
+        engine.install(dropped);
+        new DroppedDataSweeper(kv, engine).sweep(before);
+      }
+
+      assertEquals(String.valueOf(count), rows(other, "select count(*) from kept"));
+      each(other, "drop table kept");
+      assertEquals(List.of(), kv.scan(SqlKeyLayout.under(SqlKeyLayout.table(number))).list());
+    }
   }
 
   @Test

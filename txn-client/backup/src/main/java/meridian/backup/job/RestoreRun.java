@@ -88,6 +88,11 @@ public final class RestoreRun {
     return write(io.writer(), RestoreRun::refuseOther, true, ifEmpty);
   }
 
+  /// Like [#run], with the given writer.
+  long runWith(BatchWriter writer) throws IOException {
+    return write(writer, RestoreRun::refuseOther, true, () -> {});
+  }
+
   /// Like [#run], but safe while other clients write to the target. In place, the target may have
   /// other data.
   public long runBesideWriters() throws IOException {

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 import meridian.backup.BackupException;
+import meridian.backup.BatchWriter;
 import meridian.backup.EpochCheck;
 import meridian.backup.KeyMapping;
 import meridian.backup.ProgressReporter;
@@ -72,12 +73,12 @@ public final class TableRestore {
       Backup state = replay.until(Optional.of(source.at()), new ProgressReporter(err, "replayed"));
       List<Value> counters = counters(state, table);
       var epoch = EpochCheck.begin(database);
-      long number = database.transaction(tx -> reserve(tx, 1 + counters.size()));
+      long number = database.transaction(tx -> reserve(tx, 1 + counters.size(), epoch));
       var copied = new ArrayList<Long>();
       for (int index : table.indexes()) {
         var mapping =
             new KeyMapping(SqlKeyLayout.index(old, index), SqlKeyLayout.index(number, index));
-        copied.add(new RestoreRun(database, state, mapping, err).run());
+        copied.add(new RestoreRun(database, state, mapping, err).runWith(writer(number, epoch)));
       }
       boolean isCopy = !name.equalsIgnoreCase(source.table().name());
       Catalog current = database.read(ReadOptions.STRICT, Catalog::read);
@@ -158,7 +159,7 @@ public final class TableRestore {
   }
 
   /// An earlier run's copy is dropped rather than resumed: that run may still be writing to it.
-  private long reserve(Transaction tx, int count) {
+  private long reserve(Transaction tx, int count, EpochCheck epoch) {
     CatalogFence.raiseIfEmpty(database, tx);
     Catalog stored = Catalog.read(tx);
     var definitions = new TreeMap<>(stored.definitions());
@@ -167,15 +168,38 @@ public final class TableRestore {
         .ifPresent(old -> definitions.putIfAbsent(old, new Definition.Dropped(old, old, 0)));
     new Catalog(stored.version() + 1, stored.numberLast() + count, definitions).write(tx, stored);
     tx.put(claim, Value.number(stored.numberLast() + 1));
+    tx.put(reservation(stored.numberLast() + 1), Value.number(epoch.first().id()));
     return stored.numberLast() + 1;
+  }
+
+  /// The key that holds the id of the epoch in which a number was reserved.
+  private static Key reservation(long number) {
+    return SqlKeyLayout.note(number + " reserved");
+  }
+
+  /// A recovery can lose the reservation, and give its number to another table (rule N40).
+  private BatchWriter writer(long number, EpochCheck epoch) {
+    return BatchWriter.requiring(
+        database,
+        reservation(number),
+        Value.number(epoch.first().id()),
+        () -> {
+          epoch.confirm();
+          return replaced();
+        });
+  }
+
+  private BackupException replaced() {
+    return new BackupException(
+        ExitCode.CANNOT_CREATE, "another restore of table " + name + " has replaced this one");
   }
 
   private void publish(Transaction tx, RestoredTable table, long number, List<Value> counters) {
     if (!tx.get(claim).equals(Optional.of(Value.number(number)))) {
-      throw new BackupException(
-          ExitCode.CANNOT_CREATE, "another restore of table " + name + " has replaced this one");
+      throw replaced();
     }
     tx.delete(claim);
+    tx.delete(reservation(number));
     Catalog stored = Catalog.read(tx);
     Catalog next = withTable(stored, table, number);
     checkFormats(stored, next, Catalog.isUpgraded(tx));

@@ -14,7 +14,6 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import meridian.client.Database;
 import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
 import meridian.model.Key;
@@ -340,17 +339,21 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
 
   /// Deletes the record of a dropped table or index whose keys are all deleted. The version is
   /// unchanged, since no session needs to reload the catalog.
-  public static void forget(Database kv, Definition.Dropped dropped) {
-    kv.transact(
-        tx -> {
-          if (dropped.index() == 0) {
-            KeyRange notes = KeyRange.prefix(SqlKeyLayout.notesOf(dropped.table()));
-            tx.scan(notes).list().forEach(note -> tx.delete(note.key()));
-          } else {
-            tx.delete(SqlKeyLayout.fillPosition(dropped.table(), dropped.index()));
-          }
-          tx.delete(SqlKeyLayout.definition(dropped.number()));
-        });
+  public static void forget(Transaction tx, Definition.Dropped dropped) {
+    if (dropped.index() == 0) {
+      KeyRange notes = KeyRange.prefix(SqlKeyLayout.notesOf(dropped.table()));
+      tx.scan(notes).list().forEach(note -> tx.delete(note.key()));
+    } else {
+      tx.delete(SqlKeyLayout.fillPosition(dropped.table(), dropped.index()));
+    }
+    tx.delete(SqlKeyLayout.definition(dropped.number()));
+  }
+
+  /// Whether the store still has the record of a dropped table or index.
+  public static boolean records(ReadTransaction tx, Definition.Dropped dropped) {
+    return tx.get(SqlKeyLayout.definition(dropped.number()))
+        .filter(stored -> DefinitionCodec.decode(dropped.number(), stored).equals(dropped))
+        .isPresent();
   }
 
   /// Writes this catalog's differences from `before` to the store.
