@@ -14,6 +14,7 @@ import meridian.coordinate.clock.MinimumProposalTimestamp;
 import meridian.coordinate.commit.CommitCounts;
 import meridian.coordinate.commit.CommitHandler;
 import meridian.coordinate.commit.ContentionStats;
+import meridian.coordinate.commit.EpochMark;
 import meridian.coordinate.commit.Failover;
 import meridian.coordinate.commit.LoadShedder;
 import meridian.coordinate.commit.RangeDeletionChecks;
@@ -116,7 +117,8 @@ public final class Coordinator implements Node {
     this.failover = new Failover(router);
     this.collector = new VoteCollector(router, silent, failover, canvass, limits);
     this.commits =
-        new CommitHandler(self, hlc, router, canvass, collector, limits, commitWait, contention);
+        new CommitHandler(
+            self, hlc, router, canvass, collector, limits, commitWait, contention, this::epochMark);
     this.programs =
         new ProgramHandler(
             self, hlc, router, silent, canvass, collector, limits, commitWait, contention, isInUse);
@@ -263,6 +265,7 @@ public final class Coordinator implements Node {
         deliver(deliver, now, out);
       }
       case Input.Tick tick -> {
+        commits.followEpoch();
         commits.tick(now, out);
         programs.tick(now, out);
         contention.tick(now);
@@ -280,6 +283,7 @@ public final class Coordinator implements Node {
       }
       case Input.Flushed flushed -> {}
       case Input.Mapped mapped -> {
+        commits.followEpoch();
         // Discard routes from before a directory rebuild. This is necessary even on a server,
         // although servers restore lost migrations to the directory: a migration that the router
         // learned only from a shard's MapReply is not among those restored.
@@ -389,7 +393,7 @@ public final class Coordinator implements Node {
         if (client.equals(NodeId.DIRECTORY_CLIENT)) {
           search.began(now);
         }
-        fetches.on(turns.route(m, client), client, now, out);
+        fetches.on(turns.route(m, client), client, epochMark(client), now, out);
       }
       case ClientMessage.KeepTurns m -> turns.renew(m.renewal(), client, out);
       case ClientMessage.Commit m -> {
@@ -414,6 +418,10 @@ public final class Coordinator implements Node {
       case ClientMessage.OfDirectory m ->
           procedures.apply(m, client).ifPresent(reply -> out.send(client, reply));
     }
+  }
+
+  private EpochMark epochMark(NodeId client) {
+    return EpochMark.of(gate.epochId(client), isInUse);
   }
 
   /// Returns the user that the ledger records for a request, or an empty name (rule T28).

@@ -39,7 +39,7 @@ public interface RequestAuthorizer {
     return 0;
   }
 
-  /// The [ClusterEpoch#id] for a client's snapshot reads, or 0 if they need none.
+  /// The [ClusterEpoch#id] for a client's reads, or 0 if they need none.
   default long epochId(NodeId client) {
     return 0;
   }

@@ -134,6 +134,19 @@ public final class ChosenLogOracle implements Observer {
     group(shard).rebuilt = next.number();
   }
 
+  /// Forgets a group's history since its last rebuild, and returns its configuration numbers.
+  public List<Integer> loseRebuild(ShardId shard) {
+    Group group = group(shard);
+    int lost = group.rebuilt;
+    Invariant.check(lost > 0, "%s was not rebuilt", shard);
+    List<Integer> numbers = List.copyOf(group.configurations.tailMap(lost).keySet());
+    group.configurations.tailMap(lost).clear();
+    group.logs.values().removeIf(log -> log.logBallot().configuration() >= lost);
+    group.chosen.removeIf(one -> one.ballot().configuration() >= lost);
+    onRebuilt.accept(shard, (long) group.chosen.size());
+    return numbers;
+  }
+
   /// Sets a listener for the last slot that a rebuild has kept. It may be called repeatedly.
   public void onRebuilt(BiConsumer<ShardId, Long> listener) {
     onRebuilt = listener;

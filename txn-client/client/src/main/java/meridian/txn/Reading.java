@@ -50,7 +50,8 @@ public final class Reading {
 
   /// One page of a range's rows, from one shard.
   ///
-  /// @param shard the shard that served the read; `generation` is its generation in the shard map
+  /// @param shard the shard that served the read; `generation` is its generation in the shard map,
+  ///   which a coordinator may combine with its epoch (rule N39)
   /// @param slot the slot of the shard's log that the rows reflect
   /// @param covered the interval for which the rows are complete; it ends at the last row if a
   ///   limit ended the page

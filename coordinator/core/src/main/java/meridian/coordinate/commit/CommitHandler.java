@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.coordinate.clock.CommitWait;
@@ -17,6 +18,7 @@ import meridian.model.Outcome;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.model.TxnPart;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.txn.ClientMessage;
@@ -51,12 +53,14 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
   private final VoteCollector collector;
   private final CommitWait commitWait;
   private final ContentionStats contention;
+  private final Function<NodeId, EpochMark> marks;
 
   private final NavigableMap<TxnId, Awaited> running = new TreeMap<>();
   private final OutcomeCache<Finished> finished;
   private final LargeCommitQueue large = new LargeCommitQueue();
   private CommitCounts committed = CommitCounts.NOTHING;
   private long tickedMicros;
+  private EpochMark lastMark = EpochMark.NONE;
 
   public CommitHandler(
       NodeId self,
@@ -66,7 +70,9 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
       VoteCollector collector,
       CoordinatorLimits limits,
       CommitWait commitWait,
-      ContentionStats contention) {
+      ContentionStats contention,
+      Function<NodeId, EpochMark> marks) {
+    this.marks = marks;
     this.self = self;
     this.hlc = hlc;
     this.router = router;
@@ -124,9 +130,10 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
 
   private void begin(
       ClientMessage.Commit m, NodeId client, String author, long due, Now now, Effects out) {
-    PartitionedTransaction division = PartitionedTransaction.of(m, router.map(client));
+    EpochMark mark = marks.apply(client);
+    PartitionedTransaction division = PartitionedTransaction.of(m, router.map(client), mark);
     Optional<ClientMessage.Refused> refusal =
-        admission.refusal(m, division, router.map(client), now);
+        admission.refusal(m, division, router.map(client), mark, now);
     if (refusal.isPresent()) {
       large.release(m.txn());
       out.send(client, refusal.get());
@@ -299,6 +306,23 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
         .flatMap(Finished::decision)
         .or(() -> collector.decision(m.txn(), from))
         .ifPresent(d -> out.send(from, new ParticipantMessage.Decided(m.shard(), m.txn(), d)));
+  }
+
+  /// Once the epoch changes, only queries the outcomes of running transactions that have read. A
+  /// rebuilt shard that got their parts again could accept lost reads (rule N39).
+  public void followEpoch() {
+    EpochMark mark = marks.apply(self);
+    if (!mark.equals(lastMark)) {
+      lastMark = mark;
+      for (Awaited awaited : running.values()) {
+        awaited.txn.resolving |=
+            awaited.txn.parts.values().stream().anyMatch(CommitHandler::hasClientReads);
+      }
+    }
+  }
+
+  private static boolean hasClientReads(TxnPart part) {
+    return !part.reads().isEmpty() && !part.shard().equals(ShardId.DIRECTORY);
   }
 
   // ---- timeouts

@@ -32,13 +32,13 @@ record PartitionedTransaction(
     NavigableMap<ShardId, List<Observed>> reads,
     NavigableMap<ShardId, List<Write>> writes) {
 
-  static PartitionedTransaction of(ClientMessage.Commit commit, ShardMap map) {
+  static PartitionedTransaction of(ClientMessage.Commit commit, ShardMap map, EpochMark mark) {
     NavigableMap<ShardId, List<Observed>> reads = new TreeMap<>();
     NavigableMap<ShardId, List<Write>> writes = new TreeMap<>();
     for (ClientMessage.ShardRead read : validated(commit)) {
       boolean current =
           map.find(read.shard())
-              .filter(s -> s.generation() == read.generation() && s.owns(read.observed().range()))
+              .filter(s -> mark.matches(read, s) && s.owns(read.observed().range()))
               .isPresent();
       if (!current) {
         return new PartitionedTransaction(commit, Optional.of(read.shard()), reads, writes);

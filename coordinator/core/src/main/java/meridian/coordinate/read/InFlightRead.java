@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import meridian.commit.CoordinatorMessage;
 import meridian.coordinate.clock.CommitWait;
+import meridian.coordinate.commit.EpochMark;
 import meridian.coordinate.routing.ReadReplyLimits;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -74,6 +75,10 @@ final class InFlightRead {
   final NodeId client;
   final ClientMessage.Read request;
   final long dueMicros;
+
+  /// Taken on arrival, since a rebuild may lose one page while the read waits for another.
+  final EpochMark mark;
+
   private final List<Progress> ranges = new ArrayList<>();
 
   /// The number of unanswered shard requests. `asked` also includes the answered ones.
@@ -97,7 +102,8 @@ final class InFlightRead {
 
   private Turns.Answer turns = Turns.Answer.NONE;
 
-  InFlightRead(NodeId client, ClientMessage.Read request, long dueMicros) {
+  InFlightRead(NodeId client, ClientMessage.Read request, EpochMark mark, long dueMicros) {
+    this.mark = mark;
     this.client = client;
     this.request = request;
     this.dueMicros = dueMicros;

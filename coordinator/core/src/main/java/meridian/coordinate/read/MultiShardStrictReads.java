@@ -257,7 +257,7 @@ final class MultiShardStrictReads implements TwoPhaseCommit.Owner {
         fetch.client,
         new ClientMessage.ReadDone(
             fetch.request.id(),
-            results(awaited, proven),
+            fetch.mark.applyTo(results(awaited, proven)),
             true,
             hlc.peek(now.wallMicros()),
             Timestamp.ZERO,

@@ -14,6 +14,7 @@ import meridian.commit.CoordinatorMessage;
 import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.coordinate.clock.CommitWait;
+import meridian.coordinate.commit.EpochMark;
 import meridian.coordinate.commit.Failover;
 import meridian.coordinate.commit.VoteCollector;
 import meridian.coordinate.commit.VoteRequester;
@@ -152,7 +153,7 @@ public final class ReadHandler {
     return asked.size() + lockPoints.inFlight() + quorumReads.inFlight();
   }
 
-  public void on(ClientMessage.Read asked, NodeId client, Now now, Effects out) {
+  public void on(ClientMessage.Read asked, NodeId client, EpochMark mark, Now now, Effects out) {
     if (largeReplies.isRepeated(asked, client)) {
       return;
     }
@@ -168,7 +169,7 @@ public final class ReadHandler {
       refuse(m.id(), client, ClientMessage.Code.RESOURCE_EXHAUSTED, message, 50_000, now, out);
     } else {
       long timeout = Math.min(m.timeoutMicros(), 1_000 * Limits.TXN_MILLIS_MAX);
-      InFlightRead fetch = new InFlightRead(client, m, now.monotonicMicros() + timeout);
+      InFlightRead fetch = new InFlightRead(client, m, mark, now.monotonicMicros() + timeout);
       fetch.isByClock = asked.mode() == Reading.Mode.NOW && m.mode() == Reading.Mode.NEAREST;
       // Do not use quorum reads under a clock bound. A quorum read could miss a delayed write whose
       // timestamp is below that of an acknowledged write. Clock-based reads show the two in
@@ -277,7 +278,7 @@ public final class ReadHandler {
           fetch.client,
           new ClientMessage.ReadDone(
               fetch.request.id(),
-              fetch.results(),
+              fetch.mark.applyTo(fetch.results()),
               fetch.isStrong(),
               hlc.peek(now.wallMicros()),
               fetch.request.at(),

@@ -14,6 +14,7 @@ import meridian.identity.NodeIdentity;
 import meridian.model.Invariant;
 import meridian.model.Migrations;
 import meridian.model.NodeId;
+import meridian.model.ShardId;
 import meridian.node.ClockBound;
 import meridian.node.ClockRule;
 import meridian.paxos.PaxosMessage;
@@ -102,7 +103,7 @@ public final class ClusterMapOracle {
         .forEach(
             (id, shard) ->
                 checkStableMeaning(
-                    by, "configuration " + shard.configuration() + " of " + id, shard.members()));
+                    by, configurationOf(id, shard.configuration()), shard.members()));
     for (ClusterMap.Shard shard : map.shards().values()) {
       long servers = shard.members().stream().map(map::serverOf).distinct().count();
       Invariant.check(servers == shard.members().size(), "replicas share a server: %s", shard);
@@ -129,6 +130,20 @@ public final class ClusterMapOracle {
   public boolean isOutdated(ClusterMap map) {
     return cluster.servers().stream()
         .anyMatch(server -> counters.getOrDefault(server, 0L) > map.changes());
+  }
+
+  /// Records that every server that knew of a shard's last rebuild is lost, so that the next
+  /// rebuild may reuse its configuration numbers.
+  public void loseRebuild(ShardId shard) {
+    cluster
+        .oracles()
+        .chosenLog()
+        .loseRebuild(shard)
+        .forEach(number -> meanings.remove(configurationOf(shard, number)));
+  }
+
+  private static String configurationOf(ShardId shard, int number) {
+    return "configuration " + number + " of " + shard;
   }
 
   private static String planOf(long stage) {

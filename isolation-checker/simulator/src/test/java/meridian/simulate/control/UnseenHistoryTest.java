@@ -11,13 +11,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.client.Batch;
+import meridian.client.Database;
 import meridian.client.MeridianException;
+import meridian.client.OpenTransaction;
 import meridian.client.ReadOptions;
 import meridian.control.ClusterRecovery;
 import meridian.control.SingleShardRebuild;
 import meridian.directory.Automation;
 import meridian.directory.RebuildHistory;
+import meridian.entry.Configuration;
 import meridian.model.ClusterEpoch;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
@@ -33,8 +37,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/// Rebuilds by servers that have missed an earlier rebuild, or a later time (rules N36 to N38).
+/// Rebuilds by servers that have missed an earlier rebuild, or a later time (rules N36 to N39).
 @Tag("slow")
 class UnseenHistoryTest {
   private static final ShardId S1 = new ShardId(1);
@@ -97,8 +103,128 @@ class UnseenHistoryTest {
     assertDistinct(lost, seenAt(N3));
   }
 
+  /// What happens to the rebuilt shard in a schedule.
+  enum Change {
+    NONE,
+    SPLIT,
+    MERGE,
+    MEMBERS
+  }
+
+  @Test
+  void aReadDoesNotSurviveARebuildWithTheSameCount() {
+    commitAcrossIndependentRebuilds(Change.NONE);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SPLIT", "MERGE", "MEMBERS"})
+  void noChangeRevivesALostRead(Change change) {
+    commitAcrossIndependentRebuilds(change);
+  }
+
+  private void commitAcrossIndependentRebuilds(Change change) {
+    NodeId joined = breakS1WithoutN3(List.of(N1, N3));
+    assertTrue(rebuild(N1, S1));
+    Seen lost = seenAt(N2);
+    int lostCount = rebuildsOfS1();
+    var client = new ScriptedClient(cluster, N1);
+    OpenTransaction open =
+        client.call(
+            operator,
+            db -> {
+              // The read's slot must exceed that of the newer write.
+              for (int i = 0; i < 60; i++) {
+                db.put(IN_S1, ONE);
+              }
+              return readAndWrite(db, List.of(IN_S1), IN_S1);
+            });
+
+    leaveOnlyN3();
+    cluster.maps().loseRebuild(S1);
+    recover(N1, N2, joined);
+    assertEquals(lostCount, rebuildsOfS1());
+    apply(change, IN_S1);
+    client.moveTo(N3);
+    client.call(operator, db -> db.put(IN_S1, Value.number(10)));
+
+    var failure = failureOf(client, open);
+    assertTrue(failure.getMessage().contains("rebuilt"), failure::toString);
+    client.call(operator, db -> readAndWrite(db, List.of(IN_S1), IN_S1).commit());
+    assertEquals(Optional.of(Value.number(11)), client.call(operator, db -> db.get(IN_S1)));
+    assertDistinct(lost, seenAt(N3));
+  }
+
+  @Test
+  void aReadThatWaitsForARebuildBelongsToTheEarlierEpoch() {
+    breakS1WithoutN3();
+    var client = new ScriptedClient(cluster, N1);
+    var open = client.start(db -> readAndWrite(db, List.of(IN_S1, IN_S2), IN_S2));
+    operator.pause(SECONDS / 4);
+    assertTrue(rebuild(N1, S1));
+    operator.await("the read", open::isDone);
+
+    assertTrue(failureOf(client, open.join()).getMessage().contains("rebuilt"));
+  }
+
+  @Test
+  void aWaitingCommitIsNotSentAgainInAnotherEpoch() {
+    breakS1WithoutN3();
+    var client = new ScriptedClient(cluster, N2);
+    var commit = client.start(db -> readAndWrite(db, List.of(IN_S2), IN_S1).commit());
+    operator.pause(SECONDS / 4);
+    assertTrue(rebuild(N1, S1));
+    operator.await("the commit", commit::isDone);
+
+    assertEquals(Optional.empty(), client.call(operator, db -> db.get(IN_S1)));
+  }
+
+  /// Begins a transaction that writes the sum of some keys, plus one.
+  private static OpenTransaction readAndWrite(Database db, List<Key> read, Key written) {
+    OpenTransaction tx = db.begin();
+    long sum =
+        tx.getAll(read).values().stream().mapToLong(one -> one.asNumber().orElseThrow()).sum();
+    tx.put(written, Value.number(sum + 1));
+    return tx;
+  }
+
+  private MeridianException failureOf(ScriptedClient client, OpenTransaction open) {
+    return client.call(operator, _ -> assertThrows(MeridianException.class, open::commit));
+  }
+
+  private int rebuildsOfS1() {
+    return Configuration.rebuilds(operator.map().shard(S1).orElseThrow().configuration());
+  }
+
+  private void apply(Change change, Key key) {
+    ShardId owner = operator.map().shardMap().owner(key).id();
+    if (change == Change.MEMBERS) {
+      move(operator, owner, List.of(join(operator, 1).getFirst(), N3));
+    } else if (change != Change.NONE) {
+      operator.retryUntilDone(
+          "a migration",
+          server ->
+              server.changeMap(
+                  "a migration",
+                  map ->
+                      change == Change.SPLIT
+                          ? server.admin().splitPlanner(map).split(owner, key.next())
+                          : server.admin().splitPlanner(map).merge(S1, S2)));
+      operator.await("its end", () -> !operator.map().cuts().isChanging());
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SPLIT", "MERGE", "MEMBERS"})
+  void noChangeRevivesALostSnapshot(Change change) {
+    continueUnseenSnapshot(change);
+  }
+
   @Test
   void aSnapshotEndsAlthoughNoSurvivorHasSeenItsTime() {
+    continueUnseenSnapshot(Change.NONE);
+  }
+
+  private void continueUnseenSnapshot(Change change) {
     cluster.world().machine(N3).crash();
     advanceClocks(20, N1, N2);
     var client = new ScriptedClient(cluster, N1);
@@ -109,6 +235,7 @@ class UnseenHistoryTest {
     leaveOnlyN3();
     recover(N1, N2);
     assertTrue(RebuildHistory.of(operator.map()).lastMillis() < at.millis());
+    apply(change, IN_S2);
     operator.pause(20 * SECONDS);
     client.moveTo(N3);
 
@@ -124,14 +251,29 @@ class UnseenHistoryTest {
 
   @Test
   void aRebuildIsRefusedUntilTheClocksHavePassedEverySurvivor() {
+    rebuildWithLaggingClock();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SPLIT", "MERGE", "MEMBERS"})
+  void noChangeHidesASurvivorsTime(Change change) {
+    apply(change, IN_S2);
+    rebuildWithLaggingClock();
+  }
+
+  private void rebuildWithLaggingClock() {
+    List<NodeId> ahead = List.copyOf(cluster.servers());
     NodeId joined = join(operator, 1).getFirst();
-    List.of(S1, ShardId.DIRECTORY).forEach(id -> move(operator, id, List.of(joined)));
+    if (operator.map().shardMap().owner(IN_S1).id().equals(S1)) {
+      move(operator, S1, List.of(joined));
+    }
+    move(operator, ShardId.DIRECTORY, List.of(joined));
     operator.pause(2 * SECONDS);
     cluster.world().machine(joined).crash();
-    advanceClocks(60, N1, N2, N3);
+    advanceClocks(60, ahead.toArray(NodeId[]::new));
     Timestamp at = new ScriptedClient(cluster, N1).call(operator, db -> db.put(IN_S2, ONE));
     operator.pause(2 * SECONDS);
-    List.of(N1, N2).forEach(cluster::remove);
+    ahead.stream().filter(id -> !id.equals(N3)).forEach(cluster::remove);
     cluster.world().machine(joined).boot();
     operator.pause(5 * SECONDS);
 
@@ -188,11 +330,14 @@ class UnseenHistoryTest {
     assertTrue(present.catalog().isOfOtherEpoch(lost.catalog()));
   }
 
-  /// Stops n3, and loses the majority of s1. Returns the lost member. The shard avoids n3, since
-  /// the simulator's oracle cannot follow two independent rebuilds of one shard.
   private NodeId breakS1WithoutN3() {
+    return breakS1WithoutN3(List.of(N1));
+  }
+
+  /// Moves s1 to some servers and a new one, stops n3, and loses the new server, which it returns.
+  private NodeId breakS1WithoutN3(List<NodeId> others) {
     NodeId joined = join(operator, 1).getFirst();
-    move(operator, S1, List.of(N1, joined));
+    move(operator, S1, Stream.concat(others.stream(), Stream.of(joined)).toList());
     operator.pause(2 * SECONDS);
     cluster.world().machine(N3).crash();
     cluster.remove(joined);

@@ -1,0 +1,57 @@
+package meridian.coordinate.commit;
+
+import java.util.List;
+import java.util.function.Predicate;
+import meridian.model.Digest;
+import meridian.model.Loops;
+import meridian.model.ShardMap;
+import meridian.storage.Feature;
+import meridian.txn.ClientMessage;
+import meridian.txn.Reading;
+
+/// Ties a read to the epoch in which it began (rule N39). Rebuilds that do not know of each other
+/// can issue the same shard numbers, rebuild counts and slots, so no shard can do this.
+///
+/// The mark is XORed into a page's generation, which clients of all releases return unchanged.
+///
+/// @param bits a hash of the epoch's id, in the 31 bits that a generation has on the wire
+public record EpochMark(int bits) {
+  /// The mark of the first epoch, which changes nothing.
+  public static final EpochMark NONE = new EpochMark(0);
+
+  /// A coordinator of 0.3.0 refuses marked reads, so marking awaits a feature that excludes it.
+  public static EpochMark of(long epochId, Predicate<Feature> isInUse) {
+    return epochId != 0 && (isInUse.test(Feature.EPOCHS) || isInUse.test(Feature.TURNS))
+        ? new EpochMark(1 + Math.floorMod(new Digest().add(epochId).value(), Integer.MAX_VALUE))
+        : NONE;
+  }
+
+  public List<ClientMessage.RangeResult> applyTo(List<ClientMessage.RangeResult> results) {
+    return bits == 0
+        ? results
+        : Loops.map(
+            results,
+            one -> new ClientMessage.RangeResult(Loops.map(one.pages(), this::marked), one.rest()));
+  }
+
+  private Reading.Page marked(Reading.Page page) {
+    return new Reading.Page(
+        page.shard(),
+        page.generation() ^ bits,
+        page.slot(),
+        page.covered(),
+        page.rows(),
+        page.rest());
+  }
+
+  /// Whether a read has this mark and the shard's generation.
+  boolean matches(ClientMessage.ShardRead read, ShardMap.Shard shard) {
+    return (read.generation() ^ bits) == shard.generation();
+  }
+
+  /// Whether a read is from another epoch. A coordinator without a mark cannot tell, since it may
+  /// be the one that lags.
+  boolean rejects(ClientMessage.ShardRead read, ShardMap map) {
+    return bits != 0 && map.find(read.shard()).filter(shard -> !matches(read, shard)).isPresent();
+  }
+}
