@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.PermanentException;
@@ -93,11 +92,7 @@ final class DroppedDataSweeper {
   /// @return false if the cluster refuses, as it does until its upgrade is finished
   private boolean deleteAtOnce(Definition.Dropped dropped) {
     try {
-      if (mayReuseNumbers()) {
-        whileDropped(dropped, tx -> tx.deleteRange(dropped.range()));
-      } else {
-        kv.deleteRange(dropped.range());
-      }
+      whileDropped(dropped, tx -> tx.deleteRange(dropped.range()));
       return true;
     } catch (PermanentException refused) {
       return false;
@@ -110,28 +105,19 @@ final class DroppedDataSweeper {
   }
 
   private boolean delete(Definition.Dropped dropped, List<Key> keys) {
-    if (mayReuseNumbers()) {
-      return whileDropped(dropped, tx -> keys.forEach(tx::delete));
-    }
-    var batch = new Batch();
-    keys.forEach(batch::delete);
-    return kv.batch(batch);
+    return whileDropped(dropped, tx -> keys.forEach(tx::delete));
   }
 
-  /// Commits a deletion, or returns false if its keys may now be those of another table (rule N40).
+  /// Commits a deletion, or returns false if the record of the drop is gone. A rebuild may have
+  /// lost the drop, so that the keys are in use (rule N40).
   private boolean whileDropped(Definition.Dropped dropped, Consumer<Transaction> deletion) {
     return kv.transact(
         tx -> {
-          boolean isDropped = !mayReuseNumbers() || Catalog.records(tx, dropped);
+          boolean isDropped = Catalog.records(tx, dropped);
           if (isDropped) {
             deletion.accept(tx);
           }
           return isDropped;
         });
-  }
-
-  /// A recovery that misses an earlier one issues the same table numbers again.
-  private boolean mayReuseNumbers() {
-    return engine.catalog().isOfOtherEpoch(Catalog.EMPTY);
   }
 }

@@ -661,6 +661,23 @@ class OnlineSchemaChangeTest {
   }
 
   @Test
+  void aDropThatTheFirstRebuildLosesSparesItsTable() throws SQLException {
+    Catalog surviving = stored();
+    Catalog lost = surviving.nextVersion(List.of(), surviving.numberLast());
+    assertEquals(2, lost.all(Definition.Dropped.class).size());
+
+    try (Engine engine = new Engine()) {
+      engine.steps().setRows(10); // Only t is large enough for a range deletion.
+      engine.install(lost);
+      new DroppedDataSweeper(local.database(), engine).sweep(surviving);
+    }
+
+    assertEquals(surviving, stored());
+    assertEquals("4", rows(other, "select count(*) from p"));
+    assertEquals("20", rows(other, "select count(*) from t"));
+  }
+
+  @Test
   void aLostDropSparesTheNextTableWithItsNumber() throws SQLException {
     Database kv = local.database();
     for (int count : new int[] {2, 20}) {
