@@ -265,7 +265,6 @@ public final class Coordinator implements Node {
         deliver(deliver, now, out);
       }
       case Input.Tick tick -> {
-        commits.followEpoch();
         commits.tick(now, out);
         programs.tick(now, out);
         contention.tick(now);
@@ -283,7 +282,6 @@ public final class Coordinator implements Node {
       }
       case Input.Flushed flushed -> {}
       case Input.Mapped mapped -> {
-        commits.followEpoch();
         // Discard routes from before a directory rebuild. This is necessary even on a server,
         // although servers restore lost migrations to the directory: a migration that the router
         // learned only from a shard's MapReply is not among those restored.

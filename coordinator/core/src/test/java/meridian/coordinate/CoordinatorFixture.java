@@ -83,6 +83,7 @@ public final class CoordinatorFixture {
   public final Set<Feature> unused = EnumSet.noneOf(Feature.class);
   private final Hlc hlc = new Hlc(Timestamp.ZERO, 500);
   public final Coordinator coordinator;
+  public long epochId;
   private long micros = 1;
   private long requests;
   private long sequence;
@@ -127,6 +128,11 @@ public final class CoordinatorFixture {
           @Override
           public Optional<Complaint> refusal(NodeId client, ClientMessage.Request request) {
             return RightsChecker.refusal(user, request);
+          }
+
+          @Override
+          public long epochId(NodeId client) {
+            return epochId;
           }
 
           @Override

@@ -18,7 +18,6 @@ import meridian.model.Outcome;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
-import meridian.model.TxnPart;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.txn.ClientMessage;
@@ -38,9 +37,12 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
   private record Finished(
       Outcome outcome, Optional<Decision> decision, List<ShardId> participants) {}
 
-  private record Awaited(TwoPhaseCommit txn, List<Waiter> waiters) {
-    Awaited(TwoPhaseCommit txn) {
-      this(txn, new ArrayList<>());
+  /// The client of a transaction that has read, and the epoch in which its commit was admitted.
+  private record Reader(NodeId client, long epochId) {}
+
+  private record Awaited(TwoPhaseCommit txn, Optional<Reader> reader, List<Waiter> waiters) {
+    Awaited(TwoPhaseCommit txn, Optional<Reader> reader) {
+      this(txn, reader, new ArrayList<>());
     }
   }
 
@@ -60,7 +62,6 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
   private final LargeCommitQueue large = new LargeCommitQueue();
   private CommitCounts committed = CommitCounts.NOTHING;
   private long tickedMicros;
-  private EpochMark lastMark = EpochMark.NONE;
 
   public CommitHandler(
       NodeId self,
@@ -159,7 +160,10 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
             division.parts(ts, deadline, self, author),
             large.send(m),
             due + limits.finishMicros());
-    Awaited awaited = new Awaited(txn);
+    boolean hasRead = !division.reads().isEmpty();
+    Awaited awaited =
+        new Awaited(
+            txn, hasRead ? Optional.of(new Reader(client, mark.epochId())) : Optional.empty());
     awaited.waiters.add(new Waiter(client, m.id(), due));
     running.put(m.txn(), awaited);
     collector.begin(txn, now, out);
@@ -184,7 +188,8 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
             : m.token();
     Awaited awaited =
         running.computeIfAbsent(
-            m.token().txn(), id -> new Awaited(TwoPhaseCommit.ofClientsToken(this, token)));
+            m.token().txn(),
+            id -> new Awaited(TwoPhaseCommit.ofClientsToken(this, token), Optional.empty()));
     await(awaited, new Waiter(client, m.id(), due), now, out);
     collector.resolve(awaited.txn, due, now, out);
   }
@@ -308,21 +313,12 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
         .ifPresent(d -> out.send(from, new ParticipantMessage.Decided(m.shard(), m.txn(), d)));
   }
 
-  /// Once the epoch changes, only queries the outcomes of running transactions that have read. A
-  /// rebuilt shard that got their parts again could accept lost reads (rule N39).
-  public void followEpoch() {
-    EpochMark mark = marks.apply(self);
-    if (!mark.equals(lastMark)) {
-      lastMark = mark;
-      for (Awaited awaited : running.values()) {
-        awaited.txn.resolving |=
-            awaited.txn.parts.values().stream().anyMatch(CommitHandler::hasClientReads);
-      }
-    }
-  }
-
-  private static boolean hasClientReads(TxnPart part) {
-    return !part.reads().isEmpty() && !part.shard().equals(ShardId.DIRECTORY);
+  @Override
+  public boolean mayHaveLostReads(TwoPhaseCommit txn) {
+    return Optional.ofNullable(running.get(txn.id()))
+        .flatMap(Awaited::reader)
+        .filter(reader -> marks.apply(reader.client()).epochId() != reader.epochId())
+        .isPresent();
   }
 
   // ---- timeouts

@@ -14,16 +14,17 @@ import meridian.txn.Reading;
 ///
 /// The mark is XORed into a page's generation, which clients of all releases return unchanged.
 ///
-/// @param bits a hash of the epoch's id, in the 31 bits that a generation has on the wire
-public record EpochMark(int bits) {
-  /// The mark of the first epoch, which changes nothing.
-  public static final EpochMark NONE = new EpochMark(0);
-
-  /// A coordinator of 0.3.0 refuses marked reads, so marking awaits a feature that excludes it.
+/// @param bits a hash of the epoch's id, in the 31 bits that a generation has on the wire, or 0 for
+///   no mark
+public record EpochMark(long epochId, int bits) {
+  /// Release 0.3.0 refuses marked reads, and clients spread a transaction's requests over servers.
+  /// So marking awaits a feature that excludes such servers.
   public static EpochMark of(long epochId, Predicate<Feature> isInUse) {
-    return epochId != 0 && (isInUse.test(Feature.EPOCHS) || isInUse.test(Feature.TURNS))
-        ? new EpochMark(1 + Math.floorMod(new Digest().add(epochId).value(), Integer.MAX_VALUE))
-        : NONE;
+    boolean isMarked =
+        epochId != 0 && (isInUse.test(Feature.EPOCHS) || isInUse.test(Feature.TURNS));
+    return new EpochMark(
+        epochId,
+        isMarked ? 1 + Math.floorMod(new Digest().add(epochId).value(), Integer.MAX_VALUE) : 0);
   }
 
   public List<ClientMessage.RangeResult> applyTo(List<ClientMessage.RangeResult> results) {

@@ -47,6 +47,12 @@ public final class TwoPhaseCommit {
     /// Called once every participant has acknowledged the decision, or the transaction is
     /// abandoned.
     void onFinished(TwoPhaseCommit txn, Now now);
+
+    /// Whether the epoch of the transaction's reads has ended. Its parts are then sent no more,
+    /// since a rebuilt shard could accept those reads (rule N39).
+    default boolean mayHaveLostReads(TwoPhaseCommit txn) {
+      return false;
+    }
   }
 
   final Owner owner;

@@ -97,6 +97,10 @@ public final class VoteCollector {
   }
 
   private void ask(TwoPhaseCommit txn, TxnPart part, Now now, Effects out) {
+    if (txn.owner.mayHaveLostReads(txn)) {
+      txn.resolving = true;
+      return;
+    }
     txn.askedIn.put(part.shard(), router.ballot(part.shard()));
     boolean fast = isFast(txn, part, now);
     canvass.ask(part, fast, out);
@@ -434,6 +438,7 @@ public final class VoteCollector {
   /// cannot commit twice (rule C5). Past the deadline, or for another coordinator's transaction,
   /// sends `QueryOrFence`, which rules out a later YES (rule R1).
   private void askAgain(TwoPhaseCommit txn, Now now, Effects out) {
+    txn.resolving |= txn.owner.mayHaveLostReads(txn);
     List<ShardId> asked = txn.owners(router.map());
     if (asked.isEmpty()) {
       forget(txn, now, out);
