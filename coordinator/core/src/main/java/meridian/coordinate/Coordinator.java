@@ -33,7 +33,6 @@ import meridian.coordinate.routing.ReplicaProber;
 import meridian.coordinate.routing.Router;
 import meridian.model.Complaint;
 import meridian.model.Hlc;
-import meridian.model.Key;
 import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.Outcome;
@@ -218,7 +217,7 @@ public final class Coordinator implements Node {
     int first = replies.size();
     handle(input, now, out);
     for (int i = first; i < replies.size(); i++) {
-      replies.set(i, withoutLostSnapshot(withoutUnprovenAbort(replies.get(i))));
+      replies.set(i, withoutLostSnapshot(withEpochOfOutcome(withoutUnprovenAbort(replies.get(i)))));
       shedder.sent(replies.get(i), now);
     }
   }
@@ -247,11 +246,16 @@ public final class Coordinator implements Node {
     if (send.message() instanceof ClientMessage.Ended ended
         && ended.outcome() instanceof Outcome.Aborted
         && gate.mayHaveLostVotes(send.to(), ended.txn())) {
-      // Given a token without participants, the client keeps its own.
-      var unknown = new Outcome.Unknown(new Outcome.Token(ended.txn(), List.of(), Key.EMPTY));
-      return new Effects.Send(
-          send.to(),
-          new ClientMessage.Ended(ended.id(), ended.txn(), unknown, List.of(), ended.clock()));
+      return new Effects.Send(send.to(), ended.asUnknown());
+    }
+    return send;
+  }
+
+  /// Lets the client detect the unproven aborts that lagging clocks hide from this node (rule N42).
+  private Effects.Send withEpochOfOutcome(Effects.Send send) {
+    if (send.message() instanceof ClientMessage.Ended ended) {
+      long epochId = gate.epochId(send.to());
+      return epochId == 0 ? send : new Effects.Send(send.to(), ended.inEpoch(epochId));
     }
     return send;
   }

@@ -35,6 +35,7 @@ public final class Attempt {
   private final TxnBuffer buffer = new TxnBuffer();
   private final TreeSet<ShardId> shards = new TreeSet<>();
   private TxnId txn;
+  private Optional<Long> snapshotEpochId = Optional.empty();
 
   /// The reads in flight.
   private final List<Fetch> fetching = new ArrayList<>();
@@ -90,6 +91,11 @@ public final class Attempt {
   /// Returns the snapshot timestamp, or zero if this attempt reads no snapshot.
   public Timestamp snapshot() {
     return at;
+  }
+
+  /// Returns the first epoch that a read of the snapshot has reported (rule N41).
+  Optional<Long> snapshotEpochId() {
+    return snapshotEpochId;
   }
 
   /// Returns the ID for the commit. It changes only if a coordinator rejects it because of clock
@@ -634,6 +640,7 @@ public final class Attempt {
       isStrong &= done.strong();
       mayLackLifetimes |= !run.knowsExpiry(endpoint);
       hasReadFromLearner |= run.isLearner(endpoint);
+      snapshotEpochId = snapshotEpochId.or(() -> run.epochIdOf(endpoint, done));
       run.onRead(endpoint, done);
       statement.ifPresent(running -> running.saw(done.revealed()));
       try {

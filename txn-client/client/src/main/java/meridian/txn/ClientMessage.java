@@ -110,6 +110,7 @@ public sealed interface ClientMessage extends Message {
   /// @param timeoutMicros how long the client waits before it accepts an unknown outcome
   /// @param isolation the isolation level, which determines whether `reads` are validated
   /// @param snapshot the read timestamp of a snapshot transaction; otherwise zero
+  /// @param snapshotEpochId the [ClusterEpoch#id] under which `snapshot` was read, if known
   record Commit(
       long id,
       TxnId txn,
@@ -118,11 +119,25 @@ public sealed interface ClientMessage extends Message {
       Timestamp after,
       long timeoutMicros,
       Isolation isolation,
-      Timestamp snapshot)
+      Timestamp snapshot,
+      Optional<Long> snapshotEpochId)
       implements Request {
     public Commit {
       reads = List.copyOf(reads);
       writes = Write.copyOf(writes);
+    }
+
+    /// Creates a commit that names no epoch.
+    public Commit(
+        long id,
+        TxnId txn,
+        List<ShardRead> reads,
+        List<Write> writes,
+        Timestamp after,
+        long timeoutMicros,
+        Isolation isolation,
+        Timestamp snapshot) {
+      this(id, txn, reads, writes, after, timeoutMicros, isolation, snapshot, Optional.empty());
     }
 
     /// Commits a strictly serializable transaction.
@@ -607,21 +622,45 @@ public sealed interface ClientMessage extends Message {
   ///
   /// @param participants the shards that took part
   /// @param executed the result, if the transaction is a program that has run
+  /// @param epochId the coordinator's [ClusterEpoch#id], or 0
   record Ended(
       long id,
       TxnId txn,
       Outcome outcome,
       List<ShardId> participants,
       Timestamp clock,
-      Optional<Executed> executed)
+      Optional<Executed> executed,
+      long epochId)
       implements Reply {
     public Ended {
       participants = List.copyOf(participants);
     }
 
+    /// Creates a reply that names no epoch.
+    public Ended(
+        long id,
+        TxnId txn,
+        Outcome outcome,
+        List<ShardId> participants,
+        Timestamp clock,
+        Optional<Executed> executed) {
+      this(id, txn, outcome, participants, clock, executed, 0);
+    }
+
     /// Creates a reply without a program result.
     public Ended(long id, TxnId txn, Outcome outcome, List<ShardId> participants, Timestamp clock) {
       this(id, txn, outcome, participants, clock, Optional.empty());
+    }
+
+    public Ended inEpoch(long epoch) {
+      return new Ended(id, txn, outcome, participants, clock, executed, epoch);
+    }
+
+    /// Returns this reply with an unknown outcome. Its token has no participants, so the client
+    /// keeps its own.
+    public Ended asUnknown() {
+      var unknown = new Outcome.Unknown(new Outcome.Token(txn, List.of(), Key.EMPTY));
+      return new Ended(id, txn, unknown, List.of(), clock, Optional.empty(), epochId);
     }
   }
 

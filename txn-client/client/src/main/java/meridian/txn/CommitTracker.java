@@ -48,8 +48,12 @@ final class CommitTracker {
   ///
   /// @param snapshot the read timestamp of a snapshot transaction; otherwise zero
   /// @param reads the reads to validate
+  /// @param snapshotEpochId the epoch in which the snapshot was read, if known
   record CommitConditions(
-      Isolation isolation, Timestamp snapshot, List<ClientMessage.ShardRead> reads) {}
+      Isolation isolation,
+      Timestamp snapshot,
+      List<ClientMessage.ShardRead> reads,
+      Optional<Long> snapshotEpochId) {}
 
   /// Ignores events after the caller has abandoned the wait and received an unknown outcome.
   private static final Listener NO_LISTENER =
@@ -245,7 +249,8 @@ final class CommitTracker {
                 after,
                 timeoutMicros,
                 terms.isolation(),
-                terms.snapshot());
+                terms.snapshot(),
+                terms.snapshotEpochId());
         case Content.Run(ProgramCall call) ->
             new ClientMessage.Execute(number, txn, call, after, timeoutMicros);
         case Content.AlreadySent old -> new ClientMessage.Resolve(number, token, timeoutMicros);

@@ -1,6 +1,7 @@
 package meridian.txn;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,9 +34,7 @@ final class LostSnapshotGuard {
     if (!(reply instanceof ClientMessage.ReadDone done) || done.at().equals(Timestamp.ZERO)) {
       return reply;
     }
-    if (done.epochId() != 0 || reportingEpochs.contains(endpoint)) {
-      lastEpochId = done.epochId();
-    }
+    lastEpochId = epochIdOf(endpoint, done).orElse(lastEpochId);
     Timestamp lostThrough = readInOtherEpochs();
     // A strict read gets a new timestamp, and so continues no snapshot.
     if (done.strong() || done.at().isAfter(lostThrough)) {
@@ -47,6 +46,14 @@ final class LostSnapshotGuard {
             .formatted(done.at(), lostThrough);
     return ClientMessage.Refused.of(
         done.id(), new Complaint(ErrorReason.SNAPSHOT_TOO_OLD, why), 0, done.clock());
+  }
+
+  /// Returns the epoch of a read at a timestamp, if its endpoint reports epochs.
+  Optional<Long> epochIdOf(int endpoint, ClientMessage.ReadDone done) {
+    return done.at().isAfter(Timestamp.ZERO)
+            && (done.epochId() != 0 || reportingEpochs.contains(endpoint))
+        ? Optional.of(done.epochId())
+        : Optional.empty();
   }
 
   private Timestamp readInOtherEpochs() {

@@ -67,6 +67,12 @@ final class RequestRegistry {
     return exchange == null ? OptionalLong.empty() : OptionalLong.of(exchange.madeMicros());
   }
 
+  /// Whether a reply answers an outcome query, or a request that is in doubt.
+  boolean followsEarlierCopy(Reply reply) {
+    RetryingRequest exchange = pending.get(reply.id());
+    return exchange != null && exchange.followsEarlierCopy();
+  }
+
   /// Passes a reply to its request, or ignores it if that is no longer pending.
   void onReply(int endpoint, Reply reply) {
     RetryingRequest exchange = pending.get(reply.id());

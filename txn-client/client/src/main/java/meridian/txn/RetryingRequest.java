@@ -110,6 +110,7 @@ final class RetryingRequest {
   private boolean isRouted;
 
   private Timer retryTimer = Timer.NONE;
+  private boolean isOutcomeQuery;
   private boolean isClosed;
 
   /// @param deadlineMicros the deadline sent to the coordinator; after it, the request expires
@@ -155,6 +156,7 @@ final class RetryingRequest {
       retryTimer = timers.after(ENDPOINT_POLL_MICROS, this::send);
       return;
     }
+    isOutcomeQuery = request instanceof ClientMessage.Resolve;
     long bytes = SendWindow.bytes(request);
     if (!requests.window().enter(this, bytes)) {
       retryTimer =
@@ -213,6 +215,10 @@ final class RetryingRequest {
   /// Sends the request after a short, jittered delay.
   void sendLater() {
     retryTimer = requests.timers().after(requests.jittered(REFUSED_MICROS), this::send);
+  }
+
+  boolean followsEarlierCopy() {
+    return inDoubt || isOutcomeQuery;
   }
 
   long madeMicros() {

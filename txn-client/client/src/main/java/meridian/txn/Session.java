@@ -79,6 +79,7 @@ public final class Session {
   private boolean isServerQuiet;
   private ClusterEpoch recentEpoch = ClusterEpoch.UNKNOWN;
   private final LostSnapshotGuard lostSnapshots = new LostSnapshotGuard();
+  private final LostCommitGuard lostCommits;
   private long epochRefreshMicros = Long.MIN_VALUE;
 
   /// @param incarnation the client's ID, chosen at random at startup; it must be above all server
@@ -91,6 +92,7 @@ public final class Session {
     }
     this.config = config;
     this.incarnation = incarnation;
+    this.lostCommits = new LostCommitGuard(incarnation);
     this.requests = new RequestRegistry(config, chance, timers, output -> outputs.add(output));
     this.keeping = new SnapshotRetention(requests);
     this.procedures = new StoredProcedures(this, requests);
@@ -174,7 +176,10 @@ public final class Session {
       case ClientMessage.MetadataPage page -> {}
       case ClientMessage.FeedReply feed -> {}
     }
-    requests.onReply(endpoint, lostSnapshots.checked(endpoint, reply));
+    lostCommits.observe(reply, sequence);
+    ClientMessage.Reply checked = lostSnapshots.checked(endpoint, reply);
+    requests.onReply(
+        endpoint, requests.followsEarlierCopy(reply) ? lostCommits.checked(checked) : checked);
   }
 
   // --- from the application ---
@@ -550,6 +555,10 @@ public final class Session {
 
   RequestRegistry requests() {
     return requests;
+  }
+
+  LostSnapshotGuard lostSnapshots() {
+    return lostSnapshots;
   }
 
   RecentOwnWrites recent() {

@@ -195,6 +195,10 @@ final class TxnRetryLoop implements OperationHandle {
     return requests.endpoints().knowsExpiry(endpoint);
   }
 
+  Optional<Long> epochIdOf(int endpoint, ClientMessage.ReadDone done) {
+    return session.lostSnapshots().epochIdOf(endpoint, done);
+  }
+
   boolean isLearner(int endpoint) {
     return requests.endpoints().isLearner(endpoint);
   }
@@ -392,12 +396,14 @@ final class TxnRetryLoop implements OperationHandle {
   private CommitTracker.CommitConditions terms(Attempt attempt) {
     if (options.isolation().validatesReads()) {
       return new CommitTracker.CommitConditions(
-          options.isolation(), Timestamp.ZERO, attempt.buffer().reads());
+          options.isolation(), Timestamp.ZERO, attempt.buffer().reads(), Optional.empty());
     }
     boolean isSnapshot = options.isolation().isSnapshot() && attempt.hasRead();
     return isSnapshot
-        ? new CommitTracker.CommitConditions(options.isolation(), attempt.snapshot(), List.of())
-        : new CommitTracker.CommitConditions(Isolation.READ_COMMITTED, Timestamp.ZERO, List.of());
+        ? new CommitTracker.CommitConditions(
+            options.isolation(), attempt.snapshot(), List.of(), attempt.snapshotEpochId())
+        : new CommitTracker.CommitConditions(
+            Isolation.READ_COMMITTED, Timestamp.ZERO, List.of(), Optional.empty());
   }
 
   /// Handles the outcome of one attempt's commit.

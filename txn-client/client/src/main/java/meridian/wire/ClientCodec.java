@@ -1,5 +1,6 @@
 package meridian.wire;
 
+import java.util.Optional;
 import meridian.model.ClusterEpoch;
 import meridian.model.Limits;
 import meridian.model.NodeId;
@@ -172,6 +173,7 @@ public final class ClientCodec {
     out.number(6, commit.timeoutMicros());
     ModelCodec.isolation(out, 7, commit.isolation());
     ModelCodec.ts(out, 8, commit.snapshot());
+    commit.snapshotEpochId().ifPresent(id -> out.fixedAlways(15, id));
   }
 
   private static Commit commit(WireReader in) throws BadMessage {
@@ -183,7 +185,8 @@ public final class ClientCodec {
         ModelCodec.ts(in, 5),
         in.number(6),
         ModelCodec.isolation(in, 7),
-        ModelCodec.ts(in, 8));
+        ModelCodec.ts(in, 8),
+        in.has(15) ? Optional.of(in.fixed(15)) : Optional.empty());
   }
 
   private static void shardRead(WireWriter out, ShardRead read) {
@@ -317,6 +320,7 @@ public final class ClientCodec {
     ModelCodec.shards(out, 4, ended.participants());
     ModelCodec.ts(out, 5, ended.clock());
     out.optional(6, ended.executed(), ClientCodec::executed);
+    out.fixed(15, ended.epochId());
   }
 
   public static Ended ended(WireReader in) throws BadMessage {
@@ -326,7 +330,8 @@ public final class ClientCodec {
         in.message(3, ModelCodec::outcome),
         ModelCodec.shards(in, 4),
         ModelCodec.ts(in, 5),
-        in.optional(6, ClientCodec::executed));
+        in.optional(6, ClientCodec::executed),
+        in.fixed(15));
   }
 
   private static void executed(WireWriter out, Executed executed) {

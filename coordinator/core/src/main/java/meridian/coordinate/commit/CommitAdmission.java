@@ -15,7 +15,6 @@ import meridian.model.Hlc;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
-import meridian.model.Loops;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
@@ -143,11 +142,11 @@ public final class CommitAdmission {
       ShardMap map,
       EpochMark mark,
       Now now) {
+    if (mark.rejects(m, map)) {
+      String why = "it read before a shard was rebuilt: run it again";
+      return Optional.of(refused(m.id(), ClientMessage.Code.TOO_OLD, why, 0, now));
+    }
     if (division.outdated().isPresent()) {
-      if (Loops.any(m.reads(), read -> mark.rejects(read, map))) {
-        String why = "it read before a shard was rebuilt: run it again";
-        return Optional.of(refused(m.id(), ClientMessage.Code.TOO_OLD, why, 0, now));
-      }
       ShardId shard = division.outdated().get();
       // The client read keys from a shard that does not own them in this coordinator's map. If the
       // keys have migrated away since the read, report TOO_OLD. Otherwise the coordinator's map may

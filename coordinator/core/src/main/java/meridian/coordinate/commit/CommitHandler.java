@@ -160,7 +160,7 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
             division.parts(ts, deadline, self, author),
             large.send(m),
             due + limits.finishMicros());
-    boolean hasRead = !division.reads().isEmpty();
+    boolean hasRead = !division.reads().isEmpty() || m.isolation().isSnapshot();
     Awaited awaited =
         new Awaited(
             txn, hasRead ? Optional.of(new Reader(client, mark.epochId())) : Optional.empty());

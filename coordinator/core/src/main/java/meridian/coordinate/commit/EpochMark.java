@@ -50,9 +50,15 @@ public record EpochMark(long epochId, int bits) {
     return (read.generation() ^ bits) == shard.generation();
   }
 
+  /// Whether a commit's snapshot (rule N41) or one of its validated reads is from another epoch.
+  boolean rejects(ClientMessage.Commit commit, ShardMap map) {
+    return commit.snapshotEpochId().filter(id -> id != epochId).isPresent()
+        || Loops.any(PartitionedTransaction.validated(commit), read -> rejects(read, map));
+  }
+
   /// Whether a read is from another epoch. A coordinator without a mark cannot tell, since it may
   /// be the one that lags.
-  boolean rejects(ClientMessage.ShardRead read, ShardMap map) {
+  private boolean rejects(ClientMessage.ShardRead read, ShardMap map) {
     return bits != 0 && map.find(read.shard()).filter(shard -> !matches(read, shard)).isPresent();
   }
 }

@@ -17,6 +17,7 @@ import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.coordinate.CoordinatorFixture;
 import meridian.entry.Ballot;
+import meridian.model.Isolation;
 import meridian.model.KeyRange;
 import meridian.model.Observed;
 import meridian.model.Timestamp;
@@ -43,6 +44,20 @@ class EpochMarkTest {
     assertOnlyQueriedAfterARebuild(
         new ClientMessage.Commit(
             1, fixture.txn(), List.of(read), List.of(put("a")), Timestamp.ZERO, 9_000_000));
+  }
+
+  @Test
+  void aRedirectDoesNotCarryASnapshotIntoAnotherEpoch() {
+    assertOnlyQueriedAfterARebuild(
+        new ClientMessage.Commit(
+            1,
+            fixture.txn(),
+            List.of(),
+            List.of(put("a")),
+            Timestamp.ZERO,
+            9_000_000,
+            Isolation.SNAPSHOT,
+            fixture.clock()));
   }
 
   private void assertOnlyQueriedAfterARebuild(ClientMessage.Commit commit) {

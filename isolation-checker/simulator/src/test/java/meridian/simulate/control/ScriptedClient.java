@@ -26,6 +26,7 @@ final class ScriptedClient implements Node {
   private static final long NUMBERS_FROM = 300_000;
 
   private NodeId node;
+  private boolean dropsOutcomes;
   private final Session session;
   private final ApplicationThread thread;
   private final Database database;
@@ -43,6 +44,10 @@ final class ScriptedClient implements Node {
   /// Sends later requests to another node, as a load balancer would.
   void moveTo(NodeId other) {
     node = other;
+  }
+
+  void dropOutcomes(boolean drops) {
+    dropsOutcomes = drops;
   }
 
   <T> CompletableFuture<T> start(Function<Database, T> call) {
@@ -72,7 +77,9 @@ final class ScriptedClient implements Node {
   @Override
   public void step(Input input, Now now, Effects out) {
     session.tick(now.monotonicMicros());
-    if (input instanceof Input.Deliver m && m.message() instanceof ClientMessage.Reply reply) {
+    if (input instanceof Input.Deliver m
+        && m.message() instanceof ClientMessage.Reply reply
+        && !(dropsOutcomes && reply instanceof ClientMessage.Ended)) {
       session.onReply(0, reply);
     }
   }

@@ -6,17 +6,22 @@ import static meridian.simulate.control.StalledChangeTest.move;
 import static meridian.simulate.control.StalledChangeTest.rebuild;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.OpenTransaction;
+import meridian.client.PermanentException;
 import meridian.client.ReadOptions;
+import meridian.client.UnknownOutcomeException;
 import meridian.control.ClusterRecovery;
 import meridian.control.SingleShardRebuild;
 import meridian.directory.Automation;
@@ -24,6 +29,7 @@ import meridian.directory.RebuildHistory;
 import meridian.entry.Configuration;
 import meridian.model.ClusterEpoch;
 import meridian.model.ErrorReason;
+import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -40,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Rebuilds by servers that have missed an earlier rebuild, or a later time (rules N36 to N39).
+/// Rebuilds by servers that have missed an earlier rebuild, or a later time (rules N36 to N42).
 @Tag("slow")
 class UnseenHistoryTest {
   private static final ShardId S1 = new ShardId(1);
@@ -247,6 +253,86 @@ class UnseenHistoryTest {
     assertEquals(
         Optional.of(ONE),
         client.call(operator, db -> db.get(IN_S2, ReadOptions.at(db.put(IN_S2, ONE)))));
+  }
+
+  @Test
+  void aLostSnapshotOverwritesNoNewerWrite() {
+    ScriptedClient client = clientAheadOfN3();
+    client.call(operator, db -> db.put(IN_S1, ONE));
+    Function<Database, OpenTransaction> increment =
+        db -> readAndWrite(db.at(Isolation.SNAPSHOT), List.of(IN_S1), IN_S1);
+    OpenTransaction open = client.call(operator, increment);
+    leaveOnlyN3();
+    recover(N1, N2);
+    new ScriptedClient(cluster, N3).call(operator, db -> db.put(IN_S1, Value.number(10)));
+    advanceClocks(40, N3);
+    client.moveTo(N3);
+
+    assertTrue(failureOf(client, open).getMessage().contains("rebuilt"));
+    client.call(operator, db -> increment.apply(db).commit());
+    assertEquals(Optional.of(Value.number(11)), client.call(operator, db -> db.get(IN_S1)));
+  }
+
+  /// The resent commit is refused for its read, so the client queries its outcome.
+  @Test
+  void aQueryDoesNotReportALostCommitAsAborted() {
+    resendLostCommit(addition().require(IN_S1, Optional.empty()));
+  }
+
+  /// The rebuilt shard rejects the addition.
+  @Test
+  void aResendDoesNotReportALostCommitAsAborted() {
+    resendLostCommit(addition());
+  }
+
+  /// The deadline keeps this batch from running as a program.
+  private static Batch addition() {
+    return new Batch().putUntil(IN_S1, ONE, Timestamp.ofMillis(4_000_000_000_000L)).add(IN_S2, 1);
+  }
+
+  private void resendLostCommit(Batch batch) {
+    ScriptedClient client = clientAheadOfN3();
+    client.dropOutcomes(true);
+    var commit = client.start(db -> db.withTimeout(Duration.ofSeconds(30)).batch(batch));
+    operator.pause(SECONDS);
+    assertEquals(
+        Optional.of(ONE), new ScriptedClient(cluster, N2).call(operator, db -> db.get(IN_S2)));
+    leaveOnlyN3();
+    recover(N1, N2);
+    new ScriptedClient(cluster, N3).call(operator, db -> db.put(IN_S2, Value.utf8("text")));
+    advanceClocks(40, N3);
+    client.moveTo(N3);
+    client.dropOutcomes(false);
+    operator.await("the outcome", commit::isDone);
+
+    assertInstanceOf(UnknownOutcomeException.class, commit.exceptionNow());
+  }
+
+  @Test
+  void abortsAfterARecoveryStayDefinite() {
+    var client = new ScriptedClient(cluster, N3);
+    client.call(operator, db -> db.put(IN_S2, Value.utf8("text")));
+    operator.pause(2 * SECONDS);
+    cluster.world().machine(N3).crash();
+    leaveOnlyN3();
+    recover(N1, N2);
+    operator.pause(3 * SECONDS);
+
+    // The client learns of the epoch from the first abort.
+    for (boolean isResent : List.of(false, true)) {
+      client.dropOutcomes(isResent);
+      var commit = client.start(db -> db.batch(addition()));
+      operator.pause(SECONDS / 2);
+      client.dropOutcomes(false);
+      operator.await("the outcome", commit::isDone);
+      assertInstanceOf(PermanentException.class, commit.exceptionNow());
+    }
+  }
+
+  private ScriptedClient clientAheadOfN3() {
+    cluster.world().machine(N3).crash();
+    advanceClocks(40, N1, N2);
+    return new ScriptedClient(cluster, N1);
   }
 
   @Test
