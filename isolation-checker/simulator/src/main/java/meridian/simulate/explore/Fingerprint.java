@@ -97,11 +97,12 @@ record Fingerprint(long high, long low) {
           "meridian.coordinate.read.IdleDetector",
           "meridian.coordinate.commit.ContentionStats",
           "meridian.shard.ShardReplica.chosenElsewhere",
-          // Read when a client connects or sends a program, but constant.
+          // Read when a client connects, commits or sends a program, but constant.
           "meridian.coordinate.Coordinator.isInUse",
           "meridian.coordinate.Coordinator.clusterIdentity",
           "meridian.coordinate.program.ProgramHandler.isInUse",
           "meridian.coordinate.Coordinator.gate",
+          "meridian.coordinate.commit.CommitHandler.marks",
           "meridian.coordinate.Coordinator.procedures");
 
   /// Further exclusions for scenarios with a fixed layout, in which each clock advances only once.
