@@ -221,6 +221,7 @@ final class ProgramRetryLoop implements OperationHandle {
     boolean isOfAnother = reason.kind() == AbortReason.Kind.PROGRAM_OVER;
     boolean isOver =
         !reason.kind().isRetriable()
+            || QuotaErrors.matches(reason)
             || (attempts >= options.attemptsMax() && !isOfAnother)
             || nowMicros() + waitMicros >= deadlineMicros;
     if (isOver) {

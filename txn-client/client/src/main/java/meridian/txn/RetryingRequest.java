@@ -266,7 +266,7 @@ final class RetryingRequest {
   }
 
   private void onRefused(int endpoint, Refused refused) {
-    if (refused.isUnconfirmed() && !asker.isRepeatable()) {
+    if (QuotaErrors.matches(refused) || (refused.isUnconfirmed() && !asker.isRepeatable())) {
       close();
       asker.onRefused(refused, inDoubt);
       return;

@@ -508,7 +508,8 @@ final class TxnRetryLoop implements OperationHandle {
     shards.addAll(attempt.shards());
     body.ended(attempt, end);
     if (end instanceof TxnEnd.Aborted(AbortReason reason, var unused)
-        && reason.kind().isRetriable()) {
+        && reason.kind().isRetriable()
+        && !QuotaErrors.matches(reason)) {
       if (isConflictOnKey(reason)) {
         session.conflicts().add(reason.key().get(), nowMicros());
       }

@@ -20,7 +20,6 @@ import meridian.federation.entry.MemberTxnIds;
 import meridian.federation.entry.Request;
 import meridian.federation.entry.TxnFormats;
 import meridian.federation.replica.FederatedReplica;
-import meridian.federation.validate.QuotaRules;
 import meridian.model.AbortReason;
 import meridian.model.BatchedProgram;
 import meridian.model.NodeId;
@@ -34,6 +33,7 @@ import meridian.state.ProgramEffects;
 import meridian.state.ShardState;
 import meridian.storage.ShardMetadata;
 import meridian.storage.TxnRecord;
+import meridian.txn.QuotaErrors;
 import meridian.validation.LogTail;
 import meridian.validation.PrepareTimeReads;
 
@@ -97,7 +97,7 @@ final class VoteProxy {
     if (part.participants().size() > TxnFormats.PARTICIPANTS_MAX) {
       // No block can hold this request or its cancellation, so the abort needs no logged NO.
       sendStatus(part.txn(), new TxnStatus.Settled(new Decision.Abort(refusal)), out);
-    } else if (refusal.kind() == AbortReason.Kind.INVALID || QuotaRules.isRefusal(refusal)) {
+    } else if (refusal.kind() == AbortReason.Kind.INVALID || QuotaErrors.matches(refusal)) {
       refusals.put(part.txn(), refusal);
       cancel(part.txn(), part.participants(), now);
     } else {

@@ -19,6 +19,7 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
+import meridian.txn.QuotaErrors;
 import meridian.validation.LockTable;
 
 /// Keeps a member's requests out of a shard once it has used its quota. A NO would not help, since
@@ -27,8 +28,6 @@ public record QuotaRules(
     Configuration configuration, ShardId shard, QuotaUsage usage, Timestamp time) {
   /// Lets a member without quota still learn its outcomes, and approve a higher one.
   static final long RESERVE_BYTES = 16L * 1024 * 1024;
-
-  private static final String REMEDY = "wait until 00:00 UTC, or approve a higher `quota`";
 
   void charge(Submission submission, long bytes) {
     if (configuration.managesSpace()) {
@@ -103,15 +102,14 @@ public record QuotaRules(
         : Optional.of(AbortReason.of(AbortReason.Kind.OVERLOADED, describeExhaustion(server)));
   }
 
-  /// Whether a reason comes from [#refusal].
-  public static boolean isRefusal(AbortReason reason) {
-    return reason.detail().endsWith(REMEDY);
-  }
-
   public String describeExhaustion(NodeId server) {
     Member member = configuration.memberOf(server).orElseThrow();
     return "%s has used its quota of %d bytes a day in %s: %s"
-        .formatted(member.name(), configuration.quotas().of(member).orElseThrow(), shard, REMEDY);
+        .formatted(
+            member.name(),
+            configuration.quotas().of(member).orElseThrow(),
+            shard,
+            QuotaErrors.REMEDY);
   }
 
   /// Refuses programs while the member's undecided ones could write the rest of its quota. Small
