@@ -110,6 +110,10 @@ final class RetryingRequest {
   private boolean isRouted;
 
   private Timer retryTimer = Timer.NONE;
+
+  /// The refusal that the request is backing off from, if no copy of it can have had an effect.
+  private Optional<Refused> backoffCause = Optional.empty();
+
   private boolean isOutcomeQuery;
   private boolean isClosed;
 
@@ -140,6 +144,7 @@ final class RetryingRequest {
       expire();
       return;
     }
+    backoffCause = Optional.empty();
     sentTo = requests.endpoints().choose(nowMicros);
     if (sentTo.isEmpty()) {
       if (!pending && requests.endpoints().isLockedOutSince(madeMicros)) {
@@ -295,6 +300,7 @@ final class RetryingRequest {
             SessionConfig.doubled(REFUSED_MICROS, refusals, REFUSED_MICROS_MAX));
     refusals++;
     if (!inDoubt) {
+      backoffCause = Optional.of(refused);
       pending = false;
       requests.unregister(number);
       number = requests.register(this);
@@ -333,6 +339,11 @@ final class RetryingRequest {
 
   private void expire() {
     close();
+    // Jitter or a late timer can extend a backoff past the deadline.
+    if (backoffCause.isPresent()) {
+      asker.onRefused(backoffCause.get(), false);
+      return;
+    }
     Optional<String> rejection = requests.endpoints().loginRejection();
     // A request sent before the login was rejected may have committed, so it must not be reported
     // as refused (rule C6).

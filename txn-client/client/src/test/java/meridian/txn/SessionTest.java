@@ -495,6 +495,19 @@ class SessionTest extends SessionFixture {
   }
 
   @Test
+  void reportsOverloadWhereverTheDeadlineFallsInTheBackoff() {
+    session.connect(SECOND, () -> {});
+    world.run(SECOND);
+    world.coordinator(0).refuseNext(Integer.MAX_VALUE, ClientMessage.Code.RESOURCE_EXHAUSTED);
+    for (long timeout = SECOND; timeout < 3 * SECOND; timeout += SECOND / 20) {
+      transact(TxnOptions.within(timeout), write(A));
+      world.run(4 * SECOND);
+
+      assertEquals(AbortReason.Kind.OVERLOADED, abortKind(), "timeout " + timeout);
+    }
+  }
+
+  @Test
   void givesUpForGoodWhatCanNeverWork() {
     store.set("a", "text");
     transact(
