@@ -113,11 +113,22 @@ class FederationRulesTest {
         run(0, "ledger note %s --at %s".formatted(cluster, address(2)));
         Instant before = Instant.now();
         enact(file, 2);
-        first.put(Key.utf8("a"), Value.EMPTY);
+        await(_ -> hasQuota(first));
         prune(cluster, before);
       }
     }
     assertEquals(List.of(), crashes);
+  }
+
+  /// A coordinator repeats a shard's refusal for up to one second.
+  private static boolean hasQuota(Database db) {
+    try {
+      db.put(Key.utf8("a"), Value.EMPTY);
+      return true;
+    } catch (MeridianException refusal) {
+      contains("has used its quota", refusal.toString());
+      return false;
+    }
   }
 
   private void prune(Path cluster, Instant before) {
