@@ -34,20 +34,22 @@ class SwarmTest {
   @Tag("slow")
   void aFewSeedsKeepEveryPromiseAndReachMostMarks() {
     var coverage = new Coverage();
-    long failovers = 0;
-    long earlyDecisions = 0;
+    var missedFaults =
+        new HashSet<>(
+            Set.of(
+                "fault: failover to a stale map",
+                "fault: early decision for a restarted target",
+                "fault: lost proposer",
+                "fault: restart with a partial state"));
     for (long seed = 1;
         seed <= 40
-            || (seed <= 200
-                && (failovers == 0 || earlyDecisions == 0 || coverage.missedMarks().size() > 4));
+            || (seed <= 200 && (!missedFaults.isEmpty() || coverage.missedMarks().size() > 4));
         seed++) {
       Map<String, Long> counts = run(seed).counts();
       coverage.add(counts);
-      failovers += counts.getOrDefault("fault: failover to a stale map", 0L);
-      earlyDecisions += counts.getOrDefault("fault: early decision for a restarted target", 0L);
+      missedFaults.removeIf(fault -> counts.getOrDefault(fault, 0L) > 0);
     }
-    assertTrue(earlyDecisions > 0, "no restarted target has got a decision before its barrier");
-    assertTrue(failovers > 0, "no client has resent a program through a stale coordinator");
+    assertEquals(Set.of(), missedFaults, "faults that never struck");
     assertTrue(coverage.missedMarks().size() <= 4, coverage::report);
   }
 

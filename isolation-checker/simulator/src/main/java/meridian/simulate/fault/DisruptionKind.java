@@ -42,6 +42,10 @@ public enum DisruptionKind {
   FAILOVERS(35),
   /// All servers restart during the first commit on keys that have moved.
   HEIR_RESTARTS(20),
+  /// The lost server is a leader that has just proposed to add a member.
+  LOST_PROPOSERS(25),
+  /// A new member restarts with a partial state when a previous member leaves.
+  PARTIAL_RESTARTS(65),
   /// Clients have short timeouts, stop waiting, and ask for outcomes by token.
   IMPATIENT_CLIENTS(35),
   /// A crashed server usually refuses connections, so peers need not wait for a timeout (rule B11).
@@ -89,6 +93,12 @@ public enum DisruptionKind {
     }
     if (!mix.contains(SPLITS) || mix.contains(FAILOVERS)) {
       mix.remove(HEIR_RESTARTS);
+    }
+    if (!mix.contains(LOST_SERVER)) {
+      mix.remove(LOST_PROPOSERS);
+    }
+    if (!mix.contains(SINGLE_REPLICAS)) {
+      mix.remove(PARTIAL_RESTARTS);
     }
     return mix;
   }

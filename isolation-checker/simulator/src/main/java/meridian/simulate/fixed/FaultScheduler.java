@@ -54,6 +54,12 @@ final class FaultScheduler {
     if (plan.has(DisruptionKind.HEIR_RESTARTS)) {
       world.observe(new MigrationTargetRestarts(world, plan, nemesis, messageFaults));
     }
+    if (plan.has(DisruptionKind.LOST_PROPOSERS)) {
+      world.observe(new LostProposers(world, messageFaults, targetedFaults));
+    }
+    if (plan.has(DisruptionKind.PARTIAL_RESTARTS)) {
+      world.observe(new PartialStateRestarts(world, plan, nemesis, messageFaults));
+    }
     if (!plan.isSwarm()) {
       nemesis.schedule(faults.clusterTimeFaults(world.chance("time of all servers")));
       nemesis.schedule(faults.fullDiskFaults(world.chance("room on disks")));

@@ -117,8 +117,13 @@ final class MemberChangeDriver {
         .anyMatch(replica -> replica.shard().equals(shard) && !replica.copies().isEmpty());
   }
 
-  /// Draws the next members: either replaces one node, or picks a random set of a random size.
+  /// Draws the next members: either replaces one node, or picks a random set of a random size. With
+  /// [PartialStateRestarts], it usually picks a single new member.
   private List<NodeId> next(List<NodeId> present) {
+    List<NodeId> others = plan.servers().stream().filter(node -> !present.contains(node)).toList();
+    if (plan.has(DisruptionKind.PARTIAL_RESTARTS) && !others.isEmpty() && chance.percent(75)) {
+      return List.of(chance.pick(others));
+    }
     List<NodeId> next = new ArrayList<>(present);
     int size = present.size();
     if (chance.percent(plan.has(DisruptionKind.SINGLE_REPLICAS) ? 60 : 25)) {

@@ -332,6 +332,12 @@ public final class Simulation {
       mix.add(DisruptionKind.RANDOM_FAULTS);
       // These faults need dedicated workloads, which only swarm runs select.
       mix.removeAll(List.of(DisruptionKind.FAILOVERS, DisruptionKind.HEIR_RESTARTS));
+      // These are timed for the short runs and frequent changes of a swarm.
+      mix.removeAll(List.of(DisruptionKind.LOST_PROPOSERS, DisruptionKind.PARTIAL_RESTARTS));
+    }
+    if (mix.contains(DisruptionKind.PARTIAL_RESTARTS)) {
+      // With a crash after every second chunk, few transfers would finish during the faults.
+      mix.remove(DisruptionKind.STALLED_FLUSHES);
     }
     if (options.reshards()) {
       mix.addAll(List.of(DisruptionKind.SPLITS, DisruptionKind.MERGES));
