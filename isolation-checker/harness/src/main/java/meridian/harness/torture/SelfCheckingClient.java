@@ -22,8 +22,8 @@ interface SelfCheckingClient {
         : call;
   }
 
-  /// Repeats [#step] until one commits, which also resolves any work that the last fault
-  /// interrupted.
+  /// Repeats [#step] until one commits on the settled cluster, which also resolves any work that
+  /// the last fault interrupted.
   ///
   /// @param isSettled whether the last fault and the last reconfiguration have ended
   /// @param timeout how long to continue once the cluster is settled
@@ -31,23 +31,17 @@ interface SelfCheckingClient {
       TortureResult.WorkloadResult workload, BooleanSupplier isSettled, Duration timeout) {
     // Steps continue meanwhile, since an unread watch would fall behind the retention.
     while (!isSettled.getAsBoolean()) {
-      if (commitsStep(workload)) {
-        return;
-      }
+      workload.tally().count(tryStep());
     }
     long end = System.nanoTime() + timeout.toNanos();
-    while (System.nanoTime() < end) {
-      if (commitsStep(workload)) {
+    do {
+      ClientOutcome<?> ended = tryStep();
+      workload.tally().count(ended);
+      if (ended.isCommitted()) {
         return;
       }
-    }
+    } while (System.nanoTime() < end);
     workload.findings().unknown("a client committed nothing after the last fault");
-  }
-
-  private boolean commitsStep(TortureResult.WorkloadResult workload) {
-    ClientOutcome<?> ended = tryStep();
-    workload.tally().count(ended);
-    return ended.isCommitted();
   }
 
   /// Runs the client's final checks after its last step.

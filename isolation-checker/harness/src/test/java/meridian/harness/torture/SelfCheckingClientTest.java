@@ -13,11 +13,11 @@ class SelfCheckingClientTest {
   private int steps;
   private final SelfCheckingClient commitsItsFifthStep =
       () ->
-          ++steps < 5 ? new ClientOutcome.Aborted<>("down") : new ClientOutcome.Committed<>(steps);
+          ++steps != 5 ? new ClientOutcome.Aborted<>("down") : new ClientOutcome.Committed<>(steps);
 
   @Test
   void theRecoveryTimeoutDoesNotRunDuringTheLastFault() {
-    commitsItsFifthStep.awaitRecovery(workload, () -> false, Duration.ZERO);
+    commitsItsFifthStep.awaitRecovery(workload, () -> steps == 4, Duration.ZERO);
 
     assertEquals(5, steps);
     assertEquals(0, workload.findings().unknowns().size());
@@ -27,7 +27,14 @@ class SelfCheckingClientTest {
   void noCommitOnASettledClusterMakesTheResultUnknown() {
     commitsItsFifthStep.awaitRecovery(workload, () -> steps == 3, Duration.ZERO);
 
-    assertEquals(3, steps);
+    assertEquals(4, steps);
+    assertEquals(1, workload.findings().unknowns().size());
+  }
+
+  @Test
+  void aCommitDuringTheLastFaultIsNotARecovery() {
+    commitsItsFifthStep.awaitRecovery(workload, () -> steps == 6, Duration.ZERO);
+    assertEquals(7, steps);
     assertEquals(1, workload.findings().unknowns().size());
   }
 }
