@@ -201,7 +201,9 @@ def read_rows(directory):
 
 def command_lines(setup):
     for arguments, times in Counter(setup["steps"]).items():
-        lines = textwrap.wrap(f"./meridian {arguments}", 110, break_on_hyphens=False)
+        # A no-break space keeps each option on the line of its value.
+        paired = re.sub(r"(--\S+) (?!--)", "\\1\N{NBSP}", f"./meridian {arguments}")
+        lines = [line.replace("\N{NBSP}", " ") for line in textwrap.wrap(paired, 110, break_on_hyphens=False)]
         command = " ".join([*setup["environment"], " \\\n        ".join(lines)])
         yield f"    {command}" + (f"  # {times} runs" if times > 1 else "")
 

@@ -73,11 +73,13 @@ def conditions(runs):
     """States how warm the stores were, and what else limits the meaning of the figures."""
     stores = {store_name(store): runs.where(store=store) for store in stores_of(runs)}
     shares = "; ".join(f"{name} {compiler_percent(own)}" for name, own in stores.items())
-    notes = [f"JIT compilers, in % of the CPU time of servers and clients: {shares}."]
+    notes = [f"JIT share, %: {shares}."]
     if collecting := [
         min(run["versionGc"], run["outcomeGc"]) for run in runs if {"retention", "versionGc"} <= set(run)
     ]:
-        notes.append(f"Collection ran for at least {100 * min(collecting):.0f} % of each measurement of writes.")
+        percent = round(100 * min(collecting))
+        extent = "throughout" if percent == 100 else f"for at least {percent} % of each measurement of writes"
+        notes.append(f"Collection ran {extent}.")
     for name, own in stores.items():
         if failed := sum(own.values("aborted") + own.values("unknown")):
             total = failed + sum(own.values("committed"))
@@ -179,7 +181,7 @@ def watches(rows):
     slowdown = ratio(rows.values("idlePuts.watched"), rows.values("idlePuts.plain"))
     return [
         grid(rows, "Measurement", figures, {"meridian": "Meridian", "etcd": "etcd"}),
-        f"Beside 10,000 idle watchers, puts reach {slowdown} times their usual rate.\n"
+        f"Beside 10,000 idle watchers, puts reach {slowdown} times their rate without watchers.\n"
         + f"Heap per watcher, in KiB: {rows.cell('idleWatcherKiB')}.",
     ]
 
@@ -230,7 +232,9 @@ def large_data(runs):
         "loadMegabytesPerSecond": "loading, MB/s",
         "getsPerSecond": "gets per second",
         "putsPerSecond": "puts per second",
-        "getKilobytesRead": "KB read per get",
+        "getP99Millis": "closed-loop p99 of gets, ms",
+        "putP99Millis": "closed-loop p99 of puts, ms",
+        "getKilobytesRead": "KB read per get, including background work",
         "liveHeapMiB": "live heap, MiB",
         "restartSeconds": "restart after the kill, seconds",
     }
