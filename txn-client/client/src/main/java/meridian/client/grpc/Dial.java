@@ -1,5 +1,7 @@
 package meridian.client.grpc;
 
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
 import io.vertx.core.http.HttpClientOptions;
@@ -9,6 +11,7 @@ import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientOptions;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import meridian.net.NetworkErrors;
 import meridian.tls.Credentials;
 import meridian.tls.Handshakes;
@@ -22,6 +25,8 @@ public final class Dial {
 
   private final Optional<Credentials> certificates;
   private final GrpcClient client;
+  private final AtomicBoolean isClosing = new AtomicBoolean();
+  private final Promise<Void> closed = Promise.promise();
 
   /// Creates a connection attempt.
   ///
@@ -71,6 +76,14 @@ public final class Dial {
 
   /// Releases all resources of this attempt.
   public void close() {
-    client.close();
+    // Closing fails the requests, whose handlers may call this again.
+    if (!isClosing.getAndSet(true)) {
+      client.close().onComplete(result -> closed.complete());
+    }
+  }
+
+  /// Completes once [#close] has closed the connection.
+  public Future<Void> closed() {
+    return closed.future();
   }
 }
