@@ -89,7 +89,7 @@ def conditions(runs):
     return "\n".join(notes)
 
 
-def costs(runs):
+def costs(runs, load):
     columns = {
         "Messages": ("messages", 1),
         "Log syncs per node": ("syncsPerNode", 1),
@@ -98,19 +98,20 @@ def costs(runs):
         "Server CPU, µs": ("serverCpu", 1),
     }
     rows = [[name, *(own.median(*column) for column in columns.values())] for name, own in by_workload_and_store(runs)]
-    return table(["Median cost per operation", *columns], rows)
+    return table([f"Median cost per operation {load}", *columns], rows)
 
 
 def headline(runs):
     closed = runs.where(rate=None)
-    paragraphs = [throughput(closed), costs(closed), conditions(closed)]
+    paragraphs = [throughput(closed), costs(closed, "in a closed loop"), conditions(closed)]
     for rate in runs.distinct("rate"):
         paced = runs.where(rate=rate)
         rows = [
             [store_name(store), *map(paced.where(store=store).cell, ["p50", "p99", "p99.9"])]
             for store in stores_of(runs)
         ]
-        paragraphs += [table([f"{rate:,} puts per second, ms", "Median", "p99", "p99.9"], rows), conditions(paced)]
+        latencies = table([f"{rate:,} puts per second, ms", "Median", "p99", "p99.9"], rows)
+        paragraphs += [latencies, costs(paced, "at that rate"), conditions(paced)]
     return paragraphs
 
 
