@@ -55,9 +55,6 @@ final class CoordinatorStream {
   /// and then fail.
   static final int CONNECT_MILLIS_MAX = 3_000;
 
-  /// A connection whose peer accepts no data may never finish closing.
-  private static final int CLOSE_MILLIS_MAX = 5_000;
-
   /// A stream with more unsent bytes than this reports backpressure.
   private static final int BACKPRESSURE_BYTES = 128 * 1024;
 
@@ -90,9 +87,7 @@ final class CoordinatorStream {
   /// The active stream. Events from older streams are ignored.
   private Optional<ActiveStream> current = Optional.empty();
 
-  /// Includes the connections that are still opening or closing.
-  private final List<Dial> connections = new ArrayList<>();
-
+  private final List<Dial> connecting = new ArrayList<>();
   private boolean isClosed;
 
   CoordinatorStream(
@@ -134,10 +129,8 @@ final class CoordinatorStream {
           isClosed = true;
           current.ifPresent(ActiveStream::disconnect);
           current = Optional.empty();
-          connections.forEach(Dial::close);
-          Future<?> all = Future.join(Loops.map(connections, Dial::closed));
-          StallTolerantTimeout.within(CLOSE_MILLIS_MAX, loop.owner(), all)
-              .onComplete(result -> closed.complete());
+          List.copyOf(connecting).forEach(Dial::close);
+          closed.complete();
         });
     return closed.future();
   }
@@ -153,14 +146,14 @@ final class CoordinatorStream {
       return;
     }
     Dial dial = dials.get();
-    connections.removeIf(earlier -> earlier.closed().isComplete());
-    connections.add(dial);
+    connecting.add(dial);
     // The host is also used as the request's authority, so an IPv6 address needs its brackets.
     String host = endpoint.address().urlHost();
     StallTolerantTimeout.within(
             CONNECT_MILLIS_MAX,
             loop.owner(),
             dial.client().request(SocketAddress.inetSocketAddress(endpoint.port(), host), METHOD))
+        .onComplete(result -> connecting.remove(dial))
         .onSuccess(request -> reached(dial, request))
         .onFailure(
             failure -> {

@@ -133,8 +133,7 @@ final class GrpcTransport implements Transport {
     if (isClosed.getAndSet(true)) {
       return;
     }
-    // Close the streams first: Netty logs an error for a connection that is closed after its event
-    // loop.
+    // Close the streams first, so that they do not report the end of the loop as a failure.
     Future.join(streams.stream().map(CoordinatorStream::close).toList())
         .onComplete(closed -> clientLoop.release());
   }

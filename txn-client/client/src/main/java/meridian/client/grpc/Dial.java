@@ -1,10 +1,11 @@
 package meridian.client.grpc;
 
-import io.vertx.core.Future;
+import io.vertx.core.Closeable;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
 import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
 import io.vertx.grpc.client.GrpcClient;
@@ -23,6 +24,9 @@ public final class Dial {
   /// The only supported TLS version, since both peers are always Meridian software.
   public static final String TLS = "TLSv1.3";
 
+  /// A connection whose peer accepts no data may never finish closing.
+  private static final long CLOSE_MILLIS_MAX = 5_000;
+
   private final Optional<Credentials> certificates;
   private final GrpcClient client;
   private final AtomicBoolean isClosing = new AtomicBoolean();
@@ -39,6 +43,20 @@ public final class Dial {
     this.certificates = certificates;
     certificates.ifPresent(ours -> secure(http, ours));
     client = Dialling.client(vertx, grpc, http);
+    closeWith((VertxInternal) vertx);
+  }
+
+  /// Makes Vert.x close this connection before it stops its event loops. A TLS connection finishes
+  /// closing in a later task, and Netty logs a severe error if that task is rejected.
+  private void closeWith(VertxInternal vertx) {
+    Closeable hook =
+        done -> {
+          close();
+          vertx.setTimer(CLOSE_MILLIS_MAX, timer -> closed.tryComplete());
+          closed.future().onComplete(done);
+        };
+    vertx.addCloseHook(hook);
+    closed.future().onComplete(result -> vertx.removeCloseHook(hook));
   }
 
   private void secure(HttpClientOptions options, Credentials ours) {
@@ -78,12 +96,7 @@ public final class Dial {
   public void close() {
     // Closing fails the requests, whose handlers may call this again.
     if (!isClosing.getAndSet(true)) {
-      client.close().onComplete(result -> closed.complete());
+      client.close().onComplete(result -> closed.tryComplete());
     }
-  }
-
-  /// Completes once [#close] has closed the connection.
-  public Future<Void> closed() {
-    return closed.future();
   }
 }

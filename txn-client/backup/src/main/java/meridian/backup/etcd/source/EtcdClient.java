@@ -245,6 +245,6 @@ public final class EtcdClient implements AutoCloseable {
 
   @Override
   public void close() {
-    connection.client().close().onComplete(_ -> vertx.close());
+    vertx.close();
   }
 }
