@@ -8,21 +8,18 @@ import java.util.concurrent.atomic.AtomicLong;
 /// second's steps run as a burst, since bursts cause contention.
 final class StepRateLimiter {
   private final int rate;
-  private final CountDownLatch over;
   private final long begun = System.nanoTime();
   private final AtomicLong steps = new AtomicLong();
 
   /// @param rate steps per second, or 0 for no limit
-  /// @param over released when the run ends
-  StepRateLimiter(int rate, CountDownLatch over) {
+  StepRateLimiter(int rate) {
     this.rate = rate;
-    this.over = over;
   }
 
   /// Waits until the next step is due.
   ///
-  /// @return false if the run has ended
-  boolean await() throws InterruptedException {
+  /// @return false if `over` is released first
+  boolean awaitUnless(CountDownLatch over) throws InterruptedException {
     boolean isOver = over.getCount() == 0;
     if (rate == 0 || isOver) {
       return !isOver;

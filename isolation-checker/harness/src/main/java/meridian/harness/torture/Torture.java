@@ -63,8 +63,8 @@ final class Torture {
   private final OutcomeCounters viaGateways = new OutcomeCounters();
   private final List<TortureResult.WorkloadResult> features = new ArrayList<>();
 
-  /// Whether the last fault has been reverted, and the last reconfiguration has ended.
-  private volatile boolean isSettled;
+  /// Released once the last fault has been reverted, and the last reconfiguration has ended.
+  private final CountDownLatch settled = new CountDownLatch(1);
 
   /// What a client does after its last step.
   private interface Finish extends AutoCloseable {
@@ -85,7 +85,7 @@ final class Torture {
             Options.defaults()
                 .withTimeout(TIMEOUT)
                 .withConnectTimeout(settings.changes().isEmpty() ? CONNECT : CONNECT_IN_CHANGES));
-    this.pace = new StepRateLimiter(settings.rate(), over);
+    this.pace = new StepRateLimiter(settings.rate());
   }
 
   /// Runs for the configured time, then checks the final state.
@@ -131,14 +131,14 @@ final class Torture {
       nemesis.join();
       progress.show("waiting for the changes that are under way");
       changes.finish(CHANGE_MAX);
-      isSettled = true;
+      settled.countDown();
       for (Thread client : clients) {
         client.join();
       }
     } finally {
       // Stops all threads after a failure too.
       over.countDown();
-      isSettled = true;
+      settled.countDown();
     }
     target.audit().ifPresent(features::add);
     return result(strikes, changes);
@@ -254,11 +254,20 @@ final class Torture {
       Finish finish =
           () -> {
             try (db) {
-              client.awaitRecovery(done, () -> isSettled, RECOVERY_TIMEOUT);
+              client.awaitRecovery(done, this::settlesBeforeNextStep, RECOVERY_TIMEOUT);
               client.finish();
             }
           };
       start(name + " " + (i + 1), finish, () -> done.tally().count(client.tryStep()));
+    }
+  }
+
+  private boolean settlesBeforeNextStep() {
+    try {
+      return !pace.awaitUnless(settled);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return true;
     }
   }
 
@@ -268,7 +277,7 @@ final class Torture {
 
   private void steps(Finish finish, Runnable step) {
     try (finish) {
-      while (pace.await()) {
+      while (pace.awaitUnless(over)) {
         step.run();
       }
     } catch (InterruptedException interrupted) {
