@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import meridian.simulate.Swarm;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,11 +57,22 @@ class QualifyScriptTest {
     assertEquals(1, checkout.takeCalls().size(), "soak and torture do not fit");
     checkout.run(1, "OMIT=7 CODE=1 .ci/qualify federation");
     assertTrue(checkout.run(0, ".ci/qualify federation").contains("(2000)"));
-    assertEquals(
-        List.of("7..7", "1000..2000", "7..7"),
-        checkout.takeCalls().stream()
-            .map(call -> call.replaceAll(".*--seeds (\\S+).*", "$1"))
-            .toList());
+    assertEquals(List.of("7..7", "1000..2000", "7..7"), takeSeedRanges());
+  }
+
+  @Test
+  void aControlRunCountsForItsSwarmSeed() throws Exception {
+    checkout.standIn(
+        "meridian", "cat <<'END'\n" + Swarm.run(120, Optional.empty()).json() + "\nEND\n");
+    checkout.run(75, ".ci/qualify swarm");
+    checkout.run(75, ".ci/qualify swarm");
+    assertEquals(List.of("1..10000", "1..119", "121..10000"), takeSeedRanges());
+  }
+
+  private List<String> takeSeedRanges() throws Exception {
+    return checkout.takeCalls().stream()
+        .map(call -> call.replaceAll(".*--seeds (\\S+).*", "$1"))
+        .toList();
   }
 
   @Test
