@@ -106,10 +106,10 @@ class FederationRulesTest {
             assertThrows(MeridianException.class, () -> first.put(Key.utf8("a"), Value.EMPTY));
         assertEquals(ErrorReason.RESOURCE_EXHAUSTED, refusal.errorReason());
         contains("org1 has used its quota of 4096 bytes", refusal.toString());
+        // A server reports the usage once it has applied the block.
+        String spent = "meridian_federation_quota_used_ratio{member=\"org1\"} 1.";
+        await(_ -> federation.api(new NodeId(2)).metrics().contains(spent));
         contains("of today's quota in s1", run(0, "federation status --at " + address(2)));
-        contains(
-            "meridian_federation_quota_used_ratio{member=\"org1\"} 1.",
-            federation.api(FIRST).metrics());
         run(0, "ledger note %s --at %s".formatted(cluster, address(2)));
         Instant before = Instant.now();
         enact(file, 2);

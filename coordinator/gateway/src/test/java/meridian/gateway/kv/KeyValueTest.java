@@ -481,8 +481,10 @@ class KeyValueTest {
           (call, body) ->
               client
                   .request(HttpMethod.POST, own.server.port(), "127.0.0.1", "/v1/" + call)
-                  .compose(request -> request.send(body))
-                  .map(response -> response.exceptionHandler(_ -> {}))
+                  // Chained on the event loop, since a response that has ended refuses handlers.
+                  .compose(
+                      request ->
+                          request.send(body).map(response -> response.exceptionHandler(_ -> {})))
                   .await();
       String watch = JsonObject.of("key", "idle").encode();
       var watches =
