@@ -9,11 +9,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.model.Invariant;
-import meridian.model.Limits;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
+import meridian.participant.group.Settings;
 import meridian.simulate.cluster.AdminCommandSender;
 import meridian.simulate.cluster.AvailabilityProbe;
 import meridian.simulate.cluster.ClusterProfile;
@@ -194,11 +194,6 @@ public final class Simulation {
   private static final long SETTLE = 5 * SECONDS;
 
   private static final long COLLECTION_AT_MOST = 90 * SECONDS;
-
-  /// With few samples, the horizon may have none within the period that expired claims have just
-  /// released. It then waits for the current claims too, which first a coordinator and then a
-  /// replica keep for the silence limit (rule G5).
-  private static final long NEXT_SAMPLE_AT_MOST = 2 * Limits.SNAPSHOT_SILENCE_MICROS_MAX;
 
   /// One combined seed in this many has leases, locks and request ids. The others have registers.
   private static final long APPLICATIONS_EVERY = 10;
@@ -555,25 +550,15 @@ public final class Simulation {
     // keep up anyway, since it may not depend on any single machine's clock (rule K3).
     long aheadMicros = !plan.clocks().isKnown() && clocks.flip() ? 10 * SECONDS : 0;
     load.beginEpisodes(cluster);
-    long backlogMicrosMax = COLLECTION_AT_MOST + (hasFewHorizonSamples() ? NEXT_SAMPLE_AT_MOST : 0);
-    awaitUnderLoad(backlogMicrosMax, load.backlog(cluster));
+    awaitUnderLoad(load.backlog(cluster));
     awaitUnderLoad(load::unfinishedEpisode);
     clock.step(aheadMicros);
-    awaitUnderLoad(backlogMicrosMax, load.backlog(cluster));
+    awaitUnderLoad(load.backlog(cluster));
     clock.step(-aheadMicros);
   }
 
   private void awaitUnderLoad(Supplier<Optional<String>> amiss) {
-    awaitUnderLoad(COLLECTION_AT_MOST, amiss);
-  }
-
-  private void awaitUnderLoad(long microsMax, Supplier<Optional<String>> amiss) {
-    await(microsMax, () -> amiss.get().map(what -> "under load, " + what));
-  }
-
-  private boolean hasFewHorizonSamples() {
-    return plan.tuning().settings().budgets().horizonSamplesMax()
-        < WorkLimits.DEFAULT.horizonSamplesMax();
+    await(COLLECTION_AT_MOST, () -> amiss.get().map(what -> "under load, " + what));
   }
 
   private void injectFaultsFor(long micros) {
@@ -624,7 +609,8 @@ public final class Simulation {
   /// back to protect their versions (rule G5). The wait is long, so only runs with a reduced
   /// `horizonSamplesMax` make this check.
   private void awaitCollection() {
-    if (hasFewHorizonSamples()) {
+    Settings settings = plan.tuning().settings();
+    if (settings.budgets().horizonSamplesMax() < WorkLimits.DEFAULT.horizonSamplesMax()) {
       mixed.ifPresent(load -> dropFeed(load.backup()));
       await(COLLECTION_AT_MOST, oracles.replicas().stuckHorizon());
     }
