@@ -416,7 +416,7 @@ public final class Coordinator implements Node {
         }
       }
       case ClientMessage.Poll m -> watches.on(m, client, now, out);
-      case ClientMessage.KeepSnapshot m -> keeper.on(m, client, now, out);
+      case ClientMessage.KeepSnapshot m -> keeper.on(m, now, out);
       case ClientMessage.OfDirectory m ->
           procedures.apply(m, client).ifPresent(reply -> out.send(client, reply));
     }

@@ -12,6 +12,7 @@ import meridian.model.Timestamp;
 import meridian.node.Now;
 import meridian.participant.group.Settings;
 import meridian.state.ShardState;
+import meridian.state.SnapshotClaims;
 
 /// Computes how far the horizon may advance. Old versions are retained for the longest allowed
 /// transaction, for the configured snapshot age, and for the snapshots that readers have claimed.
@@ -26,11 +27,6 @@ public final class HorizonTracker {
   /// to retain a snapshot expire.
   private static final long CUT_OFF_MICROS = Limits.SNAPSHOT_SILENCE_MICROS_MAX / 2;
 
-  /// How long a reader's request to retain a snapshot stays in effect. A short outage can lose two
-  /// renewals in a row. The third is sent just as the silence limit is reached, so a margin is
-  /// added for its transit (rule G5).
-  private static final long CLAIM_MICROS = Limits.SNAPSHOT_SILENCE_MICROS_MAX + 5_000_000;
-
   /// When a slot was applied, and the largest timestamp in the log up to it.
   private record Sample(long micros, Timestamp ctsMax) {}
 
@@ -38,12 +34,9 @@ public final class HorizonTracker {
   private final ShardState shardState;
   private final NavigableMap<Long, Sample> samples = new TreeMap<>();
 
-  /// The snapshot timestamps that readers have asked to retain, each with the time at which the
-  /// request expires. The requests need no replication: coordinators repeat them to every replica
-  /// within seconds, and a restarted replica waits much longer before it collects anything. A
-  /// coordinator's new request does not replace its earlier ones, because after a restart it knows
-  /// only the clients that have contacted it since.
-  private final NavigableMap<Timestamp, Long> keptUntilMicros = new TreeMap<>();
+  /// Claims need no replication: readers renew them at every replica within seconds, and a
+  /// restarted replica waits much longer before it collects anything.
+  private final SnapshotClaims claims = new SnapshotClaims();
 
   private long appliedMicros;
 
@@ -93,8 +86,7 @@ public final class HorizonTracker {
 
   /// Records a reader's claim on the snapshots at or after a timestamp.
   public void keep(Timestamp at, Now now) {
-    dropExpiredClaims(now);
-    keptUntilMicros.put(at, now.monotonicMicros() + CLAIM_MICROS);
+    claims.add(at, now);
   }
 
   void protect(Timestamp oldestOfFeeds) {
@@ -113,17 +105,10 @@ public final class HorizonTracker {
     }
   }
 
-  private void dropExpiredClaims(Now now) {
-    keptUntilMicros.values().removeIf(until -> until < now.monotonicMicros());
-  }
-
   /// Returns the oldest timestamp at which the state must remain readable.
   private Timestamp oldest(Timestamp clock, Now now) {
-    dropExpiredClaims(now);
-    Timestamp oldest = clock.minusMillis(settings.snapshotMillis());
-    if (!keptUntilMicros.isEmpty()) {
-      oldest = Timestamp.min(oldest, keptUntilMicros.firstKey());
-    }
+    Timestamp oldest =
+        Timestamp.min(clock.minusMillis(settings.snapshotMillis()), claims.oldest(now));
     return Timestamp.max(oldest, clock.minusMillis(Limits.SNAPSHOT_KEPT_MILLIS_MAX));
   }
 

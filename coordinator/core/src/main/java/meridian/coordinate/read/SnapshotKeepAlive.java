@@ -1,10 +1,8 @@
 package meridian.coordinate.read;
 
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 import meridian.commit.ParticipantMessage;
 import meridian.coordinate.routing.Router;
-import meridian.model.Limits;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -12,18 +10,16 @@ import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.txn.ClientMessage;
 
-/// Reports the oldest snapshot that this coordinator's clients use, so that servers retain its
-/// versions. Sends one message per server, at most once per second.
+/// Forwards the snapshot claims of this coordinator's clients, so that servers retain those
+/// versions. Sends one message per server, at most once per second, with the oldest new claim.
+///
+/// Earlier claims are not repeated: servers honor each until well after its renewal is due, and a
+/// repetition would delay garbage collection after its reader has finished (rule G5).
 public final class SnapshotKeepAlive {
   private static final long REPORT_MICROS = 1_000_000;
 
-  private record Kept(Timestamp at, long untilMicros) {}
-
   private final Router router;
-  private final Map<NodeId, Kept> byClient = new TreeMap<>();
-
-  /// Whether a client has claimed a snapshot since the last report.
-  private boolean hasNewClaim;
+  private Optional<Timestamp> oldestUnreported = Optional.empty();
 
   private long reportedMicros = Long.MIN_VALUE / 2;
 
@@ -31,24 +27,18 @@ public final class SnapshotKeepAlive {
     this.router = router;
   }
 
-  public void on(ClientMessage.KeepSnapshot m, NodeId client, Now now, Effects out) {
-    long until = now.monotonicMicros() + Limits.SNAPSHOT_SILENCE_MICROS_MAX;
-    byClient.put(client, new Kept(m.at(), until));
-    hasNewClaim = true;
+  public void on(ClientMessage.KeepSnapshot m, Now now, Effects out) {
+    oldestUnreported = Optional.of(Timestamp.min(m.at(), oldestUnreported.orElse(Timestamp.MAX)));
     tick(now, out);
   }
 
   public void tick(Now now, Effects out) {
-    if (!hasNewClaim || now.monotonicMicros() - reportedMicros < REPORT_MICROS) {
+    if (oldestUnreported.isEmpty() || now.monotonicMicros() - reportedMicros < REPORT_MICROS) {
       return;
     }
-    hasNewClaim = false;
+    Timestamp oldest = oldestUnreported.get();
+    oldestUnreported = Optional.empty();
     reportedMicros = now.monotonicMicros();
-    byClient.values().removeIf(kept -> kept.untilMicros() < now.monotonicMicros());
-    Timestamp oldest = Timestamp.MAX;
-    for (Kept kept : byClient.values()) {
-      oldest = Timestamp.min(oldest, kept.at());
-    }
     for (NodeId server : router.servers()) {
       out.send(server, new ParticipantMessage.KeepPast(ShardId.DIRECTORY, oldest));
     }

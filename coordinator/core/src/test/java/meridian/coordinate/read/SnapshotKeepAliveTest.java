@@ -46,13 +46,11 @@ class SnapshotKeepAliveTest {
   }
 
   @Test
-  void aClientThatHasGoneIsForgottenAfterHalfAMinute() {
+  void aClaimThatIsNotRenewedIsNotRepeated() {
     reads(ONE, 50);
-    for (int i = 0; i < 4; i++) {
-      told();
-      fixture.pass(8_000_000);
-      reads(OTHER, 70);
-    }
+    assertEquals(List.of(50L), told());
+    fixture.pass(1_000_000);
+    reads(OTHER, 70);
     assertEquals(List.of(70L), told());
   }
 }

@@ -257,7 +257,7 @@ public final class FederatedNode implements Node {
     var _ = clock.hlc().merge(deliver.sent().clock(), now.wallMicros());
     switch (deliver.message()) {
       case ParticipantMessage.KeepPast keep ->
-          replicas.values().forEach(replica -> replica.keep(keep.at()));
+          replicas.values().forEach(replica -> replica.keep(keep.at(), now));
       case ParticipantMessage.ChangesRequest request ->
           replica(request.shard())
               .ifPresent(replica -> watches.on(request, replica, deliver.from(), now, out));

@@ -368,8 +368,8 @@ public final class FederatedReplica {
   }
 
   /// Keeps a snapshot readable. The reader must repeat the call at least every 15 seconds.
-  public void keep(Timestamp snapshot) {
-    running.own().keep(snapshot);
+  public void keep(Timestamp snapshot, Now now) {
+    running.own().keep(snapshot, now);
   }
 
   /// Whether [#state] and [#agreement] may be used to serve requests.

@@ -19,6 +19,7 @@ import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.model.TxnPart;
 import meridian.node.Now;
+import meridian.state.SnapshotClaims;
 import meridian.storage.ShardMetadata;
 
 /// Signs this server's requests in batches, and sends them to the leader until they are applied.
@@ -36,11 +37,8 @@ final class RequestSubmitter {
   private long resendAtMicros;
   private boolean hasNewLeader;
 
-  /// The oldest snapshots that readers asked to retain in the current and the previous renewal
-  /// period.
-  private Timestamp kept = Timestamp.MAX;
-
-  private Timestamp keptBefore = Timestamp.MAX;
+  private final SnapshotClaims claims = new SnapshotClaims();
+  private boolean hasAdoptedClaim;
   private long renewAtMicros;
 
   RequestSubmitter(
@@ -105,8 +103,14 @@ final class RequestSubmitter {
                 "too many requests of this member wait for the shard"));
   }
 
-  void keep(Timestamp snapshot) {
-    kept = Timestamp.min(kept, snapshot);
+  void keep(Timestamp snapshot, Now now) {
+    if (!hasAdoptedClaim) {
+      // The next request replaces this server's claim on the chain. After a restart, that claim may
+      // cover a reader that has not renewed yet (rule G5).
+      claims.add(validator.applied().retention().claimOf(host.self()), now);
+      hasAdoptedClaim = true;
+    }
+    claims.add(snapshot, now);
   }
 
   void leaderChanged() {
@@ -202,13 +206,13 @@ final class RequestSubmitter {
   }
 
   private void renewClaim(Now now) {
-    Timestamp oldest = Timestamp.min(kept, keptBefore);
+    if (now.monotonicMicros() < renewAtMicros) {
+      return;
+    }
+    Timestamp oldest = claims.oldest(now);
     if (oldest.isBefore(Timestamp.MAX)
-        && now.monotonicMicros() >= renewAtMicros
         && submit(new Request.Retain(host.clock(), oldest, false), now).isEmpty()) {
       renewAtMicros = now.monotonicMicros() + RENEW_MICROS;
-      keptBefore = kept;
-      kept = Timestamp.MAX;
     }
   }
 

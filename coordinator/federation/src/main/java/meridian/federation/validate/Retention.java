@@ -57,6 +57,12 @@ public final class Retention {
         && (last == null || !request.issued().isBefore(last.issued.plusMillis(CLAIM_GAP_MILLIS)));
   }
 
+  /// Returns the oldest timestamp that a server retains, or [Timestamp#MAX] if it has no claim.
+  public Timestamp claimOf(NodeId server) {
+    Claim claim = claims.get(server);
+    return claim == null ? Timestamp.MAX : claim.from;
+  }
+
   void claim(NodeId server, Request.Retain request) {
     claims.put(server, new Claim(request.issued(), request.from()));
   }

@@ -271,10 +271,14 @@ public final class SimulatedFederation {
     return new TxnId(now(), 1, OrganizationIds.sequence(welcome.organization(), ++lastId), 0);
   }
 
+  void tell(int server, ClientMessage.Request request) {
+    machine(server).arrive(new Input.Deliver(CLIENT, ClockStamp.NONE, request));
+  }
+
   /// Sends a request, and runs until it is answered.
   public ClientMessage.Reply ask(int server, LongFunction<ClientMessage.Request> request) {
     long id = ++lastId;
-    machine(server).arrive(new Input.Deliver(CLIENT, ClockStamp.NONE, request.apply(id)));
+    tell(server, request.apply(id));
     long deadline = world.nowMicros() + 2 * TIMEOUT_MICROS;
     while (!replies.containsKey(id) && world.nowMicros() < deadline) {
       run(1);

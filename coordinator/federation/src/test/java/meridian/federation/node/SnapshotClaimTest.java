@@ -1,0 +1,50 @@
+package meridian.federation.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.txn.ClientMessage;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Rule G5: a server has one claim on the chain, which must cover all its readers.
+@Tag("slow")
+class SnapshotClaimTest extends MembershipSchedules {
+  private static final int SERVER = 3;
+  private static final Timestamp OLDER = Timestamp.ofMillis(1);
+  private static final Timestamp NEWER = Timestamp.ofMillis(2);
+
+  @Test
+  void aClaimOutlastsTwoLostRenewals() {
+    claim(NEWER, 14_000);
+    claim(OLDER, 16_000);
+    claim(NEWER, 17_000);
+    assertEquals(OLDER, loggedClaim());
+    claim(NEWER, 15_000);
+    assertEquals(NEWER, loggedClaim());
+  }
+
+  @Test
+  void aRestartedServerWaitsForItsOlderReader() {
+    claim(OLDER, 6_000);
+    federation.machine(SERVER).crash();
+    federation.machine(SERVER).boot();
+    federation.run(2_000);
+    for (int renewal = 0; renewal < 4; renewal++) {
+      claim(NEWER, 10_000);
+      assertEquals(OLDER, loggedClaim());
+    }
+    claim(NEWER, 10_000);
+    assertEquals(NEWER, loggedClaim());
+  }
+
+  private void claim(Timestamp snapshot, long thenWaitMillis) {
+    federation.tell(SERVER, new ClientMessage.KeepSnapshot(1, snapshot));
+    federation.run(thenWaitMillis);
+  }
+
+  private Timestamp loggedClaim() {
+    return replica(1).validatorState().retention().claimOf(new NodeId(SERVER));
+  }
+}
