@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -93,12 +94,20 @@ final class FeatureNegotiation {
   /// for.
   ///
   /// @param others all servers but this one
-  void enableForNewCluster(Collection<NodeId> others) {
-    if (!isNew || !heard.keySet().containsAll(others)) {
+  /// @param connected the greetings of connected servers, including unconfirmed ones: the cluster
+  ///   may already serve clients while one of its servers awaits confirmation (rule I2)
+  void enableForNewCluster(Collection<NodeId> others, Map<NodeId, Greeting> connected) {
+    if (!isNew) {
+      return;
+    }
+    Map<NodeId, Greeting> all = new TreeMap<>(connected);
+    all.values().removeIf(greeting -> greeting.identity().isConfirmed());
+    all.putAll(heard);
+    if (!all.keySet().containsAll(others)) {
       return;
     }
     for (Feature feature : Feature.values()) {
-      if (feature.isAutomatic() && heard.values().stream().allMatch(one -> isReady(one, feature))) {
+      if (feature.isAutomatic() && all.values().stream().allMatch(one -> isReady(one, feature))) {
         use(feature);
       }
     }

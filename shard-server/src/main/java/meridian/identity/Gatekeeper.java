@@ -521,7 +521,7 @@ public final class Gatekeeper {
         noteRebuilds(theirs.rebuilds());
       }
     }
-    features.enableForNewCluster(others());
+    features.enableForNewCluster(others(), peers);
     if (seat.requiresInit() && isCreationUnfinished()) {
       Stream.of(Feature.values()).filter(Feature::isAutomatic).forEach(requested::add);
     }

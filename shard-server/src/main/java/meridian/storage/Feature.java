@@ -126,6 +126,10 @@ public enum Feature {
   /// The journal of a federated server. An earlier release would forget the votes in it.
   RECORD_JOURNAL("record-journal", false);
 
+  /// Ends the error message of a request that needs an automatic feature before it is enabled.
+  public static final String ONLY_ONCE_ENABLED =
+      " only once all initial servers have started and any upgrade is finished: see `meridian admin upgrade finish`";
+
   private final String label;
   private final boolean isAutomatic;
 

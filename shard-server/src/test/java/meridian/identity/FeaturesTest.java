@@ -51,6 +51,36 @@ class FeaturesTest {
     assertTrue(first.gate().greeting().uses(Feature.LOAD_FOLLOWING));
   }
 
+  @Test
+  void anUnconfirmedFounderDoesNotDelayTheFeaturesOfANewCluster() {
+    World five = new World(5, 1);
+    List<Run> four = List.of(1, 2, 3, 4).stream().map(five::startEmpty).toList();
+    five.meet(four);
+    assertFalse(usesPrograms(four.getFirst()), "n5 may run an earlier release");
+    Run late = five.startEmpty(5);
+    five.meet(late, four.getFirst());
+    assertFalse(late.identity().isConfirmed());
+    assertTrue(four.stream().allMatch(FeaturesTest::usesPrograms));
+    assertTrue(
+        four.getFirst().gate().enableRefusal(Feature.CONFIGURATIONS).isPresent(),
+        "a membership change would lock out n5");
+    five.meet(late, four.get(1), four.get(2));
+    assertTrue(usesPrograms(late));
+  }
+
+  @Test
+  void anUnconfirmedFounderOfAnEarlierReleaseLimitsTheFeatures() {
+    World five = new World(5, 1);
+    List<Run> four = List.of(1, 2, 3, 4).stream().map(five::startEmpty).toList();
+    five.meet(four);
+    var known = Greeting.labels(EnumSet.complementOf(EnumSet.of(Feature.TURNS)));
+    Run first = four.getFirst();
+    first.greetedBy(
+        new NodeId(5), new Greeting(known, new TreeSet<>(), true, NodeIdentity.blank(5)));
+    assertTrue(usesPrograms(first));
+    assertFalse(first.gate().greeting().uses(Feature.TURNS));
+  }
+
   /// A server whose disk was replaced is new, and its cluster is not.
   @Test
   void aClusterThatIsUpgradedWaitsForItsOperator() {

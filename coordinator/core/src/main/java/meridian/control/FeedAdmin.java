@@ -144,8 +144,7 @@ public final class FeedAdmin {
     // Require a finished upgrade: enabling feeds rules out a downgrade, which only the operator may
     // decide.
     if (!host.isInUse(Feature.WATCHES)) {
-      throw new ChangeRefusedException(
-          "the cluster has feeds only once its upgrade is finished: see `meridian admin upgrade finish`");
+      throw new ChangeRefusedException("the cluster has feeds" + Feature.ONLY_ONCE_ENABLED);
     }
     if (host.self().isEmpty()) {
       throw new ChangeRefusedException(

@@ -73,8 +73,7 @@ public final class PolicyAdmin {
     // Require a finished upgrade: enabling the feature rules out a downgrade, which only the
     // operator may decide.
     if (!host.isInUse(Feature.WATCHES)) {
-      throw new ChangeRefusedException(
-          subject + " require a finished upgrade: see `meridian admin upgrade finish`");
+      throw new ChangeRefusedException(subject + " are available" + Feature.ONLY_ONCE_ENABLED);
     }
     if (host.self().isEmpty()) {
       throw new ChangeRefusedException(

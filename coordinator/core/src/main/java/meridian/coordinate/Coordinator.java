@@ -439,9 +439,7 @@ public final class Coordinator implements Node {
   /// could not read a key's lifetime from its log (rule X5).
   private Optional<Complaint> refusalOfExpiry(ClientMessage.Request request) {
     return !isInUse.test(Feature.EXPIRY) && needsExpiry(request)
-        ? Optional.of(
-            Complaint.invalid(
-                "keys can expire only once the cluster's upgrade is finished: see `meridian admin upgrade finish`"))
+        ? Optional.of(Complaint.invalid("keys can expire" + Feature.ONLY_ONCE_ENABLED))
         : Optional.empty();
   }
 

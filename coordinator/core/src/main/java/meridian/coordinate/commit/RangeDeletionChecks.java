@@ -26,9 +26,7 @@ public final class RangeDeletionChecks {
     return request instanceof ClientMessage.Commit commit
             && !Write.deletedRanges(commit.writes()).isEmpty()
             && !isInUse.test(Feature.RANGE_DELETION)
-        ? Optional.of(
-            Complaint.invalid(
-                "ranges can be deleted only once the cluster's upgrade is finished: see `meridian admin upgrade finish`"))
+        ? Optional.of(Complaint.invalid("ranges can be deleted" + Feature.ONLY_ONCE_ENABLED))
         : Optional.empty();
   }
 

@@ -17,6 +17,7 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.node.Effects;
 import meridian.node.Now;
+import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.Poll;
 import meridian.watch.replica.DeadlineQueue;
@@ -149,9 +150,7 @@ public final class Watches {
     Timestamp start = poll.after().timestamp();
     Complaint why;
     if (!host.isEnabled()) {
-      why =
-          Complaint.invalid(
-              "watches are available once the cluster's upgrade is finished: see `meridian admin upgrade finish`");
+      why = Complaint.invalid("watches are available" + Feature.ONLY_ONCE_ENABLED);
     } else if (start.isAfter(host.clock(now).plusMillis(Limits.AHEAD_MILLIS_MAX))) {
       why =
           Complaint.invalid(

@@ -135,8 +135,7 @@ public final class MetadataStore {
     // Enabling this feature prevents a downgrade, so only the operator may do it.
     if (feature.isAutomatic()) {
       throw new ChangeRefusedException(
-          "the cluster stores %s only once its upgrade is finished: see `meridian admin upgrade finish`"
-              .formatted(feature.label()));
+          "the cluster stores " + feature.label() + Feature.ONLY_ONCE_ENABLED);
     }
   }
 

@@ -41,9 +41,7 @@ public final class ProcedureHandler implements AutoCloseable {
   /// Blocks until the directory has answered.
   public Reply answer(OfProcedures request) throws ChangeRefusedException {
     if (!isInUse.test(Feature.PROCEDURES)) {
-      throw new ChangeRefusedException(
-          "the cluster stores procedures only once its upgrade is finished: see `meridian admin"
-              + " upgrade finish`");
+      throw new ChangeRefusedException("the cluster stores procedures" + Feature.ONLY_ONCE_ENABLED);
     }
     return switch (request) {
       case FindProcedure m -> new ProcedureFound(m.id(), find(m));
@@ -72,9 +70,7 @@ public final class ProcedureHandler implements AutoCloseable {
 
   private Procedure create(Procedure procedure) throws ChangeRefusedException {
     if (!isInUse.test(Feature.COMPUTED_TUPLES) && procedure.program().computesTuples()) {
-      throw new ChangeRefusedException(
-          "procedures can compute tuples only once the cluster's upgrade is finished:"
-              + " see `meridian admin upgrade finish`");
+      throw new ChangeRefusedException("procedures can compute tuples" + Feature.ONLY_ONCE_ENABLED);
     }
     return store.create(procedure);
   }
