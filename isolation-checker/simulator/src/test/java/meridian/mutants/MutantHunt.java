@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,9 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class MutantHunt {
   /// The result of running random seeds against a mutant.
   ///
-  /// @param seeds the number of seeds run, including the one that detected the mutant
+  /// @param seed the seed that detected the mutant, or the highest one tried
   /// @param how the failure message, or empty if the mutant survived all seeds
-  record Result(Mutant mutant, long seeds, Optional<String> how) {
+  record Result(Mutant mutant, long seed, Optional<String> how) {
     private static final int SHOWN_MAX = 110;
 
     boolean caught() {
@@ -38,7 +39,7 @@ final class MutantHunt {
           .formatted(
               mutant.name(),
               caught() ? " " : ">",
-              seeds,
+              seed,
               text.substring(0, Math.min(SHOWN_MAX, text.length())));
     }
   }
@@ -54,10 +55,16 @@ final class MutantHunt {
 
   /// Runs random seeds, from 1 up to a number, until one catches the mutant.
   ///
+  /// @param first the seed to try before the others
   /// @param kind the method of [Judge] that runs a seed
-  static Result bySeeds(Mutant mutant, long seedsMax, String kind) {
+  static Result bySeeds(Mutant mutant, long first, long seedsMax, String kind) {
     ClassLoader loader = MutantLoader.of(mutant);
-    for (long seed = 1; seed <= seedsMax; seed++) {
+    long[] seeds =
+        LongStream.concat(
+                LongStream.of(Math.min(first, seedsMax)), LongStream.rangeClosed(1, seedsMax))
+            .distinct()
+            .toArray();
+    for (long seed : seeds) {
       Optional<String> how = judge(loader, kind, seed);
       if (how.isPresent()) {
         // A seed that also fails without a mutant would appear to catch every mutant.

@@ -2,6 +2,7 @@ package meridian.mutants;
 
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
+import static meridian.mutants.MutantSets.SETS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -45,65 +46,6 @@ class MutantHuntTest {
   private static final String ALL = "all";
   private static final ThreadLocal<ReusableStore> STORES =
       ThreadLocal.withInitial(ReusableStore::new);
-
-  /// Mutants of different kinds of rules that a few seeds detect, cheap enough for every build.
-  private static final List<String> SAMPLE_NAMES =
-      List.of(
-          "writers of a key do not exclude each other",
-          "unknown is taken for aborted by the client",
-          "a reader does not see who is about to write",
-          "locks are released when somebody says how it ended");
-
-  /// Faults of release 0.1.0 that caused lost, partial or repeated writes, or stalls.
-  private static final List<String> RELEASED_NAMES =
-      List.of(
-          "a page passes any number of deleted keys",
-          "votes on two divisions among initial shards are added up",
-          "a program in a batch is refused under its own id",
-          "a change waits for a member that stays",
-          "the next leader sends new members no log",
-          "entries in flight keep a copy from being ready",
-          "a stalled split is never withdrawn",
-          "an old reader stops collection for ever",
-          "a damaged name is trusted",
-          "a transfer loses the horizon of its source",
-          "a snapshot deletes only keys that it lacks",
-          "a replica whose state is in pieces does not run for leader",
-          "an empty disk passes for an old one at its second start",
-          "servers of different clusters admit each other",
-          "a coordinator goes on after its cluster is lost",
-          "a starting node waits for the clocks of servers that are gone",
-          "a server is retired while an order names it",
-          "a late copy of a program stays in the sequencer");
-
-  /// Faults of programs, leases, watches and feeds that the seeds of release 0.3.0 missed.
-  private static final List<String> STREAMS_NAMES =
-      List.of(
-          "every program of a batch takes its timestamp as a version",
-          "the end of a lease deletes the keys of any lease",
-          "a change loses its lifetime",
-          "feeds are read at the time of the machine");
-
-  /// Faults of background work in release 0.3.0. Only seeds of the mixed workload hunt them.
-  private static final List<String> BACKGROUND_NAMES =
-      List.of(
-          "each deletion scans all dead keys",
-          "a swept tombstone waits for the horizon",
-          "a lock waits for the contended keys of its lease",
-          "a repair of a long history raises the horizon",
-          "one replica's horizon ends a watch");
-
-  /// The sets of mutants that seeds must find without a written schedule.
-  private static final Map<String, List<String>> SETS =
-      Map.of(
-          SAMPLE,
-          SAMPLE_NAMES,
-          "released",
-          RELEASED_NAMES,
-          "streams",
-          STREAMS_NAMES,
-          BACKGROUND,
-          BACKGROUND_NAMES);
 
   @Test
   void everySetNamesMutantsOfTheBank() {
@@ -179,7 +121,7 @@ class MutantHuntTest {
         chosen("every commit of the segment log fails,every flush in blocks fails");
     assertEquals(2, broken.size());
     broken.forEach(
-        mutant -> assertTrue(MutantHunt.bySeeds(mutant, 5, "swarm").caught(), mutant::name));
+        mutant -> assertTrue(MutantHunt.bySeeds(mutant, 1, 5, "swarm").caught(), mutant::name));
   }
 
   @Test
@@ -191,14 +133,15 @@ class MutantHuntTest {
         sideBySide(
             chosen(wanted),
             mutant -> {
-              MutantHunt.Result result = MutantHunt.bySeeds(mutant, seedsMax, kind);
+              MutantHunt.Result result =
+                  MutantHunt.bySeeds(mutant, MutantSets.firstSeed(wanted, mutant), seedsMax, kind);
               System.out.println(result); // Shows progress during long runs.
               return result;
             });
     System.out.println();
-    System.out.println("mutant, random seeds until it was caught, how:");
+    System.out.println("mutant, the seed that caught it, how:");
     results.stream()
-        .sorted(Comparator.comparingLong(MutantHunt.Result::seeds).reversed())
+        .sorted(Comparator.comparingLong(MutantHunt.Result::seed).reversed())
         .forEach(System.out::println);
     assertFalse(results.isEmpty(), () -> "no mutant is called " + wanted);
     assertEquals(
@@ -218,7 +161,8 @@ class MutantHuntTest {
   }
 
   private static List<Mutant> chosen(String wanted) {
-    List<String> names = SETS.getOrDefault(wanted, List.of(wanted.split(",", -1)));
+    Collection<String> names =
+        SETS.containsKey(wanted) ? SETS.get(wanted).keySet() : List.of(wanted.split(",", -1));
     return MutantBank.all().stream()
         .filter(mutant -> wanted.equals(ALL) || names.contains(mutant.name()))
         .toList();
