@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -112,6 +113,7 @@ final class Clients implements AutoCloseable {
       surprises.add(wrong);
     } catch (MeridianException notNow) {
       aborted.incrementAndGet();
+      System.out.println(Instant.now() + " operation failed: " + notNow);
     } catch (RuntimeException | Error surprise) {
       surprises.add(surprise);
     }
