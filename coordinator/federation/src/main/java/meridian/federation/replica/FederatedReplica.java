@@ -367,7 +367,7 @@ public final class FederatedReplica {
             AbortReason.of(AbortReason.Kind.OVERLOADED, "the replica is restoring its state"));
   }
 
-  /// Keeps a snapshot readable. The reader must repeat the call at least every 15 seconds.
+  /// Keeps a snapshot readable until the claim expires (rule G5).
   public void keep(Timestamp snapshot, Now now) {
     running.own().keep(snapshot, now);
   }
