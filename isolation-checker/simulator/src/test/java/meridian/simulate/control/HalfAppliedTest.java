@@ -6,6 +6,7 @@ import static meridian.simulate.control.StalledChangeTest.move;
 import static meridian.simulate.control.StalledChangeTest.play;
 import static meridian.simulate.control.StalledChangeTest.rebuild;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,6 +26,7 @@ import meridian.client.UnknownOutcomeException;
 import meridian.client.Watch;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
+import meridian.control.RecoveryGate;
 import meridian.control.SingleShardRebuild;
 import meridian.directory.ClusterMap.State;
 import meridian.model.ErrorReason;
@@ -34,7 +36,9 @@ import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
+import meridian.model.TxnId;
 import meridian.model.Value;
+import meridian.rights.RequestAuthorizer;
 import meridian.sql.catalog.Catalog;
 import org.junit.jupiter.api.Test;
 
@@ -131,6 +135,37 @@ class HalfAppliedTest {
   @Test
   void noRetryRepeatsTheAppliedHalf() {
     commitAcrossRebuild(0);
+  }
+
+  /// N33, for a coordinator that already has the new map.
+  @Test
+  void onlyTransactionsFromBeforeARebuildMayHaveLostVotes() {
+    play(
+        (cluster, operator) -> {
+          NodeId other = prepare(cluster, operator);
+          var client = new ScriptedClient(cluster, other);
+          Timestamp before = client.call(operator, db -> db.put(KEPT, ONE));
+          loseAndRebuild(cluster, operator, other);
+          operator.pause(10 * SECONDS);
+          Timestamp after = client.call(operator, db -> db.put(KEPT, ONE));
+          RecoveryGate gate =
+              operator
+                  .ask(
+                      other,
+                      server ->
+                          new RecoveryGate(
+                              RequestAuthorizer.OPEN,
+                              server::epoch,
+                              server::reportedRebuilds,
+                              Optional::empty,
+                              server.local()::map,
+                              _ -> false))
+                  .orElseThrow();
+          var user = new NodeId(300_000);
+          assertTrue(gate.mayHaveLostVotes(user, new TxnId(before, 1, 1, 0)));
+          assertFalse(gate.mayHaveLostVotes(user, new TxnId(after, 1, 2, 0)));
+          LOST.forEach(id -> operator.set(id, State.RETIRED));
+        });
   }
 
   @Test
