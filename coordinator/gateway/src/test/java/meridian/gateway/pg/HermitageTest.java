@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,11 +78,16 @@ class HermitageTest {
         }
         List<String> steps = List.of(schedule.split("; ", -1));
         List<Future<String>> answers = new ArrayList<>();
+        Map<Connection, Future<String>> blocked = new HashMap<>();
         for (String step : steps.subList(1, steps.size())) {
-          answers.add(
-              threads.submit(
-                  () -> run(sessions.get(step.charAt(0) - '0'), step.substring(2).strip())));
+          Connection session = sessions.get(step.charAt(0) - '0');
+          if (blocked.containsKey(session)) {
+            // The driver unlocks the connection before the blocked step's thread has finished.
+            blocked.remove(session).get();
+          }
+          answers.add(threads.submit(() -> run(session, step.substring(2).strip())));
           if (step.charAt(1) == '!') {
+            blocked.put(session, answers.getLast());
             assertThrows(
                 TimeoutException.class,
                 () -> answers.getLast().get(200, TimeUnit.MILLISECONDS),
