@@ -521,7 +521,10 @@ public final class Gatekeeper {
         noteRebuilds(theirs.rebuilds());
       }
     }
-    features.enableForNewCluster(others(), peers);
+    // A replacement disk is new even if its cluster is in the middle of an upgrade.
+    if (!roster().hasReplacedDisk(self)) {
+      features.enableForNewCluster(others(), peers);
+    }
     if (seat.requiresInit() && isCreationUnfinished()) {
       Stream.of(Feature.values()).filter(Feature::isAutomatic).forEach(requested::add);
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +80,23 @@ class FeaturesTest {
         new NodeId(5), new Greeting(known, new TreeSet<>(), true, NodeIdentity.blank(5)));
     assertTrue(usesPrograms(first));
     assertFalse(first.gate().greeting().uses(Feature.TURNS));
+  }
+
+  @Test
+  void replacingEveryDiskDoesNotFinishAnUpgrade() {
+    World five = new World(5, 1);
+    List<Run> servers = new ArrayList<>();
+    for (int number = 1; number <= 5; number++) {
+      servers.add(five.start(number, Volume.released()));
+    }
+    five.meet(servers);
+    for (int index = 0; index < 5; index++) {
+      five.stop(servers.get(index));
+      servers.set(index, five.startEmpty(index + 1));
+      five.meet(servers);
+    }
+    assertTrue(servers.stream().allMatch(server -> server.identity().isConfirmed()));
+    assertFalse(servers.stream().anyMatch(FeaturesTest::usesPrograms));
   }
 
   /// A server whose disk was replaced is new, and its cluster is not.
