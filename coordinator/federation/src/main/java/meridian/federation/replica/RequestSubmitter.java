@@ -12,6 +12,7 @@ import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.Submission;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.ReplicaSignature;
+import meridian.federation.validate.Retention;
 import meridian.federation.validate.Validator;
 import meridian.ledger.format.Hash;
 import meridian.model.AbortReason;
@@ -28,6 +29,12 @@ final class RequestSubmitter {
   private static final long RESEND_BYTES_MAX = 128 * 1024;
   private static final long RENEW_MICROS = 15_000_000;
 
+  /// Exceeds the chain's minimum, which is measured by the wall clock.
+  private static final long CLAIM_GAP_MICROS = 1_000 * Retention.CLAIM_GAP_MILLIS + 500_000;
+
+  /// The time that a `Retain` request is given to commit before the previous one expires.
+  private static final long CLAIM_MARGIN_MILLIS = 10_000;
+
   private final Validator validator;
   private final SubmissionPool pool;
   private final BatchingPolicy batching;
@@ -38,7 +45,8 @@ final class RequestSubmitter {
   private boolean hasNewLeader;
 
   private final SnapshotClaims claims = new SnapshotClaims();
-  private boolean hasAdoptedClaim;
+  private Timestamp submittedClaim = Timestamp.MAX;
+  private long mayClaimAtMicros;
   private long renewAtMicros;
 
   RequestSubmitter(
@@ -104,12 +112,6 @@ final class RequestSubmitter {
   }
 
   void keep(Timestamp snapshot, Now now) {
-    if (!hasAdoptedClaim) {
-      // The next request replaces this server's claim on the chain. After a restart, that claim may
-      // cover a reader that has not renewed yet (rule G5).
-      claims.add(validator.applied().retention().claimOf(host.self()), now);
-      hasAdoptedClaim = true;
-    }
     claims.add(snapshot, now);
   }
 
@@ -206,14 +208,31 @@ final class RequestSubmitter {
   }
 
   private void renewClaim(Now now) {
-    if (now.monotonicMicros() < renewAtMicros) {
+    if (now.monotonicMicros() < mayClaimAtMicros) {
       return;
     }
     Timestamp oldest = claims.oldest(now);
-    if (oldest.isBefore(Timestamp.MAX)
+    boolean isDue = now.monotonicMicros() >= renewAtMicros || oldest.isBefore(submittedClaim);
+    if (isDue
+        && oldest.isBefore(Timestamp.MAX)
+        && !isCoveredByInheritedClaim(oldest)
         && submit(new Request.Retain(host.clock(), oldest, false), now).isEmpty()) {
       renewAtMicros = now.monotonicMicros() + RENEW_MICROS;
+      mayClaimAtMicros = now.monotonicMicros() + CLAIM_GAP_MICROS;
+      submittedClaim = oldest;
     }
+  }
+
+  /// Whether a claim from before a restart, repair or transfer still retains more than a snapshot.
+  /// Replacing it could end a reader that has not renewed yet, and renewing it could keep it in
+  /// effect after its reader has finished (rule G5).
+  private boolean isCoveredByInheritedClaim(Timestamp snapshot) {
+    return submittedClaim.equals(Timestamp.MAX)
+        && validator
+            .applied()
+            .retention()
+            .claimOf(host.self(), host.clock().plusMillis(CLAIM_MARGIN_MILLIS))
+            .isBefore(snapshot);
   }
 
   private SubmissionQueue queue() {

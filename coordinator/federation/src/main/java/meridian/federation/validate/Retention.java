@@ -57,10 +57,11 @@ public final class Retention {
         && (last == null || !request.issued().isBefore(last.issued.plusMillis(CLAIM_GAP_MILLIS)));
   }
 
-  /// Returns the oldest timestamp that a server retains, or [Timestamp#MAX] if it has no claim.
-  public Timestamp claimOf(NodeId server) {
+  /// Returns the oldest timestamp that a server retains, or [Timestamp#MAX] if it has no claim that
+  /// lasts until `time`.
+  public Timestamp claimOf(NodeId server, Timestamp time) {
     Claim claim = claims.get(server);
-    return claim == null ? Timestamp.MAX : claim.from;
+    return claim == null || isExpired(claim.issued, time) ? Timestamp.MAX : claim.from;
   }
 
   void claim(NodeId server, Request.Retain request) {

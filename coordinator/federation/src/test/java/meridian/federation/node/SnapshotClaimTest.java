@@ -28,9 +28,7 @@ class SnapshotClaimTest extends MembershipSchedules {
   @Test
   void aRestartedServerWaitsForItsOlderReader() {
     claim(OLDER, 6_000);
-    federation.machine(SERVER).crash();
-    federation.machine(SERVER).boot();
-    federation.run(2_000);
+    restart();
     for (int renewal = 0; renewal < 4; renewal++) {
       claim(NEWER, 10_000);
       assertEquals(OLDER, loggedClaim());
@@ -39,12 +37,36 @@ class SnapshotClaimTest extends MembershipSchedules {
     assertEquals(NEWER, loggedClaim());
   }
 
+  @Test
+  void frequentRestartsDoNotProlongAnObsoleteClaim() {
+    claim(OLDER, 6_000);
+    for (int restarts = 0; restarts < 4; restarts++) {
+      restart();
+      claim(NEWER, 10_000);
+    }
+    assertEquals(NEWER, loggedClaim());
+  }
+
+  @Test
+  void anOlderClaimDoesNotWaitForTheNextRenewal() {
+    claim(NEWER, 1_000);
+    claim(OLDER, 6_000);
+    assertEquals(OLDER, loggedClaim());
+  }
+
+  private void restart() {
+    federation.machine(SERVER).crash();
+    federation.machine(SERVER).boot();
+    federation.run(2_000);
+  }
+
   private void claim(Timestamp snapshot, long thenWaitMillis) {
     federation.tell(SERVER, new ClientMessage.KeepSnapshot(1, snapshot));
     federation.run(thenWaitMillis);
   }
 
   private Timestamp loggedClaim() {
-    return replica(1).validatorState().retention().claimOf(new NodeId(SERVER));
+    var state = replica(1).validatorState();
+    return state.retention().claimOf(new NodeId(SERVER), state.head().header().time());
   }
 }
