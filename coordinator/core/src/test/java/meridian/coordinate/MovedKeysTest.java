@@ -17,6 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import java.util.List;
 import java.util.Map;
 import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage.Decided;
 import meridian.commit.ParticipantMessage.PrepareTxn;
 import meridian.commit.ParticipantMessage.QueryOrFence;
 import meridian.commit.ParticipantMessage.ReadRequest;
@@ -102,6 +103,47 @@ class MovedKeysTest {
         new CoordinatorMessage.Status(
             TARGET, txn, new TxnStatus.Settled(new Decision.Commit(fixture.clock()))));
     assertEquals(List.of(new Outcome.Committed(fixture.clock())), fixture.outcomes());
+  }
+
+  @Test
+  void aTargetThatIgnoresAQueryIsAskedAgainSoon() {
+    TxnId txn = fixture.commit(put("e"));
+    hearOfMigration(fixture.clock().minusMillis(1));
+    fixture.from(A, new CoordinatorMessage.Busy(LOW, txn, 50_000, "its keys are moving"));
+    fixture.pass(60_000);
+    assertEquals(List.of(TARGET), asked());
+    fixture.pass(120_000);
+    assertEquals(List.of(TARGET), asked());
+  }
+
+  @Test
+  void aStrictReadIsAbortedIfItsTargetIsBusy() {
+    hearOfMigration(fixture.clock().minusMillis(1_000));
+    var ranges = List.of(Reading.Range.point(key("e")), Reading.Range.point(key("z")));
+    fixture.from(CLIENT, new ClientMessage.Read(1, ranges, Reading.Mode.STRICT, 3_000_000));
+    TxnId txn = fixture.take(PrepareTxn.class).getFirst().part().txn();
+    var division = new Participants(List.of(HIGH, TARGET), false);
+    fixture.status(HIGH, txn, new TxnStatus.Prepared(fixture.clock(), Inputs.NONE, division));
+    fixture.from(B, new CoordinatorMessage.Busy(TARGET, txn, 50_000, "its keys are moving"));
+    fixture.pass(60_000);
+    assertEquals(List.of(TARGET), asked());
+    var abort = new Decision.Abort(AbortReason.of(AbortReason.Kind.RECOVERED, ""));
+    fixture.from(B, new CoordinatorMessage.Status(TARGET, txn, new TxnStatus.Settled(abort)));
+    assertEquals(new Decided(HIGH, txn, abort), fixture.takeOne(Decided.class));
+  }
+
+  @Test
+  void aStrictReadStopsQueryingAShardThatDoesNotAnswer() {
+    var ranges = List.of(Reading.Range.point(key("a")), Reading.Range.point(key("z")));
+    fixture.from(CLIENT, new ClientMessage.Read(1, ranges, Reading.Mode.STRICT, 3_000_000));
+    TxnId txn = fixture.take(PrepareTxn.class).getFirst().part().txn();
+    fixture.from(A, new CoordinatorMessage.Busy(LOW, txn, 50_000, "too much work"));
+    for (int query = 0; query < 3; query++) {
+      fixture.pass(600_000);
+      assertEquals(List.of(LOW, HIGH), asked());
+    }
+    fixture.pass(600_000);
+    assertEquals(List.of(), asked());
   }
 
   @Test

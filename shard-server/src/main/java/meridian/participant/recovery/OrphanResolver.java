@@ -68,6 +68,13 @@ final class OrphanResolver {
     resolutions.remove(txn);
   }
 
+  /// Makes the next tick query the transaction's participants, without asking its coordinator.
+  void expedite(TxnId txn) {
+    PendingResolution resolution = resolutions.computeIfAbsent(txn, _ -> new PendingResolution(0));
+    resolution.nextMicros = Long.MIN_VALUE;
+    resolution.asked++;
+  }
+
   /// Sends queries about all transactions that have been undecided for too long.
   ///
   /// @return the decisions that need no further answers

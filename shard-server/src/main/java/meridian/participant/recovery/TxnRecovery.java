@@ -79,6 +79,9 @@ public final class TxnRecovery {
       onStaleVote(m, out);
       return;
     }
+    if (isAbandonedByCoordinator(m, from)) {
+      orphans.expedite(m.txn());
+    }
     Asker asker = new Asker(from, m.asker());
     // Answer only from chosen entries (rule R1): an entry that is merely accepted may still be
     // replaced.
@@ -128,6 +131,17 @@ public final class TxnRecovery {
     if (!waiting.contains(asker)) {
       waiting.add(asker);
     }
+  }
+
+  /// Whether a prepared transaction's coordinator queries other shards than its participants, as it
+  /// does after a migration or its own restart. Their votes may not decide the transaction: after a
+  /// merge, the keys stay locked until a participant fences the merge's source (rule H8).
+  private boolean isAbandonedByCoordinator(ParticipantMessage.QueryOrFence m, NodeId from) {
+    ShardMetadata.Prepared undecided = shardState.prepared().get(m.txn());
+    return undecided != null
+        && leadership.active().isPresent()
+        && from.equals(undecided.part().coordinator())
+        && !m.participants().equals(undecided.part().participants());
   }
 
   /// Handles an elector's report of a stale tentative vote (rule E5). If the log lacks the

@@ -85,7 +85,7 @@ public final class TwoPhaseCommit {
   final TreeSet<ShardId> busy = new TreeSet<>();
 
   /// Whether overdue votes are requested again. False if the caller falls back to another method
-  /// after a timeout.
+  /// after a timeout. Such a transaction is resolved if a participant is busy.
   final boolean retriesVotes;
 
   /// The extra time that a large transaction may spend in transit before it is overdue; 0 for

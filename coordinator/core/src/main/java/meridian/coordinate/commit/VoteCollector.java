@@ -35,6 +35,10 @@ public final class VoteCollector {
   private static final long SOON_MICROS = 50_000;
   private static final int DOUBLINGS_MAX = 4;
 
+  /// How often a transaction without retries is queried before it is left to orphan recovery. More
+  /// queries would only add work to an overloaded shard.
+  private static final int ATTEMPT_QUERIES_MAX = 3;
+
   private final Router router;
   private final ReplicaProber silent;
   private final Failover failover;
@@ -330,6 +334,8 @@ public final class VoteCollector {
     TwoPhaseCommit txn = running.get(m.txn());
     if (txn != null && txn.decision().isEmpty() && !txn.votes.containsKey(m.shard())) {
       txn.busy.add(m.shard());
+      // Without retries this vote never comes, and the other participants keep their locks.
+      txn.resolving |= !txn.retriesVotes;
       sendWithin(txn, m.retryAfterMicros(), now);
     }
   }
@@ -428,7 +434,7 @@ public final class VoteCollector {
     if (txn.decision().isPresent()) {
       txn.nextMicros += txn.decisionMicros();
       sendDecision(txn, true, out);
-    } else if (txn.retriesVotes) {
+    } else if (txn.retriesVotes || (txn.resolving && txn.sends <= ATTEMPT_QUERIES_MAX)) {
       txn.nextMicros += txn.sendMicros;
       askAgain(txn, now, out);
     }
@@ -444,6 +450,10 @@ public final class VoteCollector {
       forget(txn, now, out);
     }
     boolean areParticipants = asked.equals(txn.participants());
+    if (!areParticipants && !txn.parts.isEmpty()) {
+      // Just after a migration, an owner may not be ready to act on the query (rule H8).
+      sendWithin(txn, SOON_MICROS << Math.min(txn.sends, DOUBLINGS_MAX), now);
+    }
     for (ShardId shard : asked) {
       boolean isKnown = txn.votes.containsKey(shard) && areParticipants;
       if (!isKnown) {

@@ -44,7 +44,8 @@ import meridian.txn.Reading;
 ///
 /// This is best effort. If a lock conflict persists, the data does not fit in a vote, or a reply is
 /// lost, it falls back to ordinary reads that a commit validates. The abandoned transaction writes
-/// nothing, and orphan recovery releases its locks (rule R3).
+/// nothing, and orphan recovery releases its locks (rule R3). If a participant is busy, the
+/// coordinator aborts the transaction instead.
 final class MultiShardStrictReads implements TwoPhaseCommit.Owner {
   /// How long to wait for votes before falling back to ordinary reads.
   private static final long TIMEOUT_MICROS = 700_000;
