@@ -19,6 +19,10 @@ import org.junit.jupiter.api.Test;
 class LayoutChangeTest {
   private static final int THREADS = 2;
 
+  /// One preemption lets each coordinator reach a different shard first. The other delays the abort
+  /// of the vote under the stale map until the other shard queries it.
+  private static final int MERGE_PREEMPTIONS = 2;
+
   @Test
   void aProgramThatIsSentTwiceDuringASplitRunsOnce() {
     assertComplete("split");
@@ -36,8 +40,8 @@ class LayoutChangeTest {
 
   /// Checks the unmodified code within the bounds in which the merge mutant below is found.
   @Test
-  void aTransactionWithALateMessageAfterAMergeIsAtomic() {
-    assertEquals("", story("merge", 1));
+  void aTransactionWithLateMessagesAfterAMergeIsAtomic() {
+    assertEquals("", story("merge", MERGE_PREEMPTIONS));
   }
 
   /// Q6: if a program were refused while its batch commits, the client would resend it under a new
@@ -53,7 +57,8 @@ class LayoutChangeTest {
   @Test
   void votesOnTwoDivisionsThatAreAddedUpAreFound() throws Exception {
     String story =
-        storyWith("votes on two divisions among initial shards are added up", "merge", 1);
+        storyWith(
+            "votes on two divisions among initial shards are added up", "merge", MERGE_PREEMPTIONS);
     assertTrue(story.contains("Decide(T1, commit)") && story.contains("abort"), story);
   }
 
