@@ -337,7 +337,7 @@ final class ShardCommands {
       checkSurvivors(name, plan);
       if (!MapFile.shard(shard).equals(ShardId.DIRECTORY)) {
         warn(
-            "nodes of release 0.3.0 do not protect their clients from wrong outcomes. If any is running, stop all clients and close every SQL connection first");
+            "nodes, drivers and gateways of release 0.3.0 can report wrong outcomes or damage data after a rebuild. If any is running, or the upgrade is unfinished, stop all clients and close every SQL connection first");
         warn(
             "HTTP and gRPC request ids may need firstEpoch for the next hour: see `meridian admin recover`");
       }
