@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A split, a merge and a member change, each with a transaction that is sent again to a
-/// coordinator with a stale map. `meridian explore` has wider bounds.
+/// coordinator with a stale map. `meridian explore` accepts wider bounds.
 @Tag("slow")
 class LayoutChangeTest {
   private static final int THREADS = 2;
