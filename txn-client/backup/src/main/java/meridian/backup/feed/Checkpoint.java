@@ -14,7 +14,7 @@ import meridian.model.Timestamp;
 /// last token stands still while nothing changes, and is lost in a truncation.
 ///
 /// @param begin the point after which the file's lines begin
-/// @param end the file's last token; `begin` if it has none
+/// @param end the file's last token; `begin` if it has none; the end of the gap during a repair
 /// @param through all changes up to this timestamp were written
 /// @param source the feed or the keys that were read
 record Checkpoint(Mark begin, Mark end, Timestamp through, String source) {
@@ -49,6 +49,11 @@ record Checkpoint(Mark begin, Mark end, Timestamp through, String source) {
 
   private static Timestamp timestamp(Matcher fields, int group) {
     return new Timestamp(Long.parseLong(fields.group(group)));
+  }
+
+  /// Whether this records only that lost lines were about to be repeated.
+  boolean isStartOfRepair() {
+    return through.equals(begin.position) && through.isBefore(end.position);
   }
 
   void write(Path output) throws IOException {

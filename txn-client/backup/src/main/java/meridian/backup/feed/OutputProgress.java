@@ -63,7 +63,7 @@ public final class OutputProgress {
           .map(_ -> new Gap(last.get(), true, file + " lacks its latest lines"));
     }
     Optional<RotatedCopy> copy = RotatedCopy.newest(file);
-    if (saved.isEmpty()) {
+    if (saved.isEmpty() || saved.get().isStartOfRepair()) {
       return copy.flatMap(RotatedCopy::end)
           .map(end -> new Gap(end, false, file + " has no recorded position"));
     }
@@ -102,6 +102,10 @@ public final class OutputProgress {
               .map(copy -> new Mark(copy.end().orElse(Timestamp.ZERO), copy.modifiedMillis()))
               .orElse(Mark.UNKNOWN);
     }
+    if (saved.isEmpty() && start.isBefore(gapEnd)) {
+      // The empty file is the only evidence of the gap, and the first repeated line removes it.
+      write(new Checkpoint(begin, mark(gapEnd), start, source));
+    }
   }
 
   /// Call it after syncing the output and before confirming the feed, so that only another reader
@@ -115,9 +119,13 @@ public final class OutputProgress {
             .map(rotation -> new Mark(EventFile.timestamp(rotation.token()), rotation.millis()))
             .orElse(begin);
     Mark end = out.lastToken().map(EventFile::timestamp).map(this::mark).orElse(first);
-    saved = Optional.of(new Checkpoint(first, end, through, source));
+    write(new Checkpoint(first, end, through, source));
+  }
+
+  private void write(Checkpoint checkpoint) {
+    saved = Optional.of(checkpoint);
     try {
-      saved.get().write(file);
+      checkpoint.write(file);
     } catch (IOException failure) {
       // Release 0.3.0 needed no right to create files in the directory.
       if (!hasWarned) {

@@ -101,6 +101,40 @@ class OutputProgressTest {
   }
 
   @Test
+  void anInterruptedRepairWithoutACheckpointContinues() throws IOException {
+    run(repairWithoutACheckpoint(), 15, Long.MAX_VALUE);
+    assertEquals("required 20", gap(50));
+  }
+
+  @Test
+  void aRepairThatIsInterruptedBeforeItsFirstLineRestarts() throws IOException {
+    OutputProgress repair = repairWithoutACheckpoint();
+    try (var out = new EventOutput(Optional.of(file()), Long.MAX_VALUE)) {
+      repair.opened(out, new Timestamp(15));
+    }
+    assertEquals("optional 15", gap(50));
+  }
+
+  @Test
+  void aCompletedRepairLeavesNoGap() throws IOException {
+    OutputProgress repair = repairWithoutACheckpoint();
+    run(repair, 15, Long.MAX_VALUE);
+    run(repair, 40, Long.MAX_VALUE);
+    assertEquals("none", gap(50));
+    assertEquals("none", gapAfterTruncation(50));
+  }
+
+  /// The file is empty, its copy ends at 15, and the feed is at 50.
+  private OutputProgress repairWithoutACheckpoint() throws IOException {
+    Files.copy(file(), directory.resolve("out.1"));
+    Files.writeString(file(), "");
+    Files.delete(Checkpoint.path(file()));
+    var repair = new OutputProgress(file(), "feed", new PrintWriter(err));
+    assertTrue(repair.gap(Optional.empty(), Optional.of(new Timestamp(50))).isPresent());
+    return repair;
+  }
+
+  @Test
   void aCopyWithoutATokenIsJudgedByItsTime() throws IOException {
     Path copy = Files.writeString(directory.resolve("out.1.xz"), "?");
     assertEquals("none", gapAfterTruncation(20));
