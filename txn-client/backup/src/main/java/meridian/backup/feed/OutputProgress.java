@@ -47,7 +47,8 @@ public final class OutputProgress {
     }
     Optional<Timestamp> last = lastToken.map(EventFile::timestamp);
     // Deleting the file is the way to start over.
-    Optional<Gap> gap = isNewFile ? Optional.empty() : lostLines(last, feedPosition.isPresent());
+    boolean startsOver = isNewFile && !(feedPosition.isPresent() && wasRenamed());
+    Optional<Gap> gap = startsOver ? Optional.empty() : lostLines(last, feedPosition.isPresent());
     gapEnd = gap.flatMap(_ -> feedPosition).orElse(Timestamp.ZERO);
     if (gap.isEmpty() && saved.isPresent() && feedPosition.isPresent()) {
       warnIfOvertaken(
@@ -56,22 +57,37 @@ public final class OutputProgress {
     return gap.filter(found -> found.after().isBefore(feedPosition.orElse(Timestamp.MAX)));
   }
 
+  /// Whether a missing file still exists under another name, as it does in the middle of a
+  /// rotation.
+  private boolean wasRenamed() throws IOException {
+    return saved.isPresent()
+        && RotatedCopy.newest(file)
+            .filter(copy -> copy.modifiedMillis() >= saved.get().end().modifiedMillis())
+            .isPresent();
+  }
+
   private Optional<Gap> lostLines(Optional<Timestamp> last, boolean hasFeed) throws IOException {
     if (last.isPresent()) {
       return saved
           .filter(known -> last.get().isBefore(known.end().position()))
-          .map(_ -> new Gap(last.get(), true, file + " lacks its latest lines"));
+          .map(_ -> new Gap(last.get(), true, file + " may lack its latest lines"));
     }
     Optional<RotatedCopy> copy = RotatedCopy.newest(file);
-    if (saved.isEmpty() || saved.get().isStartOfRepair()) {
+    if (saved.isEmpty()) {
       return copy.flatMap(RotatedCopy::end)
           .map(end -> new Gap(end, false, file + " has no recorded position"));
     }
     Checkpoint known = saved.get();
+    Timestamp copied =
+        Timestamp.max(
+            known.begin().position(), copy.flatMap(RotatedCopy::end).orElse(Timestamp.ZERO));
+    if (known.isStartOfRepair()) {
+      return Optional.of(new Gap(copied, false, "the repair of " + file + " was interrupted"));
+    }
     if (copy.isPresent() && copy.get().lacksLinesOf(known)) {
       return Optional.of(
           new Gap(
-              Timestamp.max(known.begin().position(), copy.get().end().orElse(Timestamp.ZERO)),
+              copied,
               true,
               "%s was truncated, and its copy %s lacks lines".formatted(file, copy.get().path())));
     }

@@ -113,6 +113,22 @@ class OutputProgressTest {
       repair.opened(out, new Timestamp(15));
     }
     assertEquals("optional 15", gap(50));
+    Files.writeString(directory.resolve("out.1"), "");
+    assertEquals("optional 15", gap(50));
+  }
+
+  @Test
+  void aRepairThatIsInterruptedDuringARotationContinues() throws IOException {
+    run(repairWithoutACheckpoint(), 15, Long.MAX_VALUE);
+    Files.move(file(), directory.resolve("out.2"));
+    assertEquals("optional 20", gap(50));
+  }
+
+  @Test
+  void deletingTheFileAbandonsARepair() throws IOException {
+    run(repairWithoutACheckpoint(), 15, Long.MAX_VALUE);
+    Files.delete(file());
+    assertEquals("none", gap(50));
   }
 
   @Test
@@ -126,7 +142,8 @@ class OutputProgressTest {
 
   /// The file is empty, its copy ends at 15, and the feed is at 50.
   private OutputProgress repairWithoutACheckpoint() throws IOException {
-    Files.copy(file(), directory.resolve("out.1"));
+    Path copy = Files.copy(file(), directory.resolve("out.1"));
+    Files.setLastModifiedTime(copy, FileTime.fromMillis(2_000));
     Files.writeString(file(), "");
     Files.delete(Checkpoint.path(file()));
     var repair = new OutputProgress(file(), "feed", new PrintWriter(err));
