@@ -8,6 +8,7 @@ import meridian.simulate.fixed.Simulation;
 import meridian.simulate.ledger.LedgerChecks;
 import meridian.simulate.report.Summary;
 import meridian.simulate.workload.BookingWorkload;
+import meridian.simulate.workload.ChurnWorkload;
 import meridian.simulate.workload.ExpiryWorkload;
 import meridian.simulate.workload.LockWorkload;
 import meridian.simulate.workload.MixedLoad;
@@ -42,6 +43,8 @@ public final class Swarm {
           RangeDeletionWorkload.NAME,
           17L,
           BookingWorkload.NAME,
+          19L,
+          ChurnWorkload.NAME,
           11L,
           LedgerChecks.WORKLOAD);
 

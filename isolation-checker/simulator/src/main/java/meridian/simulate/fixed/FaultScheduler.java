@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import meridian.model.NodeId;
 import meridian.node.DiskSpaceLevel;
+import meridian.participant.group.Settings;
 import meridian.simulate.fault.CoveragePointDetector;
 import meridian.simulate.fault.DisruptionKind;
 import meridian.simulate.fault.MessageFaults;
@@ -20,9 +21,11 @@ import meridian.simulate.kernel.World;
 /// Schedules and injects all faults of a run, until the cluster is healed.
 final class FaultScheduler {
   private static final long SECONDS = 1_000_000;
+  private static final long SMALL_ARCHIVE_BYTES = 512;
 
   private final World world;
   private final SimulationPlan plan;
+  private final FixedCluster cluster;
   private final SeededRandom chance;
   private final FaultPlan faults;
   private final SimNetwork.Rule backgroundNetworkFaults;
@@ -33,6 +36,7 @@ final class FaultScheduler {
   FaultScheduler(World world, SimulationPlan plan, FixedCluster cluster) {
     this.world = world;
     this.plan = plan;
+    this.cluster = cluster;
     this.chance = world.chance("troubles");
     this.faults =
         new FaultPlan(
@@ -70,6 +74,25 @@ final class FaultScheduler {
     world.network().add(backgroundNetworkFaults);
     messageFaults.begin();
     targetedFaults.begin();
+  }
+
+  /// Stops a server for so long that its peers can collect deletions that it has missed (rule M5).
+  ///
+  /// @return the length of its absence
+  long beginLongAbsence() {
+    Settings settings = plan.tuning().settings();
+    long micros =
+        1_000 * Math.max(settings.txnMillisMax(), settings.snapshotMillis()) + 5 * SECONDS;
+    nemesis.begin(new Fault.Crash(chance.pick(plan.servers()), CrashPoint.NOW, micros));
+    // The server would otherwise catch up from its leader's log archive (rule M13).
+    limitArchives(SMALL_ARCHIVE_BYTES);
+    world.after(micros, () -> limitArchives(Long.MAX_VALUE));
+    return micros;
+  }
+
+  private void limitArchives(long bytes) {
+    plan.servers()
+        .forEach(server -> cluster.machine(server).volume().stores().disk().limitArchive(bytes));
   }
 
   /// Schedules faults that begin between now and `toMicros`.

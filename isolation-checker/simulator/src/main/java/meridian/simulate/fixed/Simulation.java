@@ -98,6 +98,12 @@ public final class Simulation {
       return workload.equals(part) || workload.equals(COMBINED);
     }
 
+    /// Whether a server misses deletions that its peers then collect. Independently drawn faults
+    /// and limits rarely produce that case.
+    private boolean missesDeletions() {
+      return isSwarm && workload.equals(ChurnWorkload.NAME);
+    }
+
     /// Whether the run has a part of the mixed workload that only one combined seed in `period`
     /// has.
     private boolean hasCostlyPart(long period) {
@@ -300,6 +306,9 @@ public final class Simulation {
         options.includes(MixedLoad.NAME)
             ? SwarmPlans.mixed(full, chance.split("swarm"))
             : options.isSwarm() ? SwarmPlans.of(full, chance.split("swarm")) : full;
+    if (options.missesDeletions()) {
+      drawn = SwarmPlans.forMissedDeletions(drawn);
+    }
     return options.leaderless().isPresent()
         ? drawn.with(LeaderlessSwitcher.tuning(drawn.tuning(), chance))
         : drawn;
@@ -455,6 +464,12 @@ public final class Simulation {
     await(SETUP_AT_MOST, () -> Optional.of("the store was not set up").filter(any -> !isSetUp()));
     phases.workingSince(world.nowMicros());
     mixed.ifPresent(load -> load.checkSweeps(cluster));
+    if (options.missesDeletions()) {
+      runFor(SECONDS); // The server must first store the initial values.
+      runFor(faults.beginLongAbsence());
+      // Other faults would delay most transfers until the horizon hides any wrong version.
+      runFor(2 * SECONDS);
+    }
     workAmidFaults();
     mixed.ifPresent(this::awaitProgressUnderLoad);
     if (plan.isSwarm() && SwarmPlans.hasLargeChunks(plan)) {

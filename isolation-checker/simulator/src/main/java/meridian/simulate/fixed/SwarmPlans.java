@@ -32,6 +32,28 @@ public final class SwarmPlans {
     return of(full, chance, true);
   }
 
+  /// Shortens the retention of versions and log entries, so that a replica that is down for a few
+  /// seconds needs a state transfer. Clients slow down, so that keys stay deleted until they are
+  /// collected.
+  static SimulationPlan forMissedDeletions(SimulationPlan plan) {
+    Tuning tuning = plan.tuning();
+    Settings settings =
+        tuning.settings().toBuilder().snapshotMillis(1_500).collectMicros(300 * MILLIS).build();
+    return new SimulationPlan(
+        plan.servers(),
+        plan.coordinators(),
+        plan.clients(),
+        plan.delaysMicros(),
+        plan.layout(),
+        tuning.toBuilder().settings(settings).retainedEntries(0).flushMicros(100 * MILLIS).build(),
+        300 * MILLIS,
+        plan.mixesLevels(),
+        plan.clocks(),
+        plan.oneKeyShards(),
+        plan.mix(),
+        true);
+  }
+
   private static SimulationPlan of(SimulationPlan full, SeededRandom chance, boolean isMixed) {
     Tuning tuning =
         tuning(full.tuning(), full.roundTripMicrosMax(), fewWaiters(full), isMixed, chance);

@@ -12,6 +12,8 @@ import meridian.simulate.kernel.SeededRandom;
 /// deleted for seconds. It records nothing in the history:
 /// [meridian.simulate.oracle.ReplicaStateOracle] checks every replica against the chosen logs.
 public final class ChurnWorkload implements Workload {
+  public static final String NAME = "churn";
+
   private static final int KEYS = 96;
   private static final int HOT_KEYS = 3;
   private static final int WRITES_MAX = 3;
@@ -25,7 +27,7 @@ public final class ChurnWorkload implements Workload {
 
   @Override
   public String name() {
-    return "churn";
+    return NAME;
   }
 
   /// Spreads the keys over all shards.
