@@ -46,7 +46,7 @@ public final class OutputProgress {
       return Optional.empty();
     }
     Optional<Timestamp> last = lastToken.map(EventFile::timestamp);
-    // Deleting the file is the way to start over.
+    // Deleting the file starts over, unless a recent copy suggests that it was only renamed.
     boolean startsOver = isNewFile && !(feedPosition.isPresent() && wasRenamed());
     Optional<Gap> gap = startsOver ? Optional.empty() : lostLines(last, feedPosition.isPresent());
     gapEnd = gap.flatMap(_ -> feedPosition).orElse(Timestamp.ZERO);
