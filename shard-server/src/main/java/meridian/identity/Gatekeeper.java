@@ -625,6 +625,11 @@ public final class Gatekeeper {
     return earlier.obstacle();
   }
 
+  /// Returns the connected standalone coordinators that do not support a feature.
+  public List<NodeId> coordinatorsLacking(Feature feature) {
+    return earlier.lacking(feature);
+  }
+
   /// Returns why a feature cannot be enabled yet, or empty if it can.
   public Optional<String> enableRefusal(Feature feature) {
     return enableRefusal(feature, List.of());

@@ -1,24 +1,24 @@
 package meridian.identity;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import meridian.model.NodeId;
 import meridian.storage.Feature;
 
 /// Keeps standalone coordinators of releases before 0.3.0 out of a cluster with siblings
 /// (additional nodes in one server). Such a coordinator counts a server's clock once per node, so
-/// one wrong clock could form a majority (rule N25).
+/// one wrong clock could form a majority (rule N25). Also tracks those of any release without
+/// epochs, whose clients a rebuild cannot protect (rule N43).
 final class LegacyCoordinatorGuard {
-  private final SortedSet<NodeId> connected = new TreeSet<>();
+  private final SortedMap<NodeId, Greeting> connected = new TreeMap<>();
   private boolean hasSiblings;
 
-  /// Records the greeting of a peer that is not refused.
+  /// Records the greeting of a coordinator that is not refused.
   void onGreeting(NodeId peer, Greeting theirs) {
-    if (isEarlier(peer, theirs)) {
-      connected.add(peer);
-    }
+    connected.put(peer, theirs);
   }
 
   void onDisconnected(NodeId peer) {
@@ -38,11 +38,20 @@ final class LegacyCoordinatorGuard {
 
   /// Returns a message that names the connected outdated coordinators, if there are any.
   Optional<String> obstacle() {
-    return connected.isEmpty()
+    List<NodeId> outdated = lacking(Feature.SIBLINGS);
+    return outdated.isEmpty()
         ? Optional.empty()
         : Optional.of(
             "the standalone coordinators %s run a release before 0.3.0: upgrade or stop them first"
-                .formatted(connected));
+                .formatted(outdated));
+  }
+
+  /// Returns the connected coordinators that do not support a feature.
+  List<NodeId> lacking(Feature feature) {
+    return connected.entrySet().stream()
+        .filter(peer -> !peer.getValue().knows(feature))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   private static boolean isEarlier(NodeId peer, Greeting theirs) {

@@ -1,6 +1,7 @@
 package meridian.storage;
 
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// A feature whose stored data or messages earlier releases cannot read. It is used only once every
@@ -152,6 +153,12 @@ public enum Feature {
   /// Returns the name used on disk and in connection handshakes.
   public String label() {
     return label;
+  }
+
+  /// Whether a feature in use locks out servers of release 0.3.0, which have no epochs. A recovery
+  /// enables one such feature, and the end of the upgrade another.
+  public static boolean excludesServersWithoutEpochs(Predicate<Feature> isInUse) {
+    return isInUse.test(EPOCHS) || isInUse.test(TURNS);
   }
 
   public static Optional<Feature> of(String label) {

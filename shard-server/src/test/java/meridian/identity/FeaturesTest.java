@@ -148,6 +148,25 @@ class FeaturesTest {
   }
 
   @Test
+  void aCoordinatorWithoutEpochsIsListedWhileItIsConnected() {
+    Run first = world.found().getFirst();
+    Gatekeeper gate = first.gate();
+    var withoutEpochs =
+        new Greeting(
+            Greeting.labels(EnumSet.complementOf(EnumSet.of(Feature.EPOCHS))),
+            new TreeSet<>(),
+            false,
+            gate.greeting().identity());
+    assertEquals(AdmissionVerdict.ADMIT, first.greetedBy(COORDINATOR, withoutEpochs));
+    assertEquals(AdmissionVerdict.ADMIT, first.greetedBy(new NodeId(70_001), gate.greeting()));
+    assertEquals(List.of(COORDINATOR), gate.coordinatorsLacking(Feature.EPOCHS));
+    assertEquals(Optional.empty(), gate.siblingRefusal());
+
+    gate.onDisconnected(COORDINATOR);
+    assertEquals(List.of(), gate.coordinatorsLacking(Feature.EPOCHS));
+  }
+
+  @Test
   void whatPeersKnowSurvivesARestart() {
     List<Run> all = world.found();
     world.stop(all.get(2));

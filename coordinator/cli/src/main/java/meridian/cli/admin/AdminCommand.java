@@ -55,7 +55,7 @@ import picocli.CommandLine.Spec;
       ShardCommands.Policies.class,
       ShardCommands.Settings.class,
       RecoverCommand.class,
-      ShardCommands.Rebuild.class
+      RebuildCommand.class
     },
     exitCodeOnInvalidInput = ExitCode.USAGE)
 public final class AdminCommand implements Runnable {

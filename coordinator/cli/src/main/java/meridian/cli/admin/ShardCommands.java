@@ -10,26 +10,21 @@ import meridian.admin.AdminException;
 import meridian.admin.ClusterRequest;
 import meridian.admin.MapView;
 import meridian.admin.MigrationPlan;
-import meridian.admin.RebuildPlan;
 import meridian.admin.RecordJson;
 import meridian.admin.Routes;
-import meridian.admin.client.AdminClient;
 import meridian.config.LiveClockSettings;
 import meridian.config.MapFile;
 import meridian.directory.MapJson;
-import meridian.directory.MapText;
 import meridian.directory.Policy;
 import meridian.directory.PolicyChange;
 import meridian.exit.ExitCode;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
-import meridian.model.ShardId;
-import meridian.net.HostPort;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The commands that split, merge, place and rebuild shards. Each is safe to repeat.
+/// The commands that split, merge and place shards. Each is safe to repeat.
 final class ShardCommands {
   static final String KEY =
       "A text, 0x and hexadecimal digits, or a tuple such as (\"order\", 42).";
@@ -308,126 +303,6 @@ final class ShardCommands {
 
     private SortedMap<String, String> inForce() throws AdminException, InterruptedException {
       return send(Routes.SETTINGS, new ClusterRequest.Settings(List.of(), false));
-    }
-  }
-
-  @Command(
-      name = "rebuild",
-      description = {
-        "Rebuilds a shard from its surviving replicas after the permanent loss of a majority.",
-        "Without --force-data-loss it only shows what may be lost.",
-        "Prefer `admin recover`, which also fences the lost servers and reports the damage.",
-        "",
-        "  meridian admin rebuild s3 --force-data-loss --at localhost:8101"
-      },
-      mixinStandardHelpOptions = true,
-      exitCodeOnInvalidInput = ExitCode.USAGE)
-  static final class Rebuild extends BackgroundChange {
-    @Parameters(paramLabel = "SHARD", description = "For example, s3.")
-    private String shard = "";
-
-    @Option(names = "--force-data-loss", description = "Discard data that only lost replicas had.")
-    private boolean isForced;
-
-    @Override
-    void run() throws AdminException, InterruptedException {
-      String name = MapFile.shard(shard).toString();
-      RebuildPlan plan =
-          send(Routes.REBUILD, new ClusterRequest.Rebuild(name, true, isForced && !isDry));
-      checkSurvivors(name, plan);
-      if (!MapFile.shard(shard).equals(ShardId.DIRECTORY)) {
-        warn(
-            "nodes, drivers and gateways of release 0.3.0 can report wrong outcomes or damage data after a rebuild. If any is running, or the upgrade is unfinished, stop all clients and close every SQL connection first");
-        warn(
-            "HTTP and gRPC request ids may need firstEpoch for the next hour: see `meridian admin recover`");
-      }
-      String loss = loss(name, plan);
-      if (!isForced && !isDry) {
-        throw new AdminException(
-            ErrorReason.INVALID_ARGUMENT, loss + ". To proceed, add --force-data-loss");
-      }
-      spec.commandLine().getErr().println(loss);
-      // Report the executed plan if it differs: a server may have stopped or started since the
-      // first plan.
-      RebuildPlan done = send(Routes.REBUILD, new ClusterRequest.Rebuild(name, isDry, false));
-      if (!loss(name, done).equals(loss)) {
-        warn("the servers have changed meanwhile: " + loss(name, done));
-      }
-      boolean isDone =
-          await(
-              "rebuilding " + name,
-              map ->
-                  map.shard(name)
-                      .filter(
-                          now ->
-                              now.configuration() >= done.configuration()
-                                  && now.isLed().orElse(true))
-                      .isPresent());
-      printResult(
-          "%s %s on %s alone: give it more replicas with `meridian admin replicas`"
-              .formatted(name, isDone ? "now runs" : "will run", done.left()));
-    }
-
-    private static String loss(String name, RebuildPlan plan) {
-      String shard = "%s (%s)".formatted(name, MapText.readable(plan.keys()));
-      String others =
-          "Only the replicas on %s are kept, and any others are erased".formatted(plan.left());
-      return plan.lost().isEmpty()
-          ? "%s loses the commits that only damaged replicas had, and so may show half of a transaction. %s"
-              .formatted(shard, others)
-          : ("%s loses the commits that only %s had, and so may show half of a"
-                  + " transaction. Those servers must never start with their disks again. %s")
-              .formatted(shard, plan.lost(), others);
-    }
-
-    /// Asks each surviving server whether its replica is usable: only that server knows, and a
-    /// rebuild cannot be undone.
-    private void checkSurvivors(String name, RebuildPlan plan)
-        throws AdminException, InterruptedException {
-      List<String> survivors = List.of(plan.left().split("[, ]+", -1));
-      List<RebuildPlan> answers = new ArrayList<>(List.of(plan));
-      for (MapView.Node node : map().nodes()) {
-        if (survivors.contains(node.node())) {
-          askSurvivor(name, node).ifPresent(answers::add);
-        }
-      }
-      for (RebuildPlan answer : answers) {
-        if (answer.obstacle().isPresent()) {
-          throw new AdminException(ErrorReason.INVALID_ARGUMENT, answer.obstacle().get());
-        }
-      }
-      if (answers.stream().anyMatch(RebuildPlan::lacksMigratedKeys)) {
-        throw new AdminException(
-            ErrorReason.INVALID_ARGUMENT,
-            name
-                + " got keys in a split or merge that a survivor had not finished copying."
-                + " Any of those keys may be lost, however old: use `meridian admin recover`");
-      }
-    }
-
-    private Optional<RebuildPlan> askSurvivor(String name, MapView.Node node)
-        throws InterruptedException {
-      String address =
-          (at.startsWith(AdminClient.HTTPS) ? AdminClient.HTTPS : "")
-              + new HostPort(node.host(), node.port());
-      try {
-        AdminClient client = admin.client(address);
-        return Optional.of(
-            client.sendTo(
-                node.node(),
-                Routes.REBUILD,
-                new ClusterRequest.Rebuild(name, true, false),
-                client.loginHeaders()));
-      } catch (AdminException unanswered) {
-        warn(
-            "%s could not be asked at %s whether its replica is usable: run this command with --at set to that server"
-                .formatted(node.node(), address));
-        return Optional.empty();
-      }
-    }
-
-    private void warn(String what) {
-      spec.commandLine().getErr().println("warning: " + what);
     }
   }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,18 +49,44 @@ class RebuildCommandTest {
   /// connection cannot distinguish them. The directory holds no SQL keys and needs no warning.
   @Test
   void aRebuildOfUserKeysWarnsOfOpenSqlConnections() throws IOException {
-    byte[] planAndMap =
+    String planAndMap =
         """
-        {"keys": "all", "left": "n3", "lost": "n1 n2", "nodes": []}"""
-            .getBytes(StandardCharsets.UTF_8);
-    HttpHandler stub =
-        exchange -> {
-          exchange.sendResponseHeaders(200, planAndMap.length);
-          exchange.getResponseBody().write(planAndMap);
-          exchange.close();
-        };
+        {"keys": "all", "left": "n3", "lost": "n1 n2", "upgradeFinished": true, "nodes": []}""";
+    HttpHandler stub = exchange -> respond(exchange, planAndMap);
     assertTrue(errorOutput("rebuild s1", stub).contains("close every SQL connection"));
     assertFalse(errorOutput("rebuild s0", stub).contains("SQL"));
+  }
+
+  /// Rule N43. A server of 0.3.0 sends neither field.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      "lost": "n1 n2"                                             | has not finished its upgrade
+      "upgradeFinished": false, "outdatedCoordinators": []        | has not finished its upgrade
+      "upgradeFinished": true, "outdatedCoordinators": ["c70000"] | are connected (c70000)
+      """)
+  void aRebuildIsRefusedWhileClientsAreUnprotected(String fields, String cause) throws IOException {
+    var rebuilds = new AtomicInteger();
+    HttpHandler stub =
+        exchange -> {
+          if ("shard=s1".equals(exchange.getRequestURI().getQuery())) {
+            rebuilds.incrementAndGet();
+          }
+          respond(
+              exchange,
+              "{\"keys\": \"all\", \"left\": \"n3\", \"nodes\": [], %s}".formatted(fields));
+        };
+    String forced = "rebuild s1 --force-data-loss --no-wait";
+    String refusal = errorOutput(forced, stub);
+    assertTrue(refusal.contains(cause) && refusal.contains("add --clients-stopped"), refusal);
+    String preview = errorOutput("rebuild s1 --dry-run", stub);
+    assertTrue(preview.contains(cause) && preview.contains("loses the commits"), preview);
+    assertEquals(0, rebuilds.get());
+
+    assertFalse(errorOutput(forced + " --clients-stopped", stub).contains(cause));
+    assertEquals(1, rebuilds.get());
   }
 
   /// The list of lost servers must be complete, since the operator must prevent each from
@@ -68,17 +96,21 @@ class RebuildCommandTest {
     HttpHandler stub =
         exchange -> {
           boolean isDry = String.valueOf(exchange.getRequestURI().getQuery()).contains("dry");
-          byte[] planAndMap =
+          respond(
+              exchange,
               """
-              {"keys": "all", "left": "n5", "lost": "%s", "nodes": []}"""
-                  .formatted(isDry ? "n1 n2 n3" : "n1 n2 n3 n4")
-                  .getBytes(StandardCharsets.UTF_8);
-          exchange.sendResponseHeaders(200, planAndMap.length);
-          exchange.getResponseBody().write(planAndMap);
-          exchange.close();
+              {"keys": "all", "left": "n5", "lost": "%s", "upgradeFinished": true, "nodes": []}"""
+                  .formatted(isDry ? "n1 n2 n3" : "n1 n2 n3 n4"));
         };
     assertTrue(errorOutput("rebuild s1 --force-data-loss --no-wait", stub).contains("n3 n4 had"));
     assertFalse(errorOutput("rebuild s1 --dry-run", stub).contains("meanwhile"));
+  }
+
+  private static void respond(HttpExchange exchange, String json) throws IOException {
+    byte[] body = json.getBytes(StandardCharsets.UTF_8);
+    exchange.sendResponseHeaders(200, body.length);
+    exchange.getResponseBody().write(body);
+    exchange.close();
   }
 
   private static String errorOutput(String command, HttpHandler stub) throws IOException {

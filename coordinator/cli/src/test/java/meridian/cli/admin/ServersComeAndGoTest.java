@@ -435,6 +435,24 @@ class ServersComeAndGoTest {
     assertEquals(2, attemptsAcrossRebuild(server, 2 * Configuration.REBUILD_STEP));
   }
 
+  /// Rule N43, with a server's own answers.
+  @Test
+  void aRebuildDuringAnUpgradeRequiresStoppedClients() throws Exception {
+    found(3);
+    await(() -> node("n1").featuresInUse().contains(Feature.TURNS.label()));
+    stop("n1", "n2", "n3");
+    removeFeature("n1", Feature.TURNS);
+    founder(1);
+    Files.createFile(folder.resolve("n1/ALLOW_REBUILD"));
+    await(() -> run(new AdminCommand(), "rebuild s0 --force-data-loss").contains("now runs"));
+
+    String forced = "rebuild s1 --force-data-loss";
+    String refusal = run(new AdminCommand(), forced);
+    assertTrue(refusal.contains("add --clients-stopped") && !refusal.contains("now runs"), refusal);
+    await(() -> run(new AdminCommand(), forced + " --clients-stopped").contains("now runs"));
+    assertValue(1, "old");
+  }
+
   private void removeFeature(String server, Feature feature) throws Exception {
     Path data = folder.resolve(server);
     TextFiles.write(

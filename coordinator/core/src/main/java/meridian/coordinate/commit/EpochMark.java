@@ -20,8 +20,7 @@ public record EpochMark(long epochId, int bits) {
   /// Release 0.3.0 refuses marked reads, and clients spread a transaction's requests over servers.
   /// So marking awaits a feature that excludes such servers.
   public static EpochMark of(long epochId, Predicate<Feature> isInUse) {
-    boolean isMarked =
-        epochId != 0 && (isInUse.test(Feature.EPOCHS) || isInUse.test(Feature.TURNS));
+    boolean isMarked = epochId != 0 && Feature.excludesServersWithoutEpochs(isInUse);
     return new EpochMark(
         epochId,
         isMarked ? 1 + Math.floorMod(new Digest().add(epochId).value(), Integer.MAX_VALUE) : 0);

@@ -114,7 +114,9 @@ final class ReplicaRoutes {
         ControlPlaneService.names(rebuild.lost()),
         id.equals(ShardId.DIRECTORY)
             ? "users, procedures and the map"
-            : "keys: " + ShardDescriptions.keys(next.shard().range()));
+            : "keys: " + ShardDescriptions.keys(next.shard().range()),
+        keeper.rebuild().isUpgradeFinished(),
+        keeper.rebuild().outdatedCoordinators().stream().map(NodeId::toString).toList());
   }
 
   private static ShardId shard(ClusterRequest.Plan request) {

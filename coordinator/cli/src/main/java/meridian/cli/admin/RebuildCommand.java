@@ -1,0 +1,183 @@
+package meridian.cli.admin;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.admin.AdminException;
+import meridian.admin.ClusterRequest;
+import meridian.admin.MapView;
+import meridian.admin.RebuildPlan;
+import meridian.admin.Routes;
+import meridian.admin.client.AdminClient;
+import meridian.config.MapFile;
+import meridian.directory.MapText;
+import meridian.exit.ExitCode;
+import meridian.model.ErrorReason;
+import meridian.model.ShardId;
+import meridian.net.HostPort;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `admin rebuild`. It asks the survivors first, because a rebuild cannot be undone.
+@Command(
+    name = "rebuild",
+    description = {
+      "Rebuilds a shard from its surviving replicas after the permanent loss of a majority.",
+      "Without --force-data-loss it only shows what may be lost.",
+      "Prefer `admin recover`, which also fences the lost servers and reports the damage.",
+      "",
+      "  meridian admin rebuild s3 --force-data-loss --at localhost:8101"
+    },
+    mixinStandardHelpOptions = true,
+    exitCodeOnInvalidInput = ExitCode.USAGE)
+final class RebuildCommand extends ShardCommands.BackgroundChange {
+  @Parameters(paramLabel = "SHARD", description = "For example, s3.")
+  private String shard = "";
+
+  @Option(names = "--force-data-loss", description = "Discard data that only lost replicas had.")
+  private boolean isForced;
+
+  @Option(
+      names = "--clients-stopped",
+      description =
+          "Confirm that all clients are stopped and all SQL connections closed. Required if nodes of release 0.3.0 may be running.")
+  private boolean areClientsStopped;
+
+  @Override
+  void run() throws AdminException, InterruptedException {
+    String name = MapFile.shard(shard).toString();
+    RebuildPlan plan =
+        send(Routes.REBUILD, new ClusterRequest.Rebuild(name, true, isForced && !isDry));
+    List<RebuildPlan> answers = askSurvivors(name, plan);
+    checkSurvivors(name, answers);
+    if (!MapFile.shard(shard).equals(ShardId.DIRECTORY)) {
+      checkClients(answers);
+    }
+    String loss = loss(name, plan);
+    if (!isForced && !isDry) {
+      throw new AdminException(
+          ErrorReason.INVALID_ARGUMENT, loss + ". To proceed, add --force-data-loss");
+    }
+    spec.commandLine().getErr().println(loss);
+    // Report the executed plan if it differs: a server may have stopped or started since the
+    // first plan.
+    RebuildPlan done = send(Routes.REBUILD, new ClusterRequest.Rebuild(name, isDry, false));
+    if (!loss(name, done).equals(loss)) {
+      warn("the servers have changed meanwhile: " + loss(name, done));
+    }
+    boolean isDone =
+        await(
+            "rebuilding " + name,
+            map ->
+                map.shard(name)
+                    .filter(
+                        now ->
+                            now.configuration() >= done.configuration() && now.isLed().orElse(true))
+                    .isPresent());
+    printResult(
+        "%s %s on %s alone: give it more replicas with `meridian admin replicas`"
+            .formatted(name, isDone ? "now runs" : "will run", done.left()));
+  }
+
+  private static String loss(String name, RebuildPlan plan) {
+    String shard = "%s (%s)".formatted(name, MapText.readable(plan.keys()));
+    String others =
+        "Only the replicas on %s are kept, and any others are erased".formatted(plan.left());
+    return plan.lost().isEmpty()
+        ? "%s loses the commits that only damaged replicas had, and so may show half of a transaction. %s"
+            .formatted(shard, others)
+        : ("%s loses the commits that only %s had, and so may show half of a"
+                + " transaction. Those servers must never start with their disks again. %s")
+            .formatted(shard, plan.lost(), others);
+  }
+
+  /// Returns the plan and each survivor's own. Only a survivor knows whether its replica is usable.
+  private List<RebuildPlan> askSurvivors(String name, RebuildPlan plan)
+      throws AdminException, InterruptedException {
+    List<String> survivors = List.of(plan.left().split("[, ]+", -1));
+    List<RebuildPlan> answers = new ArrayList<>(List.of(plan));
+    for (MapView.Node node : map().nodes()) {
+      if (survivors.contains(node.node())) {
+        askSurvivor(name, node).ifPresent(answers::add);
+      }
+    }
+    return answers;
+  }
+
+  private static void checkSurvivors(String name, List<RebuildPlan> answers) throws AdminException {
+    for (RebuildPlan answer : answers) {
+      if (answer.obstacle().isPresent()) {
+        throw new AdminException(ErrorReason.INVALID_ARGUMENT, answer.obstacle().get());
+      }
+    }
+    if (answers.stream().anyMatch(RebuildPlan::lacksMigratedKeys)) {
+      throw new AdminException(
+          ErrorReason.INVALID_ARGUMENT,
+          name
+              + " got keys in a split or merge that a survivor had not finished copying."
+              + " Any of those keys may be lost, however old: use `meridian admin recover`");
+    }
+  }
+
+  /// Refuses a rebuild beside clients that it cannot protect (rule N43). A command that changes
+  /// nothing only warns, so that it still shows the loss.
+  private void checkClients(List<RebuildPlan> answers) throws AdminException {
+    Optional<String> cause = whyClientsAreUnprotected(answers);
+    if (cause.isPresent() && !areClientsStopped) {
+      String refusal =
+          cause.get()
+              + ", so running clients could read part of a lost transaction, or apply one twice. Upgrade the surviving servers and use `meridian admin recover`, or stop all clients, close every SQL connection, and add --clients-stopped";
+      if (isForced && !isDry) {
+        throw new AdminException(ErrorReason.INVALID_ARGUMENT, refusal);
+      }
+      warn(refusal);
+    } else if (!areClientsStopped) {
+      warn(
+          "drivers and gateways of release 0.3.0 can damage data after a rebuild. If any is running, close every SQL connection first");
+    }
+    warn(
+        "HTTP and gRPC request ids may need firstEpoch for the next hour: see `meridian admin recover`");
+  }
+
+  private static Optional<String> whyClientsAreUnprotected(List<RebuildPlan> answers) {
+    if (!answers.stream().allMatch(RebuildPlan::upgradeFinished)) {
+      return Optional.of("the cluster has not finished its upgrade from release 0.3.0");
+    }
+    List<String> outdated =
+        answers.stream()
+            .flatMap(answer -> answer.outdatedCoordinators().stream())
+            .distinct()
+            .toList();
+    return outdated.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "standalone coordinators of release 0.3.0 or earlier are connected (%s)"
+                .formatted(String.join(", ", outdated)));
+  }
+
+  private Optional<RebuildPlan> askSurvivor(String name, MapView.Node node)
+      throws InterruptedException {
+    String address =
+        (at.startsWith(AdminClient.HTTPS) ? AdminClient.HTTPS : "")
+            + new HostPort(node.host(), node.port());
+    try {
+      AdminClient client = admin.client(address);
+      return Optional.of(
+          client.sendTo(
+              node.node(),
+              Routes.REBUILD,
+              new ClusterRequest.Rebuild(name, true, false),
+              client.loginHeaders()));
+    } catch (AdminException unanswered) {
+      warn(
+          "%s could not be asked at %s whether its replica is usable: run this command with --at set to that server"
+              .formatted(node.node(), address));
+      return Optional.empty();
+    }
+  }
+
+  private void warn(String what) {
+    spec.commandLine().getErr().println("warning: " + what);
+  }
+}
