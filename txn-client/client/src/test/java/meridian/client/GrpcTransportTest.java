@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.vertx.core.Vertx;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +22,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import meridian.client.fake.FakeServer;
@@ -104,6 +109,42 @@ class GrpcTransportTest {
       }
       transport.open(0);
       silent.accept().close();
+    }
+  }
+
+  /// An operator can give a client a server's health port, which speaks HTTP/2 but not gRPC.
+  @Test
+  void aPortWithoutGrpcIsReportedWithoutALogMessage() throws Exception {
+    var logged = new ByteArrayOutputStream();
+    var handler = new StreamHandler(logged, new SimpleFormatter());
+    Logger responses = Logger.getLogger("io.vertx.core.http.impl.HttpClientResponseImpl");
+    responses.addHandler(handler);
+    Vertx vertx = Vertx.vertx();
+    try {
+      int port =
+          vertx
+              .createHttpServer()
+              .requestHandler(
+                  request ->
+                      request.response().setStatusCode(404).setChunked(true).write("not found"))
+              .listen(0, "127.0.0.1")
+              .await()
+              .actualPort();
+      try (var transport =
+          new GrpcTransport(Endpoint.parseAll("127.0.0.1:" + port), new RegionId(""))) {
+        var downs = new LinkedBlockingQueue<String>();
+        transport.start(-1, new Downs(downs));
+        // The event loop has finished with the first response when it gets the second.
+        for (int responded = 0; responded < 2; ) {
+          transport.open(0); // may time out on a busy machine
+          responded += downs.take().contains("content-type") ? 1 : 0;
+        }
+      }
+      handler.flush();
+      assertEquals("", logged.toString(StandardCharsets.UTF_8));
+    } finally {
+      responses.removeHandler(handler);
+      vertx.close().await();
     }
   }
 
