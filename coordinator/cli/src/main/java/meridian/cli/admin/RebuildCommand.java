@@ -41,7 +41,7 @@ final class RebuildCommand extends ShardCommands.BackgroundChange {
   @Option(
       names = "--clients-stopped",
       description =
-          "Confirm that all clients are stopped and all SQL connections closed. Required if nodes of release 0.3.0 may be running.")
+          "Confirm that all clients are stopped and all SQL connections closed. Required during an upgrade from 0.3.0, or beside a coordinator of that release.")
   private boolean areClientsStopped;
 
   @Override
@@ -123,11 +123,11 @@ final class RebuildCommand extends ShardCommands.BackgroundChange {
   /// Refuses a rebuild beside clients that it cannot protect (rule N43). A command that changes
   /// nothing only warns, so that it still shows the loss.
   private void checkClients(List<RebuildPlan> answers) throws AdminException {
-    Optional<String> cause = whyClientsAreUnprotected(answers);
-    if (cause.isPresent() && !areClientsStopped) {
+    Optional<String> hazard = hazardToClients(answers);
+    if (hazard.isPresent() && !areClientsStopped) {
       String refusal =
-          cause.get()
-              + ", so running clients could read part of a lost transaction, or apply one twice. Upgrade the surviving servers and use `meridian admin recover`, or stop all clients, close every SQL connection, and add --clients-stopped";
+          hazard.get()
+              + ". Alternatively stop all clients, close every SQL connection, and add --clients-stopped";
       if (isForced && !isDry) {
         throw new AdminException(ErrorReason.INVALID_ARGUMENT, refusal);
       }
@@ -140,20 +140,25 @@ final class RebuildCommand extends ShardCommands.BackgroundChange {
         "HTTP and gRPC request ids may need firstEpoch for the next hour: see `meridian admin recover`");
   }
 
-  private static Optional<String> whyClientsAreUnprotected(List<RebuildPlan> answers) {
-    if (!answers.stream().allMatch(RebuildPlan::upgradeFinished)) {
-      return Optional.of("the cluster has not finished its upgrade from release 0.3.0");
-    }
+  /// Returns why clients are unprotected, and the remedy. Coordinators come first, because an
+  /// outdated one at `--at` also answers that the upgrade is unfinished.
+  private static Optional<String> hazardToClients(List<RebuildPlan> answers) {
+    String risk = "so clients could read part of a lost transaction, or apply one twice";
     List<String> outdated =
         answers.stream()
             .flatMap(answer -> answer.outdatedCoordinators().stream())
             .distinct()
             .toList();
-    return outdated.isEmpty()
+    if (!outdated.isEmpty()) {
+      return Optional.of(
+          "standalone coordinators of release 0.3.0 or earlier are connected (%s), %s. Upgrade or stop them"
+              .formatted(String.join(", ", outdated), risk));
+    }
+    return answers.stream().allMatch(RebuildPlan::upgradeFinished)
         ? Optional.empty()
         : Optional.of(
-            "standalone coordinators of release 0.3.0 or earlier are connected (%s)"
-                .formatted(String.join(", ", outdated)));
+            "the cluster has not finished its upgrade from release 0.3.0, %s. Upgrade the surviving servers, and use `meridian admin recover`"
+                .formatted(risk));
   }
 
   private Optional<RebuildPlan> askSurvivor(String name, MapView.Node node)
@@ -171,7 +176,7 @@ final class RebuildCommand extends ShardCommands.BackgroundChange {
               client.loginHeaders()));
     } catch (AdminException unanswered) {
       warn(
-          "%s could not be asked at %s whether its replica is usable: run this command with --at set to that server"
+          "%s could not be asked at %s whether its replica is usable and its coordinators are upgraded: run this command with --at set to that server"
               .formatted(node.node(), address));
       return Optional.empty();
     }

@@ -66,6 +66,7 @@ class RebuildCommandTest {
       "lost": "n1 n2"                                             | has not finished its upgrade
       "upgradeFinished": false, "outdatedCoordinators": []        | has not finished its upgrade
       "upgradeFinished": true, "outdatedCoordinators": ["c70000"] | are connected (c70000)
+          "outdatedCoordinators": ["c70000"]                          | Upgrade or stop them
       """)
   void aRebuildIsRefusedWhileClientsAreUnprotected(String fields, String cause) throws IOException {
     var rebuilds = new AtomicInteger();
