@@ -58,17 +58,16 @@ class RebuildCommandTest {
   }
 
   /// Rule N43. A server of 0.3.0 sends neither field.
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-      "lost": "n1 n2"                                             | has not finished its upgrade
-      "upgradeFinished": false, "outdatedCoordinators": []        | has not finished its upgrade
-      "upgradeFinished": true, "outdatedCoordinators": ["c70000"] | are connected (c70000)
-          "outdatedCoordinators": ["c70000"]                          | Upgrade or stop them
-      """)
-  void aRebuildIsRefusedWhileClientsAreUnprotected(String fields, String cause) throws IOException {
+  @Test
+  void aRebuildIsRefusedWhileClientsAreUnprotected() throws IOException {
+    String coordinator = "\"outdatedCoordinators\": [\"c70000\"]";
+    assertRefused("\"lost\": \"n1 n2\"", "has not finished its upgrade");
+    assertRefused("\"upgradeFinished\": false", "has not finished its upgrade");
+    assertRefused("\"upgradeFinished\": true, " + coordinator, "are connected (c70000)");
+    assertRefused(coordinator, "Upgrade or stop them");
+  }
+
+  private static void assertRefused(String fields, String cause) throws IOException {
     var rebuilds = new AtomicInteger();
     HttpHandler stub =
         exchange -> {
