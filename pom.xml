@@ -664,7 +664,11 @@
     </profile>
 
     <!-- Maven runs on an older JDK: compiler, tests and formatter use the one found here. That starts a compiler
-         for each module, so the launcher and .ci/run give Maven the right JDK instead. -->
+         for each module, so the launcher gives Maven the right JDK instead. Keep forkCount at 1: with more,
+         Surefire loads the tests in Maven's own JVM.
+
+         The goal is not marked as thread-safe, and .mvn/maven.config hides Maven's banner about that. Its shared
+         state is the list of JDKs, which the root module fills before any other module starts. -->
     <profile>
       <id>toolchain</id>
       <activation>

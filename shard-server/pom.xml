@@ -15,11 +15,6 @@
   <name>Meridian: shard server</name>
   <description>Paxos groups, the participant of transactions, storage, and the simulator they run under.</description>
 
-  <properties>
-    <!-- Most other modules wait for these tests. -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.meridian.internal</groupId>
@@ -66,7 +61,6 @@
       <id>integration</id>
       <properties>
         <meridian.test.tier>4</meridian.test.tier>
-        <forkCount>1</forkCount>
       </properties>
     </profile>
     <!-- The launcher builds without tests, and then there is no archive of them. -->

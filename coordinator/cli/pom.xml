@@ -15,11 +15,6 @@
   <name>Meridian: command line</name>
   <description>The root command, the server and admin commands, and the development cluster.</description>
 
-  <properties>
-    <!-- These tests mostly wait for their clusters. -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.meridian</groupId>
