@@ -7,10 +7,14 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.WeakHashMap;
 import meridian.backup.format.Backup;
 import meridian.backup.format.CompressionCodec;
 import meridian.backup.format.Manifest;
@@ -18,8 +22,8 @@ import meridian.backup.job.BackupRun;
 import meridian.backup.job.RestoreRun;
 import meridian.backup.store.BackupLocation;
 import meridian.client.Database;
-import meridian.client.Meridian;
-import meridian.client.Options;
+import meridian.client.SkippingClock;
+import meridian.client.Transport;
 import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
 import meridian.model.Key;
@@ -35,11 +39,38 @@ public final class Stores {
 
   private static final int PAGE_ROWS = 7;
 
+  private static final Map<Database, Ticker> TICKERS =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
   private Stores() {}
 
   public static Database open(String... splits) {
-    return Meridian.connect(
-        new InMemoryTransport(new FakeStore(PAGE_ROWS, splits), "oregon"), Options.defaults());
+    return open(new SkippingClock(), splits);
+  }
+
+  public static Database open(SkippingClock clock, String... splits) {
+    return connect(
+        clock,
+        new InMemoryTransport(new FakeStore(PAGE_ROWS, splits), "oregon").withClock(clock::millis));
+  }
+
+  /// Returns a client for which [#backUp] advances the clock instead of waiting for its snapshot.
+  public static Database connect(SkippingClock clock, Transport transport) {
+    Database database = clock.connect(transport);
+    TICKERS.put(database, new SkippingTicker(clock));
+    return database;
+  }
+
+  private record SkippingTicker(SkippingClock clock) implements Ticker {
+    @Override
+    public long nanos() {
+      return clock.nanos();
+    }
+
+    @Override
+    public void sleep(Duration time) {
+      clock.skip(time);
+    }
   }
 
   /// Returns rows with random binary keys and values, including empty values.
@@ -108,6 +139,7 @@ public final class Stores {
             KeyRange.ALL,
             since,
             new BackupRun.WriteSettings(0, true, codec, 1, PART_BYTES, hands),
+            TICKERS.getOrDefault(db, Ticker.SYSTEM),
             nobody)
         .run(true);
   }

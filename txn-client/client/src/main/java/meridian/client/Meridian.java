@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import meridian.history.Recorder;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
@@ -80,15 +81,25 @@ public final class Meridian {
     return over(start(transport, options), options);
   }
 
+  static Database connect(
+      Transport transport, Options options, SessionConfig config, LongSupplier nanoClock) {
+    return over(start(transport, options, config, nanoClock), options);
+  }
+
   private static StreamHost start(Transport transport, Options options) {
+    return start(transport, options, SessionConfig.of(transport.endpoints()), System::nanoTime);
+  }
+
+  private static StreamHost start(
+      Transport transport, Options options, SessionConfig config, LongSupplier nanoClock) {
     var chance = new SecureRandom();
     long incarnation = chance.nextLong();
     while (Long.compareUnsigned(incarnation, NodeId.SERVER_MAX) <= 0) {
       incarnation = chance.nextLong();
     }
-    var config = SessionConfig.of(transport.endpoints());
     var host =
-        new StreamHost(new Session(config, incarnation, new Random(chance.nextLong())), transport);
+        new StreamHost(
+            new Session(config, incarnation, new Random(chance.nextLong())), transport, nanoClock);
     host.start(incarnation);
     awaitConnection(host, options.connectTimeout());
     return host;

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import meridian.model.Span;
@@ -23,6 +24,7 @@ final class StreamHost implements SessionHost, Transport.Events {
 
   private final Session session;
   private final Transport transport;
+  private final LongSupplier nanoClock;
   private final TracedRequests traces = new TracedRequests();
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -45,6 +47,11 @@ final class StreamHost implements SessionHost, Transport.Events {
   private boolean isClosed;
 
   StreamHost(Session session, Transport transport) {
+    this(session, transport, System::nanoTime);
+  }
+
+  StreamHost(Session session, Transport transport, LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
     this.session = session;
     this.transport = transport;
   }
@@ -236,7 +243,7 @@ final class StreamHost implements SessionHost, Transport.Events {
     }
   }
 
-  private static long nowMicros() {
-    return System.nanoTime() / 1_000;
+  private long nowMicros() {
+    return nanoClock.getAsLong() / 1_000;
   }
 }

@@ -130,7 +130,8 @@ class DatabaseProgramTest {
     InMemoryTransport lossy = InMemoryTransport.ofTwoRegions().runningPrograms(doServersRunThem);
     Path file = folder.resolve("history.jsonl");
     try (Recorder recorder = Recorder.to(file);
-        Database recorded = Meridian.connect(lossy, Options.defaults().withRecorder(recorder))) {
+        Database recorded =
+            ShortGracePeriod.connect(lossy, Options.defaults().withRecorder(recorder))) {
       recorded.put(Key.utf8("alice"), Value.number(50));
       loseAnswers(lossy, true);
       Database hasty = recorded.withTimeout(Duration.ofMillis(500));

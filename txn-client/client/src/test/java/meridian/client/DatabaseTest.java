@@ -46,7 +46,7 @@ class DatabaseTest {
   private static final Value TWO = Value.utf8("2");
 
   private final InMemoryTransport transport = InMemoryTransport.ofTwoRegions();
-  private final Database db = Meridian.connect(transport, Options.defaults());
+  private final Database db = ShortGracePeriod.connect(transport, Options.defaults());
 
   @AfterEach
   void close() {

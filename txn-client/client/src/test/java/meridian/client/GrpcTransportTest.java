@@ -35,8 +35,11 @@ import meridian.model.Value;
 import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.Hello;
 import meridian.txn.ClientMessage.Reply;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("observes a logger and the heap")
 class GrpcTransportTest {
   private static final Key A = Key.utf8("a");
   private static final Value ONE = Value.utf8("1");
@@ -92,6 +95,7 @@ class GrpcTransportTest {
 
   /// Simulates a host that fails right after accepting the connection.
   @Test
+  @Tag("slow")
   void dialsAgainWhereAConnectionIsTakenAndNothingSaid() throws IOException, InterruptedException {
     try (var silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
         var transport =

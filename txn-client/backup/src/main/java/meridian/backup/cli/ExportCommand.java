@@ -17,6 +17,7 @@ import meridian.backup.ClusterRowScanner;
 import meridian.backup.KeyUtils;
 import meridian.backup.ProgressReporter;
 import meridian.backup.ReadThrottle;
+import meridian.backup.Ticker;
 import meridian.backup.job.PinnedSnapshot;
 import meridian.backup.store.LockedFile;
 import meridian.backup.store.PathReportingOutputStream;
@@ -128,7 +129,8 @@ public final class ExportCommand extends ImportExportCommand {
     KeyRange keys = KeyRange.prefix(start);
     try (Database database = open();
         PinnedSnapshot moment =
-            PinnedSnapshot.pin(database, () -> PinnedSnapshot.afterAllCommits(database), keys);
+            PinnedSnapshot.pin(
+                database, () -> PinnedSnapshot.afterAllCommits(database), keys, Ticker.SYSTEM);
         var rows =
             new ClusterRowScanner(
                 database,

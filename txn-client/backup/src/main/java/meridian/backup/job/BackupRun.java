@@ -14,6 +14,7 @@ import meridian.backup.Row;
 import meridian.backup.RowDiff;
 import meridian.backup.RowDiff.Change;
 import meridian.backup.RowIterator;
+import meridian.backup.Ticker;
 import meridian.backup.TimestampText;
 import meridian.backup.format.Backup;
 import meridian.backup.format.CompressionCodec;
@@ -58,6 +59,7 @@ public final class BackupRun {
   private final Optional<Backup> base;
   private final KeyRange keys;
   private final WriteSettings effort;
+  private final Ticker ticker;
   private final PrintWriter err;
 
   /// @param keys the range to back up
@@ -69,6 +71,19 @@ public final class BackupRun {
       Optional<Backup> base,
       WriteSettings effort,
       PrintWriter err) {
+    this(database, folder, keys, base, effort, Ticker.SYSTEM, err);
+  }
+
+  /// @param ticker waits until the timestamp of the snapshot has passed
+  public BackupRun(
+      Database database,
+      BackupLocation folder,
+      KeyRange keys,
+      Optional<Backup> base,
+      WriteSettings effort,
+      Ticker ticker,
+      PrintWriter err) {
+    this.ticker = ticker;
     this.database = database;
     this.folder = folder;
     this.keys = keys;
@@ -95,7 +110,7 @@ public final class BackupRun {
       before.ifPresent(this::refuseAnother);
       Supplier<Timestamp> choice =
           () -> before.map(begun -> begun.head().moment()).orElseGet(this::nextTimestamp);
-      try (PinnedSnapshot moment = PinnedSnapshot.pin(database, choice, keys)) {
+      try (PinnedSnapshot moment = PinnedSnapshot.pin(database, choice, keys, ticker)) {
         if (before.isPresent()) {
           ClusterIdentityCheck.refuseAnotherCluster(database, folder, before.get());
           refuseDamaged(before.get());

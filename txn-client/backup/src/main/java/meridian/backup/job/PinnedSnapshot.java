@@ -6,12 +6,12 @@ import java.util.function.Supplier;
 import meridian.backup.BackupException;
 import meridian.backup.ClusterRowScanner;
 import meridian.backup.RequestRetrier;
+import meridian.backup.Ticker;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.PermanentException;
 import meridian.client.ReadOptions;
 import meridian.client.Snapshot;
-import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
@@ -57,7 +57,8 @@ public final class PinnedSnapshot implements AutoCloseable {
   ///   cluster, and again afterwards for the final value. If a new cluster has taken over the
   ///   addresses in between, that cluster has no rows at the first timestamp
   /// @param keys the range that will be read
-  public static PinnedSnapshot pin(Database database, Supplier<Timestamp> choice, KeyRange keys) {
+  public static PinnedSnapshot pin(
+      Database database, Supplier<Timestamp> choice, KeyRange keys, Ticker ticker) {
     Timestamp earliest = choice.get();
     long ageMillis = database.now().millis() - earliest.millis();
     // The chosen timestamp may be in the future, but the client can pin only a past snapshot. Pin
@@ -71,16 +72,12 @@ public final class PinnedSnapshot implements AutoCloseable {
       }
       Timestamp at = choice.get();
       while (!database.now().isAfter(at)) {
-        Thread.sleep(Math.max(1, at.millis() - database.now().millis()));
+        ticker.pause(Duration.ofMillis(Math.max(1, at.millis() - database.now().millis())));
       }
       return new PinnedSnapshot(database, keys, at, kept, witness);
     } catch (RuntimeException failure) {
       kept.close();
       throw failure;
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      kept.close();
-      throw new BackupException(ExitCode.UNAVAILABLE, "interrupted");
     }
   }
 

@@ -31,9 +31,8 @@ import meridian.backup.job.WorkStealingRanges;
 import meridian.backup.store.BackupLocation;
 import meridian.base.Sha256;
 import meridian.client.Database;
-import meridian.client.Meridian;
-import meridian.client.Options;
 import meridian.client.ReadOptions;
+import meridian.client.SkippingClock;
 import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
 import meridian.exit.ExitCode;
@@ -55,7 +54,8 @@ class BackupTest {
   /// One backup for all tests, as each takes a second; they change only copies of it.
   @TempDir private static Path folder;
 
-  private static final Database SOURCE = Stores.open("g", "n", "t");
+  private static final SkippingClock CLOCK = new SkippingClock();
+  private static final Database SOURCE = Stores.open(CLOCK, "g", "n", "t");
   private static Path whole = Path.of("");
 
   @BeforeAll
@@ -189,7 +189,7 @@ class BackupTest {
     assertEquals(ROWS, rows(Backup.open(BackupLocation.of(many))));
     assertEquals(ROWS.size(), manifest.rows());
 
-    try (Database source = Stores.open("m")) {
+    try (Database source = Stores.open(CLOCK, "m")) {
       var some = new TreeMap<>(ROWS);
       some.keySet().removeIf(key -> key.size() % 2 == 0);
       Stores.put(source, some);
@@ -229,7 +229,8 @@ class BackupTest {
   void shardsMayChangeDuringABackupBeforeItGoesOnAndWithinAChain() throws IOException {
     var store = new FakeStore(7, "m");
     var transport = new InMemoryTransport(store, "oregon");
-    try (Database source = Meridian.connect(transport, Options.defaults())) {
+    var clock = new SkippingClock();
+    try (Database source = Stores.connect(clock, transport.withClock(clock::millis))) {
       Stores.put(source, ROWS);
       var random = new Random(3);
       transport.lose(
@@ -264,7 +265,8 @@ class BackupTest {
   @Test
   void goesOnByItselfWhenItsConnectionBreaks() throws Exception {
     var transport = new InMemoryTransport(new FakeStore(7, "m"), "oregon");
-    try (Database source = Meridian.connect(transport, Options.defaults())) {
+    var clock = new SkippingClock();
+    try (Database source = Stores.connect(clock, transport.withClock(clock::millis))) {
       Stores.put(source, ROWS);
       var reads = new AtomicInteger();
       var halfWay = new CompletableFuture<Boolean>();

@@ -21,6 +21,7 @@ import meridian.backup.store.BackupLocation;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
+import meridian.client.SkippingClock;
 import meridian.client.Transport;
 import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
@@ -35,11 +36,14 @@ import org.junit.jupiter.api.io.TempDir;
 /// All disks are lost during a backup or restore, and a new cluster answers at the same addresses.
 class ReplacedClusterTest {
   @TempDir private Path folder;
+  private final SkippingClock clock = new SkippingClock();
 
   /// Sends some requests to the first cluster, and all later requests to an empty one.
-  private static final class Replaced implements Transport {
-    private final Transport lost = new InMemoryTransport(new FakeStore(7), "oregon");
-    private final Transport empty = new InMemoryTransport(new FakeStore(7), "oregon");
+  private final class Replaced implements Transport {
+    private final Transport lost =
+        new InMemoryTransport(new FakeStore(7), "oregon").withClock(clock::millis);
+    private final Transport empty =
+        new InMemoryTransport(new FakeStore(7), "oregon").withClock(clock::millis);
     private final AtomicInteger requestsLeft = new AtomicInteger(Integer.MAX_VALUE);
     private final Predicate<ClientMessage.Request> counts;
 
@@ -92,7 +96,7 @@ class ReplacedClusterTest {
 
   private void failsAfter(int reads) throws IOException {
     var transport = new Replaced(ClientMessage.Read.class::isInstance);
-    try (Database database = Meridian.connect(transport, Options.defaults())) {
+    try (Database database = Stores.connect(clock, transport)) {
       Stores.put(database, Stores.random(1, 500));
       // The first row must be older than the client's clock.
       var written = database.now();
@@ -146,12 +150,12 @@ class ReplacedClusterTest {
   private void restoreFails(
       NavigableMap<Key, Value> rows, NavigableMap<Key, Value> present, int commits)
       throws IOException {
-    try (Database source = Stores.open()) {
+    try (Database source = Stores.open(clock)) {
       Stores.put(source, rows);
       Stores.backUp(source, folder);
     }
     var transport = new Replaced(ClientMessage.Commit.class::isInstance);
-    try (Database database = Meridian.connect(transport, Options.defaults())) {
+    try (Database database = Stores.connect(clock, transport)) {
       Stores.put(database, present);
       transport.requestsLeft.set(commits);
       var failure = assertThrows(BackupException.class, () -> Stores.restore(folder, database, ""));
@@ -168,8 +172,8 @@ class ReplacedClusterTest {
     Path whole = folder.resolve("whole");
     Path changes = folder.resolve("changes");
     var rows = Stores.random(1, 50);
-    try (Database lost = Stores.open();
-        Database restored = Stores.open()) {
+    try (Database lost = Stores.open(clock);
+        Database restored = Stores.open(clock)) {
       Stores.put(lost, rows);
       Stores.backUp(lost, whole);
       Optional<Backup> base = Optional.of(Backup.open(BackupLocation.of(whole)));
@@ -191,7 +195,7 @@ class ReplacedClusterTest {
       Stores.restore(whole, restored, "");
       Stores.backUp(restored, changes, base);
     }
-    try (Database target = Stores.open()) {
+    try (Database target = Stores.open(clock)) {
       Stores.restore(changes, target, "");
       assertEquals(rows, Stores.all(target));
     }

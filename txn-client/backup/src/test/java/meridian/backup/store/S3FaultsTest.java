@@ -39,9 +39,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import picocli.CommandLine;
 
 /// Transfers that a scripted S3 server breaks.
+@Isolated("sets system properties")
 class S3FaultsTest {
   private static final byte[] OBJECT = "head\npart\nseal\n".getBytes(StandardCharsets.UTF_8);
 

@@ -6,6 +6,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import meridian.client.Transport;
 import meridian.txn.ClientMessage.Reply;
@@ -20,6 +21,7 @@ public final class InMemoryTransport implements Transport {
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory());
   private Events events = new Nobody();
   private boolean rejectsLogins;
+  private LongSupplier millisClock = System::currentTimeMillis;
 
   private static final class Place {
     private final FakeCoordinator coordinator;
@@ -103,6 +105,12 @@ public final class InMemoryTransport implements Transport {
     return this;
   }
 
+  /// Replaces the wall clock of all coordinators.
+  public InMemoryTransport withClock(LongSupplier millis) {
+    millisClock = millis;
+    return this;
+  }
+
   /// Whether coordinators run programs, or leave that to the client.
   public InMemoryTransport runningPrograms(boolean doThey) {
     places.forEach(place -> place.coordinator.runningPrograms(doThey));
@@ -151,7 +159,7 @@ public final class InMemoryTransport implements Transport {
         () -> {
           Place place = places.get(endpoint);
           if (place.isOpen && !place.ignored.test(request)) {
-            Reply reply = place.coordinator.answer(request, System.currentTimeMillis() * 1_000);
+            Reply reply = place.coordinator.answer(request, millisClock.getAsLong() * 1_000);
             if (!place.lost.test(reply)) {
               events.onReplies(endpoint, List.of(reply));
             }
