@@ -34,7 +34,8 @@
 
     <spdx.version>2.0.1</spdx.version>
     <vertx.version>5.0.7</vertx.version>
-    <protobuf.version>4.32.1</protobuf.version>
+    <netty.version>4.2.21.Final</netty.version>
+    <protobuf.version>4.36.2</protobuf.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <caffeine.version>3.2.2</caffeine.version>
     <micrometer.version>1.16.9</micrometer.version>
@@ -44,8 +45,8 @@
     <!-- SQL is built on its inner classes: take a new version only when all tests of txn-client/sql pass. -->
     <h2.version>2.5.252</h2.version>
     <checker-qual.version>3.55.1</checker-qual.version>
-    <pgjdbc.version>42.7.13</pgjdbc.version>
-    <jackson.version>2.22.3</jackson.version>
+    <pgjdbc.version>42.7.15</pgjdbc.version>
+    <jackson.version>2.23.0</jackson.version>
     <!-- What this Jackson was built against. -->
     <snakeyaml.version>2.5</snakeyaml.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -78,6 +79,7 @@
     <formatter.java>${java.home}/bin/java</formatter.java>
     <!-- Most tests end before the optimizing compiler would pay. A module whose tests compute for long says 4. -->
     <meridian.test.tier>1</meridian.test.tier>
+    <meridian.test.threads>3</meridian.test.threads>
     <!-- The JVM's own default; see the profile huge-pages. -->
     <meridian.pages>-XX:-UseLargePages</meridian.pages>
 
@@ -91,8 +93,8 @@
          here may hold a byte[], for it copies it in and brings its own equals. The excluded fields are filled in by
          picocli and JUnit before any code of ours reads them. -->
     <errorprone.plugin>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:AddressSelection:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:JdkObsolete:OFF -Xep:LongDoubleConversion:OFF -Xep:SystemConsoleNull:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=meridian -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,org.junit.jupiter.api.io.TempDir</errorprone.plugin>
-    <!-- Bounded, so that the whole build fits a small CI machine. -->
-    <meridian.test.heap>-Xmx1g</meridian.test.heap>
+    <!-- Concurrent tests of size limits take up to 700 MB each. -->
+    <meridian.test.heap>-Xms1g -Xmx3g</meridian.test.heap>
   </properties>
 
   <dependencyManagement>
@@ -182,6 +184,13 @@
       </dependency>
       <!-- These come before Vert.x's own list, which names older ones. -->
       <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
@@ -203,7 +212,7 @@
         <artifactId>snakeyaml</artifactId>
         <version>${snakeyaml.version}</version>
       </dependency>
-      <!-- 5.0.7 is the newest for which every module we use is there; it also settles Netty's version. -->
+      <!-- 5.0.7 is the newest for which every module we use is there. -->
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-dependencies</artifactId>
@@ -474,9 +483,21 @@
           <version>${surefire.version}</version>
           <configuration>
             <!-- Unit tests want throughput, and do not mind pauses. With the default sizes, loading and compiling
-                 classes triggers full collections. -->
+                 classes triggers full collections. Surefire does not report a class that runs out of memory
+                 beside others, so the JVM must exit. -->
             <argLine>${meridian.jvm} ${meridian.test.heap} -XX:+UseParallelGC -XX:TieredStopAtLevel=${meridian.test.tier}
-              -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m</argLine>
+              -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:+ExitOnOutOfMemoryError</argLine>
+            <!-- Many tests wait, so classes run concurrently. Those that share global state are @Isolated. -->
+            <properties>
+              <configurationParameters>
+                junit.jupiter.execution.parallel.enabled=true
+                junit.jupiter.execution.parallel.mode.classes.default=concurrent
+                junit.jupiter.execution.parallel.config.executor-service=WORKER_THREAD_POOL
+                junit.jupiter.execution.parallel.config.strategy=fixed
+                junit.jupiter.execution.parallel.config.fixed.parallelism=${meridian.test.threads}
+                junit.jupiter.execution.parallel.config.fixed.max-pool-size=${meridian.test.threads}
+              </configurationParameters>
+            </properties>
           </configuration>
         </plugin>
         <plugin>
@@ -628,11 +649,12 @@
       </properties>
     </profile>
 
-    <!-- The slow tests instead of the quick ones; see .ci/stages. -->
+    <!-- The slow tests instead of the quick ones. -->
     <profile>
       <id>integration</id>
       <properties>
         <excludedGroups>${excludedIntegrationGroups}</excludedGroups>
+        <meridian.test.threads>1</meridian.test.threads>
       </properties>
       <build>
         <plugins>
@@ -649,18 +671,66 @@
       </build>
     </profile>
 
-    <!-- These two run tests in the simulator's module only. -->
+    <!-- Writes what .ci/run needs to start each slow test in a JVM of its own. -->
     <profile>
-      <id>simulation</id>
-      <properties>
-        <skipTests>true</skipTests>
-      </properties>
-    </profile>
-    <profile>
-      <id>mutants</id>
-      <properties>
-        <skipTests>true</skipTests>
-      </properties>
+      <id>test-launcher</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-class-path</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <outputFile>${project.build.directory}/test.classpath</outputFile>
+                </configuration>
+              </execution>
+              <execution>
+                <id>console-launcher</id>
+                <inherited>false</inherited>
+                <phase>package</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <artifact>org.junit.platform:junit-platform-console-standalone:${junit.version}</artifact>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                  <stripVersion>true</stripVersion>
+                  <overWriteReleases>true</overWriteReleases>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-options</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <echo file="${project.build.directory}/test.options">-ea ${meridian.jvm} ${meridian.test.heap}
+                      -XX:+UseParallelGC -XX:MetaspaceSize=400m -XX:ReservedCodeCacheSize=240m
+                      -XX:TieredStopAtLevel=${meridian.test.tier} -Dmeridian.target=${target.folder}
+                      "-Dmeridian.archive=${project.build.directory}/meridian-${project.version}.tar.gz"
+                      "-Dmaven.settings=${session.request.userSettingsFile.path}"
+                      "-Dmaven.home=${maven.home}" "-Dmaven.repo.local=${settings.localRepository}"</echo>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
 
     <!-- Maven runs on an older JDK: compiler, tests and formatter use the one found here. That starts a compiler

@@ -15,11 +15,6 @@
   <name>Meridian: distribution</name>
   <description>The library directory, the release archive, and tests of the whole product.</description>
 
-  <properties>
-    <!-- CI has built the cache already, and only checks the launcher. -->
-    <launcher.command>quick-start</launcher.command>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.meridian</groupId>
@@ -179,7 +174,7 @@
               <exportAntProperties>true</exportAntProperties>
               <target>
                 <exec executable="${maven.multiModuleProjectDirectory}/meridian" failonerror="true">
-                  <arg value="${launcher.command}"/>
+                  <arg value="quick-start"/>
                 </exec>
                 <loadfile property="launcher.current" srcFile="${maven.multiModuleProjectDirectory}/target/launcher/current">
                   <filterchain>

@@ -16,8 +16,8 @@
   <description>Whole clusters in virtual time, explored schedules, and the bank of mutants.</description>
 
   <properties>
-    <!-- Tests run side by side, and the mutants of size limits take up to 700 MB each. -->
-    <meridian.test.heap>-Xmx2g</meridian.test.heap>
+    <!-- These tests never wait. -->
+    <meridian.test.threads>2</meridian.test.threads>
   </properties>
 
   <dependencies>
@@ -51,56 +51,12 @@
   </dependencies>
 
   <profiles>
-    <!-- Only the tests that need normal priority. A separate build with the profile simulation runs the others. -->
+    <!-- The slow tests compute for long enough to profit from the optimizing compiler. -->
     <profile>
       <id>integration</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <groups>real-time</groups>
-              <failIfNoTests>true</failIfNoTests>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
-    <profile>
-      <id>simulation</id>
       <properties>
-        <skipTests>false</skipTests>
         <meridian.test.tier>4</meridian.test.tier>
-        <groups>slow | extended</groups>
-        <excludedGroups>real-time | mutants | ${excludedIntegrationGroups}</excludedGroups>
-        <failIfNoTests>true</failIfNoTests>
       </properties>
-    </profile>
-    <profile>
-      <id>mutants</id>
-      <properties>
-        <skipTests>false</skipTests>
-        <groups>mutants</groups>
-        <excludedGroups>real-time</excludedGroups>
-        <failIfNoTests>true</failIfNoTests>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <!-- Each mutant discards compiled code before the optimizing compiler would pay. The agent is loaded
-                   at the start, because attaching it later has a timeout. -->
-              <argLine>${meridian.jvm} ${meridian.test.heap} -XX:+UseParallelGC -XX:TieredStopAtLevel=1
-                -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=400m
-                "-javaagent:${settings.localRepository}/net/bytebuddy/byte-buddy-agent/${bytebuddy.version}/byte-buddy-agent-${bytebuddy.version}.jar"</argLine>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
 
     <!-- The launcher builds without tests, and then there is no archive of them. -->

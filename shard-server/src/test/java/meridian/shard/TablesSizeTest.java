@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests that a shard's metadata stays bounded under any mix of transactions, since it must fit
 /// into one stored record and one message (rule M8).
+@Tag("slow")
 class TablesSizeTest {
   private static final NodeId COORDINATOR = new NodeId(70_000);
   private static final String PADDING = "x".repeat(4_000);

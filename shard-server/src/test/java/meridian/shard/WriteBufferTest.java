@@ -17,9 +17,11 @@ import meridian.node.Input;
 import meridian.paxos.Log;
 import meridian.state.StateMessage;
 import meridian.storage.ShardMetadata;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests that unflushed writes take bounded memory, however slow the state store is (rule M7).
+@Tag("slow")
 class WriteBufferTest {
   private static final long MIB = 1 << 20;
   private static final Value LARGE = Value.wrap(new byte[(int) MIB]);

@@ -42,6 +42,7 @@ import meridian.server.http.HttpApi;
 import meridian.tls.Certificates;
 import meridian.tls.TlsFiles;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -222,6 +223,7 @@ class TlsConfigTest {
   }
 
   @Test
+  @Tag("slow")
   void healthWarnsOfExpiryAndFailsAfterItAndStrangersSeeNoKeys(@TempDir Path own) throws Exception {
     Authority authority = Authority.create(own, "shop", DAY);
     authority.signClient("ana", DAY);

@@ -31,6 +31,7 @@ import meridian.net.HostPort;
 import meridian.rights.Grant;
 import meridian.rights.Right;
 import meridian.server.host.HostedNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -60,6 +61,7 @@ class LedgerRoutesTest {
   }
 
   @Test
+  @Tag("slow")
   void theLargestValuesAreExportedAndProven(@TempDir Path files) throws Exception {
     try (DevCluster cluster = start(files.resolve("data"));
         Database db = Meridian.connect(Banner.uri(cluster))) {

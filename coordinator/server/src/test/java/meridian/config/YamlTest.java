@@ -16,8 +16,10 @@ import meridian.server.Logging;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Tests YAML parsing with the features and mistakes of hand-written configuration files.
+@Isolated("redirects the log")
 class YamlTest {
   private static final String ANCHORS =
       """

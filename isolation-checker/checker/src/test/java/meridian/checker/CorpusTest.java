@@ -13,11 +13,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import meridian.checker.format.Recording;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks histories published with other tools, and compares the verdicts with those of their
 /// sources, a brute-force evaluation, Elle and PolySI. The histories are not in this repository:
 /// `-Dmeridian.histories=DIR` names their directory.
+@Tag("slow")
 class CorpusTest {
   /// Maps the level names in the corpus index to levels. For sources that include session order,
   /// `SI` and `SER` mean the session levels.

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import meridian.checker.format.Recording;
 import meridian.checker.verifier.Verifier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Linearizability of Jepsen register histories, from their text to a verified certificate.
@@ -81,6 +82,7 @@ class RegisterLinearizationSearchTest {
   }
 
   @Test
+  @Tag("slow")
   void checkerAndVerifierAgreeWithBruteForce() throws IOException {
     int seeds = Integer.getInteger("meridian.histories.random", 20_000) / 40;
     int violated = 0;

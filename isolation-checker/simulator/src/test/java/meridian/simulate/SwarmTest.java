@@ -54,6 +54,7 @@ class SwarmTest {
   }
 
   @Test
+  @Tag("slow")
   void oneSeedIsOneRun() {
     assertEquals(run(9).trace(), run(9).trace());
   }
@@ -127,6 +128,7 @@ class SwarmTest {
   /// Regression test: the simulated operator once looped forever choosing five members among four
   /// servers.
   @Test
+  @Tag("slow")
   void membersChangeAmongFourServers() {
     Seeds.runUntil(
         3,

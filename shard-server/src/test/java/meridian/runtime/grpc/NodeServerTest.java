@@ -41,6 +41,7 @@ import meridian.storage.SnapshotRow;
 import meridian.storage.StoreUnusable;
 import meridian.storage.Version;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests connections and messages between nodes on loopback.
@@ -241,6 +242,7 @@ class NodeServerTest {
 
   /// A cluster may live with a dead node for months, and dials it every second.
   @Test
+  @Tag("slow")
   void nothingIsLeftOfTheManyDialsOfDeadPeers() throws Exception {
     var a = nodes.start(A, probeA);
     try (var dead = new ServerSocket(0, 500, InetAddress.getByName(Nodes.HOST))) {

@@ -37,8 +37,10 @@ import meridian.txn.Reading.Row;
 import meridian.wire.ClientFrame;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Tests clients and nodes that stop reading while messages for them accumulate.
+@Isolated("counts objects on the heap")
 class StandingStillTest {
   private static final NodeId A = new NodeId(1);
   private static final NodeId B = new NodeId(2);

@@ -144,6 +144,7 @@ class ContractTest extends Cases {
   }
 
   @Test
+  @Tag("slow")
   void aTimeoutCoversAllRowsOfAQueryThatIsTooLargeForATransaction() throws SQLException {
     run("create table t(v text)");
     for (int i = 0; i < 10; i++) {
@@ -166,6 +167,7 @@ class ContractTest extends Cases {
   }
 
   @Test
+  @Tag("slow")
   void aTimeoutEndsComputingAndWaiting() throws SQLException {
     run("create table t(id int primary key)");
     c.setNetworkTimeout(Runnable::run, 100);

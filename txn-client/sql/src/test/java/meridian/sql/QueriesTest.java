@@ -11,8 +11,10 @@ import java.util.Set;
 import meridian.sql.catalog.TableFormats;
 import meridian.sql.dialect.Dialect;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Queries and expressions that H2 alone would refuse or answer differently from PostgreSQL.
+@Isolated("changes the default locale")
 class QueriesTest extends Cases {
   @Test
   void noTableHidesAWithQuery() throws SQLException {

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.tidy.Sources;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,7 @@ class MonitoringFilesTest {
   }
 
   @Test
+  @Tag("slow")
   void promtoolAcceptsTheRulesAndTheDashboardQueries(@TempDir Path folder) throws Exception {
     JsonArray rules = new JsonArray();
     for (Object panel : new JsonObject(Files.readString(DASHBOARD)).getJsonArray("panels")) {

@@ -62,6 +62,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -227,6 +228,7 @@ class TelemetryTest {
   }
 
   @Test
+  @Tag("slow")
   void measuresPeersAndShards() throws Exception {
     nodes.getFirst().server().clock().setWallOffsetMicros(80_000);
     await(

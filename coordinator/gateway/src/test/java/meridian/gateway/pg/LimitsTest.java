@@ -24,9 +24,11 @@ import meridian.sql.Local;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.postgresql.PGConnection;
 
 @Timeout(120)
+@Isolated("measures the heap")
 class LimitsTest {
   private static final String ENDLESS =
       "select sum(a.n % 7 * b.n) from generate_series(1, 1000000) a(n), generate_series(1, 1000000) b(n)";

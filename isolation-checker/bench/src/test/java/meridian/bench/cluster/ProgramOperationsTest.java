@@ -20,11 +20,13 @@ import meridian.bench.load.Workload;
 import meridian.bench.load.Zipf;
 import meridian.client.Options;
 import meridian.paxos.FastPathSettings;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests that the program and transaction variants of a workload have the same effects, so that
 /// comparing them is fair.
+@Tag("slow")
 final class ProgramOperationsTest {
   private static final int OPERATIONS = 40;
   private static final Records RECORDS = new Records(100, Records.NUMBER_DIGITS);

@@ -17,8 +17,10 @@ import meridian.checker.Level;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import picocli.CommandLine;
 
+@Isolated("replaces standard input")
 class CheckCommandTest {
   @TempDir private Path folder = Path.of("");
 

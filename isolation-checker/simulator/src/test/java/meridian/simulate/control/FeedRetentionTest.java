@@ -125,6 +125,7 @@ class FeedRetentionTest {
 
   /// `-Dmeridian.feeds.seed` selects other faults and changes.
   @Test
+  @Tag("slow")
   void aFeedOutlastsRandomChangesOfTheCluster() {
     var faults = new ControlFaults(cluster, operator);
     var episodes = new AdminEpisodes(cluster, operator, faults);

@@ -17,6 +17,7 @@ import meridian.model.Value;
 import meridian.paxos.PaxosMessage;
 import meridian.simulate.kernel.SimNetwork;
 import meridian.state.StateMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Only the unflushed log of a target shows a split to a rebuilt directory (rule N9).
@@ -28,6 +29,7 @@ class RestartedTargetTest {
   private static final Key KEY = Key.utf8("t-kept");
 
   @Test
+  @Tag("slow")
   void theTargetKeepsItsCommits() {
     play(
         (cluster, operator) -> {

@@ -22,6 +22,7 @@ import meridian.txn.TxnBody;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
 import meridian.txn.TxnOptions.Reads;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests that a reader of several keys is not starved by a distant client that writes them
@@ -174,6 +175,7 @@ class BusyKeysTest {
 
   /// The first attempt takes one round trip per key, and the second takes one for all keys.
   @Test
+  @Tag("slow")
   void whoReadsStrictlyKeyByKeyEnds() {
     keepBusy("a");
     requireWithin(KEYS + 4, times(strictly(), attempt -> readOneByOne(attempt, 0)));
@@ -181,6 +183,7 @@ class BusyKeysTest {
 
   /// Up to five attempts may fail. The leader then reserves the keys, and the next succeeds.
   @Test
+  @Tag("slow")
   void whoWritesAfterReadingWhatIsBusyEnds() {
     keepBusy("a");
     requireWithin(

@@ -24,6 +24,7 @@ import meridian.shard.ShardReplica;
 import meridian.shard.Tuning;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// How long clients wait for a split or a change of members, in simulated time: regions are 80 to
@@ -90,6 +91,7 @@ class ChangePausesTest {
   }
 
   @Test
+  @Tag("slow")
   void keysThatASplitMovesWaitASecondAtMostAndOthersDoNot() {
     KeyRange moving = KeyRange.of(Key.utf8(MOVING), Key.utf8("m"));
     ShardId target = LAYOUT.map().nextId();
@@ -104,6 +106,7 @@ class ChangePausesTest {
   }
 
   @Test
+  @Tag("slow")
   void aShardThatChangesMembersWaitsHalfASecondAtMost() {
     Map<String, Long> pauses =
         pausesAfter(

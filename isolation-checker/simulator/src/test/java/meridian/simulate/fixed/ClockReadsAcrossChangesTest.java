@@ -30,6 +30,7 @@ import meridian.txn.Entry;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
 import meridian.txn.TxnResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Reads by the clock and strict reads stay strictly serializable (rules S9, S13 and K5) while
@@ -42,12 +43,14 @@ class ClockReadsAcrossChangesTest {
   private static final long BOUND_MILLIS = 20;
 
   @Test
+  @Tag("slow")
   void regionsAreNearerThanTheBound() {
     new Run(4, new ClockBound(BOUND_MILLIS, 1), 20).check();
   }
 
   /// As with `prefer: reads` in the cluster file.
   @Test
+  @Tag("slow")
   void leadersCloseFarAheadOfTheirClocks() {
     new Run(3, new ClockBound(BOUND_MILLIS, 150), 1).check();
   }

@@ -29,6 +29,7 @@ import meridian.simulate.kernel.SimNetwork;
 import meridian.simulate.kernel.World;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Measures, in simulated time, how long one crash delays commits: that of a coordinator after each
@@ -128,6 +129,7 @@ class FaultsTest {
   /// Kills a coordinator after its first message, after its second, and so on until it survives.
   /// The participants must finish its transaction in bounded time, without delaying other clients.
   @Test
+  @Tag("slow")
   void aCoordinatorThatDiesAfterAnyOfItsMessagesHoldsItsLocksForABoundedTime() {
     long others = new FaultsTest().after(Long.MAX_VALUE).othersCommits();
     long othersInAll = 0;

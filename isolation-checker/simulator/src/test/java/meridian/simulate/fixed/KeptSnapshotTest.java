@@ -18,6 +18,7 @@ import meridian.txn.CallbackResult;
 import meridian.txn.Moment;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests that an open snapshot retains old versions, in a cluster that otherwise collects them
@@ -66,6 +67,7 @@ class KeptSnapshotTest {
   }
 
   @Test
+  @Tag("slow")
   void whatSomebodyReadsIsThereUntilHeLetsGoOfItHoweverOftenItIsOverwritten() {
     write("first");
     Timestamp then = cluster.session(0).seen();

@@ -50,6 +50,7 @@ import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
 import meridian.txn.TxnResult;
 import meridian.validation.WorkLimits;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Snapshot transactions, session reads, paged scans of a kept snapshot, programs and large
@@ -392,6 +393,7 @@ class LevelsAcrossMigrationsTest {
   }
 
   @Test
+  @Tag("slow")
   void everyLevelKeepsItsPromiseAndAKeptSnapshotStays() {
     TxnBody fill =
         attempt -> {

@@ -24,6 +24,7 @@ import meridian.txn.Entry;
 import meridian.txn.Moment;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests cluster time when all wall clocks are wrong or are stepped (rule K3).
@@ -159,6 +160,7 @@ class TimeTest {
 
   /// All clocks run ahead and are then corrected, with and without a restart of all processes.
   @Test
+  @Tag("slow")
   void whatWasWrittenWhileAllClocksWereAheadIsInNobodysWay() {
     for (boolean restart : new boolean[] {true, false}) {
       TimeTest test = new TimeTest();

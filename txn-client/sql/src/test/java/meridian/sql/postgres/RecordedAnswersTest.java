@@ -14,6 +14,7 @@ import java.util.Optional;
 import meridian.sql.Local;
 import meridian.sql.postgres.PostgresDifferentialTest.Outcome;
 import meridian.sql.postgres.Statements.Sql;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks application statements that the generator does not produce against PostgreSQL's recorded
@@ -31,6 +32,7 @@ class RecordedAnswersTest {
   }
 
   @Test
+  @Tag("slow")
   void theRecordedAnswersAreThoseOfPostgres() throws IOException, SQLException {
     Optional<Path> programs = Postgres.programs();
     assumeTrue(programs.isPresent(), "PostgreSQL is not installed");
