@@ -14,7 +14,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - uses: ./.github/actions/setup
       - run: .ci/run lint
 
@@ -28,15 +28,18 @@ jobs:
       matrix:
         stage: [quick, integration, simulation, mutants, terraform, compatibility]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           fetch-depth: 0
       - uses: ./.github/actions/setup
+      # The cloud modules are tested in a network namespace, which Ubuntu denies to ordinary users.
+      - if: matrix.stage == 'terraform'
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run ${{ matrix.stage }}
         env:
           CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.stage }}
           path: |

@@ -13,7 +13,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - uses: ./.github/actions/setup
       - run: .ci/run full lint
 
@@ -27,18 +27,21 @@ jobs:
       matrix:
         stage: [quick, integration, simulation, mutants, terraform, compatibility]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           fetch-depth: 0
       - uses: ./.github/actions/setup
       # As root, because the tests of full disks and of machine images mount file systems.
-      - run: sudo --preserve-env env "PATH=$PATH" .ci/run full ${{ matrix.stage }}
+      - run: |
+          until sudo --preserve-env env "PATH=$PATH" .ci/run full ${{ matrix.stage }}; do
+            [ $? = 75 ] # parts remain
+          done
         env:
           MACHINE: "yes"
           # Its histories belong to other projects, and are not in this repository.
           CI_MAY_SKIP: CorpusTest
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.stage }}
           path: |

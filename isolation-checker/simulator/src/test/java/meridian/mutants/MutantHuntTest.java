@@ -38,7 +38,6 @@ import org.junit.jupiter.api.parallel.Resources;
 ///   replace the default swarm runs with full runs, control plane runs, or swarm runs of a
 ///   federation.
 @Tag("slow")
-@Tag("mutants")
 class MutantHuntTest {
   private static final long SEEDS_MAX = 500;
   private static final String SAMPLE = "sample";
@@ -53,6 +52,7 @@ class MutantHuntTest {
   }
 
   @Test
+  @Tag("mutants")
   void everyMutantIsCaughtByTheVirtualTimeTestThatItNames() throws Exception {
     Map<String, List<Mutant>> byTest = byTest(VirtualTime::covers);
     assertTrue(byTest.size() >= 25, () -> "only " + byTest.size() + " tests are named");
@@ -64,7 +64,7 @@ class MutantHuntTest {
   /// Runs these tests one at a time and in isolation, since a timeout under load would be mistaken
   /// for a caught mutant.
   @Test
-  @Tag("real-time")
+  @Tag("mutants")
   @ResourceLock(Resources.GLOBAL)
   void everyMutantIsCaughtByTheRealTimeTestThatItNames() {
     Map<String, List<Mutant>> byTest = byTest(test -> !VirtualTime.covers(test));
@@ -82,13 +82,13 @@ class MutantHuntTest {
   }
 
   private static List<String> selected(Map<String, List<Mutant>> byTest) {
-    return Optional.ofNullable(Integer.getInteger("meridian.mutants.rotation"))
-        .map(rotation -> new MutantSelection(changedClasses(), rotation).tests(byTest))
-        .orElse(List.copyOf(byTest.keySet()));
-  }
-
-  private static Set<String> changedClasses() {
-    return Set.copyOf(List.of(System.getProperty("meridian.mutants.changed", "").split(",", -1)));
+    String changed = System.getProperty("meridian.mutants.changed", "");
+    return changed.isEmpty()
+        ? MutantSelection.share(
+            byTest,
+            Integer.getInteger("meridian.mutants.share", 0),
+            Integer.getInteger("meridian.mutants.shares", 1))
+        : MutantSelection.changed(byTest, Set.copyOf(List.of(changed.split(",", -1))));
   }
 
   private static List<Mutant> survivors(String test, List<Mutant> mutants) {

@@ -3,32 +3,29 @@ package meridian.mutants;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
-/// Selects the mutants of one CI run: those of changed classes and tests, plus a rotating sample.
-///
-/// @param rotation any [#ROTATIONS] consecutive values together select all mutants
-
-record MutantSelection(Set<String> changedClasses, int rotation) {
-  static final int ROTATIONS = 12;
-
+/// Selects the tests whose mutants one CI check hunts.
+final class MutantSelection {
   /// Keeps a very large change within the time budget.
-  static final int CHANGED_TESTS_MAX = 100;
+  static final int CHANGED_TESTS_MAX = 50;
 
-  /// Returns the tests whose mutants are to be hunted.
-  List<String> tests(Map<String, List<Mutant>> byTest) {
-    Stream<String> changed =
-        byTest.keySet().stream()
-            .filter(test -> isChanged(test, byTest.get(test)))
-            .limit(CHANGED_TESTS_MAX);
-    Stream<String> sample =
-        byTest.keySet().stream()
-            .filter(test -> Math.floorMod((long) test.hashCode() - rotation, ROTATIONS) == 0);
-    return Stream.concat(changed, sample).distinct().toList();
+  private MutantSelection() {}
+
+  /// Returns one of `shares` disjoint parts, numbered from 0.
+  static List<String> share(Map<String, List<Mutant>> byTest, int share, int shares) {
+    return byTest.keySet().stream()
+        .filter(test -> Math.floorMod(test.hashCode(), shares) == share)
+        .toList();
   }
 
-  private boolean isChanged(String test, List<Mutant> mutants) {
-    return changedClasses.contains(test.substring(0, test.indexOf('#')))
-        || mutants.stream().map(Mutant::type).anyMatch(changedClasses::contains);
+  /// Returns the tests that are in one of the classes, or have a mutant of one.
+  static List<String> changed(Map<String, List<Mutant>> byTest, Set<String> classes) {
+    return byTest.keySet().stream()
+        .filter(
+            test ->
+                classes.contains(test.substring(0, test.indexOf('#')))
+                    || byTest.get(test).stream().map(Mutant::type).anyMatch(classes::contains))
+        .limit(CHANGED_TESTS_MAX)
+        .toList();
   }
 }

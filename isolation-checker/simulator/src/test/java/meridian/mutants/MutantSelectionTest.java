@@ -18,10 +18,10 @@ class MutantSelectionTest {
           .collect(groupingBy(mutant -> mutant.test().orElseThrow()));
 
   @Test
-  void consecutiveRotationsSelectEachTestOnce() {
+  void theSharesTogetherSelectEachTestOnce() {
     List<String> selected =
-        IntStream.range(5, 5 + MutantSelection.ROTATIONS)
-            .mapToObj(rotation -> new MutantSelection(Set.of(), rotation).tests(byTest))
+        IntStream.range(0, 12)
+            .mapToObj(share -> MutantSelection.share(byTest, share, 12))
             .flatMap(List::stream)
             .sorted()
             .toList();
@@ -29,14 +29,11 @@ class MutantSelectionTest {
   }
 
   @Test
-  void everyRotationSelectsTheMutantsOfAChangedClassOrTest() {
+  void selectsTheMutantsOfAChangedClassOrTest() {
     String test = Collections.min(byTest.keySet());
     for (String changed :
         List.of(byTest.get(test).getFirst().type(), test.substring(0, test.indexOf('#')))) {
-      for (int rotation = 0; rotation < MutantSelection.ROTATIONS; rotation++) {
-        assertTrue(
-            new MutantSelection(Set.of(changed), rotation).tests(byTest).contains(test), changed);
-      }
+      assertTrue(MutantSelection.changed(byTest, Set.of(changed)).contains(test), changed);
     }
   }
 }

@@ -5,8 +5,8 @@ import java.lang.classfile.constantpool.MemberRefEntry;
 import java.lang.classfile.constantpool.PoolEntry;
 import java.util.regex.Pattern;
 
-/// Recognizes the tests whose result does not depend on how fast they run. CI runs only those at
-/// low priority, where a thread can wait many seconds for a processor.
+/// Recognizes the tests whose result does not depend on how fast they run. Only their mutants are
+/// hunted concurrently.
 final class VirtualTime {
   /// Packages whose fixtures are deterministic. Tests in all others count as real-time tests.
   private static final Pattern PACKAGES =

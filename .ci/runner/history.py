@@ -1,0 +1,42 @@
+"""Asks Git what has changed."""
+
+import hashlib
+import os
+import subprocess
+from pathlib import Path
+
+
+def commit_count() -> int:
+    count = _git("rev-list", "--count", "HEAD")
+    if not count:
+        raise ValueError("this is not a Git checkout: clone the repository")
+    return int(count)
+
+
+def changed_paths() -> list[str]:
+    base = os.environ.get("CI_BASE") or _git("merge-base", "HEAD", "origin/main")
+    if _commit(base) in ("", _commit("HEAD")):
+        base = _commit("HEAD~") or "HEAD"
+    return _git("diff", "--name-only", "-z", base).split("\0")[:-1] + _untracked()
+
+
+def fingerprint() -> str:
+    """Identifies the sources, including uncommitted changes."""
+    tracked = _git("rev-parse", "HEAD^{tree}") + _git("diff", "--binary", "HEAD")
+    digest = hashlib.sha256(os.fsencode(tracked))
+    for path in filter(os.path.isfile, _untracked()):
+        digest.update(os.fsencode(path) + Path(path).read_bytes())
+    return digest.hexdigest()[:16]
+
+
+def _untracked() -> list[str]:
+    return _git("ls-files", "-z", "--others", "--exclude-standard").split("\0")[:-1]
+
+
+def _commit(name: str) -> str:
+    return _git("rev-parse", "-q", "--verify", f"{name}^{{commit}}")
+
+
+def _git(*arguments: str) -> str:
+    result = subprocess.run(["git", *arguments], capture_output=True, check=False)
+    return os.fsdecode(result.stdout).strip()
