@@ -88,7 +88,7 @@ final class Operators {
 
   private Typed listed(String operator, List<Typed> operands) {
     if (!Signatures.has(operator)) {
-      throw SqlError.unsupported("the operator " + operator, "see docs/sql/unsupported.md");
+      throw SqlError.unsupported("the operator " + operator, "see docs/sql/differences.md");
     }
     return binder.calls.listed(operator, operands).orElseThrow(() -> undefined(operator, operands));
   }

@@ -5,7 +5,7 @@ import java.util.Set;
 
 /// Refuses, by name, the features of PostgreSQL that Meridian does not have.
 final class UnsupportedFeatures {
-  static final String MANUAL = "see docs/sql/unsupported.md";
+  static final String MANUAL = "see docs/sql/differences.md";
   private static final Set<String> OBJECTS =
       Token.words(
           """

@@ -67,10 +67,7 @@ class FunctionGridTest {
         var local = new Local(3);
         Connection ours = local.connect()) {
       var grid = new Grid(theirs);
-      String manual =
-          Files.readString(Path.of("../../docs/sql/differences.md"))
-              + Files.readString(Path.of("../../docs/sql/jdbc-results.md"))
-              + Files.readString(Path.of("../../docs/sql/conventions.md"));
+      String manual = Files.readString(Path.of("../../docs/sql/differences.md"));
       grid.listed.forEach(one -> assertTrue(manual.contains(one.quotation()), one.quotation()));
       for (Connection connection : List.of(ours, theirs)) {
         Local.each(connection, "set time zone 'America/New_York'");

@@ -21,8 +21,7 @@ import meridian.sql.Local;
 final class Grid {
   /// Expressions with a documented difference from PostgreSQL.
   ///
-  /// @param quotation the text in docs/sql/differences.md, jdbc-results.md or conventions.md that
-  ///   documents it
+  /// @param quotation the text in docs/sql/differences.md that documents it
   record Listed(String quotation, Pattern calls) {}
 
   private static final Path CALLS = Path.of("src/test/resources/postgres-calls.txt");

@@ -27,7 +27,7 @@ class OperatorChainsTest {
   private static final Pattern NUMBER = Pattern.compile("-?[\\d.]+");
 
   /// Matches statements in which a REAL may differ from the seventh digit on, as
-  /// docs/sql/jdbc-results.md documents.
+  /// docs/sql/differences.md documents.
   private static final Pattern INEXACT =
       Pattern.compile(
           "(?=.*\\b(r|real)\\b|.*\\?).*([/?]|sum|coalesce|case|greatest|nullif|numeric).*");

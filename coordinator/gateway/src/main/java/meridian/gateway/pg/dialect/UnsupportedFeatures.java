@@ -11,7 +11,7 @@ import java.util.Set;
 /// Rejects, with specific messages, the PostgreSQL features that the SQL engine would misread or
 /// report as syntax errors.
 public final class UnsupportedFeatures {
-  private static final String MANUAL = "see docs/sql/clients.md";
+  private static final String MANUAL = "see docs/sql/differences.md";
   private static final Set<String> COMMANDS =
       SqlTree.words(
           """
