@@ -28,7 +28,7 @@ class ConfigurationPageTest {
       regions | allowed region names, to catch typos | any
       shards.spread | number of shards; see below
       shards.split | alternatively, the shard boundaries: `[g, n, t]`, `["0x80"]`, `['("job", 100)']`
-      shards.count | alternatively, the number of equal ranges of printable keys, as in release 0.1.0
+      shards.count | alternatively, the number of equal ranges of printable keys
       shards.replicas | replicas per shard; odd; the default is 1 below three nodes
       directory | an odd number of nodes that store the shard map: `[1, 2, 3]` | `replicas` nodes
       leaders.follow-load | move leaders towards their load | true in new clusters that span regions
