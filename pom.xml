@@ -596,10 +596,10 @@
         <!-- When this build began: the launcher runs what came out of it only if no source is newer. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <inherited>false</inherited>
         <executions>
           <execution>
             <id>note-the-start</id>
+            <inherited>false</inherited>
             <phase>validate</phase>
             <goals>
               <goal>run</goal>

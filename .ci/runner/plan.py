@@ -142,7 +142,7 @@ def violations(table: Table, checks: Sequence[Check]) -> list[str]:
     found += [f"{old} does not exist: {remedy}" for old in table.keys() - set(checks)]
     found += [
         f"the core test {name} does not exist: update CORE_TESTS"
-        for name in set(CORE_TESTS) - {check.name for check in core(table)}
+        for name in set(CORE_TESTS) - {check.name for check in checks}
     ]
     if found:
         return sorted(found)
