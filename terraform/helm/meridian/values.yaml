@@ -43,6 +43,11 @@ server:
 
 gateway:
   count: 2
+  # Set both for applications that were written for PostgreSQL.
+  postgresConventions: false # --postgres-conventions
+  readCommitted: false # --read-committed; otherwise applications must retry serialization failures
+  # How long a stopping gateway accepts connections, while Kubernetes removes it from the Service.
+  shutdownDelaySeconds: 5 # 0 for an image of release 0.4.0, which lacks the option
   serviceType: ClusterIP
   hosts: [] # further DNS names for the certificate that cert-manager issues
   resources:

@@ -61,12 +61,17 @@ class Pods:
             f"the {kind} probe passes on {', '.join(pods)}", lambda: all(self.probe(pod, kind) == 200 for pod in pods)
         )
 
-    def _run(self, pod, container, volumes):
-        variables = {each["name"]: self._value(pod, each) for each in container["env"]}
+    def command(self, pod, container):
+        """Returns the arguments and variables. Like the kubelet, it keeps a reference to an unset variable."""
+        variables = {each["name"]: value for each in container["env"] if (value := self._value(pod, each)) is not None}
         arguments = [
-            re.sub(r"\$\$|\$\((\w+)\)", lambda found: variables[found[1]] if found[1] else "$", each)
+            re.sub(r"\$\$|\$\((\w+)\)", lambda found: variables.get(found[1], found[0]) if found[1] else "$", each)
             for each in container["args"]
         ]
+        return arguments, variables
+
+    def _run(self, pod, container, volumes):
+        arguments, variables = self.command(pod, container)
         mounts = {each["mountPath"]: volumes[each["name"]] for each in container["volumeMounts"]}
         self.engine.start(pod, arguments, variables, mounts)
 
@@ -78,6 +83,8 @@ class Pods:
                 return pod
             case {"valueFrom": {"secretKeyRef": {"name": name, "key": key}}}:
                 return self._secret(name)[key]
+            case {"valueFrom": {"configMapKeyRef": {"name": name, "key": key, "optional": True}}}:
+                return self.objects[f"ConfigMap/{name}"]["data"].get(key)
         raise ValueError(f"unsupported variable: {variable}")
 
     def _volume(self, pod, volume):

@@ -41,6 +41,7 @@ class ChartTest(unittest.TestCase):
             self.write_through_the_gateway()
             self.back_up()
             self.scale_out()
+            self.run_rollback_hooks()
             self.lose_volume(FOUNDERS[2], "n3")
             self.lose_volume(JOINER, "n4")
             self.read_from_the_replacements()
@@ -84,6 +85,12 @@ class ChartTest(unittest.TestCase):
         self.pods.await_probe("readiness", JOINER)
         self.await_node(node="n4", region="a", host=f"{JOINER}.shop-servers.{DOMAIN}", up=True)
         self.admin("move", "s2", "n1", "n4")
+
+    def run_rollback_hooks(self):
+        for target, is_allowed in (3, False), (4, True):
+            hook = render(servers=target, **VALUES)["Job/shop-same-server-count"]
+            arguments, _ = self.pods.command("hook", hook["spec"]["template"]["spec"]["containers"][0])
+            self.assertEqual(is_allowed, self.meridian(*arguments).returncode == 0)
 
     def lose_volume(self, pod, node):
         self.engine.kill(pod)

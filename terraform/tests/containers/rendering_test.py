@@ -9,6 +9,7 @@ from pathlib import Path
 
 import yaml
 from chart import CHART, TERRAFORM, ZONES, Refused, pod_templates, render
+from pods import Pods
 
 
 def chart_that_finds(installed, scratch):
@@ -24,9 +25,13 @@ def server_sets(objects):
     return [objects[f"StatefulSet/shop-server-{zone}"]["spec"] for zone in ZONES]
 
 
+def gateway_pod(**values):
+    return pod_templates(render(gateway=values))["Deployment/shop-gateway"]["spec"]
+
+
 class RenderingTest(unittest.TestCase):
     def test_scaling_out_fills_the_zones_in_turn_and_restarts_nothing(self):
-        before, after = render(), render(servers=8)
+        before, after = render("--no-hooks"), render("--no-hooks", servers=8)
         self.assertEqual([3, 3, 2], [each["replicas"] for each in server_sets(after)])
         self.assertEqual(pod_templates(before), pod_templates(after))
         self.assertEqual({"region": "b"}, yaml.safe_load(after["ConfigMap/shop"]["data"]["shop-server-b-2.yaml"]))
@@ -34,12 +39,41 @@ class RenderingTest(unittest.TestCase):
     def test_servers_stay_in_their_zones_under_one_budget(self):
         objects = render()
         budget = objects["PodDisruptionBudget/shop-servers"]["spec"]
-        self.assertEqual(1, budget["maxUnavailable"])
         for zone, each in zip(ZONES, server_sets(objects)):
             pod = each["template"]
             self.assertLessEqual(budget["selector"]["matchLabels"].items(), pod["metadata"]["labels"].items())
             required = pod["spec"]["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]
             self.assertEqual([zone], required["nodeSelectorTerms"][0]["matchExpressions"][0]["values"])
+
+    def test_the_budget_does_not_depend_on_the_pods_that_exist(self):
+        for servers in 3, 7:
+            budget = render(servers=servers)["PodDisruptionBudget/shop-servers"]["spec"]
+            self.assertEqual(servers - 1, budget["minAvailable"])
+            self.assertNotIn("maxUnavailable", budget)
+
+    def test_a_rollback_must_keep_the_number_of_servers(self):
+        pods = Pods(engine=None)
+        pods.objects = render("--is-upgrade", servers=6)
+        refusal = "$(USE_HELM_UPGRADE_TO_CHANGE_SERVERS)"
+        for target, argument in (3, refusal), (6, "--version"), (7, refusal):
+            hook = render(servers=target)["Job/shop-same-server-count"]
+            self.assertEqual("pre-rollback", hook["metadata"]["annotations"]["helm.sh/hook"])
+            [container] = hook["spec"]["template"]["spec"]["containers"]
+            self.assertEqual([argument], pods.command("hook", container)[0])
+
+    def test_a_stopping_gateway_has_time_to_leave_its_service_and_to_drain(self):
+        for delay, pod in (5, gateway_pod()), (40, gateway_pod(shutdownDelaySeconds=40)):
+            self.assertIn(f"--shutdown-delay={delay}s", pod["containers"][0]["args"])
+            self.assertGreater(pod["terminationGracePeriodSeconds"], delay + 5)
+        self.assertNotIn("--shutdown-delay", str(gateway_pod(shutdownDelaySeconds=0)))
+
+    def test_the_options_for_postgresql_applications_are_offered_but_off(self):
+        compose = (TERRAFORM / "compose/compose.yaml").read_text()
+        for value, option in ("postgresConventions", "--postgres-conventions"), ("readCommitted", "--read-committed"):
+            self.assertNotIn(option, gateway_pod()["containers"][0]["args"])
+            self.assertIn(option, gateway_pod(**{value: True})["containers"][0]["args"])
+            self.assertNotIn(option, yaml.safe_load(compose)["services"]["gateway"]["command"])
+            self.assertIn(option, yaml.safe_load(compose.replace("# - ", "- "))["services"]["gateway"]["command"])
 
     def test_an_upgrade_restarts_one_zone_and_creates_no_cluster(self):
         objects = render("--is-upgrade", updateZone="b", server={"settings": {"log-format": "json"}})

@@ -4,6 +4,8 @@ kind: ConfigMap
 data:
   # Lets the next upgrade detect a scale-in.
   servers: {{ quote .Values.servers }}
+  # The argument with which the hook in rollback.yaml succeeds.
+  rollback-to-{{ .Values.servers }}-servers: --version
   cluster.yaml: | {{- include "meridian.clusterFile" . | nindent 4 }}
   # A file for each pod. The first of a zone is in the cluster file, and the others join.
   {{- range $i, $zone := .Values.zones }}

@@ -30,6 +30,8 @@ spec:
       annotations: {{ .Values.gateway.podAnnotations | default dict | toJson }}
     spec:
       {{- include "meridian.pod" (list $ .Values.gateway "gateway") | nindent 6 }}
+      # After the delay, running requests get 5 seconds.
+      terminationGracePeriodSeconds: {{ add .Values.gateway.shutdownDelaySeconds 25 }}
       topologySpreadConstraints:
         - topologyKey: {{ .Values.zoneLabel | default "kubernetes.io/hostname" | quote }}
           maxSkew: 1
@@ -46,6 +48,15 @@ spec:
             - --postgres=0.0.0.0:5432
             - --http=0.0.0.0:6101
             - --health=0.0.0.0:8101
+            {{- with .Values.gateway.shutdownDelaySeconds }}
+            - --shutdown-delay={{ . }}s
+            {{- end }}
+            {{- if .Values.gateway.postgresConventions }}
+            - --postgres-conventions
+            {{- end }}
+            {{- if .Values.gateway.readCommitted }}
+            - --read-committed
+            {{- end }}
           env: {{ .Values.gateway.env | default list | toJson }}
           ports:
             - {name: postgres, containerPort: 5432}

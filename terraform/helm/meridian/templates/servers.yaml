@@ -22,7 +22,8 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 {{ include "meridian.metadata" (list $ "-servers" "server") }}
 spec:
-  maxUnavailable: 1
+  # Not maxUnavailable, for which Kubernetes ignores a StatefulSet while it has no pod.
+  minAvailable: {{ sub .Values.servers 1 }}
   selector:
     matchLabels: {{- include "meridian.labels" (list $ "server") | nindent 6 }}
 {{- range $i, $zone := .Values.zones }}
