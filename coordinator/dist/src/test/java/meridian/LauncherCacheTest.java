@@ -59,6 +59,30 @@ class LauncherCacheTest {
   }
 
   @Test
+  void aChangedJarMakesItAgain() throws Exception {
+    Path jar = Files.writeString(folder.resolve("lib/a.jar"), "a");
+    assertEquals("trains quick", calls("", "server"));
+    Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
+    assertEquals("trains quick", calls("", "server"));
+    Files.setLastModifiedTime(Files.writeString(jar, "longer"), FileTime.fromMillis(0));
+    assertEquals("trains quick", calls("", "server"));
+    Files.move(jar, folder.resolve("lib/b.jar"));
+    assertEquals("trains quick", calls("", "server"));
+    assertEquals("quick", calls("", "server"));
+  }
+
+  @Test
+  void warningsOfTheJvmGoToStandardError() throws Exception {
+    Files.writeString(
+        folder.resolve("jdk/bin/java"),
+        "#!/bin/sh\nexec '%s/bin/java' \"$@\" >out 2>err\n"
+            .formatted(System.getProperty("java.home")));
+    start("MERIDIAN_JAVA_OPTS='-XX:NewSize=64m -XX:MaxNewSize=32m -version'", "export").waitFor();
+    assertEquals("", Files.readString(folder.resolve("out")));
+    assertTrue(Files.readString(folder.resolve("err")).contains("[warning]"));
+  }
+
+  @Test
   void aCheckoutMakesItOnlyOnRequest() throws Exception {
     Files.delete(folder.resolve("lib"));
     Files.createFile(folder.resolve("pom.xml"));
