@@ -171,7 +171,7 @@ class ClientConformanceIT {
     Installation.all(); // skips the test if a tool is missing
     var installation = new Installation(Language.PYTHON, project);
     installation.install();
-    Path source = project.resolve("meridian").resolve(file);
+    Path source = project.resolve("meridian_client").resolve(file);
     assertTrue(Files.readString(source).contains(correct));
     Files.writeString(source, Files.readString(source).replace(correct, broken));
     loseResponses(3 * RESPONSE_LOSS);
