@@ -35,6 +35,14 @@ type Client struct {
 
 // Connect logs in. The gateways are [https://]HOST:PORT, comma-separated, the nearest first.
 func Connect(ctx context.Context, gateways string, config Config) (*Client, error) {
+	return ConnectList(ctx, strings.Split(gateways, ","), config)
+}
+
+// ConnectList is [Connect] with a list of gateways.
+func ConnectList(ctx context.Context, gateways []string, config Config) (*Client, error) {
+	if len(gateways) == 0 {
+		return nil, invalid("expected at least one gateway as [https://]HOST:PORT")
+	}
 	if config.User == "" {
 		config.User = os.Getenv("MERIDIAN_USER")
 	}
@@ -50,7 +58,12 @@ func Connect(ctx context.Context, gateways string, config Config) (*Client, erro
 	if config.Timeout < time.Millisecond || config.Timeout > timeoutMax {
 		return nil, invalid("Timeout: expected 1ms to %v, not %v", timeoutMax, config.Timeout)
 	}
-	t := &transport{config: config, http: &http.Transport{
+	if config.TLS != nil {
+		// An HTTP/2 transport that shares the caller's configuration adds h2 to it.
+		config.TLS = config.TLS.Clone()
+		config.TLS.NextProtos = []string{"http/1.1"}
+	}
+	t := &transport{config: config, selector: newSelector(len(gateways)), http: &http.Transport{
 		TLSClientConfig:     config.TLS,
 		TLSHandshakeTimeout: attemptMax,
 		MaxIdleConnsPerHost: 64,
@@ -58,7 +71,7 @@ func Connect(ctx context.Context, gateways string, config Config) (*Client, erro
 		// No HTTP/2, where cancelling a request would keep its silent connection in use.
 		TLSNextProto: map[string]func(string, *tls.Conn) http.RoundTripper{},
 	}}
-	for _, address := range strings.Split(gateways, ",") {
+	for _, address := range gateways {
 		gateway, err := gatewayURL(strings.TrimSpace(address), config)
 		if err != nil {
 			return nil, err

@@ -43,7 +43,8 @@ func gatewayURL(address string, config Config) (string, error) {
 
 // exchange is a request to one gateway, and its response of one JSON message per line.
 type exchange struct {
-	gateway  string
+	gateway  int
+	url      string
 	cancel   context.CancelFunc
 	response *http.Response
 	lines    *bufio.Reader
@@ -51,12 +52,12 @@ type exchange struct {
 }
 
 // send makes one attempt, and reads the first message.
-func (t *transport) send(ctx context.Context, gateway, call string, body fields, limit time.Duration) (*exchange, *failure) {
+func (t *transport) send(ctx context.Context, gateway int, call string, body fields, limit time.Duration) (*exchange, *failure) {
 	content, err := json.Marshal(body)
 	if err != nil {
 		return nil, &failure{Reason: "INVALID_ARGUMENT", Message: err.Error()}
 	}
-	request, err := http.NewRequest(http.MethodPost, gateway+"/v1/"+call, bytes.NewReader(content))
+	request, err := http.NewRequest(http.MethodPost, t.gateways[gateway]+"/v1/"+call, bytes.NewReader(content))
 	if err != nil {
 		return nil, &failure{Reason: "INVALID_ARGUMENT", Message: err.Error()}
 	}
@@ -66,7 +67,7 @@ func (t *transport) send(ctx context.Context, gateway, call string, body fields,
 	}
 	var connected atomic.Bool
 	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}
-	e := &exchange{gateway: gateway}
+	e := &exchange{gateway: gateway, url: t.gateways[gateway]}
 	ctx, e.cancel = context.WithCancel(httptrace.WithClientTrace(ctx, trace))
 	defer time.AfterFunc(limit, e.cancel).Stop()
 	sentAt := time.Now()
@@ -126,5 +127,5 @@ func (e *exchange) fail(reason string, cause error) *failure {
 	if errors.Is(cause, context.Canceled) {
 		cause = errors.New("no response in time")
 	}
-	return &failure{Reason: reason, Message: e.gateway + ": " + cause.Error(), Retry: "resend"}
+	return &failure{Reason: reason, Message: e.url + ": " + cause.Error(), Retry: "resend"}
 }

@@ -14,6 +14,7 @@ type Lease struct {
 	ttl       time.Duration
 	ctx       context.Context
 	end       context.CancelFunc
+	revoke    sync.Once
 
 	mutex      sync.Mutex
 	validUntil time.Time
@@ -31,6 +32,13 @@ func (c *Client) Lease(ctx context.Context, ttl time.Duration) (*Lease, error) {
 	l.validUntil = grant.after(grant.ValidMillis)
 	l.ctx, l.end = context.WithCancel(context.Background())
 	c.transport.resources.Store(l, nil)
+	if err = ctx.Err(); c.transport.closing.Load() { // Client.Close may have missed the lease
+		err = errClientClosed
+	}
+	if err != nil {
+		undo(ctx, l.Close)
+		return nil, err
+	}
 	go l.keepAlive(grant)
 	return l, nil
 }
@@ -53,9 +61,8 @@ func (l *Lease) Context() context.Context { return l.ctx }
 // Close ends the lease, with its keys and its lock. If the cluster is unreachable, they expire.
 func (l *Lease) Close() {
 	l.end()
-	if _, wasOpen := l.transport.resources.LoadAndDelete(l); wasOpen {
-		l.transport.cleanUp("revoke", fields{"lease": l.id}, l.ttl)
-	}
+	l.revoke.Do(func() { l.transport.cleanUp("revoke", fields{"lease": l.id}, l.ttl) })
+	l.transport.resources.Delete(l)
 }
 
 func (l *Lease) keepAlive(last *message) {

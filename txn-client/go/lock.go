@@ -53,7 +53,7 @@ func (c *Client) acquire(ctx context.Context, key string, value []byte, ttl, wai
 			if err = lock.claim(ctx, value, deadline); err == nil {
 				return lock, nil
 			}
-			lease.Close() // also ends a claim whose outcome is unknown
+			undo(ctx, lease.Close) // also ends a claim whose outcome is unknown
 		}
 		isTemporary := errors.Is(err, ErrLost) || errors.Is(err, ErrUnavailable)
 		if !isTemporary || !time.Now().Before(deadline) {
@@ -77,6 +77,9 @@ func (l *Lock) claim(ctx context.Context, value []byte, deadline time.Time) erro
 			request = merge(claim, fields{"wait": formatDuration(wait)})
 		}
 		response, err := l.transport.callWaiting(ctx, "campaign", request, wait)
+		if err == nil {
+			err = ctx.Err() // a caller that has cancelled may never look at the result
+		}
 		if err != nil {
 			return err
 		}

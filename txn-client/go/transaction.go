@@ -147,10 +147,14 @@ func (tx *Tx) end(ctx context.Context, commit bool) (err error) {
 		tx.failure = invalid("the function returned before one of its reads: wait for them all")
 	}
 	tx.mutex.Unlock()
-	if tx.failure != nil {
-		if tx.hold != "" {
-			tx.transport.cleanUp("release", fields{"hold": tx.hold}, releaseTimeout)
+	defer func() {
+		// A commit releases the hold, also if it finds a conflict.
+		isReleased := tx.failure == nil && (err == nil || errors.Is(err, ErrConflict))
+		if tx.hold != "" && !isReleased {
+			undo(ctx, func() { tx.transport.cleanUp("release", fields{"hold": tx.hold}, releaseTimeout) })
 		}
+	}()
+	if tx.failure != nil {
 		return tx.failure
 	}
 	request := fields{"unchanged": tx.seen, "hold": tx.hold}

@@ -13,7 +13,10 @@ import (
 const (
 	firstAttempt = 3 * time.Second
 	attemptMax   = time.Minute
+	undoWait     = 500 * time.Millisecond
 )
+
+var errClientClosed = &Error{"CLOSED", "the client is closed"}
 
 // transport repeats requests across gateways, and applies each write at most once.
 type transport struct {
@@ -24,7 +27,8 @@ type transport struct {
 	resources sync.Map // the open leases and streams, as keys
 
 	mutex          sync.Mutex
-	current        int
+	selector       selector
+	readableKey    []byte
 	session, epoch string
 }
 
@@ -52,17 +56,37 @@ func (t *transport) cleanUp(call string, body fields, limit time.Duration) {
 	_, _ = t.call(ctx, call, body)
 }
 
+// undo cleans up after a failed call. Once the context has ended, it waits only briefly, and the
+// rest runs in the background.
+func undo(ctx context.Context, cleanUp func()) {
+	running, finish := context.WithCancel(context.Background())
+	go func() {
+		defer finish()
+		cleanUp()
+	}()
+	select {
+	case <-running.Done():
+	case <-ctx.Done():
+		sleep(running, undoWait)
+	}
+}
+
 // open repeats a request until a gateway accepts it. Each attempt may take wait longer.
 func (t *transport) open(ctx context.Context, call string, body fields, wait time.Duration) (*exchange, error) {
 	left := t.config.Timeout
 	deadline := time.Now().Add(left)
 	patience := shorter(firstAttempt, left/3)
 	if end, ok := ctx.Deadline(); ok {
-		patience = shorter(patience, time.Until(end)/3)
+		third := time.Until(end) / 3
+		// A caller's short timeout is no reason to leave a gateway, but a lease at risk is.
+		if third < time.Second && call != "keepalive" {
+			third = time.Second
+		}
+		patience = shorter(patience, third)
 	}
-	_, _, firstEpoch := t.state()
+	_, firstEpoch := t.state()
 	inDoubt := false
-	untrusted := map[string]bool{}
+	untrusted := map[int]bool{}
 	var pauses backoff
 	giveUp := func(err error) (*exchange, error) {
 		if inDoubt {
@@ -71,10 +95,11 @@ func (t *transport) open(ctx context.Context, call string, body fields, wait tim
 		return nil, err
 	}
 	for ctx.Err() == nil {
-		if t.closing.Load() && call != "revoke" {
-			return giveUp(&Error{"CLOSED", "the client is closed"})
+		if t.closing.Load() && call != "revoke" && call != "release" {
+			return giveUp(errClientClosed)
 		}
-		gateway, session, _ := t.state()
+		gateway := t.choose()
+		session, _ := t.state()
 		began, limit := time.Now(), shorter(patience, left)
 		if limit < time.Millisecond {
 			limit = time.Millisecond
@@ -102,6 +127,7 @@ func (t *transport) open(ctx context.Context, call string, body fields, wait tim
 			return giveUp(&Error{failed.Reason, failed.Message})
 		}
 		if ctx.Err() != nil {
+			t.report(t.selector.abandoned, gateway)
 			break
 		}
 		t.avoid(gateway)
@@ -116,10 +142,10 @@ func (t *transport) open(ctx context.Context, call string, body fields, wait tim
 	return giveUp(ctx.Err())
 }
 
-func (t *transport) state() (gateway, session, epoch string) {
+func (t *transport) state() (session, epoch string) {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
-	return t.gateways[t.current], t.session, t.epoch
+	return t.session, t.epoch
 }
 
 func (t *transport) remember(m *message) {
@@ -128,17 +154,52 @@ func (t *transport) remember(m *message) {
 	if m.Epoch != "" {
 		t.epoch = m.Epoch
 	}
+	if len(m.Rows) > 0 {
+		t.readableKey = m.Rows[0].BinaryKey
+	} else if len(m.Changes) > 0 {
+		t.readableKey = m.Changes[0].BinaryKey
+	}
 	if len(m.Session) > len(t.session) || len(m.Session) == len(t.session) && m.Session > t.session {
 		t.session = m.Session
 	}
 }
 
-func (t *transport) avoid(gateway string) {
+func (t *transport) choose() int {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
-	if t.gateways[t.current] == gateway {
-		t.current = (t.current + 1) % len(t.gateways)
+	if !t.closing.Load() {
+		for gateway := t.selector.takeProbes(time.Now()) - 1; gateway >= 0; gateway-- {
+			go t.probe(gateway, t.readableKey)
+		}
 	}
+	return t.selector.current
+}
+
+// probe makes a strict read, since a server that is cut off still answers status. The user needs
+// the right to it, so it is of a key that the client has seen, or else of an absent lease.
+func (t *transport) probe(gateway int, key []byte) {
+	call, request := "getlease", fields{"lease": t.config.User + "/0000000000000000"}
+	if len(key) > 0 {
+		call, request = "scan", fields{"binaryPrefix": key, "limit": 1, "keysOnly": true, "reads": "strict"}
+	}
+	request["timeout"] = formatDuration(probeInterval)
+	e, failed := t.send(context.Background(), gateway, call, request, probeInterval)
+	if failed == nil {
+		e.finish()
+	}
+	if failed == nil || failed.Reason == "LEASE_ENDED" {
+		t.report(t.selector.proved, gateway)
+	} else if failed.Retry == "resend" {
+		t.avoid(gateway)
+	}
+}
+
+func (t *transport) avoid(gateway int) { t.report(t.selector.failed, gateway) }
+
+func (t *transport) report(event func(int, time.Time), gateway int) {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	event(gateway, time.Now())
 }
 
 func (t *transport) close() {

@@ -53,9 +53,13 @@ func (c *Client) Watch(ctx context.Context, keys Range, options WatchOptions) (*
 }
 
 // Next waits for the next revision.
-func (w *Watch) Next() (Revision, error) {
+func (w *Watch) Next() (Revision, error) { return w.NextContext(context.Background()) }
+
+// NextContext is Next with a limit on the wait. After the context's error, the next call continues
+// without a gap.
+func (w *Watch) NextContext(ctx context.Context) (Revision, error) {
 	for {
-		m, err := w.receive()
+		m, err := w.await(ctx)
 		if err != nil {
 			return Revision{}, err
 		}
@@ -86,9 +90,13 @@ func (c *Client) Observe(ctx context.Context, key string) (*Observer, error) {
 }
 
 // Next returns the current leader on the first call, and afterwards waits for a change.
-func (o *Observer) Next() (Leader, error) {
+func (o *Observer) Next() (Leader, error) { return o.NextContext(context.Background()) }
+
+// NextContext is Next with a limit on the wait. After the context's error, the next call continues
+// without a gap.
+func (o *Observer) NextContext(ctx context.Context) (Leader, error) {
 	for {
-		m, err := o.receive()
+		m, err := o.await(ctx)
 		if err != nil {
 			return Leader{}, err
 		}
@@ -106,7 +114,13 @@ type stream struct {
 	cancel          context.CancelFunc
 	call            string
 	request, origin fields
-	exchange        *exchange // nil while the stream is broken
+	exchange        *exchange     // nil while the stream is broken
+	pending         chan received // not nil while a receive is running, or its result is unread
+}
+
+type received struct {
+	message *message
+	err     error
 }
 
 func (c *Client) stream(ctx context.Context, call string, request, origin fields) (*stream, error) {
@@ -131,6 +145,26 @@ func (s *stream) open() (err error) {
 	request := merge(s.request, s.origin, fields{"heartbeat": heartbeat})
 	s.exchange, err = s.transport.open(s.ctx, s.call, request, 0)
 	return err
+}
+
+func (s *stream) await(ctx context.Context) (*message, error) {
+	if s.ctx.Err() != nil || s.pending == nil && ctx.Done() == nil {
+		return s.receive()
+	}
+	if s.pending == nil {
+		s.pending = make(chan received, 1)
+		go func(result chan<- received) {
+			m, err := s.receive()
+			result <- received{m, err}
+		}(s.pending)
+	}
+	select {
+	case result := <-s.pending:
+		s.pending = nil
+		return result.message, result.err
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
 }
 
 func (s *stream) receive() (*message, error) {
