@@ -14,14 +14,12 @@ import {
 import { checkOptions, invalid } from "./errors.js";
 import { Gateway } from "./gateway.js";
 import { Lease, type Lock, type LockOptions, TTL_MS } from "./lease.js";
+import { type CallOptions, type Limits, limitsOf } from "./limits.js";
 import type { LeaderResponse, Message, ReadResponses } from "./messages.js";
 import { type Read, Reader } from "./reader.js";
 import { Transaction } from "./transaction.js";
-import { Transport } from "./transport.js";
+import { TIMEOUT_MS_MAX, Transport } from "./transport.js";
 import { decodeLeader, type Leader, Observer, Watch, type WatchOptions } from "./watch.js";
-
-/** Well within the hour for which the cluster recognizes a repeated write. */
-const TIMEOUT_MS_MAX = 1_800_000;
 
 export interface ClientOptions {
   /** MERIDIAN_USER by default. */
@@ -34,6 +32,8 @@ export interface ClientOptions {
   insecure?: boolean;
   /** How long a request or a transaction is retried: 30 seconds by default. */
   timeoutMs?: number;
+  /** Cancels `connect`. */
+  signal?: AbortSignal;
 }
 
 /** A connection to a cluster through its gateways. */
@@ -41,13 +41,16 @@ export class Client extends Reader {
   readonly #transport: Transport;
 
   private constructor(transport: Transport) {
-    super(() => readThrough(transport), "strict");
+    super((limits) => readThrough(transport, limits), "strict");
     this.#transport = transport;
   }
 
-  /** Logs in. The gateways are `[https://]HOST:PORT`, comma-separated, the nearest first. */
-  static async connect(gateways: string, options: ClientOptions = {}): Promise<Client> {
-    checkOptions(options, "user", "password", "tls", "insecure", "timeoutMs");
+  /** Logs in. Gateways are `[https://]HOST:PORT`, listed or comma-separated, the nearest first. */
+  static async connect(
+    gateways: string | readonly string[],
+    options: ClientOptions = {},
+  ): Promise<Client> {
+    checkOptions(options, "user", "password", "tls", "insecure", "timeoutMs", "signal");
     const { user = process.env.MERIDIAN_USER, password = process.env.MERIDIAN_PASSWORD } = options;
     const { tls, insecure, timeoutMs = 30_000 } = options;
     if (!user !== !password) throw invalid("give both a user and a password, or neither");
@@ -55,10 +58,14 @@ export class Client extends Reader {
       throw invalid(`timeoutMs: expected a number from 1 to ${TIMEOUT_MS_MAX}, not ${timeoutMs}`);
     }
     const auth = user && `${user}:${password}`;
-    const parsed = gateways.split(",").map((at) => new Gateway(at.trim(), auth, tls, insecure));
-    const transport = new Transport(parsed, timeoutMs);
+    const addresses = typeof gateways === "string" ? gateways.split(",") : gateways;
+    if (!addresses?.length || addresses.some((at) => typeof at !== "string")) {
+      throw invalid("gateways: expected at least one string as [https://]HOST:PORT");
+    }
+    const parsed = addresses.map((at) => new Gateway(at.trim(), auth, tls, insecure));
+    const transport = new Transport(parsed, user ?? "", timeoutMs);
     try {
-      await transport.call("status", {}); // also learns the epoch
+      await transport.call("status", {}, limitsOf({ signal: options.signal })); // also learns the epoch
     } catch (error) {
       await transport.close();
       throw error;
@@ -72,49 +79,54 @@ export class Client extends Reader {
    * The function runs again after a conflict, so it should have no other effects. If it throws,
    * nothing is written, and you get that exception only if its reads were valid.
    */
-  transact<T>(body: (tx: Transaction) => T | Promise<T>): Promise<T> {
-    return Transaction.run(this.#transport, body);
+  async transact<T>(body: (tx: Transaction) => T | Promise<T>, options?: CallOptions): Promise<T> {
+    return Transaction.run(this.#transport, body, limitsOf(options));
   }
 
   /** Returns a view with another read level, such as "max-staleness 5s". */
   reading(level: string): Reader {
-    return new Reader(() => readThrough(this.#transport), level);
+    return new Reader((limits) => readThrough(this.#transport, limits), level);
   }
 
   /** Sets a key. */
-  async put(key: Key, value: Value, options?: PutOptions): Promise<void> {
-    await this.#transport.write("put", encodePut(key, value, options));
+  async put(key: Key, value: Value, options: PutOptions & CallOptions = {}): Promise<void> {
+    const limits = limitsOf(options, "ttlMs", "lease");
+    const { ttlMs, lease } = options;
+    await this.#transport.write("put", encodePut(key, value, { ttlMs, lease }), limits);
   }
 
   /** Deletes a key if it exists. */
-  async delete(key: Key): Promise<void> {
-    await this.#transport.write("delete", encodeKey(key));
+  async delete(key: Key, options?: CallOptions): Promise<void> {
+    await this.#transport.write("delete", encodeKey(key), limitsOf(options));
   }
 
   /** Adds to a counter, and returns the sum. */
-  async add(key: Key, delta: bigint | number): Promise<bigint> {
+  async add(key: Key, delta: bigint | number, options?: CallOptions): Promise<bigint> {
     const request = { ...encodeKey(key), delta: encodeNumber(delta) };
-    return BigInt((await this.#transport.write<Message & { value: string }>("add", request)).value);
+    const limits = limitsOf(options);
+    const sum = await this.#transport.write<Message & { value: string }>("add", request, limits);
+    return BigInt(sum.value);
   }
 
   /** Deletes a range atomically. One that has all keys needs `all`. */
-  async deleteRange(keys: Range, { all = false } = {}): Promise<void> {
-    await this.#transport.write("deleterange", { ...encodeRange(keys), all });
+  async deleteRange(keys: Range, options: { all?: boolean } & CallOptions = {}): Promise<void> {
+    const request = { ...encodeRange(keys), all: options.all ?? false };
+    await this.#transport.write("deleterange", request, limitsOf(options, "all"));
   }
 
   /** Watches a key or a range, by default from now. */
   async watch(keys: Key | Range, options: WatchOptions = {}): Promise<Watch> {
-    checkOptions(options, "snapshot", "after", "oldValues");
+    const limits = limitsOf(options, "snapshot", "after", "oldValues");
     const { snapshot, after, oldValues } = options;
     const target = isKey(keys) ? encodeKey(keys) : encodeRange(keys);
     const request = { ...target, ...ROW_FORMAT, oldValues };
     const origin = after === undefined ? { snapshot } : { after };
-    return Watch.start(new Watch(this.#transport, "watch", request, origin));
+    return Watch.start(new Watch(this.#transport, "watch", request, origin), limits);
   }
 
   /** Creates a lease that outlives this process by up to `ttlMs`. */
-  lease(ttlMs = TTL_MS): Promise<Lease> {
-    return Lease.grant(this.#transport, ttlMs);
+  async lease(ttlMs = TTL_MS, options?: CallOptions): Promise<Lease> {
+    return Lease.grant(this.#transport, ttlMs, limitsOf(options));
   }
 
   /** Waits for a lock, also through outages. Locks are not reentrant. */
@@ -127,7 +139,7 @@ export class Client extends Reader {
     key: Key,
     options: LockOptions & { waitMs?: number } = {},
   ): Promise<Lock | undefined> {
-    checkOptions(options, "ttlMs", "signal", "waitMs");
+    checkOptions(options, "ttlMs", "timeoutMs", "signal", "waitMs");
     const { waitMs = 0, ...rest } = options;
     if (!Number.isFinite(waitMs)) throw invalid(`waitMs: expected a number, not ${waitMs}`);
     return Lease.acquire(this.#transport, key, "", waitMs, rest);
@@ -139,15 +151,16 @@ export class Client extends Reader {
   }
 
   /** Returns the leader of an election, if it has one. */
-  async leader(key: Key): Promise<Leader | undefined> {
+  async leader(key: Key, options?: CallOptions): Promise<Leader | undefined> {
     const request = { ...encodeKey(key), binary: true };
-    return decodeLeader((await this.#transport.call<LeaderResponse>("leader", request)).message);
+    const reply = await this.#transport.call<LeaderResponse>("leader", request, limitsOf(options));
+    return decodeLeader(reply.message);
   }
 
   /** Follows the leader of an election. */
-  async observe(key: Key): Promise<Observer> {
+  async observe(key: Key, options?: CallOptions): Promise<Observer> {
     const request = { ...encodeKey(key), binary: true };
-    return Observer.start(new Observer(this.#transport, "observe", request));
+    return Observer.start(new Observer(this.#transport, "observe", request), limitsOf(options));
   }
 
   /** Ends this client's watches, leases and locks. */
@@ -160,7 +173,7 @@ export class Client extends Reader {
   }
 }
 
-function readThrough(transport: Transport): Read {
+function readThrough(transport: Transport, limits: Limits): Read {
   return async (call, request) =>
-    (await transport.call<ReadResponses[typeof call]>(call, request)).message;
+    (await transport.call<ReadResponses[typeof call]>(call, request, limits)).message;
 }

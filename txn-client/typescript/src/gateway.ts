@@ -36,7 +36,9 @@ export class Gateway {
       throw invalid(`${address} is not encrypted: use https, or insecure without tls`);
     }
     this.url = `${this.isPlain ? "http" : "https"}://${host}`;
-    this.#agent = this.isPlain ? new http.Agent(POOL) : new https.Agent({ ...POOL, ...tls });
+    // Options that the caller shares with another client may offer HTTP/2.
+    const secure = { ...POOL, ...tls, ALPNProtocols: ["http/1.1"] };
+    this.#agent = this.isPlain ? new http.Agent(POOL) : new https.Agent(secure);
     this.#auth = auth;
   }
 

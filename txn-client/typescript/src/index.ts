@@ -9,6 +9,7 @@ export {
   UnknownOutcomeError,
 } from "./errors.js";
 export type { Fence, Lease, Lock, LockOptions } from "./lease.js";
+export type { CallOptions } from "./limits.js";
 export type { Reader, ScanOptions } from "./reader.js";
 export type { Transaction } from "./transaction.js";
 export type { Change, Leader, Observer, Revision, Watch, WatchOptions } from "./watch.js";

@@ -1,9 +1,10 @@
 /** Leases that renew themselves, and the locks that they hold. */
 import { randomUUID } from "node:crypto";
 import { encodeDuration, encodeKey, encodePut, type Key, type Value } from "./data.js";
-import { checkOptions, LostError, UnavailableError } from "./errors.js";
+import { LostError, UnavailableError } from "./errors.js";
+import { type CallOptions, checkLimits, type Limits, leftMs, limitsOf } from "./limits.js";
 import type { Fields, RenewalResponse } from "./messages.js";
-import type { Reply, Transport } from "./transport.js";
+import { type Reply, type Transport, undo } from "./transport.js";
 
 export const TTL_MS = 10_000;
 /** A waiter repeats its request this often, and so notices a silent gateway. */
@@ -21,11 +22,9 @@ export interface Fence {
 /** A lock or a leadership, which is also a lease. Closing it releases the lock. */
 export type Lock = Lease & Fence;
 
-export interface LockOptions {
+export interface LockOptions extends CallOptions {
   /** By how long the lock can outlive this process: 10 seconds by default. */
   ttlMs?: number;
-  /** Cancels the wait. */
-  signal?: AbortSignal;
 }
 
 /** Keeps keys alive. It renews itself until it is closed or lost. */
@@ -35,6 +34,7 @@ export class Lease {
   readonly #ttlMs: number;
   readonly #ended = new AbortController();
   readonly #locks: Fields[] = [];
+  #revoked: Promise<void> | undefined;
   #validUntil = 0;
   #timers: NodeJS.Timeout[] = [];
 
@@ -43,12 +43,17 @@ export class Lease {
     this.#transport = transport;
     this.#ttlMs = ttlMs;
     this.#extend(grant);
-    transport.resources.add(this);
   }
 
-  static async grant(transport: Transport, ttlMs: number, signal?: AbortSignal): Promise<Lease> {
+  static async grant(transport: Transport, ttlMs: number, limits: Limits): Promise<Lease> {
     const request = { ttl: encodeDuration(ttlMs) };
-    return new Lease(transport, ttlMs, await transport.call("grant", request, { signal }));
+    const lease = new Lease(transport, ttlMs, await transport.call("grant", request, limits));
+    await transport.register(lease);
+    if (limits.signal?.aborted) {
+      await undo(lease.close());
+      throw limits.signal.reason;
+    }
+    return lease;
   }
 
   static async acquire(
@@ -58,21 +63,22 @@ export class Lease {
     waitMs: number,
     options: LockOptions,
   ): Promise<Lock | undefined> {
-    checkOptions(options, "ttlMs", "signal");
+    const limits = limitsOf(options, "ttlMs");
     const fields = encodePut(key, value);
     const deadline = performance.now() + waitMs;
     for (;;) {
       let lease: Lease | undefined;
-      let lock: Lock | undefined;
       try {
-        lease = await Lease.grant(transport, options.ttlMs ?? TTL_MS, options.signal);
-        lock = await lease.#claim(key, fields, deadline, options.signal);
+        lease = await Lease.grant(transport, options.ttlMs ?? TTL_MS, limits);
+        const lock = await lease.#claim(key, fields, deadline, limits);
+        const isLimited = limits.signal || leftMs(limits) < Infinity;
+        if (!lock) await (isLimited ? undo(lease.close()) : lease.close());
         return lock;
       } catch (error) {
+        if (lease) await undo(lease.close()); // also ends a claim whose outcome is unknown
+        limits.signal?.throwIfAborted(); // its reason may be another lease's LostError
         const isTemporary = error instanceof LostError || error instanceof UnavailableError;
-        if (!isTemporary || performance.now() >= deadline) throw error;
-      } finally {
-        if (!lock) await lease?.close(); // also ends a claim whose outcome is unknown
+        if (!isTemporary || performance.now() >= deadline || leftMs(limits) === 0) throw error;
       }
     }
   }
@@ -91,9 +97,9 @@ export class Lease {
   /** Ends the lease, and deletes its keys. If the cluster is unreachable, they expire. */
   async close(): Promise<void> {
     this.#end();
-    if (this.#transport.resources.delete(this)) {
-      await this.#transport.cleanUp("revoke", { lease: this.id }, this.#ttlMs);
-    }
+    this.#revoked ??= this.#transport.cleanUp("revoke", { lease: this.id }, this.#ttlMs);
+    await this.#revoked;
+    this.#transport.resources.delete(this);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -119,7 +125,7 @@ export class Lease {
   async #renew(): Promise<void> {
     if (!this.held) return;
     const request = { lease: this.id, locks: this.#locks };
-    const options = { timeoutMs: this.#validUntil - performance.now(), signal: this.signal };
+    const options = { budgetMs: this.#validUntil - performance.now(), signal: this.signal };
     const renewal = await this.#transport.call<RenewalResponse>("keepalive", request, options);
     if (this.held) this.#extend(renewal);
   }
@@ -128,13 +134,14 @@ export class Lease {
     key: Key,
     fields: Fields,
     deadline: number,
-    signal?: AbortSignal,
+    limits: Limits,
   ): Promise<Lock | undefined> {
     const claim = { ...fields, lease: this.id, claim: randomUUID() };
     while (this.held) {
       const waitMs = Math.min(Math.max(0, deadline - performance.now()), WAIT_MS);
       const request = { ...claim, wait: waitMs > 0 ? encodeDuration(waitMs) : undefined };
-      const { message } = await this.#transport.call("campaign", request, { waitMs, signal });
+      const { message } = await this.#transport.call("campaign", request, { ...limits, waitMs });
+      checkLimits(limits); // a caller that has cancelled may never look at the result
       if (message.token) {
         this.#locks.push({ ...encodeKey(key), token: message.token });
         if (this.held) return Object.assign(this, { key, token: BigInt(message.token) });

@@ -3,12 +3,13 @@ import {
   decodeRow,
   encodeKey,
   encodeRange,
+  isKey,
   type Key,
   type Range,
   ROW_FORMAT,
   type Row,
 } from "./data.js";
-import { checkOptions } from "./errors.js";
+import { type CallOptions, type Limits, limitsOf } from "./limits.js";
 import type { Fields, ReadResponses } from "./messages.js";
 
 const PAGE_ROWS_MAX = 1000;
@@ -18,7 +19,7 @@ export type Read = <C extends keyof ReadResponses>(
   request: Fields,
 ) => Promise<ReadResponses[C]>;
 
-export interface ScanOptions {
+export interface ScanOptions extends CallOptions {
   /** The total number of rows. */
   limit?: number;
   reverse?: boolean;
@@ -27,31 +28,38 @@ export interface ScanOptions {
 
 /** The reads of a client or a transaction. */
 export class Reader {
-  readonly #begin: () => Read;
+  readonly #begin: (limits: Limits) => Read;
   readonly #level: string | undefined;
 
   /** @param begin returns the function that sends the requests of one read */
-  constructor(begin: () => Read, level?: string) {
+  constructor(begin: (limits: Limits) => Read, level?: string) {
     this.#level = level;
     this.#begin = begin;
   }
 
   /** Returns a value, or undefined if the key is absent. */
-  async get(key: Key): Promise<Buffer | undefined> {
-    return (await this.getRows(key))[0]?.value;
+  async get(key: Key, options?: CallOptions): Promise<Buffer | undefined> {
+    return (await this.#getRows([key], options))[0]?.value;
   }
 
   /** Returns a counter. An absent key counts as 0. */
-  async getNumber(key: Key): Promise<bigint> {
-    return decodeNumber(key, await this.get(key));
+  async getNumber(key: Key, options?: CallOptions): Promise<bigint> {
+    return decodeNumber(key, await this.get(key, options));
   }
 
   /** Reads up to 1,000 keys at once, and returns the row or undefined for each. */
-  async getRows(...keys: Key[]): Promise<(Row | undefined)[]> {
+  getRows(...keys: Key[] | [...Key[], CallOptions]): Promise<(Row | undefined)[]> {
+    const last = keys.at(-1);
+    return last && typeof last === "object" && !isKey(last as Key)
+      ? this.#getRows(keys.slice(0, -1) as Key[], last as CallOptions)
+      : this.#getRows(keys as Key[]);
+  }
+
+  async #getRows(keys: Key[], options?: CallOptions): Promise<(Row | undefined)[]> {
     const forms = keys.map((key) => encodeKey(key));
     const plain = forms.filter((form) => !form.tupleKey);
     const tuples = forms.filter((form) => form.tupleKey);
-    const { rows, found } = await this.#begin()("get", {
+    const { rows, found } = await this.#begin(limitsOf(options))("get", {
       ...ROW_FORMAT,
       reads: this.#level,
       binaryKeys: plain.map((form) => form.binaryKey),
@@ -67,14 +75,15 @@ export class Reader {
    * A transaction's scan shows the writes that precede this call.
    */
   scan(keys: Range, options: ScanOptions = {}): AsyncGenerator<Row, void> {
-    checkOptions(options, "limit", "reverse", "keysOnly");
-    const request = { ...encodeRange(keys), ...ROW_FORMAT, ...options, reads: this.#level };
-    return scanPages(this.#begin(), request, options.limit ?? Infinity);
+    const limits = limitsOf(options, "limit", "reverse", "keysOnly");
+    const { reverse, keysOnly } = options;
+    const request = { ...encodeRange(keys), ...ROW_FORMAT, reverse, keysOnly, reads: this.#level };
+    return scanPages(this.#begin(limits), request, options.limit ?? Infinity);
   }
 
   /** Counts the keys of a range. */
-  async count(keys: Range): Promise<number> {
-    const read = this.#begin();
+  async count(keys: Range, options?: CallOptions): Promise<number> {
+    const read = this.#begin(limitsOf(options));
     const request: Fields = { ...encodeRange(keys), reads: this.#level };
     let total = 0;
     do {

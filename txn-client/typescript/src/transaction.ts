@@ -11,9 +11,10 @@ import {
 } from "./data.js";
 import { ConflictError, invalid, MeridianError, UnavailableError } from "./errors.js";
 import type { Fence } from "./lease.js";
+import { checkLimits, combine, type Limits, leftMs } from "./limits.js";
 import type { Fields, ReadResponses } from "./messages.js";
 import { type Read, Reader } from "./reader.js";
-import { backOff, type Transport } from "./transport.js";
+import { backOff, type Transport, undo } from "./transport.js";
 
 /** A hold lapses by itself in about this time. */
 const RELEASE_MS = 2000;
@@ -21,10 +22,11 @@ const RELEASE_MS = 2000;
 /** One attempt of `Client.transact`. Its reads show its own writes. */
 export class Transaction extends Reader {
   /** Reads that wait in line with other transactions that read the same keys for update. */
-  readonly forUpdate: Pick<Reader, "get" | "getNumber" | "getRows"> = new Reader(() =>
-    this.#beginRead(true),
+  readonly forUpdate: Pick<Reader, "get" | "getNumber" | "getRows"> = new Reader((limits) =>
+    this.#beginRead(true, limits),
   );
   readonly #transport: Transport;
+  readonly #limits: Limits;
   readonly #seen = new Set<string>();
   readonly #writes: Fields[] = [];
   readonly #locks: Fields[] = [];
@@ -34,15 +36,21 @@ export class Transaction extends Reader {
   #runningReads = 0;
   #hasEnded = false;
 
-  private constructor(transport: Transport) {
-    super(() => this.#beginRead(false));
+  private constructor(transport: Transport, limits: Limits) {
+    super((own) => this.#beginRead(false, own));
+    this.#limits = limits;
     this.#transport = transport;
   }
 
-  static async run<T>(transport: Transport, body: (tx: Transaction) => T | Promise<T>): Promise<T> {
-    const deadline = performance.now() + transport.timeoutMs;
+  static async run<T>(
+    transport: Transport,
+    body: (tx: Transaction) => T | Promise<T>,
+    limits: Limits,
+  ): Promise<T> {
+    const deadline = performance.now() + Math.min(transport.budgetMs(limits), leftMs(limits));
+    checkLimits(limits);
     for (let conflicts = 0; ; conflicts++) {
-      const tx = new Transaction(transport);
+      const tx = new Transaction(transport, limits);
       const result = (async () => body(tx))();
       const [{ status }] = await Promise.allSettled([result]);
       try {
@@ -50,9 +58,16 @@ export class Transaction extends Reader {
         await tx.#end(status === "fulfilled");
         return result;
       } catch (error) {
-        if (!(error instanceof ConflictError) || performance.now() > deadline) throw error;
+        const isConflict = error instanceof ConflictError;
+        // A commit releases the hold, also if it finds a conflict.
+        if (tx.#hold && (tx.#failure || !isConflict)) {
+          await undo(transport.cleanUp("release", { hold: tx.#hold }, RELEASE_MS));
+        }
+        if (!isConflict) throw error;
+        await backOff(conflicts, limits);
+        limits.signal?.throwIfAborted();
+        if (performance.now() > deadline) throw error;
       }
-      await backOff(conflicts);
     }
   }
 
@@ -93,13 +108,13 @@ export class Transaction extends Reader {
     this.#writes.push(write);
   }
 
-  #beginRead(forUpdate: boolean): Read {
+  #beginRead(forUpdate: boolean, limits: Limits): Read {
     const pending = [...this.#writes];
     return (call, request) => {
       // Each read for update extends the hold of the previous one, so they cannot overlap.
       const response = this.#lastReadForUpdate.then(() => {
         const holding = call === "get" && { forUpdate, hold: this.#hold };
-        return this.#read(call, { ...request, ...holding, pending });
+        return this.#read(call, { ...request, ...holding, pending }, limits);
       });
       if (forUpdate) this.#lastReadForUpdate = Promise.allSettled([response]);
       this.#runningReads++;
@@ -107,10 +122,15 @@ export class Transaction extends Reader {
     };
   }
 
-  async #read<C extends keyof ReadResponses>(call: C, request: Fields): Promise<ReadResponses[C]> {
+  async #read<C extends keyof ReadResponses>(
+    call: C,
+    request: Fields,
+    own: Limits,
+  ): Promise<ReadResponses[C]> {
     this.#checkOpen();
     try {
-      const { message } = await this.#transport.call<ReadResponses[C]>(call, request);
+      const limits = combine(this.#limits, own);
+      const { message } = await this.#transport.call<ReadResponses[C]>(call, request, limits);
       this.#checkOpen(); // the commit has not validated a read that nobody awaited
       for (const token of message.seen) this.#seen.add(token);
       if (request.forUpdate) this.#hold = message.hold ?? this.#hold;
@@ -131,15 +151,12 @@ export class Transaction extends Reader {
       this.#failure ??= invalid("the function returned before one of its reads: await them all");
     }
     const hold = this.#hold;
-    if (this.#failure) {
-      if (hold) await this.#transport.cleanUp("release", { hold }, RELEASE_MS);
-      throw this.#failure;
-    }
+    if (this.#failure) throw this.#failure;
     const request = { unchanged: [...this.#seen], hold, locks: commit ? this.#locks : [] };
     if (commit && this.#writes.length > 0) {
-      await this.#transport.write("commit", { ...request, writes: this.#writes });
+      await this.#transport.write("commit", { ...request, writes: this.#writes }, this.#limits);
     } else if (this.#seen.size > 0 || request.locks.length > 0) {
-      await this.#transport.call("commit", request);
+      await this.#transport.call("commit", request, this.#limits);
     }
   }
 }

@@ -4,19 +4,23 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { encodeDuration } from "./data.js";
 import { errorOf, UnknownOutcomeError } from "./errors.js";
 import { AttemptFailed, Exchange, type Gateway } from "./gateway.js";
-import type { Failure, Fields, Message } from "./messages.js";
+import { checkLimits, type Limits, leftMs } from "./limits.js";
+import type { Failure, Fields, Message, WireRow } from "./messages.js";
+import { PROBE_MS, Selector } from "./selector.js";
 
 const FIRST_ATTEMPT_MS = 3000;
 const ATTEMPT_MS_MAX = 60_000;
 /** The gateway gets less time than the attempt, so that its answer can still arrive. */
 const GATEWAY_SHARE = 0.8;
+const UNDO_MS = 500;
+/** Well within the hour for which the cluster recognizes a repeated write. */
+export const TIMEOUT_MS_MAX = 1_800_000;
 
-interface CallOptions {
-  timeoutMs?: number;
+interface RequestOptions extends Limits {
+  /** How long the request is repeated. */
+  budgetMs?: number;
   /** How much longer each attempt may take. */
   waitMs?: number;
-  /** Cancels a call that is not a write. */
-  signal?: AbortSignal;
 }
 
 export interface Reply<M extends Message> {
@@ -25,8 +29,15 @@ export interface Reply<M extends Message> {
 }
 
 /** Exponential backoff with jitter. */
-export function backOff(failures: number): Promise<void> {
-  return sleep(Math.min(5 * 2 ** failures, 250) * (1 + Math.random()));
+export async function backOff(failures: number, limits: Limits): Promise<void> {
+  const pauseMs = Math.min(5 * 2 ** failures, 250) * (1 + Math.random());
+  const { signal } = limits; // the caller checks it
+  await sleep(Math.min(pauseMs, leftMs(limits) + 1), undefined, { signal }).catch(() => {});
+}
+
+/** Waits briefly for the cleanup after a failed call. The rest runs in the background. */
+export function undo(cleanUp: Promise<void>): Promise<void> {
+  return Promise.race([cleanUp, sleep(UNDO_MS, undefined, { ref: false })]);
 }
 
 /** The state that all calls of a client share. */
@@ -34,26 +45,31 @@ export class Transport {
   /** The open leases and streams. */
   readonly resources = new Set<{ close(): unknown }>();
   readonly #gateways: Gateway[];
-  #current = 0;
+  readonly #selector: Selector<Gateway>;
+  readonly #user: string;
+  #readableKey: string | undefined;
   #session = "";
   #epoch = "";
   #isClosing = false;
 
   constructor(
     gateways: Gateway[],
+    user: string,
     readonly timeoutMs: number,
   ) {
     this.#gateways = gateways;
+    this.#selector = new Selector(gateways);
+    this.#user = user;
   }
 
-  async write<M extends Message>(call: string, body: Fields): Promise<M> {
-    return (await this.call<M>(call, { ...body, requestId: randomUUID() })).message;
+  async write<M extends Message>(call: string, body: Fields, limits: Limits): Promise<M> {
+    return (await this.call<M>(call, { ...body, requestId: randomUUID() }, limits)).message;
   }
 
   async call<M extends Message>(
     call: string,
     body: Fields,
-    options?: CallOptions,
+    options: RequestOptions,
   ): Promise<Reply<M>> {
     const reply = await this.open<M>(call, body, options);
     await reply.exchange.finish();
@@ -62,29 +78,46 @@ export class Transport {
 
   /** Ends something that would otherwise expire within the timeout. */
   async cleanUp(call: string, body: Fields, timeoutMs: number): Promise<void> {
-    await this.call(call, body, { timeoutMs: Math.min(timeoutMs, this.timeoutMs) }).catch(() => {});
+    await this.call(call, body, { budgetMs: Math.min(timeoutMs, this.timeoutMs) }).catch(() => {});
+  }
+
+  /** Returns how long a call is retried, unless its limits end it earlier. */
+  budgetMs(limits: Limits): number {
+    const left = leftMs(limits);
+    return Math.min(Math.max(this.timeoutMs, left === Infinity ? 0 : left), TIMEOUT_MS_MAX);
+  }
+
+  async register(resource: { close(): unknown }): Promise<void> {
+    this.resources.add(resource);
+    if (this.#isClosing) {
+      await resource.close();
+      throw errorOf("CLOSED", "the client is closed");
+    }
   }
 
   /** Repeats a request until a gateway accepts it. */
   async open<M extends Message>(
     call: string,
     body: Fields,
-    options: CallOptions = {},
+    options: RequestOptions,
   ): Promise<Reply<M>> {
-    const { timeoutMs = this.timeoutMs, waitMs = 0, signal } = options;
-    const deadline = performance.now() + timeoutMs;
+    checkLimits(options);
+    const { budgetMs = this.budgetMs(options), waitMs = 0, signal } = options;
+    const deadline = performance.now() + Math.min(budgetMs, leftMs(options));
     const firstEpoch = this.#epoch;
     const untrusted = new Set<Gateway>();
-    let patience = Math.min(FIRST_ATTEMPT_MS, timeoutMs / 3);
+    let patience = Math.min(FIRST_ATTEMPT_MS, budgetMs / 3, Math.max(1000, leftMs(options) / 3));
     let inDoubt = false;
     const giveUp = (reason: string, message: string) =>
       inDoubt
         ? new UnknownOutcomeError(`the write may or may not be applied: ${message}`)
         : errorOf(reason, message);
     for (let failures = 0; ; failures++) {
-      signal?.throwIfAborted();
-      if (this.#isClosing && call !== "revoke") throw giveUp("CLOSED", "the client is closed");
-      const gateway = this.#gateways[this.#current] as Gateway;
+      if (this.#isClosing && call !== "revoke" && call !== "release") {
+        throw giveUp("CLOSED", "the client is closed");
+      }
+      const gateway = this.#choose();
+      const isHurried = leftMs(options) < patience + waitMs;
       const limit = Math.max(1, Math.min(patience, deadline - performance.now()));
       const timeout = encodeDuration(limit * GATEWAY_SHARE);
       const request: Fields = { ...body, session: this.#session, timeout };
@@ -92,14 +125,13 @@ export class Transport {
       const exchange = new Exchange<M>(gateway, call, request, signal);
       let failure: Failure;
       try {
-        const message = await exchange.read(limit + waitMs);
+        const message = await exchange.read(Math.min(limit + waitMs, leftMs(options)));
         this.remember(message);
         return { message, exchange };
       } catch (error) {
         if (!(error instanceof AttemptFailed)) throw error;
         failure = error.failure;
       }
-      signal?.throwIfAborted();
       this.remember(failure);
       if (failure.reason === "OUTCOME_UNKNOWN") inDoubt = "requestId" in body;
       // Any other refusal of a repeat says nothing about an earlier copy.
@@ -108,30 +140,58 @@ export class Transport {
       if (failure.retry !== "resend" || untrusted.size === this.#gateways.length) {
         throw giveUp(failure.reason, failure.message);
       }
-      this.avoid(gateway);
-      if (performance.now() - exchange.sentAt > limit / 2) {
-        patience = Math.min(2 * patience, ATTEMPT_MS_MAX);
-      }
-      await backOff(failures);
+      const wasSlow = performance.now() - exchange.sentAt > limit / 2;
+      if (signal?.aborted || (wasSlow && isHurried)) this.#selector.abandoned(gateway);
+      else this.avoid(gateway);
+      if (wasSlow) patience = Math.min(2 * patience, ATTEMPT_MS_MAX);
+      await backOff(failures, options);
+      if (signal?.aborted) throw inDoubt ? giveUp("CANCELLED", "it was cancelled") : signal.reason;
       if (performance.now() >= deadline) throw giveUp("UNAVAILABLE", failure.message);
     }
   }
 
-  remember({ epoch, session = "" }: Message): void {
+  remember(message: Message & { rows?: WireRow[]; changes?: WireRow[] }): void {
+    const { epoch, session = "", rows, changes } = message;
+    this.#readableKey = (rows ?? changes)?.[0]?.binaryKey ?? this.#readableKey;
     if (epoch) this.#epoch = epoch;
     const longer = session.length - this.#session.length;
     if (longer > 0 || (longer === 0 && session > this.#session)) this.#session = session;
   }
 
   avoid(gateway: Gateway): void {
-    if (this.#gateways[this.#current] === gateway) {
-      this.#current = (this.#current + 1) % this.#gateways.length;
-    }
+    this.#selector.failed(gateway, performance.now());
   }
 
   async close(): Promise<void> {
     this.#isClosing = true;
     await Promise.all([...this.resources].map((resource) => resource.close()));
     for (const gateway of this.#gateways) gateway.close();
+  }
+
+  #choose(): Gateway {
+    if (!this.#isClosing) {
+      for (const gateway of this.#selector.takeProbes(performance.now())) void this.#probe(gateway);
+    }
+    return this.#selector.current;
+  }
+
+  /**
+   * Makes a strict read, since a server that is cut off still answers `status`. The user needs the
+   * right to it, so it is of a key that the client has seen, or else of an absent lease.
+   */
+  async #probe(gateway: Gateway): Promise<void> {
+    const [call, request] = this.#readableKey
+      ? ["scan", { binaryPrefix: this.#readableKey, limit: 1, keysOnly: true, reads: "strict" }]
+      : ["getlease", { lease: `${this.#user}/0000000000000000` }];
+    const exchange = new Exchange(gateway, call, { ...request, timeout: encodeDuration(PROBE_MS) });
+    try {
+      await exchange.read(PROBE_MS);
+      await exchange.finish();
+    } catch (error) {
+      const { retry, reason } = (error as AttemptFailed).failure;
+      if (retry === "resend") this.avoid(gateway);
+      if (reason !== "LEASE_ENDED") return;
+    }
+    this.#selector.proved(gateway, performance.now());
   }
 }

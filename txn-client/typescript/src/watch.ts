@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { decodeBytes, decodeRow, type Row } from "./data.js";
 import { errorOf, UnavailableError } from "./errors.js";
 import { AttemptFailed, type Exchange } from "./gateway.js";
+import { type CallOptions, checkLimits, type Limits } from "./limits.js";
 import type { Fields, LeaderResponse, Message, WatchResponse, WireRow } from "./messages.js";
 import type { Transport } from "./transport.js";
 
@@ -29,7 +30,8 @@ export interface Revision {
   partial: boolean;
 }
 
-export interface WatchOptions {
+/** `timeoutMs` limits the start. `signal` also ends the iteration, which throws its reason. */
+export interface WatchOptions extends CallOptions {
   /** Begins with the current rows, unless `after` is given. */
   snapshot?: boolean;
   /** Resumes after the revision with this token. */
@@ -49,6 +51,7 @@ class Stream<M extends Message> {
   readonly #request: Fields;
   readonly #closed = new AbortController();
   #exchange: Exchange<M> | undefined;
+  #signal: AbortSignal | undefined;
   #unread: M[] = [];
 
   constructor(
@@ -62,9 +65,20 @@ class Stream<M extends Message> {
     this.#request = request;
   }
 
-  static async start<S extends Stream<Message>>(stream: S): Promise<S> {
-    stream.#exchange = await stream.#open();
-    stream.#transport.resources.add(stream);
+  static async start<S extends Stream<Message>>(stream: S, limits: Limits): Promise<S> {
+    checkLimits(limits);
+    const { signal, deadline } = limits;
+    const close = () => stream.close();
+    stream.#signal = signal;
+    signal?.addEventListener("abort", close);
+    stream.#closed.signal.onabort = () => signal?.removeEventListener("abort", close);
+    try {
+      stream.#exchange = await stream.#open(deadline);
+    } catch (error) {
+      close();
+      throw signal?.aborted ? signal.reason : error;
+    }
+    await stream.#transport.register(stream);
     return stream;
   }
 
@@ -90,15 +104,19 @@ class Stream<M extends Message> {
           if (!this.#closed.signal.aborted) await this.#recover(error);
         }
       }
+      this.#signal?.throwIfAborted();
     } finally {
       this.close();
     }
   }
 
-  async #open(): Promise<Exchange<M>> {
+  async #open(deadline?: number): Promise<Exchange<M>> {
     const request = { ...this.#request, ...this.origin, heartbeat: HEARTBEAT };
     const { signal } = this.#closed;
-    const { message, exchange } = await this.#transport.open<M>(this.#call, request, { signal });
+    const { message, exchange } = await this.#transport.open<M>(this.#call, request, {
+      signal,
+      deadline,
+    });
     this.#unread = [message];
     return exchange;
   }
