@@ -722,7 +722,6 @@
                       -XX:+UseParallelGC -XX:MetaspaceSize=400m -XX:ReservedCodeCacheSize=240m
                       -XX:TieredStopAtLevel=${meridian.test.tier} -Dmeridian.target=${target.folder}
                       "-Dmeridian.archive=${project.build.directory}/meridian-${project.version}.tar.gz"
-                      "-Dmaven.settings=${session.request.userSettingsFile.path}"
                       "-Dmaven.home=${maven.home}" "-Dmaven.repo.local=${settings.localRepository}"</echo>
                   </target>
                 </configuration>
