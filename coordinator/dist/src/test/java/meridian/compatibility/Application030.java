@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static meridian.compatibility.Checks.check;
 
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.URI;
@@ -58,8 +59,8 @@ import meridian.program.Procedure;
 ///
 /// The user ada may write `cart/` through a role, or read the tables `j_city` and `p_city`.
 final class Application030 {
-  private static final String ROOT = "root:released-root-password";
-  private static final String ADA = "ada:released-ada-password";
+  static final String ROOT = "root:released-root-password";
+  static final String ADA = "ada:released-ada-password";
   private static final Options OPTIONS =
       Options.defaults()
           .withTimeout(Duration.ofSeconds(60))
@@ -68,10 +69,10 @@ final class Application030 {
   private static final int HTTP = 17112;
   private static final int ITEMS = 900;
   private static final int VERSIONS = 24;
-  private static final Timestamp FAR =
+  static final Timestamp FAR =
       Timestamp.ofMillis(Instant.parse("2500-01-01T00:00:00Z").toEpochMilli());
   private static final String RECEIPT = "{'key': 'once', 'delta': 5, 'requestId': 'released'}";
-  private static final Properties facts = new Properties();
+  static final Properties facts = new Properties();
   private static String servers;
   private static final Path DIRECTORY = Path.of(System.getProperty("release.directory"));
   private static final Path ANSWERS = DIRECTORY.resolve("answers.txt");
@@ -80,14 +81,25 @@ final class Application030 {
   private Application030() {}
 
   public static void main(String[] args) throws Exception {
-    servers = args[0];
-    Checks.runSteps(args, Application030::run);
+    runSteps(args, Application030::run);
   }
 
-  private static void run(String step) throws Exception {
+  /// Runs the steps of this application, or of a later one that extends it.
+  static void runSteps(String[] args, Checks.Application application) throws Exception {
+    servers = args[0];
     try (var in = Files.newBufferedReader(FACTS)) {
       facts.load(in);
     }
+    Checks.runSteps(args, application);
+  }
+
+  static void saveFacts() throws IOException {
+    try (var out = Files.newBufferedWriter(FACTS)) {
+      facts.store(out, null);
+    }
+  }
+
+  static void run(String step) throws Exception {
     try (Database db = connect(step.contains("federation") ? "" : ROOT)) {
       switch (step) {
         case "load-first" -> loadFirst(db);
@@ -109,9 +121,7 @@ final class Application030 {
         default -> throw new IllegalArgumentException(step);
       }
       if (step.matches("load-(first|last)")) {
-        try (var out = Files.newBufferedWriter(FACTS)) {
-          facts.store(out, null);
-        }
+        saveFacts();
       }
       if (step.equals("load-last")) {
         Runtime.getRuntime().halt(0); // closing would revoke the lease
@@ -225,7 +235,7 @@ final class Application030 {
     }
   }
 
-  private static void verify(Database db) throws Exception {
+  static void verify(Database db) throws Exception {
     Map<Key, Value> found = rows(db, prefix("item/"));
     found.putAll(rows(db, KeyRange.tuple("item")));
     check(found.size() == ITEMS, "rows: " + found.size() + " of " + ITEMS);
@@ -519,7 +529,7 @@ final class Application030 {
     return "meridian://" + (user.isEmpty() ? "" : user + "@") + servers;
   }
 
-  private static Database connect(String user) {
+  static Database connect(String user) {
     return Meridian.connect(url(user), OPTIONS);
   }
 
@@ -582,17 +592,17 @@ final class Application030 {
     return changes;
   }
 
-  private static Map<Key, Value> rows(Database db, KeyRange range) {
+  static Map<Key, Value> rows(Database db, KeyRange range) {
     var found = new HashMap<Key, Value>();
     db.scan(range).stream().forEach(row -> found.put(row.key(), row.value()));
     return found;
   }
 
-  private static Key key(String text) {
+  static Key key(String text) {
     return Key.utf8(text);
   }
 
-  private static KeyRange prefix(String text) {
+  static KeyRange prefix(String text) {
     return KeyRange.prefix(key(text));
   }
 
