@@ -37,7 +37,7 @@ public final class EtcdClient implements AutoCloseable {
   private static final int LOGINS_MAX = 3;
 
   /// As a key, the smallest one; as the end of a range, no bound.
-  private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+  static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   private final EtcdEndpoints endpoints;
   private final ProgressReporter warnings;
@@ -80,12 +80,12 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   public EtcdScan scan(KeyRange keys, long revision) {
-    return new EtcdScan(this, request(keys, revision));
+    return new EtcdScan(this::range, request(keys, revision));
   }
 
   /// Like [#scan], but all values are empty.
   public EtcdScan scanKeys(KeyRange keys, long revision) {
-    return new EtcdScan(this, request(keys, revision).setKeysOnly(true));
+    return new EtcdScan(this::range, request(keys, revision).setKeysOnly(true));
   }
 
   /// Returns a lease's remaining time, rounded up, or empty if it has ended.
@@ -142,7 +142,7 @@ public final class EtcdClient implements AutoCloseable {
         .setRevision(revision);
   }
 
-  RangeResponse range(RangeRequest request) {
+  private RangeResponse range(RangeRequest request) {
     try {
       RangeResponse response =
           retry(() -> start("KV/Range", request, RangeResponse.parser()).take());

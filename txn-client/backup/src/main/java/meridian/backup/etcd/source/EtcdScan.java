@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import meridian.backup.BackupException;
 import meridian.backup.etcd.source.EtcdWire.KeyValue;
 import meridian.backup.etcd.source.EtcdWire.RangeRequest;
@@ -14,18 +15,32 @@ import meridian.model.Key;
 
 /// Reads a range at one revision, in key order. etcd limits a page only by its number of keys, so
 /// that number adapts to the size of the values.
+///
+/// For each page, etcd counts all keys of the requested range, whatever the limit. Requests
+/// therefore end after a [ScanWindow]; otherwise a scan would take quadratic time.
 public final class EtcdScan {
   private static final long PAGE_BYTES = 4 * 1024 * 1024;
   private static final long PAGE_KEYS_MAX = 2_000;
   private static final long GROWTH = 8;
 
-  private final EtcdClient etcd;
+  /// Counting this many keys costs less than the additional requests of a window.
+  private static final long COUNTED_KEYS_MAX = 16_000;
+
+  /// Limits the requests that search for the next key.
+  private static final int EMPTY_PAGES_MAX = 32;
+
+  private final Function<RangeRequest, RangeResponse> etcd;
+  private final ByteString end;
   private final RangeRequest.Builder request;
   private Iterator<KeyValue> page = Collections.emptyIterator();
   private boolean hasMore = true;
+  private long keysLeft;
+  private int emptyPages;
+  private Optional<ScanWindow> window = Optional.empty();
 
-  EtcdScan(EtcdClient etcd, RangeRequest.Builder request) {
+  EtcdScan(Function<RangeRequest, RangeResponse> etcd, RangeRequest.Builder request) {
     this.etcd = etcd;
+    this.end = request.getRangeEnd();
     this.request = request.setLimit(GROWTH);
   }
 
@@ -33,7 +48,7 @@ public final class EtcdScan {
   public Optional<EtcdEntry> next() {
     while (!page.hasNext() && hasMore) {
       try {
-        accept(etcd.range(request.build()));
+        accept(etcd.apply(request.build()));
       } catch (CallException tooLarge) {
         if (request.getLimit() == 1) {
           throw new BackupException(
@@ -55,13 +70,35 @@ public final class EtcdScan {
 
   private void accept(RangeResponse response) {
     page = response.getKvsList().iterator();
-    hasMore = response.getMore();
-    if (hasMore) {
-      request.setKey(
-          response.getKvsList().getLast().getKey().concat(ByteString.copyFrom(new byte[1])));
+    boolean reachesEnd = request.getRangeEnd().equals(end);
+    hasMore = response.getMore() || !reachesEnd;
+    keysLeft = (reachesEnd ? response.getCount() : keysLeft) - response.getKvsCount();
+    emptyPages = page.hasNext() ? 0 : emptyPages + 1;
+    if (response.getMore()) {
+      ByteString first =
+          response.getKvsCount() > 1 ? response.getKvs(0).getKey() : request.getKey();
+      ByteString last = response.getKvsList().getLast().getKey();
+      window = Optional.of(ScanWindow.around(first, last));
+      request.setKey(last.concat(EtcdClient.ZERO));
       long fitting = PAGE_BYTES * response.getKvsCount() / response.getSerializedSize();
       request.setLimit(
           Math.clamp(fitting, 1, Math.min(PAGE_KEYS_MAX, GROWTH * request.getLimit())));
+    } else {
+      window = window.map(narrow -> narrow.times(emptyPages == 0 ? 4 : 256));
+      request.setKey(request.getRangeEnd());
     }
+    request.setRangeEnd(nextEnd());
+  }
+
+  private ByteString nextEnd() {
+    if (keysLeft <= COUNTED_KEYS_MAX || emptyPages >= EMPTY_PAGES_MAX) {
+      return end;
+    }
+    return window.flatMap(next -> next.end(request.getKey())).filter(this::isBeforeEnd).orElse(end);
+  }
+
+  private boolean isBeforeEnd(ByteString key) {
+    return end.equals(EtcdClient.ZERO)
+        || ByteString.unsignedLexicographicalComparator().compare(key, end) < 0;
   }
 }
