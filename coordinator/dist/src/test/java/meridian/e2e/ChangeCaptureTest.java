@@ -35,6 +35,7 @@ import meridian.backup.cli.ChangesCommand;
 import meridian.backup.cli.ExportCommand;
 import meridian.backup.cli.ImportCommand;
 import meridian.backup.cli.RestoreCommand;
+import meridian.backup.feed.TruncationMarker;
 import meridian.cli.admin.AdminCommand;
 import meridian.client.Batch;
 import meridian.client.ChangeFeeds;
@@ -289,6 +290,43 @@ class ChangeCaptureTest {
       awaitText(file, "unmarked/1");
       assertTrue(command.hasSaid("cannot create"));
     }
+  }
+
+  @Test
+  void aStopJustAfterARepairDoesNotPreventARestart() throws Exception {
+    Path file = folder.resolve("stopped.jsonl");
+    Object[] follow = {"-c", at, "--prefix=stopped/", "--follow", "--to", file};
+    try (var _ = new InProcessCommand(new ChangesCommand(), follow)) {
+      Look.await("the first line", () -> file.toFile().length() > 0);
+      db.put(Key.utf8("stopped/1"), ONE);
+      awaitText(file, "stopped/1");
+      Files.writeString(file, "");
+      awaitText(file, "stopped/1");
+    }
+    db.put(Key.utf8("stopped/2"), ONE);
+    try (var _ = new InProcessCommand(new ChangesCommand(), follow)) {
+      awaitText(file, "stopped/1.*stopped/2");
+    }
+  }
+
+  @Test
+  void aRestartContinuesARepairBehindTheFeed() throws Exception {
+    Path file = folder.resolve("repair.jsonl");
+    var feed =
+        db.feeds().create("repair", KeyRange.prefix(Key.utf8("repair/")), Duration.ofHours(1));
+    Object[] read = {"-c", at, "--feed=repair", "--to", file};
+    db.put(Key.utf8("repair/1"), ONE);
+    db.put(Key.utf8("repair/2"), ONE);
+    run(0, new ChangesCommand(), read);
+    String token = JSON.readTree(Files.readAllLines(file).getFirst()).get("token").asText();
+    var marker = new TruncationMarker(Files.writeString(file, ""));
+    marker.write(Optional.of(token));
+
+    run(0, new ChangesCommand(), read);
+    db.feeds().drop(feed);
+    assertEquals(1, Files.readAllLines(file).size());
+    assertTrue(Files.readString(file).contains("repair/2"));
+    assertFalse(marker.exists());
   }
 
   @Test

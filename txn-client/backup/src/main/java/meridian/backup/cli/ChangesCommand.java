@@ -22,6 +22,7 @@ import meridian.backup.feed.KeyEventWriter;
 import meridian.backup.feed.OutputProgress;
 import meridian.backup.feed.SyncPoints;
 import meridian.backup.feed.TableEventWriter;
+import meridian.backup.feed.TruncationMarker;
 import meridian.backup.job.PinnedSnapshot;
 import meridian.client.Database;
 import meridian.client.From;
@@ -29,7 +30,6 @@ import meridian.client.PermanentException;
 import meridian.client.Revision;
 import meridian.client.Watch;
 import meridian.exit.ExitCode;
-import meridian.files.DirectorySync;
 import meridian.model.ChangeFeed;
 import meridian.model.ErrorReason;
 import meridian.model.KeyRange;
@@ -147,6 +147,9 @@ public final class ChangesCommand implements Callable<Integer> {
 
   private boolean skipsMissed;
 
+  /// Present from a truncation until the lines that it may have destroyed are synced again.
+  private Optional<TruncationMarker> marker = Optional.empty();
+
   @Override
   public Integer call() {
     return CommandBody.of(spec, "", (_, err) -> run(err));
@@ -168,7 +171,11 @@ public final class ChangesCommand implements Callable<Integer> {
             .isPresent(),
         "--rotate must be at least 1, and requires --to and --feed");
     Optional<WatchToken> start = after.map(ChangesCommand::position);
-    if (start.isEmpty() && !hasSnapshot && gapMarker().filter(Files::exists).isPresent()) {
+    marker = file.map(TruncationMarker::new).filter(TruncationMarker::exists);
+    if (start.isEmpty()
+        && !hasSnapshot
+        && marker.isPresent()
+        && marker.get().gap(Optional.empty()).isEmpty()) {
       throw gap();
     }
     try (Database database = connection.open(err)) {
@@ -195,8 +202,7 @@ public final class ChangesCommand implements Callable<Integer> {
           giveUpMissed(err);
         } catch (EventFile.Displaced rotated) {
           if (rotated.isTruncated) {
-            markGap(err);
-            rewind();
+            rewind(err);
           }
           err.println(
               "warning: "
@@ -212,6 +218,9 @@ public final class ChangesCommand implements Callable<Integer> {
 
   /// Fails, or falls back to the usual start, once the missed changes have proved too old.
   private void giveUpMissed(PrintWriter err) {
+    if (marker.isPresent()) {
+      throw gap();
+    }
     OutputProgress.Gap gap = missed.orElseThrow();
     String problem =
         "%s, and the cluster no longer has the changes after %s"
@@ -235,6 +244,9 @@ public final class ChangesCommand implements Callable<Integer> {
   private void findMissed(EventOutput out, Optional<ChangeFeed> feed, PrintWriter err)
       throws IOException {
     missed = progress.orElseThrow().gap(out.lastToken(), feed.map(ChangeFeed::position));
+    if (marker.isPresent()) {
+      missed = marker.get().gap(out.lastToken()).or(() -> missed);
+    }
     if (missed.isPresent() && missed.get().isRequired()) {
       if (missed.get().after().equals(Timestamp.ZERO)) {
         throw gap();
@@ -244,12 +256,6 @@ public final class ChangesCommand implements Callable<Integer> {
           missed.get().cause(), TimestampText.text(missed.get().after()));
       err.flush();
     }
-  }
-
-  /// A file that exists until the lines that a truncation may have destroyed are written again, so
-  /// that a restart cannot skip them.
-  private Optional<Path> gapMarker() {
-    return file.map(path -> path.resolveSibling("." + path.getFileName() + ".truncated"));
   }
 
   private BackupException gap() {
@@ -262,20 +268,28 @@ public final class ChangesCommand implements Callable<Integer> {
   /// A failure must not prevent the repair. Files are often rotated by truncation because their
   /// writer may not create files in their directory.
   private void markGap(PrintWriter err) {
-    Path marker = gapMarker().orElseThrow();
+    var created = new TruncationMarker(file.orElseThrow());
     try {
-      DirectorySync.syncParent(Files.writeString(marker, ""));
+      created.write(synced.last());
+      marker = Optional.of(created);
     } catch (IOException failure) {
       err.printf(
           "warning: cannot create %s (%s): if this command stops now, start it with --after and the copy's last token%n",
-          marker, failure);
+          created.path(), failure);
       err.flush();
     }
   }
 
-  private void rewind() throws IOException {
+  private void rewind(PrintWriter err) throws IOException {
     boolean hadSynced = synced.last().isPresent();
-    synced.rewind(file.orElseThrow());
+    try {
+      synced.rewind(file.orElseThrow());
+    } catch (IOException unreadable) {
+      synced = new SyncPoints(); // No point is known to have survived.
+      throw unreadable;
+    } finally {
+      markGap(err);
+    }
     if (hadSynced && synced.last().isEmpty()) {
       throw gap();
     }
@@ -447,6 +461,13 @@ public final class ChangesCommand implements Callable<Integer> {
       }
     }
 
+    /// Ends a repair at once: a restart could repeat it only within the MVCC retention.
+    @Override
+    public boolean isFull() {
+      return marker.isPresent()
+          && lastComplete.filter(last -> !last.timestamp().isBefore(reached)).isPresent();
+    }
+
     @Override
     public void idle() throws IOException {
       out.flush();
@@ -464,8 +485,9 @@ public final class ChangesCommand implements Callable<Integer> {
         if (file.isPresent() && !through.isBefore(reached)) {
           reached = through;
           missed = Optional.empty();
-          if (gapMarker().filter(Files::exists).isPresent()) {
-            Files.delete(gapMarker().orElseThrow());
+          if (marker.isPresent()) {
+            Files.deleteIfExists(marker.get().path());
+            marker = Optional.empty();
           }
         }
       }
