@@ -171,15 +171,10 @@ final class VerdictExplainer {
       case SESSION -> from + " came before " + to + " in their session";
       case REAL_TIME -> from + " completed before " + to + " was invoked";
       case ATOMIC ->
-          "who read something by "
-              + from
-              + ", which wrote "
-              + key
-              + " too, saw what "
-              + to
-              + " wrote to it, so "
-              + to
-              + " came later"
+          (edge.to() < 0
+                  ? "a reader saw a write of %s, but missed its write to %s".formatted(from, key)
+                  : "a reader saw a write of %1$s, but read %2$s from %3$s, so %3$s overwrote what %1$s wrote to it"
+                      .formatted(from, key, to))
               + shown;
       case CAUSAL ->
           from

@@ -102,7 +102,7 @@ final class JdbcTransactionAttempt {
           add(read.recorded(rows));
           answered(
               rows.isEmpty()
-                  ? "no rows"
+                  ? SqlTranscript.Step.NO_ROWS
                   : rows.stream()
                       .map(
                           row ->

@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import meridian.checker.Outcome;
 
@@ -19,11 +22,25 @@ final class SqlProof {
       [n] is the order in which the statements were sent, with autocommit off. Times are in
       microseconds. The key list/00000007 is row 7 of the list table. Transaction T123 writes
       the values 1231 to 1234. Transactions that are not shown are in statements.jsonl.
-      The initial rows stand in for their writes. To replay, open one connection for each session,
+      The initial rows stand in for their writes. Where that would contradict a result, the write is
+      shown, without the rest of its transaction. To replay, open one connection for each session,
       and send the statements in the order [n]; those whose times overlap may need another order.
       """;
 
-  private SqlProof() {}
+  private final Finding finding;
+  private final Schema schema;
+  private final List<SqlTranscript> involved;
+  private final Map<Workload, ProofSetup> setups = new EnumMap<>(Workload.class);
+
+  private SqlProof(Finding finding, List<SqlTranscript> transcripts, Schema schema) {
+    this.finding = finding;
+    this.schema = schema;
+    involved = new ArrayList<>(transcripts);
+    involved.removeIf(each -> !finding.transactions().contains(each.txn()));
+    for (Workload workload : Workload.values()) {
+      setups.put(workload, new ProofSetup(involved, schema, workload));
+    }
+  }
 
   static void write(List<Finding> findings, IsolationLevelRun.Recorded run) throws IOException {
     if (findings.isEmpty()) {
@@ -32,28 +49,54 @@ final class SqlProof {
     var wanted = new TreeSet<String>();
     findings.forEach(finding -> wanted.addAll(finding.transactions()));
     var transcripts = new ArrayList<SqlTranscript>();
+    read(
+        run,
+        transcript -> {
+          if (wanted.contains(transcript.txn())) {
+            transcripts.add(transcript);
+          }
+        });
+    List<SqlProof> proofs =
+        findings.stream().map(finding -> new SqlProof(finding, transcripts, run.schema())).toList();
+    read(run, transcript -> proofs.forEach(proof -> proof.addNeededWrites(transcript)));
+    for (SqlProof proof : proofs) {
+      Files.writeString(
+          run.folder().resolve(proof.finding.fileName()),
+          proof.text(run.routes().getFirst().product()));
+    }
+  }
+
+  private static void read(IsolationLevelRun.Recorded run, Consumer<SqlTranscript> action)
+      throws IOException {
     try (var lines =
         HistoryJournal.JSON
             .readerFor(SqlTranscript.class)
             .<SqlTranscript>readValues(run.folder().resolve(HistoryJournal.STATEMENTS).toFile())) {
       while (lines.hasNextValue()) {
-        SqlTranscript transcript = lines.nextValue();
-        if (wanted.contains(transcript.txn())) {
-          transcripts.add(transcript);
-        }
+        action.accept(lines.nextValue());
       }
-    }
-    for (Finding finding : findings) {
-      var involved =
-          transcripts.stream().filter(each -> finding.transactions().contains(each.txn())).toList();
-      Files.writeString(
-          run.folder().resolve(finding.fileName()),
-          text(finding, involved, run.schema(), run.routes().getFirst().product()));
     }
   }
 
-  private static String text(
-      Finding finding, List<SqlTranscript> involved, Schema schema, DatabaseProduct product) {
+  /// Omits the other transaction's reads, since they would need further writers in turn.
+  private void addNeededWrites(SqlTranscript other) {
+    if (finding.transactions().contains(other.txn())) {
+      return;
+    }
+    var steps = new ArrayList<SqlTranscript.Step>();
+    for (var step : other.steps()) {
+      if (setups.values().stream().anyMatch(setup -> setup.adopt(step))
+          || (step.sql().equals("COMMIT") && !steps.isEmpty())) {
+        steps.add(step);
+      }
+    }
+    if (!steps.isEmpty()) {
+      involved.add(
+          new SqlTranscript(other.txn(), other.session(), other.level(), other.outcome(), steps));
+    }
+  }
+
+  private String text(DatabaseProduct product) {
     var sql = new StringBuilder();
     String.join(
             "\n",
@@ -69,14 +112,15 @@ final class SqlProof {
             .flatMap(each -> each.steps().stream())
             .sorted(Comparator.comparingLong(SqlTranscript.Step::sentMicros))
             .toList();
-    for (Workload workload : Workload.values()) {
+    for (var setup : setups.entrySet()) {
+      Workload workload = setup.getKey();
       if (order.stream().anyMatch(step -> step.sql().contains(schema.table(workload)))) {
         sql.append('\n').append(schema.definition(workload)).append(";\n");
-        ProofSetupRows.inserts(involved, schema, workload)
-            .forEach(insert -> sql.append(insert).append(";\n"));
+        setup.getValue().initialRows().forEach(insert -> sql.append(insert).append(";\n"));
       }
     }
     involved.stream()
+        .sorted(Comparator.comparingLong(each -> each.steps().getFirst().sentMicros()))
         .collect(
             Collectors.groupingBy(SqlTranscript::session, LinkedHashMap::new, Collectors.toList()))
         .forEach(
