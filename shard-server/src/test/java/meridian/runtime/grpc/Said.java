@@ -40,6 +40,10 @@ final class Said extends Handler {
     }
   }
 
+  long count(String text) {
+    return lines.stream().filter(line -> line.contains(text)).count();
+  }
+
   @Override
   public void publish(LogRecord line) {
     lines.add(new SimpleFormatter().formatMessage(line));

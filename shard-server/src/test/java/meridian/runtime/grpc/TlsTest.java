@@ -249,7 +249,7 @@ class TlsTest {
   }
 
   @Test
-  void aKeyThatOthersMayReadIsWarnedOf() throws Exception {
+  void aKeyThatOthersMayReadIsWarnedOfOnce() throws Exception {
     Path open = Files.createDirectory(folder.resolve("open"));
     for (String file : List.of("ca.crt", "a.crt", "a.key")) {
       Files.copy(folder.resolve("shop").resolve(file), open.resolve(file));
@@ -260,7 +260,8 @@ class TlsTest {
     Files.setPosixFilePermissions(
         open.resolve("a.key"), PosixFilePermissions.fromString("rw-r--r--"));
     Certificates.open(files("open/a"));
-    said.await("a.key: chmod 600");
+    Certificates.open(files("open/a"));
+    assertEquals(1, said.count("open/a.key: chmod 600"));
   }
 
   @Test

@@ -9,6 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -17,6 +19,10 @@ import java.util.function.Function;
 /// undone, even if its list changes or disappears. Thread-safe.
 public final class Certificates {
   private static final System.Logger LOG = System.getLogger("meridian.tls");
+
+  /// The warnings about key files that this process has logged. A command that waits for a server
+  /// opens the same files for each attempt.
+  private static final Set<String> KEY_WARNINGS = ConcurrentHashMap.newKeySet();
 
   /// The minimum interval between two checks of the files.
   private static final long PAUSE_NANOS = 900_000_000L;
@@ -98,7 +104,7 @@ public final class Certificates {
             wrong -> {
               throw new IllegalArgumentException(wrong);
             });
-    read.warning().ifPresent(warning -> LOG.log(Level.WARNING, warning));
+    read.warning().filter(KEY_WARNINGS::add).ifPresent(warning -> LOG.log(Level.WARNING, warning));
     if (read.unlistedCount() > 0) {
       LOG.log(
           Level.WARNING,
