@@ -36,6 +36,7 @@ final class DevGateways implements AutoCloseable {
   private final List<Integer> httpPorts = new ArrayList<>();
   private Optional<Vertx> vertx = Optional.empty();
   private TlsFiles tls = TlsFiles.NONE;
+  private boolean hasPostgresDefaults;
 
   void start(DevCluster cluster, DevGatewayOptions options) throws IOException, BadConfig {
     Optional<DevCredentials> security = DevCredentials.of(cluster.plan().data());
@@ -60,6 +61,7 @@ final class DevGateways implements AutoCloseable {
   private void add(List<Endpoint> endpoints, RegionId region, DevGatewayOptions options)
       throws IOException, BadConfig {
     int offset = gateways.size();
+    hasPostgresDefaults = options.isReadCommitted && options.hasPostgresConventions;
     vertx = vertx.or(() -> Optional.of(NodeServer.vertx(1)));
     var config =
         GatewayConfig.embedded(tls, options.origins)
@@ -109,9 +111,20 @@ final class DevGateways implements AutoCloseable {
                         .formatted(HOST, port, ca))
             .orElse("-h " + HOST + " -p " + port);
     String curl = tls.ca().map(ca -> "--cacert " + ca + " -u root https://").orElse("");
-    return "  PostgreSQL: psql %s%s%n  HTTP, gRPC: curl %s%s:%d/v1/scan -d '{}'%s%n"
+    String advice =
+        hasPostgresDefaults
+            ? ""
+            : "    for applications written for PostgreSQL, start with --read-committed --postgres-conventions%n"
+                .formatted();
+    return "  PostgreSQL: psql %s%s%n%s  HTTP, gRPC: curl %s%s:%d/v1/scan -d '{}'%s%n"
         .formatted(
-            psql, others(postgresPorts), curl, HOST, httpPorts.getFirst(), others(httpPorts));
+            psql,
+            others(postgresPorts),
+            advice,
+            curl,
+            HOST,
+            httpPorts.getFirst(),
+            others(httpPorts));
   }
 
   private static String others(List<Integer> ports) {
