@@ -2,7 +2,7 @@
 {{- $steps := list (dict "name" "cluster" "args" (list "init" "--ignore-unreachable" "--timeout=30m")) }}
 {{- $steps = append $steps (dict "name" "root" "args" (list "init-users" "--if-absent" "--password-file=/etc/passwords/root")) }}
 {{- range $i, $user := .Values.initialUsers }}
-  {{- $args := list "admin" "user" "add" .name "--if-absent" (print "--password-file=/etc/passwords/" .name) }}
+  {{- $args := list "admin" "user" "add" .name "--once" (print "--password-file=/etc/passwords/" .name) }}
   {{- if .admin }}{{ $args = append $args "--admin" }}{{ end }}
   {{- range $right := list "read" "write" }}
     {{- /* Kubernetes expands $(NAME) and $$ in arguments. */}}
@@ -24,7 +24,8 @@ spec:
       {{- include "meridian.pod" (list $ .Values.server "client") | nindent 6 }}
         - name: passwords
           secret: {secretName: {{ .Release.Name }}-passwords, defaultMode: 0400}
-      # The image has no shell, so each step is a container. A replacement pod repeats them all.
+      # The image has no shell, so each step is a container. A replacement pod repeats them all, and so
+      # does a rollback to the first revision: --once keeps that from adding a removed user again.
       restartPolicy: OnFailure
       {{- range $field, $containers := dict "initContainers" (initial $steps) "containers" (list (last $steps)) }}
       {{ $field }}:

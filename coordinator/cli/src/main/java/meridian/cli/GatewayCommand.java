@@ -75,6 +75,13 @@ public final class GatewayCommand implements Callable<Integer> {
   private Optional<String> health = Optional.empty();
 
   @Option(
+      names = "--shutdown-delay",
+      paramLabel = "DURATION",
+      description =
+          "After SIGTERM, fail /readyz but keep accepting connections for this long, until load balancers have noticed (default: 0).")
+  private Optional<String> shutdownDelay = Optional.empty();
+
+  @Option(
       names = "--tls",
       paramLabel = "FILES",
       description =
@@ -120,6 +127,7 @@ public final class GatewayCommand implements Callable<Integer> {
     Map<String, String> flags = new LinkedHashMap<>();
     ports.addTo(flags);
     health.ifPresent(text -> flags.put(GatewayConfig.HEALTH, text));
+    shutdownDelay.ifPresent(text -> flags.put(GatewayConfig.SHUTDOWN_DELAY, text));
     connect.ifPresent(text -> flags.put("connect", text));
     region.ifPresent(text -> flags.put("region", text));
     tls.ifPresent(text -> flags.put("tls", text));

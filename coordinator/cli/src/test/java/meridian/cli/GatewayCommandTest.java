@@ -15,6 +15,11 @@ class GatewayCommandTest {
   void refusesUnsafeAndIncompleteConfigurations() {
     assertRefused("requires a port", "--connect=127.0.0.1:1");
     assertRefused("expected HOST:PORT", "--http=127.0.0.1:0");
+    assertRefused(
+        "expected a duration",
+        "--connect=127.0.0.1:1",
+        "--http=127.0.0.1:0",
+        "--shutdown-delay=-1s");
     assertRefused("has no TLS", "--connect=127.0.0.1:1", "--postgres=0.0.0.0:0");
     assertRefused("without a login", "--connect=root:secret@127.0.0.1:1", "--http=127.0.0.1:0");
     assertRefused(

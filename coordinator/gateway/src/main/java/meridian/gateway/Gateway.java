@@ -129,9 +129,14 @@ public final class Gateway implements AutoCloseable {
     http.ifPresent(server -> server.addTo(scrape));
   }
 
+  /// Fails the readiness probe from now on, but keeps serving.
+  void announceShutdown() {
+    isDraining = true;
+  }
+
   /// Stops listening, and waits for running requests and transactions.
   public void drain(Duration timeout) throws InterruptedException {
-    isDraining = true;
+    announceShutdown();
     Thread calls =
         Thread.ofPlatform().daemon().start(() -> http.ifPresent(server -> server.drain(timeout)));
     if (postgres.isPresent()) {

@@ -58,6 +58,10 @@ public final class GatewayProcess {
               + (config.ports().tls().isNone() ? ", without TLS" : ", with TLS"));
       out.flush();
       int code = exitCode.join();
+      if (code == ExitCode.OK) { // A gateway that needs a restart must not take more clients.
+        gateway.announceShutdown();
+        Thread.sleep(config.shutdownDelay());
+      }
       gateway.drain(DRAIN_TIMEOUT);
       return code;
     } finally {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -158,6 +159,22 @@ class SecureGatewayTest {
     plain.client().as("ada", SECRET).fails(403, "may not", "scan", "{}");
     assertThrows(BadConfig.class, () -> gateway("ada"));
     assertThrows(BadConfig.class, () -> gateway("node1"));
+  }
+
+  @Test
+  void aClientMayBeginWithTlsIfItNamesTheProtocol() throws Exception {
+    String url =
+        "jdbc:postgresql://%s/any?sslNegotiation=direct&sslmode=verify-full&sslrootcert=%s"
+            .formatted(plain.postgres, folder.resolve("ca.crt"));
+    try (Connection root = DriverManager.getConnection(url, "root", SECRET)) {
+      assertTrue(root.isValid(0));
+    }
+    var sockets = Certificates.open(files("ca=ca.crt")).current().context().getSocketFactory();
+    try (var withoutAlpn = sockets.createSocket(plain.postgres.host(), plain.postgres.port())) {
+      String error =
+          new String(withoutAlpn.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      assertTrue(error.contains("requires the ALPN protocol postgresql"), error);
+    }
   }
 
   @Test

@@ -8,9 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -39,6 +42,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.core.BaseConnection;
+import org.postgresql.core.QueryExecutorBase;
 
 /// Two gateways in front of a server with users.
 @Tag("slow")
@@ -148,6 +153,43 @@ class SqlActivityTest {
                 "select pid, pg_cancel_backend(pid) from (select * from pg_stat_activity where state = 'active' order by query_start limit 1) oldest"));
         assertEquals("57014", sleeping.get());
       }
+    }
+  }
+
+  @Test
+  void aCancelRequestReachesAnotherGatewayOnlyWithItsSecret() throws Exception {
+    try (Connection ada = connect(far, "ada");
+        Connection root = connect(near, "root")) {
+      var sleeping = CompletableFuture.supplyAsync(() -> run(ada, "select pg_sleep(50)"));
+      String find =
+          "select usename from pg_stat_activity where state = 'active' and query like '%pg_sleep%'";
+      eventually(() -> run(root, find).equals("ada"));
+      long key = cancelKey(ada);
+      sendCancelRequest(near, key ^ 1);
+      assertEquals("ada", run(root, find));
+      sendCancelRequest(near, key);
+      assertEquals("57014", sleeping.get());
+    }
+  }
+
+  /// The driver itself cancels only at the address of the connection.
+  private static long cancelKey(Connection connection) throws Exception {
+    var executor = connection.unwrap(BaseConnection.class).getQueryExecutor();
+    var secret = QueryExecutorBase.class.getDeclaredField("cancelKey");
+    secret.setAccessible(true);
+    return ByteBuffer.allocate(Long.BYTES)
+        .putInt(executor.getBackendPID())
+        .put((byte[]) secret.get(executor))
+        .getLong(0);
+  }
+
+  private static void sendCancelRequest(HostPort gateway, long key) throws IOException {
+    try (var socket = new Socket(gateway.host(), gateway.port())) {
+      socket
+          .getOutputStream()
+          .write(
+              ByteBuffer.allocate(16).putInt(16).putInt((1234 << 16) | 5678).putLong(key).array());
+      assertEquals(-1, socket.getInputStream().read());
     }
   }
 

@@ -91,6 +91,15 @@ public final class Routes {
           SqlRequest.Cancel.class,
           ResponseFormat.compact(SqlActivity.class),
           "Cancel a statement");
+  public static final Route<SqlRequest.CancelKey, String> SQL_CANCEL_KEY =
+      add(
+          "POST",
+          "/sql/cancel-key",
+          RouteAccess.GATEWAY,
+          READ_ONLY,
+          SqlRequest.CancelKey.class,
+          ResponseFormat.TEXT,
+          "Forward a client's cancel request");
   public static final Route<SqlRequest.Tables, List<TableInfo>> SQL_TABLES =
       add(
           "POST",
@@ -334,6 +343,15 @@ public final class Routes {
           UserRequest.AddUser.class,
           ResponseFormat.TEXT,
           "Create user");
+  public static final Route<UserRequest.AddUser, String> ADD_USER_ONCE =
+      add(
+          "POST",
+          "/users/:name/add-once",
+          RouteAccess.ADMIN,
+          AUDITED,
+          UserRequest.AddUser.class,
+          ResponseFormat.TEXT,
+          "Create user, unless the name was ever used");
   public static final Route<UserRequest.Remove, String> REMOVE_USER =
       add(
           "POST",

@@ -18,6 +18,11 @@ public sealed interface SqlRequest extends Request {
   /// @param terminate whether to close the session too
   record Cancel(int pid, boolean terminate, boolean local) implements SqlRequest {}
 
+  /// The cancel request of a PostgreSQL client, for a session of another gateway.
+  ///
+  /// @param key the session's process ID and secret, which replace a login
+  record CancelKey(long key, boolean local) implements SqlRequest {}
+
   /// @param local whether to measure only the shards that this node leads
   record Tables(boolean local) implements SqlRequest {}
 
@@ -35,5 +40,20 @@ public sealed interface SqlRequest extends Request {
   }
 
   /// @param user the only user whose sessions and statements it concerns; empty for all
-  record Question(Optional<String> user, boolean statements, Optional<Cancel> cancel) {}
+  /// @param cancelKey asks only to cancel the statement of the session with this key
+  record Question(
+      Optional<String> user,
+      boolean statements,
+      Optional<Cancel> cancel,
+      Optional<Long> cancelKey) {
+    public Question(Optional<String> user, boolean statements, Optional<Cancel> cancel) {
+      this(user, statements, cancel, Optional.empty());
+    }
+
+    /// A gateway of release 0.4.0 ignores the key, and finds no session, since no user has an empty
+    /// name.
+    public static Question ofCancelKey(long key) {
+      return new Question(Optional.of(""), false, Optional.empty(), Optional.of(key));
+    }
+  }
 }

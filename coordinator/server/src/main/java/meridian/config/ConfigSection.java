@@ -2,6 +2,8 @@ package meridian.config;
 
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -133,6 +135,17 @@ public final class ConfigSection {
   /// Returns a positive duration such as `80ms`, in microseconds.
   long micros(String key, long otherwise) {
     return read(key, otherwise, ConfigSection::micros, ConfigSection::formatMicros);
+  }
+
+  /// Returns a duration that may be zero, which is also its default.
+  Duration delay(String key) {
+    long micros =
+        read(
+            key,
+            0L,
+            text -> text.matches("0(us|ms|s|m|h|d)?") ? 0 : micros(text),
+            ConfigSection::formatMicros);
+    return Duration.of(micros, ChronoUnit.MICROS);
   }
 
   /// Returns a positive size such as `64MiB`, in bytes.

@@ -1,5 +1,6 @@
 package meridian.config;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ public record GatewayConfig(
   public static final String HEALTH = "health";
   public static final String CHILD_HEALTH = "gateway-health";
   public static final String SLOW_STATEMENT = "slow-statement";
+  public static final String SHUTDOWN_DELAY = "shutdown-delay";
   public static final String POSTGRES = "postgres";
   public static final String HTTP = "http";
   public static final String ORIGINS = "http-origin";
@@ -67,6 +69,7 @@ public record GatewayConfig(
           SLOW_STATEMENT,
           READ_COMMITTED,
           CONVENTIONS,
+          SHUTDOWN_DELAY,
           "connect",
           "region",
           "insecure");
@@ -109,9 +112,14 @@ public record GatewayConfig(
 
   /// The configuration of `meridian gateway`.
   ///
+  /// @param shutdownDelay how long the gateway keeps accepting connections after SIGTERM
   /// @param effective each value with its source, as YAML
   public record Standalone(
-      GatewayConfig ports, List<Endpoint> cluster, String region, String effective) {}
+      GatewayConfig ports,
+      List<Endpoint> cluster,
+      String region,
+      Duration shutdownDelay,
+      String effective) {}
 
   /// Reads the gateway settings of a server or coordinator. Returns empty unless they specify a
   /// port.
@@ -142,6 +150,7 @@ public record GatewayConfig(
     List<Endpoint> cluster = cluster(top);
     String region = top.text("region", "");
     GatewayConfig ports = read(top, TlsConfig.FILES, HEALTH);
+    Duration shutdownDelay = top.delay(SHUTDOWN_DELAY);
     new ListenAddresses(top)
         .add(POSTGRES, ports.postgres)
         .add(HTTP, ports.http)
@@ -157,7 +166,7 @@ public record GatewayConfig(
     }
     var effective = new StringBuilder();
     top.print("", effective);
-    return new Standalone(ports, cluster, region, effective.toString());
+    return new Standalone(ports, cluster, region, shutdownDelay, effective.toString());
   }
 
   private static List<Endpoint> cluster(ConfigSection top) {

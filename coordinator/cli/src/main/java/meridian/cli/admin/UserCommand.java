@@ -69,6 +69,11 @@ final class UserCommand extends RightsCommand<UserInfo> {
           boolean hasNoPassword,
       @Option(names = "--if-absent", description = "Succeed without a change if the user exists.")
           boolean ifAbsent,
+      @Option(
+              names = "--once",
+              description =
+                  "Succeed without a change if the user exists or was removed. For setup scripts that may run again.")
+          boolean isOnce,
       @Option(names = "--password-file", paramLabel = "FILE", description = PASSWORD_FILE)
           Optional<Path> file)
       throws InterruptedException {
@@ -82,7 +87,7 @@ final class UserCommand extends RightsCommand<UserInfo> {
     String password = hasNoPassword ? Secrets.generate() : askPassword(name, file);
     UserRequest.Allow rights = grants.request(name, orEmpty(roles));
     return change(
-        Routes.ADD_USER,
+        isOnce ? Routes.ADD_USER_ONCE : Routes.ADD_USER,
         new UserRequest.AddUser(
             name,
             password,

@@ -162,6 +162,20 @@ class UsersTest {
   }
 
   @Test
+  void aRepeatedSetupNeitherChangesNorRestoresAUser() throws Exception {
+    change(Optional.empty(), "/users/root/init", with(ROOT));
+    Optional<Login> root = Optional.of(ROOT);
+    change(root, "/users/ada/add-once", with(ADA));
+    change(root, "/users/ada/add-once", with(ADA).put("admin", true));
+    assertEquals(403, ask(Optional.of(ADA), "GET", "/users", new JsonObject()).statusCode());
+
+    change(root, "/users/ada/remove", new JsonObject());
+    change(root, "/users/ada/add-once", with(ADA));
+    assertEquals(401, ask(Optional.of(ADA), "GET", "/users", new JsonObject()).statusCode());
+    change(root, "/users/ada/add", with(ADA));
+  }
+
+  @Test
   void everybodyMayDoEverythingUntilThereIsAUserAndThenNobodyElseIsLetIn() throws Exception {
     try (Database before = connect("")) {
       before.put(Key.utf8("a"), Value.number(1));

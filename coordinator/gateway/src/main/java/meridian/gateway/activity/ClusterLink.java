@@ -10,7 +10,6 @@ import java.util.UUID;
 import meridian.admin.AdminException;
 import meridian.admin.Route;
 import meridian.admin.Routes;
-import meridian.admin.SqlActivity;
 import meridian.admin.SqlRequest;
 import meridian.admin.client.AdminClient;
 import meridian.client.Endpoint;
@@ -122,8 +121,7 @@ public final class ClusterLink implements AutoCloseable {
         .client;
   }
 
-  <Q extends SqlRequest> SqlActivity send(
-      Route<Q, SqlActivity> route, Q request, Map<String, String> headers)
+  <Q extends SqlRequest, A> A send(Route<Q, A> route, Q request, Map<String, String> headers)
       throws AdminException, InterruptedException {
     return attached
         .orElseThrow(

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import meridian.admin.SqlActivity;
 import meridian.admin.SqlActivity.Session;
@@ -33,6 +34,8 @@ public final class GatewayActivity {
   private final Map<String, Long> errors = new ConcurrentHashMap<>();
   private final Histogram durations = new Histogram();
   private volatile String name = "without SQL";
+  private volatile LongFunction<Optional<SessionActivity.Control>> byCancelKey =
+      _ -> Optional.empty();
 
   public GatewayActivity(long slowMicros) {
     this.slowMicros = slowMicros;
@@ -51,6 +54,11 @@ public final class GatewayActivity {
       // The name is only a label.
     }
     name = new HostPort(host, address.port()).toString();
+  }
+
+  /// Sets how the cancel requests that other gateways forward find their connection.
+  public void resolveCancelKeysWith(LongFunction<Optional<SessionActivity.Control>> resolver) {
+    byCancelKey = resolver;
   }
 
   public SessionActivity open(SessionActivity.Owner owner, SessionActivity.Control control) {
@@ -120,6 +128,22 @@ public final class GatewayActivity {
   }
 
   SqlActivity answer(SqlRequest.Question question) {
+    return question.cancelKey().map(this::cancelByKey).orElseGet(() -> answerUser(question));
+  }
+
+  private SqlActivity cancelByKey(long key) {
+    Optional<SessionActivity.Control> connection = byCancelKey.apply(key);
+    connection.ifPresent(SessionActivity.Control::cancel);
+    return new SqlActivity(
+        sessions.stream()
+            .filter(session -> connection.equals(Optional.of(session.control())))
+            .map(SessionActivity::snapshot)
+            .toList(),
+        List.of(),
+        List.of());
+  }
+
+  private SqlActivity answerUser(SqlRequest.Question question) {
     Predicate<String> isVisible = user -> question.user().orElse(user).equals(user);
     List<SessionActivity> chosen =
         sessions.stream()

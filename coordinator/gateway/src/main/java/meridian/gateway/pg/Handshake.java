@@ -9,6 +9,7 @@ import java.util.Optional;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.CallerCredentials;
 import meridian.gateway.access.LoginFailure;
+import meridian.gateway.activity.SessionActivity;
 import meridian.gateway.pg.wire.BackendMessage;
 import meridian.gateway.pg.wire.FrontendMessage;
 import meridian.gateway.pg.wire.StartupPacket;
@@ -28,6 +29,12 @@ final class Handshake {
 
   /// @return the startup parameters; empty if the client only came to cancel a statement
   Optional<Map<String, String>> negotiate() throws SQLException, IOException {
+    if (channel.opensWithTls()) {
+      // Such a client cannot read an error in plain text.
+      var context =
+          server.options().tls().orElseThrow(() -> new IOException("TLS is not configured"));
+      tlsClaim = Optional.of(channel.acceptDirectTls(context.get()));
+    }
     while (true) {
       switch (channel.opening()) {
         case StartupPacket.GssRequest() -> channel.declineEncryption();
@@ -39,7 +46,10 @@ final class Handshake {
           }
         }
         case StartupPacket.CancelRequest(long key) -> {
-          Optional.ofNullable(server.connections().get(key)).ifPresent(PgConnection::cancel);
+          server
+              .connection(key)
+              .ifPresentOrElse(
+                  SessionActivity.Control::cancel, () -> server.otherGateways().forward(key));
           return Optional.empty();
         }
         case StartupPacket.Startup startup -> {

@@ -2,6 +2,7 @@ package meridian.gateway.pg;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import meridian.gateway.access.CallerCredentials;
 import meridian.gateway.access.MessageBudget;
@@ -26,6 +28,11 @@ final class MessageChannel implements AutoCloseable {
   private static final int LOGIN_BYTES_MAX = 10_000;
 
   private static final int CHUNK_BYTES = 8 << 10;
+
+  /// The first byte of a TLS handshake. No valid length of a startup packet begins with it.
+  private static final int TLS_HANDSHAKE = 0x16;
+
+  private static final String ALPN_PROTOCOL = "postgresql";
 
   private final Socket socket;
   private final Duration stallMax;
@@ -73,7 +80,30 @@ final class MessageChannel implements AutoCloseable {
     }
     write(new byte[] {'S'});
     flush();
-    var secure = (SSLSocket) context.getSocketFactory().createSocket(socket, null, true);
+    return handshake((SSLSocket) context.getSocketFactory().createSocket(socket, null, true));
+  }
+
+  /// Whether the client omits the SSL request, as with `sslnegotiation=direct`.
+  boolean opensWithTls() {
+    return timed(this::peekType) == TLS_HANDSHAKE;
+  }
+
+  /// Requires ALPN, as PostgreSQL does, so that no client of another protocol can be diverted here.
+  CallerCredentials acceptDirectTls(SSLContext context) throws IOException {
+    var buffered = new ByteArrayInputStream(in.readNBytes(in.available()));
+    var secure = (SSLSocket) context.getSocketFactory().createSocket(socket, buffered, true);
+    SSLParameters parameters = secure.getSSLParameters();
+    parameters.setApplicationProtocols(new String[] {ALPN_PROTOCOL});
+    secure.setSSLParameters(parameters);
+    CallerCredentials caller = handshake(secure);
+    if (!ALPN_PROTOCOL.equals(secure.getApplicationProtocol())) {
+      throw new FatalError(
+          "a direct TLS connection requires the ALPN protocol " + ALPN_PROTOCOL, "08P01");
+    }
+    return caller;
+  }
+
+  private CallerCredentials handshake(SSLSocket secure) throws IOException {
     secure.setWantClientAuth(true);
     secure.startHandshake();
     in = new DataInputStream(new BufferedInputStream(secure.getInputStream()));

@@ -18,7 +18,9 @@ import javax.net.ssl.SSLContext;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.HeapWatchdog;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.activity.CancelForwarder;
 import meridian.gateway.activity.ClusterLink;
+import meridian.gateway.activity.SessionActivity;
 
 /// Listens for PostgreSQL clients. Each connection gets a platform thread: on a virtual thread, a
 /// long CPU-bound statement would monopolize a carrier thread that other connections need.
@@ -53,7 +55,12 @@ public final class PgServer implements AutoCloseable {
       CallerConnectionPool callers,
       HeapWatchdog heap,
       Semaphore sessions,
-      Map<Long, PgConnection> connections) {}
+      Map<Long, PgConnection> connections,
+      CancelForwarder otherGateways) {
+    Optional<SessionActivity.Control> connection(long cancelKey) {
+      return Optional.ofNullable(connections.get(cancelKey));
+    }
+  }
 
   private final ServerSocket listener;
   private final MessageBudget budget;
@@ -89,8 +96,16 @@ public final class PgServer implements AutoCloseable {
     var sessions = new Semaphore(options.connections());
     var server =
         new PgServer(
-            new Shared(options, limits, callers, heap, sessions, new ConcurrentHashMap<>()),
+            new Shared(
+                options,
+                limits,
+                callers,
+                heap,
+                sessions,
+                new ConcurrentHashMap<>(),
+                new CancelForwarder(options.link())),
             budget);
+    options.link().activity().resolveCancelKeysWith(server.shared::connection);
     server.acceptor.start();
     server.timer.start();
     return server;

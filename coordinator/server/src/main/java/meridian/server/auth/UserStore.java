@@ -6,9 +6,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.MeridianException;
+import meridian.client.ReadOptions;
 import meridian.control.PeriodicTask;
 import meridian.directory.CachedDirectoryValue;
 import meridian.directory.PolledDirectoryValue;
+import meridian.model.Key;
 import meridian.rights.User;
 import meridian.rights.Users;
 
@@ -70,6 +72,11 @@ public final class UserStore {
   /// @throws MeridianException if the directory cannot be reached
   public Users change(Change change) throws Users.BadChange {
     return rows.change(change);
+  }
+
+  /// Reads from the directory whether a user of this name has ever been removed.
+  public boolean wasRemoved(String name) {
+    return database().get(Key.tuple(UserRows.REMOVAL, name), ReadOptions.STRICT).isPresent();
   }
 
   /// Returns the connection to the directory.

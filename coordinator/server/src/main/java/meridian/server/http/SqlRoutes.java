@@ -31,6 +31,7 @@ final class SqlRoutes {
 
   void register(Handlers handlers) {
     handlers.async(Routes.SQL_POLL, (_, poll) -> poll(poll));
+    handlers.async(Routes.SQL_CANCEL_KEY, (_, request) -> cancelByKey(request));
     handlers.raw(
         Routes.SQL_ACTIVITY,
         (caller, show, http) ->
@@ -53,6 +54,32 @@ final class SqlRoutes {
                         Routes.SQL_CANCEL,
                         new SqlRequest.Cancel(cancel.pid(), cancel.terminate(), true),
                         peers.headersFor(caller, http))));
+  }
+
+  /// Succeeds once a gateway has recognized the key. The caller has no login, so it learns nothing
+  /// else about the session.
+  private Future<String> cancelByKey(SqlRequest.CancelKey request) {
+    Future<String> unknown =
+        Future.failedFuture(new AdminException(ErrorReason.NOT_FOUND, "no session has this key"));
+    List<Future<?>> attempts = new ArrayList<>();
+    for (var answer : node.pollingGateways().ask(Question.ofCancelKey(request.key()))) {
+      attempts.add(
+          Future.fromCompletionStage(answer).expecting(found -> !found.sessions().isEmpty()));
+    }
+    if (!request.local()) {
+      var local = new SqlRequest.CancelKey(request.key(), true);
+      for (NodeId id : peers.otherServers().toList()) {
+        attempts.add(
+            VirtualThreads.call(
+                () ->
+                    peers
+                        .client(id)
+                        .sendTo(id.toString(), Routes.SQL_CANCEL_KEY, local, Map.of())));
+      }
+    }
+    return attempts.isEmpty()
+        ? unknown
+        : Future.any(attempts).map(Handlers.ACCEPTED).recover(_ -> unknown);
   }
 
   private static Optional<String> onlyUser(Caller caller) {

@@ -45,7 +45,10 @@ final class UserRoutes {
         Routes.USERS,
         (_, _) -> current().byName().values().stream().map(UserRoutes::userInfo).toList());
     handlers.blocking(Routes.INIT_USERS, (_, request) -> init(request));
-    handlers.blocking(Routes.ADD_USER, (_, request) -> add(request));
+    handlers.blocking(
+        Routes.ADD_USER,
+        (_, request) -> apply(request, feature(request.rights()), addition(request)));
+    handlers.blocking(Routes.ADD_USER_ONCE, (_, request) -> addOnce(request));
     handlers.blocking(
         Routes.REMOVE_USER,
         (_, request) -> apply(request, Feature.USERS, users -> users.without(request.name())));
@@ -90,17 +93,30 @@ final class UserRoutes {
                 : add.apply(users));
   }
 
-  private String add(UserRequest.AddUser request) throws AdminException {
+  /// Lets a deployment repeat its initial setup without undoing a removal.
+  private String addOnce(UserRequest.AddUser request) throws AdminException {
+    String name = request.name();
+    UserStore.Change add = addition(request);
+    // A removal that `wasRemoved` misses is later than `users`, and so conflicts with this change.
+    Users after =
+        commit(
+            feature(request.rights()),
+            users ->
+                users.find(name).isPresent() || directory.store().wasRemoved(name)
+                    ? users
+                    : add.apply(users));
+    return name
+        + (after.find(name).isPresent() ? ": done" : " was removed, and is not added again");
+  }
+
+  private static UserStore.Change addition(UserRequest.AddUser request) {
     UserStore.Change add =
         UserChanges.add(
             request.name(),
             request.password(),
             request.admin(),
             GrantPrefixes.granted(request.rights()));
-    return apply(
-        request,
-        feature(request.rights()),
-        users -> add.apply(users).assign(request.name(), request.roles()));
+    return users -> add.apply(users).assign(request.name(), request.roles());
   }
 
   private String setPassword(Caller caller, UserRequest.Password request) throws AdminException {
