@@ -596,7 +596,8 @@ public final class Gatekeeper {
     return cluster;
   }
 
-  private List<NodeId> others() {
+  /// The other servers that are not retired.
+  public List<NodeId> others() {
     SortedSet<NodeId> all = new TreeSet<>(servers);
     all.addAll(roster().disks().keySet());
     return all.stream().filter(one -> !one.equals(self) && !roster().isRetired(one)).toList();

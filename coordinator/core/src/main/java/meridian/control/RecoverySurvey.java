@@ -28,7 +28,12 @@ import meridian.model.ShardId;
 record RecoverySurvey(ControlPlaneHost host, LocalClusterMap local) {
   /// The servers that are down, and neither retired nor fenced.
   List<NodeId> absent() {
-    List<NodeId> absent = host.askGatekeeper(Gatekeeper::absent);
+    List<NodeId> unadmitted = host.askGatekeeper(Gatekeeper::absent);
+    // An epoch fences every server that is not up, even one that is still admitted.
+    List<NodeId> absent =
+        host.askGatekeeper(Gatekeeper::others).stream()
+            .filter(id -> unadmitted.contains(id) || !host.isUp(id))
+            .toList();
     if (!RecoveryState.isRecovering(local.map(), host.epoch())) {
       return absent;
     }

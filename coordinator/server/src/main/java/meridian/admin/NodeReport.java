@@ -28,4 +28,14 @@ public record NodeReport(
       Optional<Long> residentBytes,
       long heapBytes,
       long heapBytesMax) {}
+
+  /// Whether any replica has a log entry or state, unlike those on an empty disk.
+  public boolean hasData() {
+    return health.shards().orElse(List.of()).stream()
+        .anyMatch(replica -> replica.slotLast() > 0 || replica.applied() > 0);
+  }
+
+  public boolean isFrom(String cluster, String node) {
+    return stats.node().equals(node) && health.cluster().equals(Optional.of(cluster));
+  }
 }

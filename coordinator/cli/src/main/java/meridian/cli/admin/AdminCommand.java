@@ -4,12 +4,14 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import meridian.admin.AdminException;
 import meridian.admin.ClusterRequest;
 import meridian.admin.Routes;
 import meridian.admin.client.AdminClient;
+import meridian.admin.client.ServerProbe;
 import meridian.exit.ExitCode;
 import meridian.tls.TlsFiles;
 import picocli.CommandLine.Command;
@@ -95,7 +97,7 @@ public final class AdminCommand implements Runnable {
               names = "--at",
               required = true,
               paramLabel = "HOST:PORT",
-              description = "The health address of any node.")
+              description = "The health address of any node, or several with commas.")
           String at,
       @Parameters(paramLabel = "SHARD", description = "For example, s1.") String shard,
       @Parameters(paramLabel = "NODE", description = "For example, n2, or none.") String node)
@@ -156,6 +158,10 @@ public final class AdminCommand implements Runnable {
 
   AdminClient client(String at) {
     return clients.computeIfAbsent(at, address -> AdminClient.of(address, tls));
+  }
+
+  ServerProbe probe(String at, Optional<String> node) {
+    return new ServerProbe(at, tls, node);
   }
 
   TlsFiles tlsFiles() {

@@ -37,7 +37,7 @@ abstract class ClusterCommand implements Callable<Integer> {
       names = "--at",
       required = true,
       paramLabel = "HOST:PORT",
-      description = "The health or client address of any server.")
+      description = "The health or client address of any server, or several with commas.")
   String at = "";
 
   @Mixin private FormatOption format = new FormatOption();

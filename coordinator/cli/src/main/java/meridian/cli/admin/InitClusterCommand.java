@@ -38,7 +38,8 @@ public final class InitClusterCommand implements Callable<Integer> {
       names = "--at",
       required = true,
       paramLabel = "HOST:PORT",
-      description = "The health or client address of a server of the cluster file.")
+      description =
+          "The health or client address of a server of the cluster file, or several with commas.")
   private String at = "";
 
   @Option(

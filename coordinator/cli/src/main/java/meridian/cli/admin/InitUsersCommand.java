@@ -35,7 +35,7 @@ public final class InitUsersCommand implements Callable<Integer> {
       names = "--at",
       required = true,
       paramLabel = "HOST:PORT",
-      description = "The health address of any server.")
+      description = "The health address of any server, or several with commas.")
   private String at = "";
 
   @Option(

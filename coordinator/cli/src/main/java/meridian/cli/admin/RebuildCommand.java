@@ -16,6 +16,7 @@ import meridian.model.ErrorReason;
 import meridian.model.ShardId;
 import meridian.net.HostPort;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -44,11 +45,14 @@ final class RebuildCommand extends ShardCommands.BackgroundChange {
           "Confirm that all clients are stopped and all SQL connections closed. Required during an upgrade from 0.3.0, or beside a coordinator of that release.")
   private boolean areClientsStopped;
 
+  @Mixin private LostServerCheck lostServers = new LostServerCheck();
+
   @Override
   void run() throws AdminException, InterruptedException {
     String name = MapFile.shard(shard).toString();
     RebuildPlan plan =
         send(Routes.REBUILD, new ClusterRequest.Rebuild(name, true, isForced && !isDry));
+    lostServers.require(names(plan.lost()), admin, at);
     List<RebuildPlan> answers = askSurvivors(name, plan);
     checkSurvivors(name, answers);
     if (!MapFile.shard(shard).equals(ShardId.DIRECTORY)) {
@@ -80,6 +84,10 @@ final class RebuildCommand extends ShardCommands.BackgroundChange {
             .formatted(name, isDone ? "now runs" : "will run", done.left()));
   }
 
+  private static List<String> names(String servers) {
+    return servers.isEmpty() ? List.of() : List.of(servers.split("[, ]+", -1));
+  }
+
   private static String loss(String name, RebuildPlan plan) {
     String shard = "%s (%s)".formatted(name, MapText.readable(plan.keys()));
     String others =
@@ -95,7 +103,7 @@ final class RebuildCommand extends ShardCommands.BackgroundChange {
   /// Returns the plan and each survivor's own. Only a survivor knows whether its replica is usable.
   private List<RebuildPlan> askSurvivors(String name, RebuildPlan plan)
       throws AdminException, InterruptedException {
-    List<String> survivors = List.of(plan.left().split("[, ]+", -1));
+    List<String> survivors = names(plan.left());
     List<RebuildPlan> answers = new ArrayList<>(List.of(plan));
     for (MapView.Node node : map().nodes()) {
       if (survivors.contains(node.node())) {
@@ -164,8 +172,7 @@ final class RebuildCommand extends ShardCommands.BackgroundChange {
   private Optional<RebuildPlan> askSurvivor(String name, MapView.Node node)
       throws InterruptedException {
     String address =
-        (at.startsWith(AdminClient.HTTPS) ? AdminClient.HTTPS : "")
-            + new HostPort(node.host(), node.port());
+        admin.client(at).peerAddress(new HostPort(node.host(), node.port()).toString());
     try {
       AdminClient client = admin.client(address);
       return Optional.of(

@@ -47,7 +47,7 @@ import picocli.CommandLine.Option;
     exitCodeList = {
       "0:the plan is shown, or the cluster serves",
       "1:after --apply, the report lists damage",
-      "64:invalid arguments, --fence omits an absent server, or a backup is the better choice",
+      "64:invalid arguments, --fence omits an absent server, an absent server answers, or a backup is the better choice",
       "69:no progress within --timeout; repeat the command",
       ExitCode.HELP_NO_PERMISSION
     },
@@ -96,6 +96,7 @@ final class RecoverCommand extends ClusterCommand {
   private Duration timeout = Duration.ofMinutes(1);
 
   @Mixin private StorageOptions storage = new StorageOptions();
+  @Mixin private LostServerCheck lostServers = new LostServerCheck();
 
   private boolean hasDamage;
 
@@ -107,6 +108,9 @@ final class RecoverCommand extends ClusterCommand {
     }
     Optional<Instant> restorable = backup.map(this::restorableTime);
     RecoveryReport plan = ask(new ClusterRequest.Recover(List.of(), false, false, false, true));
+    if (plan.due()) {
+      lostServers.require(plan.absent(), admin, at);
+    }
     var advice = new RecoveryAdvice(plan, restorable);
     if (!applies) {
       print(advice.findings(), advice.text());
@@ -189,7 +193,7 @@ final class RecoverCommand extends ClusterCommand {
   /// forwarded port.
   private List<RecoveryFinding> checkTables(String address) {
     String endpoints =
-        Stream.of(address, at.replaceFirst("^https?://", ""))
+        Stream.of(address, at.replaceAll("https?://", ""))
             .distinct()
             .collect(Collectors.joining(","));
     try (Database database =

@@ -53,7 +53,7 @@ abstract class RightsCommand<E> implements Runnable {
   @Option(
       names = "--at",
       paramLabel = "HOST:PORT",
-      description = "The health address of any node.",
+      description = "The health address of any node, or several with commas.",
       scope = ScopeType.INHERIT)
   private Optional<String> at = Optional.empty();
 

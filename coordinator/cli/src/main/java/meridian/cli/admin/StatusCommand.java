@@ -2,6 +2,7 @@ package meridian.cli.admin;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Spec;
     name = "status",
     description = {
       "Shows the cluster's verdict and problems, and each shard's size, leader and lag.",
-      "The verdict covers all servers. The table has the replicas of those in --at."
+      "The verdict combines the views of all servers that this machine reaches. The table has the replicas of those in --at."
     },
     footerHeading = "%nExample:%n",
     footer = "  meridian admin status --at 127.0.0.1:8101,127.0.0.1:8102 --check",
@@ -98,12 +99,13 @@ final class StatusCommand implements Callable<Integer> {
       replicas.add(node + ":" + replica.lag());
     }
 
-    List<String> row(int number) {
+    /// @param leaders by shard, for those whose replicas in `--at` reach no leader
+    List<String> row(int number, Map<String, String> leaders) {
       return List.of(
           "s" + number,
           keys,
           stored,
-          leader
+          (leader.equals("none") ? leaders.getOrDefault("s" + number, leader) : leader)
               + leaderlessObstacle
                   .map(reason -> " (leaderless off: " + reason + ")")
                   .orElse(isLeaderless ? " (leaderless)" : ""),
@@ -114,8 +116,7 @@ final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     SortedMap<Integer, Shard> shards = new TreeMap<>();
-
-    status = Optional.empty();
+    var views = new StatusCollector(admin, HistoryRequest.NONE);
     int code = ExitCode.OK;
     for (String address : addresses) {
       int result =
@@ -128,30 +129,28 @@ final class StatusCommand implements Callable<Integer> {
                       .computeIfAbsent(replica.shard(), _ -> new Shard())
                       .add(node.node(), replica);
                 }
-                if (status.isEmpty()) {
-                  status = verdict(address);
-                }
+                addView(views, address);
               });
       code = Math.max(code, result);
     }
+    status = views.finish();
     if (!shards.isEmpty() || status.isPresent()) {
       print(shards);
     }
     return check ? status.map(StatusCommand::exitCode).orElse(code) : code;
   }
 
-  /// Fetches the cluster's overall health. A failure is fatal only with `--check` or JSON output,
+  /// Fetches a server's view of the cluster. A failure is fatal only with `--check` or JSON output,
   /// since the plain table also works without a login and against servers of earlier releases.
-  private Optional<ClusterStatus> verdict(String address)
+  private void addView(StatusCollector views, String address)
       throws AdminException, InterruptedException {
     try {
-      return Optional.of(admin.client(address).send(Routes.STATUS, HistoryRequest.NONE));
+      views.ask(address);
     } catch (AdminException refused) {
       if (check || format.isJson()) {
         throw refused;
       }
       spec.commandLine().getErr().printf("no verdict from %s: %s%n", address, refused.getMessage());
-      return Optional.empty();
     }
   }
 
@@ -165,12 +164,16 @@ final class StatusCommand implements Callable<Integer> {
 
   private void print(SortedMap<Integer, Shard> shards) {
     List<List<String>> rows = new ArrayList<>(List.of(TITLES));
-    shards.forEach((number, shard) -> rows.add(shard.row(number)));
+    Map<String, String> leaders = new TreeMap<>();
+    for (ClusterStatus.Shard shard : status.map(ClusterStatus::shards).orElse(List.of())) {
+      shard.leader().ifPresent(leader -> leaders.put(shard.shard(), leader));
+    }
+    shards.forEach((number, shard) -> rows.add(shard.row(number, leaders)));
     format.print(
         status.map(RecordJson::pretty).orElse("{}"),
         format.isJson() || format.isCsv()
             ? rows
-            : SqlKeyCells.named(rows, () -> admin.client(addresses.getFirst())),
+            : SqlKeyCells.named(rows, () -> admin.client(String.join(",", addresses))),
         spec);
     // Standard output holds only the table, which scripts parse.
     status.ifPresent(known -> StatusTables.printVerdict(known, spec.commandLine().getErr()));

@@ -7,7 +7,6 @@ import meridian.admin.AdminException;
 import meridian.admin.ClusterStatus;
 import meridian.admin.HistoryRequest;
 import meridian.admin.RecordJson;
-import meridian.admin.Routes;
 import meridian.exit.ExitCode;
 import meridian.server.monitor.SampleHistory;
 import meridian.shell.ShellRunner;
@@ -47,10 +46,12 @@ final class TopCommand extends ClusterCommand {
     PrintWriter out = spec.commandLine().getOut();
     for (int view = 0; view < views; view++) {
       Thread.sleep(view == 0 ? 0 : SampleHistory.INTERVAL_MILLIS);
-      ClusterStatus status =
-          send(
-              Routes.STATUS,
+      var collector =
+          new StatusCollector(
+              admin,
               new HistoryRequest(Optional.of(System.currentTimeMillis() - HISTORY_MILLIS), false));
+      collector.ask(at);
+      ClusterStatus status = collector.finish().orElseThrow();
       List<List<String>> servers = StatusTables.servers(status);
       if (isJson() || isCsv()) {
         show(RecordJson.write(status).encode(), servers.subList(view == 0 ? 0 : 1, servers.size()));

@@ -14,7 +14,8 @@ final class ServerOptions {
       names = "--at",
       required = true,
       paramLabel = "HOST:PORT",
-      description = "The client or health address of a server of your organization.")
+      description =
+          "The client or health address of a server of your organization, or several with commas.")
   private String at = "";
 
   @Option(

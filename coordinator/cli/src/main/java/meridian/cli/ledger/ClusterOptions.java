@@ -19,7 +19,7 @@ final class ClusterOptions {
       names = "--at",
       required = true,
       paramLabel = "HOST:PORT",
-      description = "The client address of any server.")
+      description = "The client address of any server, or several with commas.")
   private String at = "";
 
   @Option(
@@ -47,7 +47,7 @@ final class ClusterOptions {
 
   Database database() {
     return Meridian.connect(
-        at.replaceFirst("^https?://", ""),
+        at.replaceAll("https?://", ""),
         Options.defaults().withTls(TlsFiles.parse(tls, Path.of(""))));
   }
 }

@@ -69,6 +69,7 @@ import meridian.server.NodeStarter;
 import meridian.server.host.ControlPlaneService;
 import meridian.server.host.HostedNode;
 import meridian.server.host.NodeView;
+import meridian.server.http.HealthRoutes;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.Definition;
@@ -95,6 +96,7 @@ class ServersComeAndGoTest {
   @TempDir private Path folder;
 
   private final Vertx vertx = NodeServer.vertx(2);
+  private final Wan wan = new Wan();
   private final Map<String, HostedNode> running = new TreeMap<>();
   private final BlockingQueue<Throwable> stops = new LinkedBlockingQueue<>();
   private final List<Integer> ports = new ArrayList<>();
@@ -159,7 +161,7 @@ class ServersComeAndGoTest {
     ConfigSources told = told(name, settings);
     ClusterJoin.joinIfConfigured(told);
     NodeConfig config = NodeConfig.server(told);
-    HostedNode node = NodeStarter.start(vertx, config, new Wan(), List.of(), stops::add);
+    HostedNode node = NodeStarter.start(vertx, config, wan, List.of(), stops::add);
     running.put(name, node);
     node.join(config.cluster().cluster());
     return node;
@@ -372,6 +374,25 @@ class ServersComeAndGoTest {
     String refusal = run(new AdminCommand(), "recover --apply --fence n3");
     assertTrue(refusal.contains("--fence n2,n3"), refusal);
     assertTrue(node("n1").server().features().epoch().isFirst());
+  }
+
+  @Test
+  void noCommandGivesUpServersThatAreOnlyCutOff() throws Exception {
+    found(3);
+    wan.partition(new NodeId(1), new NodeId(2));
+    wan.partition(new NodeId(1), N3);
+    await(() -> run(new AdminCommand(), "status").contains("n1 in r1 is running, but is cut off"));
+    await(() -> node("n1").ledReplicas().isEmpty() && HealthRoutes.report(node("n2")).healthy());
+    for (String command :
+        List.of("recover --apply --fence n2,n3", "rebuild s0 --force-data-loss")) {
+      String refusal = run(new AdminCommand(), command);
+      assertTrue(refusal.contains("may be serving clients: n2, n3"), refusal);
+    }
+    assertTrue(node("n1").server().features().epoch().isFirst());
+
+    String plan =
+        run(new AdminCommand(), "recover", String.join(",", address(5), address(1), address(2)));
+    assertTrue(plan.contains("nothing to recover"), plan);
   }
 
   @Test
@@ -619,9 +640,13 @@ class ServersComeAndGoTest {
 
   /// Runs a command against the first server, and returns its output.
   private String run(Object command, String arguments) {
+    return run(command, arguments, address(1));
+  }
+
+  private static String run(Object command, String arguments, String at) {
     var output = new StringWriter();
     var writer = new PrintWriter(output);
-    String line = (arguments + " --at " + address(1)).strip();
+    String line = (arguments + " --at " + at).strip();
     var _ = new CommandLine(command).setOut(writer).setErr(writer).execute(line.split(" ", -1));
     return output.toString();
   }

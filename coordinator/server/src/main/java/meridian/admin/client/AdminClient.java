@@ -11,12 +11,14 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLHandshakeException;
 import meridian.admin.AdminException;
 import meridian.admin.LedgerRequest;
@@ -73,16 +75,38 @@ public final class AdminClient implements AutoCloseable {
   /// A client for the options `--at` and `--tls`, with the login from the environment. An address
   /// without a scheme uses TLS if there are certificates and it does not answer in plain text.
   ///
+  /// @param at one address, or several with commas, among which [ServerProbe#best] chooses. The
+  ///   client stays with that server, since a change must not be sent twice (rule C12)
   /// @throws IllegalArgumentException if an option is invalid
   public static AdminClient of(String at, String tls) {
+    return of(ServerProbe.best(addresses(at), tls), tls, TIMEOUT);
+  }
+
+  static AdminClient of(String at, String tls, Duration timeout) {
     HostPort address = address(at);
     boolean isSecure =
-        at.startsWith(HTTPS) || (!tls.isBlank() && !at.contains("://") && usesTls(address, tls));
+        at.startsWith(HTTPS)
+            || (!tls.isBlank() && !at.contains("://") && usesTls(address, tls, timeout));
     return new AdminClient(
         address,
         isSecure ? Optional.of(credentials(tls)) : Optional.empty(),
         Login.ofEnvironment(),
-        TIMEOUT);
+        timeout);
+  }
+
+  /// Splits the value of `--at`.
+  ///
+  /// @throws IllegalArgumentException if an address is malformed
+  public static List<String> addresses(String at) {
+    List<String> addresses = Stream.of(at.split(",", -1)).map(String::strip).toList();
+    addresses.forEach(AdminClient::address);
+    return addresses;
+  }
+
+  /// Returns the value of `--at` for another server's client port. It requires TLS if this client
+  /// uses it, so that whatever has taken over that address cannot obtain the login in plain text.
+  public String peerAddress(String hostAndPort) {
+    return (certificates.isPresent() ? HTTPS : "") + hostAndPort;
   }
 
   private static HostPort address(String at) {
@@ -96,11 +120,11 @@ public final class AdminClient implements AutoCloseable {
 
   /// Detects whether a port uses TLS. Tries TLS first, because a TLS port logs a warning for each
   /// plaintext connection.
-  private static boolean usesTls(HostPort address, String tls) {
-    return answersTls(address, tls) || refusesPlainText(address);
+  private static boolean usesTls(HostPort address, String tls, Duration timeout) {
+    return answersTls(address, tls, timeout) || refusesPlainText(address, timeout);
   }
 
-  private static boolean answersTls(HostPort address, String tls) {
+  private static boolean answersTls(HostPort address, String tls, Duration timeout) {
     Credentials ours;
     try {
       ours = credentials(tls);
@@ -108,16 +132,16 @@ public final class AdminClient implements AutoCloseable {
       return false; // Bad certificates are reported later, if the port needs them.
     }
     try {
-      probe(address, Optional.of(ours));
+      probe(address, Optional.of(ours), timeout);
       return true;
     } catch (IOException failure) {
       return Handshakes.explain(failure, ours).isPresent();
     }
   }
 
-  private static boolean refusesPlainText(HostPort address) {
+  private static boolean refusesPlainText(HostPort address, Duration timeout) {
     try {
-      probe(address, Optional.empty());
+      probe(address, Optional.empty(), timeout);
       return false;
     } catch (IOException unanswered) {
       return true;
@@ -125,9 +149,9 @@ public final class AdminClient implements AutoCloseable {
   }
 
   /// Sends a request without a login.
-  private static void probe(HostPort address, Optional<Credentials> certificates)
+  private static void probe(HostPort address, Optional<Credentials> certificates, Duration timeout)
       throws IOException {
-    try (var probe = new AdminClient(address, certificates, Optional.empty(), TIMEOUT)) {
+    try (var probe = new AdminClient(address, certificates, Optional.empty(), timeout)) {
       probe.http.send(
           probe.request(Routes.HEALTH.path()).build(), HttpResponse.BodyHandlers.discarding());
     } catch (InterruptedException stopped) {

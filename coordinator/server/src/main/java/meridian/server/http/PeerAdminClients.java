@@ -70,13 +70,11 @@ final class PeerAdminClients {
           NodeReport report =
               client(node.addressOf(server))
                   .sendTo(server.id().toString(), Routes.REPORT, request, headers);
-          String cluster = report.health().cluster().orElse("");
-          if (!report.stats().node().equals(server.id().toString())
-              || !cluster.equals(node.config().cluster().name())) {
+          if (!report.isFrom(node.config().cluster().name(), server.id().toString())) {
             throw new AdminException(
                 ErrorReason.UNAVAILABLE,
                 "%s of cluster %s answers at its address"
-                    .formatted(report.stats().node(), cluster));
+                    .formatted(report.stats().node(), report.health().cluster().orElse("")));
           }
           return report;
         });

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import meridian.admin.BackupStatus;
@@ -43,10 +44,21 @@ public final class Diagnosis {
 
   private final List<Problem> problems = new ArrayList<>();
   private final Map<String, Long> conflicts = new TreeMap<>();
+  private final List<Server> servers;
+  private final List<Shard> shards;
   private final Set<String> up;
+  private final Set<String> leading;
 
-  private Diagnosis(List<Server> servers) {
+  /// Finds the problems that the servers' reports show.
+  private Diagnosis(List<Server> servers, List<Shard> shards) {
+    this.servers = servers;
+    this.shards = shards;
     up = servers.stream().filter(Server::up).map(Server::node).collect(Collectors.toSet());
+    leading = shards.stream().flatMap(shard -> shard.leader().stream()).collect(Collectors.toSet());
+    checkLeaders();
+    servers.forEach(this::checkCutOff);
+    servers.forEach(this::checkServer);
+    checkContention();
   }
 
   /// @param wantedReplicas the count that a shard has yet to regain after a recovery, or 0
@@ -58,39 +70,85 @@ public final class Diagnosis {
       ToIntFunction<Shard> wantedReplicas,
       List<FeedLag> feeds,
       Optional<List<BackupStatus>> backups) {
-    var diagnosis = new Diagnosis(servers);
-    diagnosis.checkLeaders(shards);
-    diagnosis.checkReplicas(shards, wantedReplicas);
-    servers.forEach(diagnosis::checkServer);
-    diagnosis.checkContention();
+    var diagnosis = new Diagnosis(servers, shards);
+    diagnosis.checkReplicas(wantedReplicas);
     feeds.forEach(diagnosis::checkFeed);
     backups.flatMap(all -> all.stream().findFirst()).ifPresent(diagnosis::checkBackup);
-    List<Problem> problems =
-        diagnosis.problems.stream()
+    return diagnosis.status(cluster, atMillis, backups);
+  }
+
+  /// Judges a node's view again with more reports. It keeps the problems that do not follow from
+  /// reports, such as those of feeds.
+  static ClusterStatus revise(ClusterStatus view, List<Server> servers, List<Shard> shards) {
+    Set<String> superseded =
+        new Diagnosis(view.servers(), view.shards())
+            .problems.stream().map(Problem::summary).collect(Collectors.toSet());
+    var diagnosis = new Diagnosis(servers, shards);
+    view.problems().stream()
+        .filter(problem -> !superseded.contains(problem.summary()))
+        .forEach(diagnosis.problems::add);
+    return diagnosis.status(view.cluster(), view.atMillis(), view.backups());
+  }
+
+  private ClusterStatus status(
+      String cluster, long atMillis, Optional<List<BackupStatus>> backups) {
+    List<Problem> sorted =
+        problems.stream()
             .sorted(Comparator.comparingInt(problem -> WORST_FIRST.indexOf(problem.severity())))
             .toList();
     String verdict =
-        problems.stream()
+        sorted.stream()
             .map(Problem::severity)
             .filter(severity -> !severity.equals(NOTICE))
             .findFirst()
             .orElse(HEALTHY);
-    return new ClusterStatus(cluster, atMillis, verdict, problems, servers, shards, backups);
+    return new ClusterStatus(cluster, atMillis, verdict, sorted, servers, shards, backups);
   }
 
-  private void checkLeaders(List<Shard> shards) {
-    List<String> leaderless =
-        shards.stream().filter(shard -> shard.leader().isEmpty()).map(Shard::shard).toList();
-    if (!leaderless.isEmpty()) {
+  private void checkLeaders() {
+    List<Shard> unled = shards.stream().filter(shard -> shard.leader().isEmpty()).toList();
+    if (!unled.isEmpty()) {
       add(
           UNAVAILABLE,
-          "No leader for " + String.join(", ", leaderless),
-          "An election takes a few seconds. If this lasts, restart or reconnect a majority of the"
-              + " replicas. If their disks are lost, run `meridian admin recover`; see docs/operate/recovery.md.");
+          "No leader for " + unled.stream().map(Shard::shard).collect(Collectors.joining(", ")),
+          "An election takes a few seconds. If this lasts, "
+              + (unled.stream().allMatch(this::hasRunningMajority)
+                  ? "check the network between the replicas, and their logs: a majority is running with its data."
+                  : "restart or reconnect a majority of the replicas. They may be serving beyond a partition: check with `meridian admin status` on their machines."
+                      + " Only if their disks are lost, run `meridian admin recover`; see docs/operate/recovery.md."));
     }
   }
 
-  private void checkReplicas(List<Shard> shards, ToIntFunction<Shard> wanted) {
+  private boolean hasRunningMajority(Shard shard) {
+    long running =
+        servers.stream()
+            .filter(server -> server.up() && shard.members().contains(server.node()))
+            .filter(server -> server.report().map(NodeReport::hasData).orElse(!server.failed()))
+            .count();
+    return running > shard.members().size() / 2;
+  }
+
+  /// Reports a running server that reaches no leader, although there are some.
+  private void checkCutOff(Server server) {
+    if (server.report().filter(NodeReport::hasData).isPresent()
+        && !leading.contains(server.node())
+        && !leading.isEmpty()
+        && leading.stream().noneMatch(leader -> reaches(server, leader))) {
+      add(
+          DEGRADED,
+          "%s in %s is running, but is cut off from the leaders on %s"
+              .formatted(server.node(), server.region(), String.join(", ", new TreeSet<>(leading))),
+          "Repair its network, and send its clients to other servers. It has its data, and catches up by itself.");
+    }
+  }
+
+  private static boolean reaches(Server server, String node) {
+    return server.report().stream()
+        .flatMap(report -> report.stats().peers().stream())
+        .anyMatch(peer -> peer.connected() && peer.node().equals(node));
+  }
+
+  private void checkReplicas(ToIntFunction<Shard> wanted) {
     List<String> lacking =
         shards.stream()
             .filter(shard -> shard.members().size() < wanted.applyAsInt(shard))
@@ -109,10 +167,14 @@ public final class Diagnosis {
       add(
           DEGRADED,
           "%s in %s does not respond".formatted(server.node(), server.region()),
-          "Check the process and the network at %s, and restart it.".formatted(server.address())
-              + " If its disk is lost, start a new server with --replaces "
-              + server.node()
-              + ".");
+          servers.stream().anyMatch(other -> reaches(other, server.node()))
+              ? "Other servers are still connected to it: check its load, and the network at %s."
+                  .formatted(server.address())
+              : "Check the process and the network at %s, and restart it."
+                      .formatted(server.address())
+                  + " If its disk is lost, start a new server with --replaces "
+                  + server.node()
+                  + ".");
     } else if (server.report().isEmpty()) {
       add(
           server.failed() ? DEGRADED : NOTICE,

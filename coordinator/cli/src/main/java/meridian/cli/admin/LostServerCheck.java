@@ -1,0 +1,86 @@
+package meridian.cli.admin;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.admin.AdminException;
+import meridian.admin.ClusterStatus;
+import meridian.admin.HistoryRequest;
+import meridian.admin.NodeReport;
+import meridian.admin.Routes;
+import meridian.admin.client.AdminClient;
+import meridian.admin.client.ServerProbe;
+import meridian.model.ErrorReason;
+import picocli.CommandLine.Option;
+
+/// Contacts the servers that a recovery or rebuild would give up. A survivor cannot tell a lost
+/// server from one beyond a partition, which may still commit. The operator's machine often can.
+final class LostServerCheck {
+  @Option(
+      names = "--ignore-unidentified",
+      description =
+          "Proceed although something at a lost server's address accepts connections without identifying itself.")
+  private boolean ignoresUnidentified;
+
+  /// Asks each server at its client address, and at the addresses of `--at`.
+  ///
+  /// @throws AdminException if one of them runs with its data, or may do so
+  void require(List<String> lost, AdminCommand admin, String at)
+      throws AdminException, InterruptedException {
+    if (lost.isEmpty()) {
+      return;
+    }
+    AdminClient survivor = admin.client(at);
+    ClusterStatus view = survivor.send(Routes.STATUS, HistoryRequest.NONE);
+    List<NodeReport> reports = new ArrayList<>();
+    Map<String, ServerProbe> probes = new TreeMap<>();
+    for (ClusterStatus.Server server : view.servers()) {
+      if (server.report().isPresent()) {
+        reports.add(server.report().get());
+      } else if (lost.contains(server.node())) {
+        probes.put(
+            server.node(),
+            admin.probe(survivor.peerAddress(server.address()), Optional.of(server.node())));
+      }
+    }
+    for (String address : AdminClient.addresses(at)) {
+      probes.put(address, admin.probe(address, Optional.empty()));
+    }
+    Map<String, String> doubts = new TreeMap<>();
+    probes.forEach(
+        (target, probe) -> {
+          switch (probe.await()) {
+            case ServerProbe.Reported(NodeReport report) -> reports.add(report);
+            case ServerProbe.Unidentified(AdminException why) ->
+                doubts.put(target, why.getMessage());
+            case ServerProbe.Unreachable() -> {}
+          }
+        });
+    refuseRunning(
+        lost.stream()
+            .filter(
+                node ->
+                    reports.stream()
+                        .anyMatch(one -> one.isFrom(view.cluster(), node) && one.hasData()))
+            .toList());
+    for (String node : lost) {
+      if (doubts.containsKey(node) && !ignoresUnidentified) {
+        throw new AdminException(
+            ErrorReason.INVALID_ARGUMENT,
+            "nothing was changed: %s may be running, since its address accepts connections (%s). Stop it. If its disk is lost, add --ignore-unidentified"
+                .formatted(node, doubts.get(node)));
+      }
+    }
+  }
+
+  private static void refuseRunning(List<String> running) throws AdminException {
+    if (!running.isEmpty()) {
+      throw new AdminException(
+          ErrorReason.INVALID_ARGUMENT,
+          "nothing was changed: these servers are cut off, but run with their data, and may be serving clients: %s. Repair the network; see `meridian admin status`. To give up their data instead, stop them first"
+              .formatted(String.join(", ", running)));
+    }
+  }
+}
