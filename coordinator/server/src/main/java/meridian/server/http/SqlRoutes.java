@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.admin.AdminException;
+import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.admin.Routes;
 import meridian.admin.SqlActivity;
@@ -59,6 +60,9 @@ final class SqlRoutes {
   /// Succeeds once a gateway has recognized the key. The caller has no login, so it learns nothing
   /// else about the session.
   private Future<String> cancelByKey(SqlRequest.CancelKey request) {
+    if (request.key() == 0) {
+      throw Request.missing("key");
+    }
     Future<String> unknown =
         Future.failedFuture(new AdminException(ErrorReason.NOT_FOUND, "no session has this key"));
     List<Future<?>> attempts = new ArrayList<>();
