@@ -354,6 +354,12 @@ public final class LocalClusterMap {
     }
   }
 
+  /// Like [#reports], but does not wait for a directory whose majority is not connected.
+  public ClusterMeasurements reachableReports() {
+    List<NodeId> members = map().directory();
+    return members.stream().filter(host::isUp).count() > members.size() / 2 ? reports() : measured;
+  }
+
   /// Writes a line to the log and, if the directory answers, to the cluster's events.
   public void recordEvent(String what) {
     recordEvents(List.of(what));

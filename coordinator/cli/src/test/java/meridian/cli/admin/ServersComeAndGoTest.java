@@ -31,6 +31,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import meridian.admin.AdminException;
 import meridian.admin.ClusterRequest;
+import meridian.admin.HistoryRequest;
 import meridian.admin.Routes;
 import meridian.admin.client.AdminClient;
 import meridian.backup.BackupException;
@@ -393,6 +394,23 @@ class ServersComeAndGoTest {
     String plan =
         run(new AdminCommand(), "recover", String.join(",", address(5), address(1), address(2)));
     assertTrue(plan.contains("nothing to recover"), plan);
+  }
+
+  /// A read of the directory would take 20 s to fail.
+  @Test
+  void aRestartedSurvivorReportsItsStatusWithoutTheDirectory() throws Exception {
+    found(3);
+    await(() -> node("n1").featuresInUse().contains(Feature.AUTOMATION.label()));
+    stop("n1", "n2", "n3");
+    founder(1);
+    try (var client =
+        new AdminClient(
+            HostPort.parse(address(1)),
+            Optional.empty(),
+            Optional.empty(),
+            Duration.ofSeconds(15))) {
+      assertEquals("unavailable", client.send(Routes.STATUS, HistoryRequest.NONE).verdict());
+    }
   }
 
   @Test

@@ -176,6 +176,10 @@ public final class ControlPlaneService implements AutoCloseable {
     return local.reports();
   }
 
+  public ClusterMeasurements reachableReports() {
+    return local.reachableReports();
+  }
+
   public void order(ReplicaPlanner.MembershipOrder order) {
     local.order(order);
   }

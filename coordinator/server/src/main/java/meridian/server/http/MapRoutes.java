@@ -32,7 +32,7 @@ final class MapRoutes {
   }
 
   void register(Handlers handlers) {
-    handlers.blocking(Routes.MAP, (_, _) -> view(keeper.map()));
+    handlers.blocking(Routes.MAP, (_, _) -> view(keeper.map(), keeper.reports()));
     handlers.blocking(Routes.EVENTS, (_, _) -> events());
   }
 
@@ -42,8 +42,7 @@ final class MapRoutes {
         .toList();
   }
 
-  MapView view(ClusterMap map) {
-    ClusterMeasurements reports = keeper.reports();
+  MapView view(ClusterMap map, ClusterMeasurements reports) {
     ReplicaPlanner planner = new ReplicaPlanner(map, keeper::isUp);
     return new MapView(
         map.changes(),

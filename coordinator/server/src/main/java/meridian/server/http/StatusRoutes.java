@@ -161,7 +161,7 @@ final class StatusRoutes {
     var summaries = new ShardSummaries(servers, node.sqlSchema()::rewrite);
     Map<String, MapView.Shard> views =
         new MapRoutes(node.map())
-            .view(map).shards().stream()
+            .view(map, node.map().reachableReports()).shards().stream()
                 .collect(Collectors.toMap(MapView.Shard::shard, shard -> shard));
     List<ClusterStatus.Shard> shards =
         map.shards().values().stream()
