@@ -31,6 +31,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import meridian.admin.AdminException;
 import meridian.admin.ClusterRequest;
+import meridian.admin.HistoryRequest;
 import meridian.admin.Routes;
 import meridian.admin.client.AdminClient;
 import meridian.backup.BackupException;
@@ -69,6 +70,7 @@ import meridian.server.NodeStarter;
 import meridian.server.host.ControlPlaneService;
 import meridian.server.host.HostedNode;
 import meridian.server.host.NodeView;
+import meridian.server.http.HealthRoutes;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.Definition;
@@ -95,6 +97,7 @@ class ServersComeAndGoTest {
   @TempDir private Path folder;
 
   private final Vertx vertx = NodeServer.vertx(2);
+  private final Wan wan = new Wan();
   private final Map<String, HostedNode> running = new TreeMap<>();
   private final BlockingQueue<Throwable> stops = new LinkedBlockingQueue<>();
   private final List<Integer> ports = new ArrayList<>();
@@ -159,7 +162,7 @@ class ServersComeAndGoTest {
     ConfigSources told = told(name, settings);
     ClusterJoin.joinIfConfigured(told);
     NodeConfig config = NodeConfig.server(told);
-    HostedNode node = NodeStarter.start(vertx, config, new Wan(), List.of(), stops::add);
+    HostedNode node = NodeStarter.start(vertx, config, wan, List.of(), stops::add);
     running.put(name, node);
     node.join(config.cluster().cluster());
     return node;
@@ -372,6 +375,42 @@ class ServersComeAndGoTest {
     String refusal = run(new AdminCommand(), "recover --apply --fence n3");
     assertTrue(refusal.contains("--fence n2,n3"), refusal);
     assertTrue(node("n1").server().features().epoch().isFirst());
+  }
+
+  @Test
+  void noCommandGivesUpServersThatAreOnlyCutOff() throws Exception {
+    found(3);
+    wan.partition(new NodeId(1), new NodeId(2));
+    wan.partition(new NodeId(1), N3);
+    await(() -> run(new AdminCommand(), "status").contains("n1 in r1 is running, but is cut off"));
+    await(() -> node("n1").ledReplicas().isEmpty() && HealthRoutes.report(node("n2")).healthy());
+    for (String command :
+        List.of("recover --apply --fence n2,n3", "rebuild s0 --force-data-loss")) {
+      String refusal = run(new AdminCommand(), command);
+      assertTrue(refusal.contains("may be serving clients: n2, n3"), refusal);
+    }
+    assertTrue(node("n1").server().features().epoch().isFirst());
+
+    String plan =
+        run(new AdminCommand(), "recover", String.join(",", address(5), address(1), address(2)));
+    assertTrue(plan.contains("nothing to recover"), plan);
+  }
+
+  /// A read of the directory would take 20 s to fail.
+  @Test
+  void aRestartedSurvivorReportsItsStatusWithoutTheDirectory() throws Exception {
+    found(3);
+    await(() -> node("n1").featuresInUse().contains(Feature.AUTOMATION.label()));
+    stop("n1", "n2", "n3");
+    founder(1);
+    try (var client =
+        new AdminClient(
+            HostPort.parse(address(1)),
+            Optional.empty(),
+            Optional.empty(),
+            Duration.ofSeconds(15))) {
+      assertEquals("unavailable", client.send(Routes.STATUS, HistoryRequest.NONE).verdict());
+    }
   }
 
   @Test
@@ -619,9 +658,13 @@ class ServersComeAndGoTest {
 
   /// Runs a command against the first server, and returns its output.
   private String run(Object command, String arguments) {
+    return run(command, arguments, address(1));
+  }
+
+  private static String run(Object command, String arguments, String at) {
     var output = new StringWriter();
     var writer = new PrintWriter(output);
-    String line = (arguments + " --at " + address(1)).strip();
+    String line = (arguments + " --at " + at).strip();
     var _ = new CommandLine(command).setOut(writer).setErr(writer).execute(line.split(" ", -1));
     return output.toString();
   }
