@@ -197,12 +197,44 @@ class FederationRulesTest {
         run(ExitCode.USAGE, "restore --shards 2 --from " + folder.resolve("backup") + at));
   }
 
+  /// A federation has no turns, so only the commit enforces row locks.
+  private void lockRows(Connection second) throws SQLException {
+    String foreign = "select * from account for update";
+    String own = "select * from item for update";
+    String write = "update item set tag = 'z'";
+    String readCommitted = "set meridian.read_committed = on";
+    try (Connection rival = connect(2)) {
+      for (String sql :
+          List.of(
+              "begin",
+              foreign,
+              write,
+              "commit",
+              readCommitted,
+              "begin",
+              foreign,
+              "commit",
+              "begin",
+              own)) {
+        execute(rival, sql);
+      }
+      for (String sql : List.of(readCommitted, "begin", own, "commit", "begin", foreign, write)) {
+        execute(second, sql);
+      }
+      denied(second, "commit", "org2 may not write account");
+      assertEquals(
+          "40001", assertThrows(SQLException.class, () -> execute(rival, "commit")).getSQLState());
+    }
+    execute(second, "set meridian.read_committed = off");
+  }
+
   private void useTables(Connection first, Connection second) throws SQLException {
     execute(first, "insert into account values ('alice', 5)");
     execute(second, "insert into item (owner, tag) values ('alice', 'x'), ('alice', 'y')");
     execute(second, "update item set tag = 'z' where tag = 'x'");
     execute(second, "delete from item where tag = 'y'");
     execute(second, "analyze item");
+    lockRows(second);
     denied(
         second,
         "update account set balance = 9",

@@ -57,6 +57,16 @@ public final class StatementScope {
     return driver.<Boolean>await(then -> reads.checkConsistency(selected, then));
   }
 
+  /// See [StatementReads#checkFreshness].
+  public boolean isFresh(Predicate<KeyRange> selected, Collection<KeyRange> validated) {
+    return driver.<Boolean>await(then -> reads.checkFreshness(selected, validated, then));
+  }
+
+  /// See [StatementReads#readMarks].
+  public void readMarks() {
+    driver.<Boolean>await(reads::readMarks);
+  }
+
   /// Discards the statement's reads of the selected ranges before it runs again. Its writes must be
   /// undone.
   public void restart(Predicate<KeyRange> selected) {

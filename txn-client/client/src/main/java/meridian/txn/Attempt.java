@@ -20,6 +20,7 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
+import meridian.model.Write;
 
 /// One attempt of a transaction, as seen by its body. Reads complete through callbacks, immediately
 /// if the data is buffered. They fail with [InvalidRequest] if they can never succeed, and with
@@ -70,6 +71,7 @@ public final class Attempt {
   private boolean hasReadFromLearner;
 
   private Optional<AttemptLocks> locks = Optional.empty();
+  private Optional<LockMarks> marks = Optional.empty();
 
   /// The running SQL statement, which may redirect reads and add claims to them.
   private Optional<StatementReads> statement = Optional.empty();
@@ -161,6 +163,19 @@ public final class Attempt {
       locks = Optional.of(new AttemptLocks(this, run));
     }
     return locks.get();
+  }
+
+  LockMarks marks() {
+    if (marks.isEmpty()) {
+      marks = Optional.of(new LockMarks(this));
+    }
+    return marks.get();
+  }
+
+  /// Returns the reads and writes of a commit, including those of the lock marks.
+  LockMarks.Commit withMarks(List<ClientMessage.ShardRead> read, List<Write> writes) {
+    var own = new LockMarks.Commit(read, writes);
+    return marks.isPresent() ? marks.get().addTo(own) : own;
   }
 
   /// Whether the body manages locks itself.
@@ -301,17 +316,14 @@ public final class Attempt {
   /// Makes the commit validate what another attempt has read. The rows are not copied, so this
   /// attempt must do nothing else.
   public void adoptReads(Attempt other) {
+    adoptReads(other.buffer.reads());
+  }
+
+  void adoptReads(List<ClientMessage.ShardRead> others) {
     requireRunning();
-    for (ClientMessage.ShardRead read : other.buffer.reads()) {
+    for (ClientMessage.ShardRead read : others) {
       reads++;
-      learn(
-          new Reading.Page(
-              read.shard(),
-              read.generation(),
-              read.observed().slot(),
-              read.observed().range(),
-              List.of(),
-              Optional.empty()));
+      learn(TxnReadSet.withoutRows(read));
     }
   }
 
@@ -475,6 +487,9 @@ public final class Attempt {
 
   private void start(Fetch fetch, List<Reading.Range> ranges) {
     statement.flatMap(StatementReads::redirection).ifPresent(fetch::redirect);
+    if (statement.isPresent() && statement.get().wantsStrict(ranges)) {
+      fetch.how = Reading.Mode.STRICT;
+    }
     fetch.start(
         run.takeRetryClaim().or(() -> statement.flatMap(running -> running.claimFor(ranges))),
         Long.MAX_VALUE);
@@ -530,6 +545,10 @@ public final class Attempt {
 
     private final int missing;
     private final long askedMicros = run.nowMicros();
+
+    /// The answer to a cancelled statement may be too old for the next one.
+    private final Optional<StatementReads> askedBy = statement;
+
     private Reading.Mode how;
 
     /// The timestamp of a read at the leaders that does not follow the attempt's mode; zero for the
@@ -601,7 +620,7 @@ public final class Attempt {
             timeoutMicros,
             redirection.get(),
             isOnLearner,
-            Optional.of(run.turns().emptyClaim()));
+            how == Reading.Mode.STRICT ? Optional.empty() : Optional.of(run.turns().emptyClaim()));
       }
       Timestamp asOf = how == Reading.Mode.NOW ? run.seen() : at;
       return new ClientMessage.Read(number, ranges, how, timeoutMicros, asOf, isOnLearner);
@@ -644,7 +663,11 @@ public final class Attempt {
       run.onRead(endpoint, done);
       statement.ifPresent(running -> running.saw(done.revealed()));
       try {
+        int known = buffer.coverage().size();
         pages(done, 0, missing).forEach(sink.orElse(Attempt.this::learn));
+        if (done.strong()) {
+          askedBy.ifPresent(asker -> asker.sawStrictly(buffer.coverage().since(known)));
+        }
         pages(done, missing, done.results().size())
             .forEach(page -> expected.add(page, askedMicros, run.nowMicros()));
       } catch (InvalidRequest tooLarge) {

@@ -3,12 +3,14 @@ package meridian.txn;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.Loops;
@@ -106,6 +108,26 @@ final class HeldTurns {
             claimed,
             terms.withPatience(patienceMicros).onlyIfNear(isOptional),
             !held.isEmpty()));
+  }
+
+  /// Releases as few dispensable turns as are needed for a claim of `keys` to fit the limit, or
+  /// none if that is not enough.
+  void makeRoom(Collection<Key> keys, Predicate<Key> isDispensable) {
+    long excess =
+        heldBytes
+            + keys.stream().filter(key -> !held.contains(key)).mapToLong(Turns::sizeBytes).sum()
+            - Turns.TXN_BYTES_MAX;
+    List<Key> released = new ArrayList<>();
+    for (Iterator<Key> last = held.descendingIterator(); excess > 0 && last.hasNext(); ) {
+      Key key = last.next();
+      if (isDispensable.test(key)) {
+        released.add(key);
+        excess -= Turns.sizeBytes(key);
+      }
+    }
+    if (excess <= 0) {
+      release(released);
+    }
   }
 
   /// Returns a claim without keys. Its read waits for the commits that the leaders know of.

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
@@ -27,6 +28,12 @@ public final class StatementReads {
   /// The size of the read set when the statement began.
   private final int start;
 
+  /// The number of lock marks when the statement began.
+  private final int marksBefore;
+
+  private final FreshReads fresh;
+  private boolean isStrict;
+
   private Optional<Timestamp> redirection = Optional.empty();
 
   /// The timestamp of the newest version or deletion that the statement has seen.
@@ -42,14 +49,22 @@ public final class StatementReads {
     this.attempt = attempt;
     this.run = run;
     this.start = attempt.buffer().coverage().size();
+    this.marksBefore = attempt.marks().size();
+    this.fresh = new FreshReads(run);
     run.turns().busy().clear();
   }
 
   /// Sends further reads to the leaders, unless the transaction reads a snapshot.
   public void readAtLeaders() {
+    fresh.clear();
     if (attempt.readsLatest()) {
       redirection = Optional.of(Timestamp.ZERO);
     }
+  }
+
+  /// Asks the leaders for strict answers, which need no request in [#checkFreshness].
+  public void preferStrictReads() {
+    isStrict = true;
   }
 
   /// Makes further reads use a new snapshot, which includes everything that the statement has seen.
@@ -85,6 +100,61 @@ public final class StatementReads {
             timeoutMicros == 0 ? Long.MAX_VALUE : run.nowMicros() + timeoutMicros,
             result -> then.accept(new CallbackResult.Ok<>(result)),
             why -> then.accept(new CallbackResult.Failed<>(why)));
+  }
+
+  /// Gives up turns of written keys if a claim of `keys` would otherwise exceed the limit.
+  public void makeRoom(Collection<Key> keys) {
+    run.turns().makeRoom(keys, attempt.buffer()::isWritten);
+  }
+
+  /// Makes the commit conflict with other holders of the rows' locks; see [LockMarks].
+  ///
+  /// @param group gives the prefix of a row's mark
+  public void mark(Collection<Key> rows, UnaryOperator<Key> group) {
+    rows.forEach(row -> attempt.marks().add(row, group.apply(row)));
+  }
+
+  /// Drops the marks of this statement and all later ones.
+  public void dropMarks() {
+    attempt.marks().truncate(marksBefore);
+  }
+
+  /// Reads the transaction's new marks, so that its locks protect all later reads.
+  public void readMarks(Consumer<CallbackResult<Boolean>> then) {
+    readMarks(() -> then.accept(new CallbackResult.Ok<>(true)), then);
+  }
+
+  private void readMarks(Runnable whenDone, Consumer<CallbackResult<Boolean>> ifFailed) {
+    if (attempt.readsLatest() && attempt.marks().hasUnread()) {
+      fresh.clear(); // Another holder may have committed since the reads so far.
+      attempt.marks().read(whenDone, why -> ifFailed.accept(new CallbackResult.Failed<>(why)));
+    } else {
+      whenDone.run();
+    }
+  }
+
+  /// Reports whether the statement's selected reads show all commits that were acknowledged before
+  /// it began, and those of all earlier holders of the transaction's locks. If not, it must run
+  /// again after [#readNewSnapshot].
+  ///
+  /// @param validated the ranges that need no check, because the commit validates them
+  public void checkFreshness(
+      Predicate<KeyRange> selected,
+      Collection<KeyRange> validated,
+      Consumer<CallbackResult<Boolean>> then) {
+    TxnReadSet read = attempt.buffer().coverage();
+    var exempt = new TxnReadSet();
+    validated.forEach(range -> read.pages(range).forEach(exempt::add));
+    List<ClientMessage.ShardRead> own =
+        read.since(start).stream()
+            .filter(one -> selected.test(one.range()) && exempt.unread(one.range()).isPresent())
+            .map(TxnReadSet.ReadInterval::read)
+            .toList();
+    if (own.isEmpty() || !attempt.readsLatest()) {
+      then.accept(new CallbackResult.Ok<>(true));
+    } else {
+      readMarks(() -> fresh.confirm(own, then), then);
+    }
   }
 
   /// Ends a wait for a lock, as if it had timed out.
@@ -189,6 +259,7 @@ public final class StatementReads {
 
   /// Ends the statement. Reads between statements claim nothing, and use no statement's snapshot.
   public void end() {
+    isStrict = false;
     claimNothingWithReads();
     redirection = redirection.map(any -> Timestamp.ZERO);
   }
@@ -215,6 +286,20 @@ public final class StatementReads {
     }
     claimed.addAll(keys);
     return run.turns().nextClaim(keys, terms.takingFree(keys.size()));
+  }
+
+  /// Whether a request is worth a majority's confirmation. The commit validates a locked key, and
+  /// other transactions may be waiting for it.
+  boolean wantsStrict(List<Reading.Range> ranges) {
+    return isStrict
+        && redirection.equals(Optional.of(Timestamp.ZERO))
+        && !Loops.any(ranges, range -> range.keys().isPoint() && holds(range.keys().start()));
+  }
+
+  void sawStrictly(List<TxnReadSet.ReadInterval> intervals) {
+    if (isStrict) {
+      intervals.forEach(interval -> fresh.add(interval.read()));
+    }
   }
 
   void saw(Timestamp revealed) {

@@ -17,6 +17,7 @@ import meridian.model.KeyRange;
 import meridian.model.LeaseSpace;
 import meridian.model.Lifetime;
 import meridian.model.Limits;
+import meridian.model.Loops;
 import meridian.model.Observed;
 import meridian.model.ReservedKeys;
 import meridian.model.Value;
@@ -299,6 +300,19 @@ public final class TxnBuffer {
   /// Whether the commit validates or writes a key, so that the key's shard takes part in it.
   boolean touches(Key key) {
     return writes.containsKey(key) || coverage.at(key).isPresent();
+  }
+
+  boolean isWritten(Key key) {
+    return writes.containsKey(key);
+  }
+
+  /// Whether the commit stays within its limits with further reads and writes.
+  boolean hasRoomFor(List<ClientMessage.ShardRead> moreReads, List<Write> moreWrites) {
+    long keys = (long) moreReads.size() + moreWrites.size();
+    long bytes = Write.totalBytes(moreWrites);
+    long bounds = Loops.sum(moreReads, read -> boundsBytes(read.observed().range()));
+    return Limits.complaintAboutSize(keysTouched() + keys, bytesWritten + bytes).isEmpty()
+        && approximateSizeBytes() + OVERHEAD_BYTES * keys + bytes + bounds <= COMMIT_BYTES_MAX;
   }
 
   /// Removes the reads since the read set had the given size.

@@ -59,6 +59,17 @@ final class TxnReadSet {
   /// The intervals in the order in which they were read.
   private final List<ReadInterval> inOrder = new ArrayList<>();
 
+  /// Returns a page that only records a read's range and slot.
+  static Page withoutRows(ClientMessage.ShardRead read) {
+    return new Page(
+        read.shard(),
+        read.generation(),
+        read.observed().slot(),
+        read.observed().range(),
+        List.of(),
+        Optional.empty());
+  }
+
   /// The interval that a key lies in.
   Optional<ReadInterval> at(Key key) {
     return Optional.ofNullable(byStart.floorEntry(key))

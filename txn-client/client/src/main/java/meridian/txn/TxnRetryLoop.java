@@ -7,6 +7,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import meridian.model.AbortReason;
 import meridian.model.AbortReason.Kind;
+import meridian.model.ErrorReason;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.Loops;
@@ -161,6 +162,23 @@ final class TxnRetryLoop implements OperationHandle {
       txn = txn.nextAttempt();
     }
     attempt.remint(txn);
+  }
+
+  /// Validates reads in a separate transaction without writes, whose timestamp the caller's session
+  /// then has seen.
+  void validateAside(List<ClientMessage.ShardRead> read, int attemptsMax, Consumer<TxnEnd> then) {
+    session.transact(
+        memory,
+        TxnOptions.within(Math.max(1, dueMicros() - nowMicros())).atMost(attemptsMax),
+        check -> {
+          try {
+            check.adoptReads(read);
+          } catch (InvalidRequest tooLarge) {
+            check.abort(AbortReason.of(Kind.INVALID, String.valueOf(tooLarge.getMessage())));
+          }
+          check.commit();
+        },
+        result -> then.accept(result.end()));
   }
 
   boolean isClaiming() {
@@ -373,12 +391,14 @@ final class TxnRetryLoop implements OperationHandle {
     } else if (nowMicros() >= deadlineMicros) {
       end(attempt, aborted(Kind.DEADLINE, "timed out before the commit" + skewNote()));
     } else {
+      LockMarks.Commit commit = attempt.withMarks(attempt.buffer().reads(), writes);
       long dueMicros = dueMicros();
       var settlement =
           new CommitTracker(
               requests,
               txn,
-              new CommitTracker.Content.Changes(terms(attempt), writes),
+              new CommitTracker.Content.Changes(
+                  terms(attempt, commit.reads()), error.isEmpty() ? commit.writes() : writes),
               // Require a commit timestamp above the snapshot only if a read has succeeded. A
               // snapshot timestamp that no read has confirmed may be in the future, and
               // coordinators would refuse the commit until that time (rule C17).
@@ -393,10 +413,11 @@ final class TxnRetryLoop implements OperationHandle {
 
   /// Returns the conditions that the commit must validate to provide the requested isolation level
   /// (rule S4). An attempt without reads is consistent with any snapshot.
-  private CommitTracker.CommitConditions terms(Attempt attempt) {
+  private CommitTracker.CommitConditions terms(
+      Attempt attempt, List<ClientMessage.ShardRead> read) {
     if (options.isolation().validatesReads()) {
       return new CommitTracker.CommitConditions(
-          options.isolation(), Timestamp.ZERO, attempt.buffer().reads(), Optional.empty());
+          options.isolation(), Timestamp.ZERO, read, Optional.empty());
     }
     boolean isSnapshot = options.isolation().isSnapshot() && attempt.hasRead();
     return isSnapshot
@@ -423,7 +444,8 @@ final class TxnRetryLoop implements OperationHandle {
         Outcome outcome, List<ShardId> participants, Optional<RegionId> answeredIn) {
       shards.addAll(participants);
       answeredIn.ifPresent(regions::add);
-      if (outcome instanceof Outcome.Aborted(AbortReason reason) && retriesCommit(reason)) {
+      if (outcome instanceof Outcome.Aborted(AbortReason reason)
+          && (retriesCommit(reason) || retriesWithFewerMarks(new TxnEnd.Aborted(reason)))) {
         return;
       }
       if (outcome instanceof Outcome.Committed) {
@@ -443,6 +465,25 @@ final class TxnRetryLoop implements OperationHandle {
             case Outcome.Aborted(var reason) -> new TxnEnd.Aborted(reason);
             case Outcome.Unknown(var token) -> new TxnEnd.Unknown(token);
           });
+    }
+
+    /// Commits again if the lock marks may have exceeded the user's rights, or a limit that only
+    /// the cluster knows.
+    private boolean retriesWithFewerMarks(TxnEnd.Aborted aborted) {
+      boolean hasFewer =
+          aborted.errorReason() == ErrorReason.PERMISSION_DENIED
+              ? attempt.marks().omitDenied()
+              : aborted.reason().kind() == Kind.INVALID && attempt.marks().coarsen();
+      if (hasFewer) {
+        commitAgain();
+      }
+      return hasFewer;
+    }
+
+    private void commitAgain() {
+      txn = txn.nextAttempt();
+      attempt.remint(txn);
+      commitOrEnd(attempt, writes, error);
     }
 
     /// Starts a [CommitRetry] if one may help.
@@ -472,9 +513,7 @@ final class TxnRetryLoop implements OperationHandle {
           turns(),
           isSame -> {
             if (isSame) {
-              txn = txn.nextAttempt();
-              attempt.remint(txn);
-              commitOrEnd(attempt, writes, error);
+              commitAgain();
             } else if (!isOver) {
               end(attempt, new TxnEnd.Aborted(reason));
             }
@@ -483,7 +522,9 @@ final class TxnRetryLoop implements OperationHandle {
 
     @Override
     public void onRejected(TxnEnd.Aborted aborted) {
-      end(attempt, aborted);
+      if (!retriesWithFewerMarks(aborted)) {
+        end(attempt, aborted);
+      }
     }
 
     @Override

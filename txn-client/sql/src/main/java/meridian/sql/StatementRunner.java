@@ -68,6 +68,9 @@ final class StatementRunner {
       return run(tx, writer, plan, work, cost);
     }
     try (var locks = new RowLocks(engine, tx, policy)) {
+      if (plan.kind() == Kind.QUERY) {
+        locks.beforeQuery();
+      }
       return run(tx, writer, plan, work, cost, Optional.of(locks));
     }
   }
@@ -117,7 +120,9 @@ final class StatementRunner {
           if (mayStand
               && locks.isPresent()
               && !isFinal(
-                  locks.get(), () -> mark.ifPresent(to -> writer.orElseThrow().undoTo(to)))) {
+                  locks.get(),
+                  outcome.error().isPresent(),
+                  () -> mark.ifPresent(to -> writer.orElseThrow().undoTo(to)))) {
             number = 1;
             continue;
           }
@@ -164,10 +169,11 @@ final class StatementRunner {
   }
 
   /// Locks the rows of a run, and returns whether its result stands. Otherwise undoes its writes.
-  private static boolean isFinal(RowLocks locks, Runnable undo) throws SQLException {
+  private static boolean isFinal(RowLocks locks, boolean hasFailed, Runnable undo)
+      throws SQLException {
     RowLocks.Verdict verdict;
     try {
-      verdict = locks.acquire();
+      verdict = locks.acquire(hasFailed);
     } catch (SQLException notLocked) {
       undo.run();
       throw notLocked;

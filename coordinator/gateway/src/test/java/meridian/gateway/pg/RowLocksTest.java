@@ -324,6 +324,68 @@ class RowLocksTest {
   }
 
   @Test
+  void holdersOfALockThatWasNeverGrantedDoNotBothCommit() throws Exception {
+    Connection other = sessions.get(5);
+    each(
+        first,
+        "create table filler(k text primary key)",
+        "insert into filler select repeat('x', 3000) || n from generate_series(1, 400) s(n)");
+    String last = " where k = repeat('x', 3000) || 99";
+    String lock = "select 1 from filler" + last + " for update";
+    String book = "insert into job select %d, 0, 0 where not exists (select 1 from job)";
+    everywhere(READ_COMMITTED);
+    for (String rival :
+        List.of(lock, "update filler set k = k" + last, "delete from filler" + last)) {
+      each(second, "begin", "select 1 from filler for update", book.formatted(1));
+      each(other, "begin", rival, book.formatted(2));
+      each(second, "commit");
+      assertEquals("40001", state(other, "commit"), rival);
+      assertEquals("1", rows(first, "delete from job returning id"));
+    }
+
+    each(second, "begin", "select 1 from filler for update");
+    each(other, "begin", lock, "commit");
+    assertEquals("40001", state(second, "commit"), "neither writes");
+
+    each(second, "begin", "select 1 from filler for update");
+    each(other, "begin", "savepoint s", lock, "rollback to s", INCREMENT, "commit");
+    each(second, "commit", "begin", "select 1 from filler for update", book.formatted(1));
+    each(other, "set meridian.read_committed = off", "begin", lock, book.formatted(2), "commit");
+    assertEquals("40001", state(second, "commit"), "the rival is serializable");
+    assertEquals("", Local.problems(second, "filler"));
+  }
+
+  @Test
+  void anExplicitLockIsGrantedAfterALargeUpdate() throws Exception {
+    everywhere(READ_COMMITTED);
+    each(first, "insert into job select n, 0, 0 from generate_series(1, 10000) s(n)");
+    each(second, "begin", "select k from t where k = 1 for update");
+    each(first, "begin", "update job set runs = 1");
+    assertEquals("0", rows(first, "select k from t where k < 2 for update skip locked"));
+    each(first, "select k from t where k > 1 for update");
+    assertEquals("1", rows(second, "select k from t for update skip locked"));
+    each(second, "commit");
+    each(first, "commit");
+  }
+
+  @Test
+  void successiveHoldersThatDoNotWriteTheRowAllCommit() throws Exception {
+    everywhere(READ_COMMITTED);
+    concurrently(
+        5,
+        (session, client, round) ->
+            each(
+                session,
+                List.of(
+                        INCREMENT,
+                        "select v from t where k = 0 for update",
+                        "select v from t where k = 0 for share")
+                    .get(round % 3),
+                "insert into job select " + (10 * client + round) + ", count(*), 0 from job"));
+    assertEquals("40", rows(first, "select count(distinct rank) from job"));
+  }
+
+  @Test
   void aFetchSizeDoesNotBypassLocks() throws Exception {
     each(first, "begin", INCREMENT);
     try (var query = second.createStatement()) {

@@ -7,10 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.node.ClockBound;
 import meridian.shard.Tuning;
+import meridian.txn.CallbackResult;
 import meridian.txn.StatementReads;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +34,33 @@ class StatementSnapshotTest {
     assertTrue(begin(1).commits(A));
     long increments = txn.commits(A) ? 2 : 1;
     assertEquals(increments, cluster.sum());
+  }
+
+  @Test
+  void anAnswerThatIsNotStrictIsValidated() {
+    SteppedTxn txn = begin(0);
+    StatementReads statement = txn.attempt.beginStatement();
+    statement.readAtLeaders();
+    statement.preferStrictReads();
+    // A scan with a limit visits two shards one after the other.
+    txn.attempt.rows(txn.attempt.scan(KeyRange.of(A, Z.next()), 5, false), _ -> {});
+    cluster.run(SECONDS);
+    assertTrue(begin(1).commits(A));
+    assertFalse(isFresh(statement));
+
+    statement.forget(_ -> true, List.of(), List.of());
+    statement.readNewSnapshot();
+    txn.read(A);
+    assertTrue(txn.attempt.buffer().get(A).isPresent());
+    assertTrue(begin(1).commits(A));
+    assertTrue(isFresh(statement), "further writes must not starve the statement");
+  }
+
+  private boolean isFresh(StatementReads statement) {
+    var answers = new ArrayList<CallbackResult<Boolean>>();
+    statement.checkFreshness(_ -> true, List.of(), answers::add);
+    cluster.run(2 * SECONDS);
+    return ((CallbackResult.Ok<Boolean>) answers.getFirst()).value();
   }
 
   @Test

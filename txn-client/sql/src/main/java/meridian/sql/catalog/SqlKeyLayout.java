@@ -66,6 +66,15 @@ public final class SqlKeyLayout {
     return Key.wrap(of(table).nullValue().toBytes());
   }
 
+  /// Returns the prefix of a table's lock marks, which sort between its stamp and its rows. It is
+  /// index number 0 with the type code of number 1, because a federation grants rights by that
+  /// code.
+  public static Key lockMarks(long table) {
+    byte[] prefix = of(table).integer(1).toBytes();
+    prefix[prefix.length - 1] = 0;
+    return Key.wrap(prefix);
+  }
+
   /// Returns the key that counts the values allocated from a sequence.
   public static Key counter(long sequence) {
     return Key.wrap(of(-1).integer(sequence).toBytes());

@@ -3,6 +3,7 @@ package meridian.sql.h2;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -98,12 +99,21 @@ final class RowLocker {
   void takeFree(List<Key> keys, int count) {
     List<Key> wanted = keys.stream().filter(key -> !isSettled(key)).toList();
     if (!wanted.isEmpty()) {
+      makeRoom(wanted);
       lock(wanted, Turns.Terms.FIRM.takingFree(count));
       wanted.stream()
           .filter(key -> !isBusy(key))
           .limit(count)
           .filter(key -> !isSettled(key))
           .forEach(waived::add);
+    }
+  }
+
+  /// Prefers locks that the application has asked for to those of written rows, if the transaction
+  /// cannot hold both.
+  void makeRoom(Collection<Key> keys) {
+    if (!keys.isEmpty()) {
+      scope.run(reads -> reads.makeRoom(keys));
     }
   }
 

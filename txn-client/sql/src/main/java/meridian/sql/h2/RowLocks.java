@@ -2,6 +2,7 @@ package meridian.sql.h2;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -72,6 +73,9 @@ public final class RowLocks implements AutoCloseable {
     if (policy.isReadCommitted() || engine.advisoryLocks().isAnyHeld()) {
       scope.run(StatementReads::readAtLeaders);
     }
+    if (policy.isReadCommitted()) {
+      scope.run(StatementReads::preferStrictReads);
+    }
     if (policy.locksWrites()) {
       claimWithReads(policy.terms().onlyIfNear(!policy.isFirm()));
     }
@@ -87,6 +91,14 @@ public final class RowLocks implements AutoCloseable {
             instanceof TableDefinition table
         ? table.name()
         : "a table";
+  }
+
+  /// Prepares for a query. Reading the marks of earlier statements afterwards would cost a further
+  /// validation of its reads.
+  public void beforeQuery() {
+    if (policy.isReadCommitted()) {
+      scope.readMarks();
+    }
   }
 
   // --- during a run ---
@@ -154,7 +166,9 @@ public final class RowLocks implements AutoCloseable {
   // --- after a run ---
 
   /// Locks the rows that the last run needs. All its speculative reads must be confirmed.
-  public Verdict acquire() throws SQLException {
+  ///
+  /// @param hasFailed whether the run has ended in an error, so that no commit validates its reads
+  public Verdict acquire(boolean hasFailed) throws SQLException {
     var awaited = new TreeSet<Key>();
     var taken = new HashSet<Key>();
     boolean isResultProvisional = false;
@@ -179,6 +193,7 @@ public final class RowLocks implements AutoCloseable {
               && selection.size() > SPARE_CANDIDATES
               && rows.size() < selection.size();
     }
+    locker.makeRoom(awaited);
     boolean isOptional = awaited.isEmpty() && !policy.isFirm();
     if (!isResultProvisional && policy.locksWrites()) {
       awaited.addAll(footprint.changedRows);
@@ -198,9 +213,7 @@ public final class RowLocks implements AutoCloseable {
       chosen = needsMoreCandidates ? Optional.empty() : Optional.of(needed);
       return Verdict.RERUN;
     }
-    if (needsSnapshot()
-        && !scope.isConsistent(
-            range -> isOfTable(range, table -> !footprint.isOnlySkipped(table)))) {
+    if (policy.isReadCommitted() && !(isFresh(hasFailed) && isConsistent())) {
       readsSnapshots = true;
       return Verdict.RESTART;
     }
@@ -242,9 +255,33 @@ public final class RowLocks implements AutoCloseable {
         : inserted.stream().filter(key -> locker.isBusy(key) || locker.isSettled(key)).toList();
   }
 
-  /// Whether the reads must be shown to be from one point in time.
-  private boolean needsSnapshot() {
-    return policy.isReadCommitted() && !readsSnapshots && footprint.hasPlainReads;
+  /// Whether the reads that the commit will not validate miss no acknowledged commit (rule L18).
+  private boolean isFresh(boolean hasFailed) {
+    if (hasFailed || isPlainQuery()) {
+      return scope.isFresh(range -> isOfTable(range, table -> true), List.of());
+    }
+    if (validatesAllReads()) {
+      return true;
+    }
+    List<KeyRange> validated = keptRanges();
+    footprint.checkedKeys.forEach(key -> validated.add(KeyRange.point(key)));
+    return scope.isFresh(range -> isOfRows(range, table -> true), validated);
+  }
+
+  /// Whether the reads are from one point in time, as far as they must be.
+  private boolean isConsistent() {
+    return readsSnapshots
+        || !footprint.hasPlainReads
+        || scope.isConsistent(range -> isOfTable(range, table -> !footprint.isOnlySkipped(table)));
+  }
+
+  private boolean isPlainQuery() {
+    return footprint.written.isEmpty() && needed.isEmpty();
+  }
+
+  private boolean validatesAllReads() {
+    return footprint.isIncomplete
+        || footprint.written.size() + needed.size() > SINGLY_VALIDATED_MAX;
   }
 
   /// Discards the statement's reads of rows. Its writes must be undone.
@@ -257,9 +294,9 @@ public final class RowLocks implements AutoCloseable {
   /// Keeps the locks that the final run needs, and exempts the reads from validation that its level
   /// allows.
   public void succeed() {
-    if (!footprint.isIncomplete
-        && footprint.written.size() + needed.size() <= SINGLY_VALIDATED_MAX) {
-      if (policy.isReadCommitted() && footprint.written.isEmpty() && needed.isEmpty()) {
+    markRows();
+    if (!validatesAllReads()) {
+      if (policy.isReadCommitted() && isPlainQuery()) {
         // Forget the stamps too, so that the next statement notices a schema change.
         scope.skipValidation(range -> isOfTable(range, table -> true), List.of(), List.of());
       } else if (policy.isReadCommitted()) {
@@ -277,6 +314,34 @@ public final class RowLocks implements AutoCloseable {
     hasSucceeded = true;
   }
 
+  /// Makes the commit enforce the locks (rule L17). A serializable transaction needs no protection
+  /// itself, but a READ COMMITTED holder must notice its commit.
+  private void markRows() {
+    boolean isExposed = policy.isReadCommitted() && !policy.isRepeatable();
+    List<Key> unwritten =
+        Stream.concat(needed.stream(), footprint.unclaimedRows.stream())
+            .filter(row -> !footprint.written.contains(row))
+            .sorted()
+            .toList();
+    mark(unwritten);
+    if (isExposed) {
+      mark(footprint.changedRows);
+      // An explicit lock may also protect what the application reads through other connections.
+      if (!unwritten.isEmpty()) {
+        scope.readMarks();
+      }
+    }
+  }
+
+  private void mark(Collection<Key> rows) {
+    if (!rows.isEmpty()) {
+      scope.run(
+          reads ->
+              reads.mark(
+                  rows, row -> SqlKeyLayout.lockMarks(SqlKeyLayout.tableOf(row).orElseThrow())));
+    }
+  }
+
   /// Whether the statement's changes of a table are explained by its locking queries. Others come
   /// from a scan of their own.
   private boolean changesOnlySelectedRows(long table) {
@@ -290,11 +355,16 @@ public final class RowLocks implements AutoCloseable {
   }
 
   private void skipValidation(Predicate<Long> tables) {
+    scope.skipValidation(range -> isOfRows(range, tables), keptRanges(), footprint.checkedKeys);
+  }
+
+  /// Returns the reads that the statement's writes and locks depend on.
+  private List<KeyRange> keptRanges() {
     List<KeyRange> kept = new ArrayList<>(footprint.checkedRanges);
     Stream.concat(footprint.written.stream(), needed.stream())
         .map(KeyRange::point)
         .forEach(kept::add);
-    scope.skipValidation(range -> isOfRows(range, tables), kept, footprint.checkedKeys);
+    return kept;
   }
 
   /// Marks a savepoint of a READ COMMITTED transaction.
@@ -306,6 +376,7 @@ public final class RowLocks implements AutoCloseable {
     later.run(StatementReads::readAtLeaders);
     return () -> {
       later.run(StatementReads::releaseKeysRead);
+      later.run(StatementReads::dropMarks);
       later.skipValidation(range -> isOfRows(range, table -> true), List.of(), List.of());
     };
   }
@@ -324,6 +395,9 @@ public final class RowLocks implements AutoCloseable {
     engine.setRowLocks(Optional.empty());
     locker.release(key -> !hasSucceeded || !needed.contains(key));
     scope.run(StatementReads::end);
+    if (!hasSucceeded) {
+      scope.run(StatementReads::dropMarks);
+    }
     if (!hasSucceeded && policy.isReadCommitted()) {
       scope.skipValidation(range -> isOfRows(range, table -> true), List.of(), List.of());
     }

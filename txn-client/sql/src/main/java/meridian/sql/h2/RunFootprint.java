@@ -35,6 +35,9 @@ final class RunFootprint {
 
   final List<RowSelection> selections = new ArrayList<>();
 
+  /// The rows that were selected for update, but are too many to wait for.
+  final Set<Key> unclaimedRows = new LinkedHashSet<>();
+
   /// The tables that were read with SKIP LOCKED.
   private final Set<Long> skippedTables = new TreeSet<>();
 

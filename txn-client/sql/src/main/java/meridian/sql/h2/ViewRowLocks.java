@@ -3,6 +3,7 @@ package meridian.sql.h2;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import meridian.model.Key;
 import org.h2.command.query.ForUpdate;
 import org.h2.command.query.Select;
 import org.h2.index.QueryExpressionIndex;
@@ -12,7 +13,7 @@ import org.h2.value.Value;
 /// Locks the table rows behind the views and subqueries of a query with FOR UPDATE. H2 computes a
 /// view's rows before it joins or limits them, so this may lock more rows than the query returns.
 final class ViewRowLocks {
-  /// Further rows are only validated at the commit.
+  /// The statement does not wait for further rows. Their holders conflict at the commit.
   private static final int ROWS_MAX = 1_000;
 
   private final Engine engine;
@@ -54,15 +55,17 @@ final class ViewRowLocks {
       ForUpdateClause.filter(
           select,
           () -> {
-            selection
-                .filter(rows -> rows.size() < ROWS_MAX)
-                .ifPresent(
-                    rows ->
-                        rows.add(
-                            new RowSelection.Candidate(
-                                ForUpdateClause.currentKeys(stored), Value.EMPTY_VALUES)));
+            selection.ifPresent(rows -> add(rows, ForUpdateClause.currentKeys(stored)));
             return true;
           });
+    }
+  }
+
+  private void add(RowSelection rows, List<Key> keys) {
+    if (rows.size() < ROWS_MAX) {
+      rows.add(new RowSelection.Candidate(keys, Value.EMPTY_VALUES));
+    } else {
+      engine.rowLocks().orElseThrow().footprint().unclaimedRows.addAll(keys);
     }
   }
 

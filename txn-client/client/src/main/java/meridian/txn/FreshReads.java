@@ -1,0 +1,100 @@
+package meridian.txn;
+
+import java.util.List;
+import java.util.function.Consumer;
+import meridian.model.AbortReason;
+import meridian.model.Loops;
+import meridian.model.Observed;
+import meridian.model.TxnId;
+import meridian.txn.ClientMessage.ShardRead;
+
+/// Proves that a statement's reads miss no commit that was acknowledged before the statement began
+/// (rule L18).
+///
+/// A strict answer needs no further proof. A transaction without writes validates the others. That
+/// could fail for ever on a busy range, so after a failure a second one reads the ranges at its
+/// vote. It cannot be outdated, and its timestamp exceeds all their versions. The statement can
+/// then run again on a snapshot at or after that timestamp.
+final class FreshReads {
+  /// Enough attempts for leaders to reserve the ranges against younger writers (rule L6).
+  private static final int ATTEMPTS_MAX = TxnId.OFTEN + 3;
+
+  private final TxnRetryLoop run;
+
+  /// The ranges in which the session has seen the timestamps of all those commits. The statement's
+  /// reads of them are fresh, and so are reads of any new snapshot.
+  private final TxnReadSet proven = new TxnReadSet();
+
+  FreshReads(TxnRetryLoop run) {
+    this.run = run;
+  }
+
+  void add(ShardRead read) {
+    proven.add(TxnReadSet.withoutRows(read));
+  }
+
+  void clear() {
+    proven.truncate(0);
+  }
+
+  /// Reports whether reads are fresh. If not, the statement must run again on a new snapshot.
+  void confirm(List<ShardRead> reads, Consumer<CallbackResult<Boolean>> then) {
+    int before = proven.size();
+    reads.forEach(this::add);
+    List<ShardRead> doubtful = Loops.map(proven.since(before), TxnReadSet.ReadInterval::read);
+    proven.truncate(before);
+    if (doubtful.isEmpty()) {
+      then.accept(new CallbackResult.Ok<>(true));
+      return;
+    }
+    run.validateAside(
+        doubtful,
+        1,
+        end -> {
+          if (end instanceof TxnEnd.Committed) {
+            doubtful.forEach(this::add);
+            then.accept(new CallbackResult.Ok<>(true));
+          } else if (reason(end).kind() == AbortReason.Kind.DEADLINE) {
+            then.accept(failure(end));
+          } else {
+            catchUp(doubtful, then);
+          }
+        });
+  }
+
+  private void catchUp(List<ShardRead> reads, Consumer<CallbackResult<Boolean>> then) {
+    run.validateAside(
+        Loops.map(reads, FreshReads::atVote),
+        ATTEMPTS_MAX,
+        end -> {
+          if (end instanceof TxnEnd.Committed) {
+            reads.forEach(this::add);
+            then.accept(new CallbackResult.Ok<>(false));
+          } else {
+            // After a migration or a lost race for commit locks, the next run tries again.
+            AbortReason.Kind kind = reason(end).kind();
+            boolean isTransient =
+                kind.isRetriable()
+                    && kind != AbortReason.Kind.DEADLINE
+                    && kind != AbortReason.Kind.OVERLOADED;
+            then.accept(isTransient ? new CallbackResult.Ok<>(false) : failure(end));
+          }
+        });
+  }
+
+  private static ShardRead atVote(ShardRead read) {
+    return new ShardRead(
+        read.shard(), read.generation(), new Observed(read.observed().range(), Observed.AT_VOTE));
+  }
+
+  private static CallbackResult<Boolean> failure(TxnEnd end) {
+    return new CallbackResult.Failed<>(new AttemptAbortedException(reason(end)));
+  }
+
+  /// An unknown outcome is only a timeout here, since nothing was written.
+  private static AbortReason reason(TxnEnd end) {
+    return end instanceof TxnEnd.Aborted aborted
+        ? aborted.reason()
+        : AbortReason.of(AbortReason.Kind.DEADLINE, "no majority confirmed a read in time");
+  }
+}
