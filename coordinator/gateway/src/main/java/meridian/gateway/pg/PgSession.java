@@ -26,6 +26,7 @@ import meridian.gateway.pg.wire.Format;
 import meridian.gateway.pg.wire.TextStyle;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.SearchPath;
+import meridian.sql.coordination.AdvisoryLocks;
 import meridian.sql.h2.QueryCaches;
 import org.h2.util.TimeZoneProvider;
 import org.h2.value.Value;
@@ -47,6 +48,7 @@ final class PgSession implements AutoCloseable {
   private final CopyProtocol copy;
   private final ActivityView activity;
   private final PlanCachePressure pressure = new PlanCachePressure();
+  private final List<String> advancedPortals = new ArrayList<>();
 
   // The settings last applied to the SQL engine.
   private String zoneName = "";
@@ -111,8 +113,27 @@ final class PgSession implements AutoCloseable {
     return zone;
   }
 
+  /// Runs one statement or message, including the sending of its result. That can fail after the
+  /// engine has finished, so effects that outlast a rollback are settled here.
   void cancellable(StatementCanceller.Action action) throws SQLException {
     applySettings();
+    try (AdvisoryLocks.Scope locks = sql.advisoryLocks().scope()) {
+      runWithTimeout(action);
+      locks.keep();
+    } catch (SQLException failure) {
+      advancedPortals.forEach(names::closePortal);
+      throw failure;
+    } finally {
+      advancedPortals.clear();
+    }
+  }
+
+  /// Closes a portal if the current statement fails. Its next fetch would skip the unsent rows.
+  void closeOnFailure(String portal) {
+    advancedPortals.add(portal);
+  }
+
+  private void runWithTimeout(StatementCanceller.Action action) throws SQLException {
     ScopedValue.where(TextCast.SETTINGS, settings)
         .where(
             ActivityFunctions.CURRENT,
@@ -206,7 +227,11 @@ final class PgSession implements AutoCloseable {
               ? deallocate(name.get())
               : done("DEALLOCATE ALL", names::closeStatements);
       case Command.Declare declare -> cursors.declare(declare, values, isLast);
-      case Command.Fetch fetch -> cursors.fetch(fetch);
+      case Command.Fetch fetch -> {
+        Result rows = cursors.fetch(fetch);
+        closeOnFailure(fetch.name());
+        yield rows;
+      }
       case Command.Close(var name) -> cursors.close(name);
       case Command.CopyTable table -> copy.table(table, zone, isLast);
       case Command.CopyQuery(var query, var options) -> copy.out(query, options, zone, isLast);

@@ -272,6 +272,7 @@ final class QueryProtocol {
       if (describes) {
         sendColumns(result.hasRows(), portal.columns(), portal.formats());
       }
+      session.closeOnFailure(execute.portal());
       long rowsMax = execute.rowsMax() > 0 ? execute.rowsMax() : Long.MAX_VALUE;
       long count = sendRows(result, portal.columns(), portal.formats(), rowsMax);
       if (count == rowsMax && isFirst && !isLast) {

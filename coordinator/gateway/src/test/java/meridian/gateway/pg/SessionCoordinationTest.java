@@ -101,6 +101,31 @@ class SessionCoordinationTest {
   }
 
   @Test
+  void aFailureAfterTheEngineHasFinishedChangesNoLocks() throws SQLException {
+    // The gateway applies set_config to the finished query's rows.
+    String invalid = ", set_config('statement_timeout', 'never', false)";
+    assertEquals("22023", state(first, "select pg_advisory_lock(1)" + invalid));
+    assertTrue(isFree("1"));
+    each(first, "select pg_advisory_lock(1)");
+    assertEquals("22023", state(first, "select pg_advisory_unlock(1)" + invalid));
+    assertFalse(isFree("1"));
+  }
+
+  @Test
+  void aCursorDoesNotSkipTheRowsOfAFailedFetch() throws Exception {
+    try (WireClient client = WireClient.login(gateway)) {
+      client.ask("declare c cursor with hold for select k from t");
+      // Two formats for one column are noticed only when the row is encoded.
+      client.send('P', "", "fetch 1 from c", (short) 0);
+      client.send('B', "", "", (short) 0, (short) 0, (short) 2, (short) 0, (short) 0);
+      client.send('E', "", 0);
+      client.send('S');
+      assertTrue(client.answers().contains("E 08P01"));
+      assertEquals("E 34000, Z I", client.ask("fetch 1 from c"));
+    }
+  }
+
+  @Test
   void transactionLocksEndWithTheirSavepointOrTransaction() throws SQLException {
     each(
         first,
