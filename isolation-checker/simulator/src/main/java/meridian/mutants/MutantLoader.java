@@ -24,6 +24,9 @@ import javax.tools.ToolProvider;
 public final class MutantLoader extends ClassLoader {
   private static final String OURS = "meridian.";
 
+  /// H2 is reloaded too: it finds the classes of SQL functions by name, through its own loader.
+  private static final String H2 = "org.h2.";
+
   /// The history checker's package prefix. The checker depends on no mutated code, so it is not
   /// reloaded.
   private static final String CHECKER = "meridian.checker.";
@@ -55,7 +58,7 @@ public final class MutantLoader extends ClassLoader {
 
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    if (!name.startsWith(OURS) || name.startsWith(CHECKER)) {
+    if (!(name.startsWith(OURS) || name.startsWith(H2)) || name.startsWith(CHECKER)) {
       return super.loadClass(name, resolve);
     }
     synchronized (getClassLoadingLock(name)) {

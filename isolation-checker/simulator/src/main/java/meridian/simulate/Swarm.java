@@ -14,6 +14,8 @@ import meridian.simulate.workload.LockWorkload;
 import meridian.simulate.workload.MixedLoad;
 import meridian.simulate.workload.RangeDeletionWorkload;
 import meridian.simulate.workload.SimWatcher;
+import meridian.simulate.workload.SingleKeyWorkload;
+import meridian.simulate.workload.SqlWorkload;
 
 /// Chooses the kind of run and the workload for each seed of `simulate --swarm`, which makes many
 /// short runs with random subsets of the faults.
@@ -28,25 +30,23 @@ public final class Swarm {
 
   /// The special workloads, keyed by the seed modulo `CONTROL_EVERY`.
   private static final Map<Long, String> WORKLOADS =
-      Map.of(
-          5L,
-          MixedLoad.NAME,
-          15L,
-          MixedLoad.NAME,
-          3L,
-          ExpiryWorkload.NAME,
-          9L,
-          LockWorkload.NAME,
-          7L,
-          SimWatcher.WORKLOAD,
-          13L,
-          RangeDeletionWorkload.NAME,
-          17L,
-          BookingWorkload.NAME,
-          19L,
-          ChurnWorkload.NAME,
-          11L,
-          LedgerChecks.WORKLOAD);
+      Map.ofEntries(
+          Map.entry(8L, SqlWorkload.NAME),
+          Map.entry(14L, SingleKeyWorkload.NAME),
+          Map.entry(5L, MixedLoad.NAME),
+          Map.entry(15L, MixedLoad.NAME),
+          Map.entry(3L, ExpiryWorkload.NAME),
+          Map.entry(9L, LockWorkload.NAME),
+          Map.entry(7L, SimWatcher.WORKLOAD),
+          Map.entry(13L, RangeDeletionWorkload.NAME),
+          Map.entry(17L, BookingWorkload.NAME),
+          Map.entry(19L, ChurnWorkload.NAME),
+          Map.entry(11L, LedgerChecks.WORKLOAD));
+
+  /// The seeds that always have leaderless shards, modulo `2 * CONTROL_EVERY`, with their numbers
+  /// of replicas.
+  private static final Map<Long, Integer> LEADERLESS =
+      Map.of(10L, 3, 14L, 3, 28L, 3, 30L, 5, 34L, 3);
 
   private Swarm() {}
 
@@ -60,8 +60,9 @@ public final class Swarm {
 
   /// Runs and checks one seed, optionally with leaderless shards of the given number of replicas.
   public static Summary run(
-      long seed, Optional<Integer> leaderless, Optional<Consumer<String>> printer) {
-
+      long seed, Optional<Integer> replicas, Optional<Consumer<String>> printer) {
+    Optional<Integer> leaderless =
+        replicas.or(() -> Optional.ofNullable(LEADERLESS.get(seed % (2 * CONTROL_EVERY))));
     String workload = WORKLOADS.get(seed % CONTROL_EVERY);
     if (workload != null) {
       return Simulation.run(Simulation.Options.swarm(seed, workload, leaderless), printer);

@@ -56,8 +56,26 @@ final class MutantSets {
           entry("a repair of a long history raises the horizon", 2),
           entry("one replica's horizon ends a watch", 1));
 
+  /// Faults of SQL and of leaderless shards that the seeds of release 0.4.0 missed.
+  private static final Map<String, Integer> MODES =
+      Map.ofEntries(
+          entry("READ COMMITTED does not validate the ranges of constraint checks", 8),
+          entry("a read returns the oldest unlogged commit", 14),
+          entry("a row lock leaves no mark", 88),
+          entry("a statement trusts any answer of a leader", 108));
+
   static final Map<String, Map<String, Integer>> SETS =
-      Map.of("sample", SAMPLE, "released", RELEASED, "streams", STREAMS, "background", BACKGROUND);
+      Map.of(
+          "sample",
+          SAMPLE,
+          "released",
+          RELEASED,
+          "streams",
+          STREAMS,
+          "background",
+          BACKGROUND,
+          "modes",
+          MODES);
 
   private MutantSets() {}
 

@@ -3,6 +3,7 @@ package meridian.simulate.fault;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -54,6 +55,7 @@ public final class MessageFaults implements SimNetwork.Tampering {
   private final Set<RequestId> repeated = new HashSet<>();
 
   private final Set<ShardId> stalled = new HashSet<>();
+  private Optional<Runnable> atNextWrite = Optional.empty();
   private boolean isActive;
   private boolean stallsRebuildCompletion;
   private boolean isStriking;
@@ -153,6 +155,11 @@ public final class MessageFaults implements SimNetwork.Tampering {
     stalled.add(shard);
   }
 
+  /// Runs an action when a client next sends a commit with writes, unless the faults end first.
+  public void atNextWrite(Runnable action) {
+    atNextWrite = Optional.of(action);
+  }
+
   public void resume(ShardId shard) {
     stalled.remove(shard);
   }
@@ -212,6 +219,10 @@ public final class MessageFaults implements SimNetwork.Tampering {
     }
     if (plan.has(DisruptionKind.LATE_MESSAGES)) {
       repeatExpiredProgram(from, to, message);
+    }
+    if (message instanceof ClientMessage.Commit m && !m.writes().isEmpty()) {
+      atNextWrite.ifPresent(Runnable::run);
+      atNextWrite = Optional.empty();
     }
     boolean isCommit =
         message instanceof ClientMessage.Commit || message instanceof ClientMessage.Execute;

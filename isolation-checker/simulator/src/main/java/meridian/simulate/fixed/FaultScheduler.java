@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import meridian.model.NodeId;
+import meridian.model.ShardMap;
 import meridian.node.DiskSpaceLevel;
 import meridian.participant.group.Settings;
 import meridian.simulate.fault.CoveragePointDetector;
@@ -88,6 +89,24 @@ final class FaultScheduler {
     limitArchives(SMALL_ARCHIVE_BYTES);
     world.after(micros, () -> limitArchives(Long.MAX_VALUE));
     return micros;
+  }
+
+  /// Stalls the shards' logs for a second at a time, until the faults end. Leaderless commits go on
+  /// meanwhile, and so run ahead of the logs.
+  void stallLogsRepeatedly() {
+    world.after(
+        chance.between(SECONDS / 2, 2 * SECONDS), () -> messageFaults.atNextWrite(this::stallLogs));
+  }
+
+  private void stallLogs() {
+    List<ShardMap.Shard> shards = cluster.map().shardMap().shards();
+    shards.forEach(shard -> messageFaults.stall(shard.id()));
+    world.after(
+        SECONDS,
+        () -> {
+          shards.forEach(shard -> messageFaults.resume(shard.id()));
+          stallLogsRepeatedly();
+        });
   }
 
   private void limitArchives(long bytes) {

@@ -45,6 +45,7 @@ import meridian.simulate.workload.QueueWorkload;
 import meridian.simulate.workload.RangeDeletionWorkload;
 import meridian.simulate.workload.RegisterWorkload;
 import meridian.simulate.workload.SimWatcher;
+import meridian.simulate.workload.SingleKeyWorkload;
 import meridian.simulate.workload.SqlWorkload;
 import meridian.simulate.workload.StandardWorkloads;
 import meridian.simulate.workload.Workload;
@@ -102,6 +103,16 @@ public final class Simulation {
     /// and limits rarely produce that case.
     private boolean missesDeletions() {
       return isSwarm && workload.equals(ChurnWorkload.NAME);
+    }
+
+    /// Whether the checks of a short run depend on transactions that overlap closely.
+    private boolean needsCollisions() {
+      return isSwarm
+          && (workload.equals(SqlWorkload.NAME) || workload.equals(SingleKeyWorkload.NAME));
+    }
+
+    private boolean stallsLogs() {
+      return needsCollisions() && leaderless.isPresent();
     }
 
     /// Whether the run has a part of the mixed workload that only one combined seed in `period`
@@ -306,6 +317,12 @@ public final class Simulation {
         options.includes(MixedLoad.NAME)
             ? SwarmPlans.mixed(full, chance.split("swarm"))
             : options.isSwarm() ? SwarmPlans.of(full, chance.split("swarm")) : full;
+    if (options.needsCollisions()) {
+      drawn = SwarmPlans.withBusyClients(drawn, full);
+    }
+    if (options.isSwarm() && options.workload().equals(SqlWorkload.NAME)) {
+      drawn = SwarmPlans.withLongTransactions(drawn);
+    }
     if (options.missesDeletions()) {
       drawn = SwarmPlans.forMissedDeletions(drawn);
     }
@@ -348,6 +365,13 @@ public final class Simulation {
       // With a crash after every second chunk, few transfers would finish during the faults.
       mix.remove(DisruptionKind.STALLED_FLUSHES);
     }
+    if (options.stallsLogs() && chance.split("only stalls").percent(70)) {
+      // Most other faults make a commit wait for the leader, and so for the end of a stall.
+      mix.clear();
+    }
+    if (options.workload().equals(SqlWorkload.NAME)) {
+      mix.add(DisruptionKind.WRONG_TURNS);
+    }
     if (options.reshards()) {
       mix.addAll(List.of(DisruptionKind.SPLITS, DisruptionKind.MERGES));
     }
@@ -372,6 +396,7 @@ public final class Simulation {
                 QueueWorkload.NAME,
                 SimWatcher.WORKLOAD,
                 RangeDeletionWorkload.NAME,
+                SingleKeyWorkload.NAME,
                 SqlWorkload.NAME))
         .toList();
   }
@@ -380,6 +405,9 @@ public final class Simulation {
   private static List<Workload> workloads(String name, SimulationPlan plan) {
     if (name.equals(SqlWorkload.NAME)) {
       return List.of(new SqlWorkload());
+    }
+    if (name.equals(SingleKeyWorkload.NAME)) {
+      return List.of(new SingleKeyWorkload());
     }
     if (name.equals(BookingWorkload.NAME)) {
       return List.of(new BookingWorkload());
@@ -535,11 +563,17 @@ public final class Simulation {
   }
 
   private void workAmidFaults() {
+    if (options.stallsLogs()) {
+      faults.stallLogsRepeatedly();
+    }
     faults.begin();
     changes.begin();
     injectFaultsFor(plan.isSwarm() ? world.chance("length").between(4, 10) * SECONDS : FAULTS);
     while (!plan.isSwarm() && commits() < COMMITS_MIN && world.nowMicros() < HEAL_AT_MOST) {
       injectFaultsFor(EXTENSION);
+    }
+    if (plan.isSwarm() && isSql() && commits() < COMMITS_MIN) {
+      injectFaultsFor(EXTENSION); // A SQL transaction takes many round trips.
     }
     changes.end();
     leaderless.ifPresent(LeaderlessSwitcher::stopSwitching);

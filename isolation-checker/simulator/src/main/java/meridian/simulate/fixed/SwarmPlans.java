@@ -54,6 +54,37 @@ public final class SwarmPlans {
         true);
   }
 
+  /// Restores five of the full plan's clients, with short pauses, for workloads whose checks need
+  /// overlapping transactions.
+  static SimulationPlan withBusyClients(SimulationPlan plan, SimulationPlan full) {
+    return new SimulationPlan(
+        plan.servers(),
+        plan.coordinators(),
+        full.clients().subList(0, 5),
+        plan.delaysMicros(),
+        plan.layout(),
+        plan.tuning(),
+        100 * MILLIS,
+        false,
+        plan.clocks(),
+        plan.oneKeyShards(),
+        plan.mix(),
+        true);
+  }
+
+  /// Restores the lifetimes of transactions and their outcomes. SQL clients wait for row locks for
+  /// longer than the tiny ones, and would then hold their locks while they ask for a forgotten
+  /// outcome.
+  static SimulationPlan withLongTransactions(SimulationPlan plan) {
+    Settings usual = Tuning.DEFAULT.settings();
+    Settings settings =
+        plan.tuning().settings().toBuilder()
+            .txnMillisMax(usual.txnMillisMax())
+            .outcomeMillis(usual.outcomeMillis())
+            .build();
+    return plan.with(plan.tuning().toBuilder().settings(settings).build());
+  }
+
   private static SimulationPlan of(SimulationPlan full, SeededRandom chance, boolean isMixed) {
     Tuning tuning =
         tuning(full.tuning(), full.roundTripMicrosMax(), fewWaiters(full), isMixed, chance);

@@ -108,6 +108,7 @@ public final class SqlWorkload implements Workload {
           "alter table register drop column if exists extra");
 
   private final List<String> faults = new ArrayList<>();
+  private final ReadCommittedScripts readCommitted = new ReadCommittedScripts(faults::add);
   private long values;
 
   // How often an increment of all tallies has begun, and how often one is known to be complete.
@@ -136,11 +137,18 @@ public final class SqlWorkload implements Workload {
 
   @Override
   public List<Script> setup() {
-    return List.of(together(SCHEMA.stream().map(SqlWorkload::statement).toList()));
+    return List.of(
+        together(
+            Stream.concat(SCHEMA.stream(), ReadCommittedScripts.SCHEMA.stream())
+                .map(SqlWorkload::statement)
+                .toList()));
   }
 
   @Override
   public Script next(SeededRandom chance) {
+    if (chance.flip()) {
+      return readCommitted.next(chance);
+    }
     // Schema changes are rare, because each aborts every open transaction on its table.
     if (chance.percent(5)) {
       return allowing(DEFINITION_REFUSALS, chance.pick(DEFINITIONS));
@@ -200,7 +208,7 @@ public final class SqlWorkload implements Workload {
         chance.pick(CHANGES).formatted(chance.between(1, PARENTS), chance.between(1, PARENTS)));
   }
 
-  private static Sql atReadCommitted(Sql script) {
+  static Sql atReadCommitted(Sql script) {
     return sql -> {
       sql.execute("set meridian.read_committed = on");
       try {
@@ -249,15 +257,15 @@ public final class SqlWorkload implements Workload {
     return Key.utf8("register %02d".formatted(k));
   }
 
-  private static Sql statement(String text) {
+  static Sql statement(String text) {
     return sql -> sql.execute(text);
   }
 
-  private static Sql together(List<Sql> steps) {
+  static Sql together(List<Sql> steps) {
     return sql -> sql.transact(steps);
   }
 
-  private static Sql allowing(Set<String> refusals, String text) {
+  static Sql allowing(Set<String> refusals, String text) {
     return sql -> {
       try {
         sql.execute(text);
@@ -278,6 +286,7 @@ public final class SqlWorkload implements Workload {
         check("child"),
         check("tally"),
         checkTallies(),
+        readCommitted.checkBookings(),
         check("app.job"));
   }
 
