@@ -3,13 +3,13 @@ package meridian.txn;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.base.Sha256;
@@ -74,7 +74,7 @@ final class LockMarks {
   /// The locks, oldest first. Those whose marks have been read come before the others.
   private final List<Lock> locks = new ArrayList<>();
 
-  private final Set<Key> rows = new HashSet<>();
+  private final Set<Key> rows = new TreeSet<>();
   private boolean isCoarse;
 
   /// Whether the cluster has refused the commit for lack of a right.
