@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.gateway.pg.wire.PgType;
 import meridian.gateway.pg.wire.TextInput;
+import meridian.sql.h2.H2Types;
 import org.h2.value.Value;
 import org.h2.value.ValueNull;
 
@@ -15,7 +16,7 @@ import org.h2.value.ValueNull;
 final class SampleValues {
   private SampleValues() {}
 
-  /// Returns a sample value for each type OID, or NULL for an unspecified type.
+  /// Returns a sample value for each type OID, or NULL for a type that has none.
   static List<Value> of(List<Integer> types) throws SQLException {
     var values = new ArrayList<Value>();
     for (int type : types) {
@@ -24,7 +25,11 @@ final class SampleValues {
               .map(SampleValues::text)
               .or(() -> PgType.elementOf(type).map(element -> "{" + text(element) + "}"));
       values.add(
-          text.isEmpty() ? ValueNull.INSTANCE : TextInput.parse(text.get(), type, ZoneOffset.UTC));
+          type == PgType.UNSPECIFIED
+              ? H2Types.UNDECLARED
+              : text.isEmpty()
+                  ? ValueNull.INSTANCE
+                  : TextInput.parse(text.get(), type, ZoneOffset.UTC));
     }
     return values;
   }

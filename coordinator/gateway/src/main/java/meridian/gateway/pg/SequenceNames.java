@@ -46,9 +46,13 @@ final class SequenceNames {
   }
 
   private static List<Node> literal(List<Node> argument, PgCatalog catalog) throws SQLException {
-    if (argument.size() == 3
-        && argument.getFirst().kind() == Node.Kind.STRING
-        && SqlTree.has(argument, 1, "::", "regclass")) {
+    if (argument.size() == 2
+        && SqlTree.has(argument, 0, "cast", "(")
+        && SqlTree.has(argument.getLast().children(), 1, "as", "regclass")) {
+      return argument.getLast().children().subList(0, 1);
+    }
+    if (argument.size() == 3 && SqlTree.has(argument, 1, "::", "regclass")) {
+
       return argument.subList(0, 1);
     }
     if (!SqlTree.has(argument, argument.size() - 2, "pg_get_serial_sequence", "(")

@@ -36,7 +36,8 @@ class QueriesAsPostgresTest {
         "definitions.sql",
         "migrations.sql",
         "conventions.sql",
-        "types.sql"
+        "types.sql",
+        "results.sql"
       })
   void onlyTheMarkedStatementsDiffer(String file) throws IOException, SQLException {
     Optional<Path> programs = Postgres.programs();

@@ -210,13 +210,16 @@ final class AggregateCall {
   }
 
   private Typed array(Typed value) {
-    if ((value.kind() == Kind.ENUM || value.kind().isNetwork())
+    // PostgreSQL removes duplicates by sorting, so the elements have the order of ORDER BY.
+    if ((value.kind() == Kind.ENUM
+            || value.kind().isNetwork()
+            || (binder.isGateway() && isSortable(value) && !value.sql().isConstant()))
         && clauses.isDistinct()
         && clauses.order().isEmpty()) {
       return finish(
           value.type().array(),
           "ARRAY_AGG(DISTINCT # ORDER BY #)",
-          value,
+          canonical(value),
           binder.comparisons.sortKey(value));
     }
     return finish(

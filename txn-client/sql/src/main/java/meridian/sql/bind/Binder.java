@@ -24,6 +24,7 @@ import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
 import meridian.sql.lower.Write;
 import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
@@ -265,5 +266,10 @@ public final class Binder {
   /// through JDBC keeps H2's, which earlier drivers can evaluate.
   boolean prefersLibrary() {
     return isGateway() || isIn(Place.STATEMENT);
+  }
+
+  /// Resolves a relation whose name is given as a string, by the session's rules for identifiers.
+  String relationIn(String text) {
+    return environment.names().relation(Identifiers.parts(text, environment.profile()));
   }
 }

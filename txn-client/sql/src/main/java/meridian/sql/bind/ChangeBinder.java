@@ -49,7 +49,7 @@ final class ChangeBinder {
     this.source = binder.tables.source(change.target());
     this.outer = new WithBinder(binder, scope).bind(change.with());
     this.target = FromBinder.stored(change.target(), table, source);
-    this.assignments = new Assignments(binder, target);
+    this.assignments = new Assignments(binder, change.target().name(), target);
   }
 
   Binder.Bound bind() {
@@ -127,11 +127,13 @@ final class ChangeBinder {
 
   private Sql update(Statement.Update update) {
     if (update.from().isEmpty()) {
+      Sql where = where(update.where(), scope()); // it precedes SET in typing the parameters
+
       return Sql.of(
           "UPDATE # SET ###",
           target.operand(),
           assignments.set(update.assignments(), scope()),
-          where(update.where(), scope()),
+          where,
           limit(update.limit()));
     }
     Joined from = join(update.from(), update.where(), true);

@@ -231,7 +231,9 @@ final class Coercion {
 
   /// Notes that the parameters among some values are expected to have the type of the others.
   void expectAlike(List<Typed> values) {
-    if (values.stream().anyMatch(value -> value.has(Sql.Trait.PARAMETER))) {
+    if (binder.isGateway() && values.stream().allMatch(Typed::isUnknown)) {
+      values.forEach(value -> binder.parameters.expect(value, Type.TEXT));
+    } else if (values.stream().anyMatch(value -> value.has(Sql.Trait.PARAMETER))) {
       values.stream()
           .filter(
               value ->

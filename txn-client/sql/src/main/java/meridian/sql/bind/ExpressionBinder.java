@@ -313,9 +313,14 @@ final class ExpressionBinder {
             .coercion
             .implicit(index, Type.INT4)
             .wrapped(value.kind() == Kind.VECTOR ? "(# + 1)" : "#");
-    return binder.isIn(Place.STATEMENT)
+    // H2's subscript fails beyond the array's bounds.
+    return binder.prefersLibrary() || value.has(Sql.Trait.VOLATILE) || index.has(Sql.Trait.VOLATILE)
         ? binder.library("element", value.type().element(), value, index)
-        : Typed.of(value.type().element(), "(#)[#]", value, index);
+        : Typed.of(
+            value.type().element(),
+            "(#1)[CASE WHEN #2 BETWEEN 1 AND CARDINALITY(#1) THEN #2 END]",
+            value,
+            index);
   }
 
   private Typed member(Typed value, String name) {

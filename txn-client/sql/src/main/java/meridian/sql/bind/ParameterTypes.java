@@ -20,7 +20,14 @@ final class ParameterTypes {
   }
 
   Typed bind(int number) {
-    return Typed.parameter(number, assumed.computeIfAbsent(number, given::apply));
+    Type type = assumed.computeIfAbsent(number, given::apply);
+    if (!type.equals(Type.UNDECLARED)) {
+      return Typed.parameter(number, type);
+    }
+    // A string remains untyped, as it will be when the statement runs.
+    Type first = expected.getOrDefault(number, Type.TEXT);
+    return Typed.parameter(
+        number, first.kind().isText() || first.sql().isEmpty() ? Type.UNKNOWN : first.unlimited());
   }
 
   /// Binds a parameter that is assigned to a column, where the type of its value does not matter.

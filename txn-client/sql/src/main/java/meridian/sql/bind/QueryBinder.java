@@ -87,16 +87,10 @@ final class QueryBinder {
   }
 
   private BoundQuery ordered(Query.Ordered ordered, Scope scope) {
-    Sql limit = limit(ordered.offset(), ordered.limit(), scope);
-    var select = new SelectBinder(binder, scope, ordered, limit);
-    BoundQuery query =
-        ordered.body() instanceof Query.Select body
-            ? select.bind(body)
-            : select.sort(bind(ordered.body(), scope.child()));
-    // H2 does not resolve outer columns in a limit, but an operator receives them as arguments.
-    return limit.freeColumns().isEmpty()
-        ? query
-        : binder.lowering.derive(resolved(query)).selectAll();
+    var select = new SelectBinder(binder, scope, ordered);
+    return ordered.body() instanceof Query.Select body
+        ? select.bind(body)
+        : select.sort(bind(ordered.body(), scope.child()));
   }
 
   Sql limit(Optional<Expr> offset, Optional<Query.Limit> limit, Scope scope) {

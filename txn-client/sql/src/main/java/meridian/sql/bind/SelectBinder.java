@@ -33,12 +33,14 @@ final class SelectBinder {
   /// Whether DISTINCT and grouping leave an input column available to ORDER BY.
   private Predicate<Typed> canSortBy = column -> false;
 
-  SelectBinder(Binder binder, Scope outer, Query.Ordered tail, Sql limit) {
+  private boolean hasOuterLimit;
+
+  SelectBinder(Binder binder, Scope outer, Query.Ordered tail) {
     this.binder = binder;
     this.outer = outer;
     this.scope = outer.child();
     this.tail = tail;
-    block.limit = limit;
+
     binder.locksRows |= !tail.lock().isEmpty();
     block.lock = tail.lock().sql();
   }
@@ -67,13 +69,18 @@ final class SelectBinder {
       // H2 would fold a constant subquery while it has no row yet, and store NULL.
       block.from.add(Sql.of("(VALUES (1)) meridian_row(meridian_one)"));
     }
-    select
-        .where()
-        .ifPresent(condition -> block.where.add(binder.expressions.filter(condition, scope)));
+
     SetCalls.InSelectList sets = binder.setCalls.new InSelectList();
     scope.sets = Optional.of(sets);
     scope.windows = select.windows();
     items(binder, select.items(), scope).forEach(this::addOutput);
+    // The clauses are bound in PostgreSQL's order, because a parameter's first use decides its
+    // type.
+    scope.sets = Optional.empty();
+    select
+        .where()
+        .ifPresent(condition -> block.where.add(binder.expressions.filter(condition, scope)));
+    scope.sets = Optional.of(sets);
     List<List<Typed>> groups =
         select.groupingSets().stream()
             .map(set -> set.stream().map(this::groupingKey).toList())
@@ -101,7 +108,20 @@ final class SelectBinder {
     select
         .qualify()
         .ifPresent(condition -> block.qualify.add(binder.expressions.filter(condition, scope)));
-    return lower(groups, sets);
+    bindLimit();
+    return withOuterLimit(lower(groups, sets));
+  }
+
+  private void bindLimit() {
+    block.limit = binder.queries.limit(tail.offset(), tail.limit(), outer);
+    hasOuterLimit = !block.limit.freeColumns().isEmpty();
+  }
+
+  /// H2 does not resolve outer columns in a limit, but an operator receives them as arguments.
+  private BoundQuery withOuterLimit(BoundQuery query) {
+    return hasOuterLimit
+        ? binder.lowering.derive(binder.queries.resolved(query)).selectAll()
+        : query;
   }
 
   private static boolean namesColumn(List<String> names, FromBinder.Item from) {
@@ -143,7 +163,7 @@ final class SelectBinder {
       new Grouping(binder.lowering, binder.comparisons::equalityKey).apply(block, groups);
     }
     if (!sets.calls.isEmpty() && !groupsSets) {
-      new Ordering(binder.lowering, block).expand(sets.calls, sets.source);
+      ordering().expand(sets.calls, sets.source);
       // Under a limit H2's sort is unstable, and would take any of a set's rows instead of the
       // first.
       if (!block.order.isEmpty()
@@ -152,7 +172,7 @@ final class SelectBinder {
         block.order.add(new SelectBlock.SortKey(sets.source.column("ordinality", Type.INT8), ""));
       }
     }
-    BoundQuery query = finish();
+    BoundQuery query = ordering().finish();
     if (query.sql().has(Sql.Trait.GROUPING)) {
       throw new SqlError(
           "42803", "GROUPING is allowed only in the results of a query with GROUP BY");
@@ -168,13 +188,18 @@ final class SelectBinder {
         : query;
   }
 
-  private BoundQuery finish() {
-    return new Ordering(binder.lowering, block)
-        .finish(binder.comparisons::equalityKey, binder.comparisons::sortKey);
+  private Ordering ordering() {
+    return new Ordering(
+        binder.lowering, block, binder.comparisons::equalityKey, binder.comparisons::sortKey);
   }
 
   /// Sorts and limits a query that is not a plain SELECT.
   BoundQuery sort(BoundQuery query) {
+    bindLimit();
+    return withOuterLimit(sorted(query));
+  }
+
+  private BoundQuery sorted(BoundQuery query) {
     if (query instanceof BoundQuery.Combined union && union.tail().equals(Sql.empty())) {
       block.fields.addAll(union.fields());
       List<Typed> values = Field.values(block.fields);
@@ -205,7 +230,7 @@ final class SelectBinder {
     block.fields.addAll(rows.fields());
     scope.columns.addAll(rows.fields());
     addOrder();
-    return finish();
+    return ordering().finish();
   }
 
   /// H2 lets the ORDER BY of a set operation qualify a column of its first operand.

@@ -8,8 +8,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import meridian.sql.lower.Typed;
 import meridian.sql.syntax.Expr;
-import meridian.sql.syntax.Identifiers;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
@@ -33,12 +31,7 @@ final class SequenceReads {
   void note(String function, List<Typed> arguments) {
     if (binder.isGateway() && Set.of("currval", "lastval", "nextval").contains(function)) {
       Optional<String> name =
-          arguments.stream()
-              .findFirst()
-              .flatMap(Typed::literal)
-              .map(
-                  text ->
-                      binder.environment.names().relation(Identifiers.parts(text, Profile.JDBC)));
+          arguments.stream().findFirst().flatMap(Typed::literal).map(binder::relationIn);
       if (function.equals("nextval")) {
         name.ifPresent(advanced::add);
       } else {

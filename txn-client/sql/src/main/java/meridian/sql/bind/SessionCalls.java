@@ -8,8 +8,6 @@ import java.util.stream.Stream;
 import meridian.sql.lower.Place;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
-import meridian.sql.syntax.Identifiers;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 import meridian.sql.types.Kind;
@@ -57,7 +55,11 @@ final class SessionCalls {
                       name.equals("now") && binder.isIn(Place.TABLE) ? "(6)" : ""));
       case "nextval", "currval" -> {
         Typed call =
-            Typed.of(Type.INT8, "#(#)", name, arguments.stream().map(this::sequenceName).toList());
+            Typed.of(
+                Type.INT8,
+                "#(#)",
+                name,
+                arguments.stream().map(one -> sequenceName(one, arguments.size() == 1)).toList());
         yield Optional.of(
             name.equals("nextval") ? sequenceValue(call) : call.marked(Sql.Trait.STABLE));
       }
@@ -117,21 +119,27 @@ final class SessionCalls {
   }
 
   /// Without a schema, H2 would take the quotes of `'"s"'` for a part of the name.
-  private Typed sequenceName(Typed name) {
+  ///
+  /// @param isWhole false for H2's form, which has the schema in an argument of its own
+  private Typed sequenceName(Typed name, boolean isWhole) {
     StoredNames names = binder.environment.names();
     if (name.literal().isEmpty() && !names.schemas().equals(List.of("public"))) {
       throw SqlError.unsupported(
           "a computed name of a sequence under this search_path", "write the name as a literal");
     }
     return name.literal()
-        .map(text -> names.relation(Identifiers.parts(text, Profile.JDBC)))
+        .map(binder::relationIn)
         .map(
             stored ->
                 Typed.string(
                     stored.matches("[A-Za-z_]\\w*") && !name.literal().get().contains("\"")
                         ? stored
                         : "main." + Token.quoted(stored)))
-        .orElse(name);
+        .orElseGet(
+            () ->
+                binder.isGatewayStatement() && isWhole
+                    ? binder.library("sequence_name", Type.TEXT, binder.casts.text(name))
+                    : name);
   }
 
   private List<Typed> schemas() {

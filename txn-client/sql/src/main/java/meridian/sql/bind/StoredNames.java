@@ -38,6 +38,11 @@ public interface StoredNames {
 
   Optional<EnumLabels> enumType(List<String> name);
 
+  /// The stored name of an identity column's sequence, and whether the column refuses other values.
+  record Identity(String sequence, boolean isAlways) {}
+
+  Optional<Identity> identity(List<String> table, String column);
+
   /// Whether a column's default is the next value of a sequence whose stored name passes a test.
   boolean drawsFrom(List<String> table, String column, Predicate<String> sequence);
 

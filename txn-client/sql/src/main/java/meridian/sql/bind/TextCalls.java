@@ -39,6 +39,13 @@ final class TextCalls {
     if (first.kind() == Kind.INET && NEEDS_TEXT.matcher(name).matches()) {
       throw Operators.undefined(name, arguments);
     }
+    if (binder.isGateway()
+        && NEEDS_TEXT.matcher(name).matches()
+        && arguments.stream().noneMatch(one -> one.kind() == Kind.BYTEA)) {
+      arguments.stream()
+          .limit(name.endsWith("pad") ? 1 : name.endsWith("replace") ? 3 : 2)
+          .forEach(one -> binder.parameters.expect(one, Type.TEXT));
+    }
     if (name.startsWith("concat") || name.equals("array_to_string")) {
       binder.dependsOnSession(name);
     }
@@ -163,7 +170,26 @@ final class TextCalls {
         Type.BYTEA, "HASH(#, #)", arguments.subList(0, 2), last.cast(Type.numeric(7, 0)));
   }
 
+  /// Matches byte by byte.
+  private Typed likeOfBytes() {
+    if (name.endsWith("*")) {
+      throw Operators.undefined("ILIKE", arguments);
+    }
+    return binder
+        .calls
+        .listed("bytea_like", arguments)
+        .orElseThrow(() -> Operators.undefined("LIKE", arguments));
+  }
+
   private Typed like(boolean ignoresCase) {
+    // Through JDBC, a string as the pattern reads the bytes as UTF-8.
+    if (arguments.get(1).kind() == Kind.BYTEA
+        || (first.kind() == Kind.BYTEA
+            && arguments.get(1).isUnknown()
+            && binder.isGateway()
+            && !ignoresCase)) {
+      return likeOfBytes();
+    }
     Typed text =
         first.isUnknown() || first.kind().isNamedOid()
             ? binder.casts.text(first)

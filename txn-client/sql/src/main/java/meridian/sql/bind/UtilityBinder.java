@@ -16,8 +16,6 @@ import meridian.sql.lower.Source;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
 import meridian.sql.syntax.Expr;
-import meridian.sql.syntax.Identifiers;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
@@ -375,7 +373,7 @@ final class UtilityBinder {
         return Typed.of(
             Type.INT8,
             "NEXT VALUE FOR #",
-            Token.quoted(names.relation(Identifiers.parts(literal.token().value(), Profile.JDBC))));
+            Token.quoted(binder.relationIn(literal.token().value())));
       }
     }
     Typed value = binder.expressions.bind(stored.value(), scope);

@@ -146,12 +146,7 @@ public record CatalogNames(SearchPath path) implements StoredNames {
 
   @Override
   public boolean drawsFrom(List<String> table, String column, Predicate<String> sequence) {
-    ColumnDefinition.Filling filling =
-        path.catalog()
-            .table(relation(table))
-            .flatMap(found -> found.columnNamed(column))
-            .map(ColumnDefinition::filling)
-            .orElseGet(ColumnDefinition.Filling.Nothing::new);
+    ColumnDefinition.Filling filling = filling(table, column);
     return path.catalog().all(Definition.Sequence.class).stream()
         .filter(one -> sequence.test(one.name()))
         .anyMatch(
@@ -161,5 +156,21 @@ public record CatalogNames(SearchPath path) implements StoredNames {
                     : filling instanceof ColumnDefinition.Filling.Default(String sql)
                         && sql.contains("NEXT VALUE FOR")
                         && sql.contains(Ddl.quoted(one.name())));
+  }
+
+  @Override
+  public Optional<Identity> identity(List<String> table, String column) {
+    return filling(table, column) instanceof ColumnDefinition.Filling.Identity identity
+            && path.catalog().get(identity.sequence()) instanceof Definition.Sequence sequence
+        ? Optional.of(new Identity(sequence.name(), identity.isAlways()))
+        : Optional.empty();
+  }
+
+  private ColumnDefinition.Filling filling(List<String> table, String column) {
+    return path.catalog()
+        .table(relation(table))
+        .flatMap(found -> found.columnNamed(column))
+        .map(ColumnDefinition::filling)
+        .orElseGet(ColumnDefinition.Filling.Nothing::new);
   }
 }

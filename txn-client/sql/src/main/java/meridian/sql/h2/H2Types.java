@@ -8,11 +8,15 @@ import org.h2.value.DataType;
 import org.h2.value.ExtTypeInfoRow;
 import org.h2.value.TypeInfo;
 import org.h2.value.Value;
+import org.h2.value.ValueRow;
 
 /// Converts H2's types to the binder's.
 public final class H2Types {
   /// Precisions are rounded up to a multiple of this, so that similar values share a plan.
   private static final int PRECISION_STEP = 20;
+
+  /// Stands for a parameter whose type the binder is to infer.
+  public static final Value UNDECLARED = ValueRow.EMPTY;
 
   private H2Types() {}
 
@@ -20,6 +24,7 @@ public final class H2Types {
   public static Type ofParameter(Value value) {
     return switch (value.getValueType()) {
       case Value.NULL, Value.VARCHAR, Value.CHAR -> Type.UNKNOWN;
+      case Value.ROW -> value.equals(UNDECLARED) ? Type.UNDECLARED : general(of(value.getType()));
       case Value.TINYINT, Value.SMALLINT, Value.INTEGER -> Type.INT4;
       default -> general(of(value.getType()));
     };

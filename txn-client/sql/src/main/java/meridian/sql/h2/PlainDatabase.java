@@ -1,18 +1,23 @@
 package meridian.sql.h2;
 
+import java.lang.reflect.Field;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
 import meridian.sql.bind.Translation;
+import org.h2.command.CommandContainer;
 import org.h2.command.Prepared;
 import org.h2.engine.SessionLocal;
 import org.h2.jdbc.JdbcConnection;
+import org.h2.jdbc.JdbcPreparedStatement;
 import org.h2.message.DbException;
 import org.h2.value.Value;
 
 /// Runs bound queries in an H2 database that has its own tables, such as a gateway's system
 /// catalogs.
 public final class PlainDatabase {
+  private static final Field COMMAND = H2Internals.field(JdbcPreparedStatement.class, "command");
+
   private PlainDatabase() {}
 
   /// Adds the types and functions that lowered SQL uses.
@@ -41,6 +46,10 @@ public final class PlainDatabase {
       throw refused.getSQLException();
     }
     PreparedStatement statement = connection.prepareStatement(query.text().sql());
+    if (H2Internals.read(COMMAND, statement).orElseThrow() instanceof CommandContainer command) {
+      FilteredAggregates.correctAll(
+          H2Internals.<Prepared>read(PlanCorrector.PREPARED, command).orElseThrow());
+    }
     for (int i = 0; i < query.text().parameters().size(); i++) {
       statement.setObject(i + 1, parameters.get(query.text().parameters().get(i) - 1));
     }
@@ -60,7 +69,9 @@ public final class PlainDatabase {
     }
 
     @Override
-    public void correct(Prepared statement) {}
+    public void correct(Prepared statement) {
+      FilteredAggregates.correctAll(statement);
+    }
 
     @Override
     public void retain(long bytes) {

@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
 /// Corrects H2's plan of a statement before its first execution. It listens for the start of each
 /// statement, which H2 reports only after it has prepared the statement again, if necessary.
 final class PlanCorrector implements DatabaseEventListener {
-  private static final Field PREPARED = H2Internals.field(CommandContainer.class, "prepared");
+  static final Field PREPARED = H2Internals.field(CommandContainer.class, "prepared");
   private static final Field AS_QUERY = H2Internals.field(CreateTable.class, "asQuery");
   private static final Field CHANGE = H2Internals.field(DataChangeDeltaTable.class, "statement");
   private static final Field QUERY = H2Internals.field(QueryExpressionIndex.class, "query");
@@ -196,8 +196,10 @@ final class PlanCorrector implements DatabaseEventListener {
         case BetweenPredicate range when engine.hasPostgresDefaults() ->
             compareJsonValues(range, RANGE_OPERANDS);
         case ConditionInQuery search when corrected.add(search) -> searches.add(search);
-        case DataAnalysisOperation function when corrected.add(function) ->
-            WindowCancellation.makeCancellable(function, engine.session());
+        case DataAnalysisOperation function when corrected.add(function) -> {
+          WindowCancellation.makeCancellable(function, engine.session());
+          FilteredAggregates.correct(function);
+        }
         default -> {}
       }
     }

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import meridian.sql.types.Kind;
 
 /// Lowers the last steps of a SELECT, in PostgreSQL's order: set-returning functions, DISTINCT,
@@ -13,17 +14,38 @@ import meridian.sql.types.Kind;
 public final class Ordering {
   private final Lowering lowering;
   private final SelectBlock block;
+  private final UnaryOperator<Typed> equalityKey;
+  private final UnaryOperator<Typed> sortKey;
 
-  public Ordering(Lowering lowering, SelectBlock block) {
+  /// @param equalityKey maps a value to one whose equality H2 decides correctly
+  /// @param sortKey maps a value to one that H2 sorts correctly
+  public Ordering(
+      Lowering lowering,
+      SelectBlock block,
+      UnaryOperator<Typed> equalityKey,
+      UnaryOperator<Typed> sortKey) {
     this.lowering = lowering;
     this.block = block;
+    this.equalityKey = equalityKey;
+    this.sortKey = sortKey;
   }
 
   /// Joins the rows, after any grouping and window functions, with those of set-returning
   /// functions.
   public void expand(List<Lowering.SetCall> calls, Source source) {
     Sql arguments = Sql.join("", calls.stream().map(Lowering.SetCall::arguments).toList());
-    if (!block.isGrouped()
+    List<Typed> keys =
+        Stream.concat(
+                block.distinctOn.stream(), block.order.stream().map(SelectBlock.SortKey::value))
+            .toList();
+    // PostgreSQL expands the sets after a sort that does not need them, and so after DISTINCT ON.
+    boolean choosesRowsFirst =
+        !block.distinctOn.isEmpty()
+            && !block.order.isEmpty()
+            && Sql.join("", keys).freeColumns().stream()
+                .noneMatch(column -> column.source().equals(source));
+    if (!choosesRowsFirst
+        && !block.isGrouped()
         && !block.outputs().has(Sql.Trait.WINDOW)
         && !arguments.has(Sql.Trait.AGGREGATE)
         && !arguments.has(Sql.Trait.WINDOW)) {
@@ -31,7 +53,8 @@ public final class Ordering {
       return;
     }
     var inner = new InnerQuery(lowering);
-    SelectBlock input = split(inner, value -> false);
+    SelectBlock input =
+        choosesRowsFirst ? splitAtDistinct(inner, keys) : split(inner, value -> false);
     List<Lowering.SetCall> outer =
         calls.stream()
             .map(
@@ -41,13 +64,22 @@ public final class Ordering {
                         call.arguments().stream().map(inner::select).toList(),
                         call.columns()))
             .toList();
-    block.read(inner.table(input));
+    input.fields.addAll(inner.fields());
+    block.read(inner.table(new Ordering(lowering, input, equalityKey, sortKey).finish()));
     block.read(lowering.expand(outer, source));
   }
 
-  /// @param equalityKey maps a value to one whose equality H2 decides correctly
-  /// @param sortKey maps a value to one that H2 sorts correctly
-  public BoundQuery finish(UnaryOperator<Typed> equalityKey, UnaryOperator<Typed> sortKey) {
+  private SelectBlock splitAtDistinct(InnerQuery inner, List<Typed> keys) {
+    List<Typed> distinctOn = List.copyOf(block.distinctOn);
+    List<SelectBlock.SortKey> order = List.copyOf(block.order);
+    block.distinctOn.clear();
+    SelectBlock input = split(inner, keys::contains);
+    input.distinctOn.addAll(distinctOn);
+    input.order.addAll(order);
+    return input;
+  }
+
+  public BoundQuery finish() {
     // H2 would read an integer constant as a position.
     block.order.removeIf(key -> key.value().sql().isConstant() && !isSelected(key.value()));
     if (block.isDistinct

@@ -39,6 +39,10 @@ public record Type(
   /// A VARCHAR without a length. It differs from TEXT only in a comparison with a CHAR.
   public static final Type VARCHAR = scalar(Kind.TEXT, Kind.TEXT, -1);
 
+  /// A parameter that has neither a value nor a declared type, and so gets the type of its first
+  /// use.
+  public static final Type UNDECLARED = scalar(Kind.UNKNOWN, Kind.UNKNOWN, -1);
+
   /// A named type: a field of a row, or a column of a result.
   public record Member(String name, Type type) {}
 

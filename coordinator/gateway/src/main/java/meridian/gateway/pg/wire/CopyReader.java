@@ -48,8 +48,12 @@ public final class CopyReader {
     rowBytes = 0;
     List<Optional<byte[]>> row = format.kind() == CopyFormat.Kind.BINARY ? binaryRow() : line();
     if (row.isEmpty()) {
-      if (peek() != END) {
-        throw malformed("data after the end-of-copy marker");
+      // PostgreSQL ignores whatever follows the marker of a text, such as pg_restore's empty lines.
+      while (peek() != END) {
+        if (format.kind() == CopyFormat.Kind.BINARY) {
+          throw malformed("data after the end-of-copy marker");
+        }
+        chunk.position(chunk.limit());
       }
       return Optional.empty();
     }

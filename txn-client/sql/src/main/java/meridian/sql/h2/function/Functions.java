@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// SQL functions on texts and bytes that H2 lacks, and replacements for those of its own whose
 /// result is not PostgreSQL's. H2 calls them by reflection, with null for NULL.
 public final class Functions {
+  /// What H2's comparison returns if a NULL leaves it open. Of other results only the sign counts.
+  private static final int UNDECIDED = Integer.MIN_VALUE;
+
   private Functions() {}
 
   public static double roundEven(double value) {
@@ -166,7 +169,8 @@ public final class Functions {
   public static boolean differs(Connection connection, Value row, Value others) {
     var session = (SessionLocal) ((JdbcConnection) connection).getSession();
     return Arrays.stream(((ValueArray) others).getList())
-        .allMatch(other -> Math.abs(session.compareWithNull(row, other, true)) == 1);
+        .mapToInt(other -> session.compareWithNull(row, other, true))
+        .allMatch(order -> order != 0 && order != UNDECIDED);
   }
 
   /// Checks and returns a factor of a year-month interval. The product must be whole, since H2

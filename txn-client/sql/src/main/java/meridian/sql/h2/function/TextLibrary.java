@@ -22,8 +22,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import meridian.sql.catalog.QualifiedName;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Literals;
+import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 import org.h2.message.DbException;
@@ -39,10 +41,17 @@ final class TextLibrary {
   private TextLibrary() {}
 
   static void register() {
-    strict("like", in -> like(in, in.text(0), in.text(1)));
+    strict("like", in -> like(in.text(0), in.text(1), in.text(2)));
+    strict(
+        "bytea_like",
+        in -> like(latin(in.get(0)), latin(in.get(1)), in.has(2) ? latin(in.get(2)) : "\\"));
     strict(
         "ilike",
-        in -> like(in, in.text(0).toLowerCase(Locale.ROOT), in.text(1).toLowerCase(Locale.ROOT)));
+        in ->
+            like(
+                in.text(0).toLowerCase(Locale.ROOT),
+                in.text(1).toLowerCase(Locale.ROOT),
+                in.text(2)));
     strict("like_prefix", in -> Literals.likePrefix(in.text(0), in.text(1)));
     strict("similar_to_escape", in -> similar(in.text(0), in.has(1) ? escape(in.text(1)) : '\\'));
     strict("btrim", in -> trim(in, true, true));
@@ -51,6 +60,7 @@ final class TextLibrary {
     strict("hashtext", in -> (int) TextHash.of(in.text(0), 0));
     strict("hashtextextended", in -> TextHash.of(in.text(0), in.get(1).getLong()));
     strict("bytea_substr", TextLibrary::byteRange);
+    strict("sequence_name", TextLibrary::sequenceName);
     strict("overlay", TextLibrary::overlay);
     strict("quote_ident", in -> Identifiers.quotedIfNeeded(in.text(0)));
     strict("quote_literal", in -> literal(in.get(0)));
@@ -98,9 +108,9 @@ final class TextLibrary {
   }
 
   /// As with H2's operator, the result is NULL if the pattern ends with its escape character.
-  private static Optional<Boolean> like(Arguments in, String text, String pattern) {
-    int escape = escape(in.text(2));
-    return Literals.endsWithEscape(pattern, in.text(2))
+  private static Optional<Boolean> like(String text, String pattern, String mark) {
+    int escape = escape(mark);
+    return Literals.endsWithEscape(pattern, mark)
         ? Optional.empty()
         : Optional.of(isLike(text, pattern, escape));
   }
@@ -340,5 +350,12 @@ final class TextLibrary {
         bytes,
         Math.clamp(from, 0, bytes.length),
         in.has(2) ? Math.clamp(from + in.integer(2), 0, bytes.length) : bytes.length);
+  }
+
+  /// Translates the name of a sequence for H2, which keeps all of them in one schema.
+  private static String sequenceName(Arguments in) {
+    List<String> parts = Identifiers.parts(in.text(0), Profile.GATEWAY);
+    String schema = parts.size() > 1 ? parts.get(parts.size() - 2) : QualifiedName.DEFAULT_SCHEMA;
+    return "main." + Token.quoted(new QualifiedName(schema, parts.getLast()).stored());
   }
 }
