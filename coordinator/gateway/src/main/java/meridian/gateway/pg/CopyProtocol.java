@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import meridian.client.MeridianException;
+import meridian.client.ReadOptions;
 import meridian.gateway.pg.command.Command;
 import meridian.gateway.pg.command.CopyOptions;
 import meridian.gateway.pg.dialect.Node;
@@ -22,9 +24,12 @@ import meridian.gateway.pg.wire.CopyFormat;
 import meridian.gateway.pg.wire.CopyReader;
 import meridian.gateway.pg.wire.Format;
 import meridian.gateway.pg.wire.FrontendMessage;
+import meridian.model.ErrorReason;
+import meridian.sql.SqlErrorTranslator;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Ddl;
+import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import org.h2.value.Value;
 
@@ -37,7 +42,11 @@ record CopyProtocol(
     MessageChannel channel,
     StatementCanceller canceller) {
   Result table(Command.CopyTable copy, ZoneId zone, boolean isLast) throws SQLException {
-    sql.refresh();
+    // A refresh within a transaction makes it conflict with every schema change, such as those of
+    // pg_restore's other jobs.
+    if (!(copy.isIn() && sql.isInTransaction() && isCurrent(copy.table()))) {
+      sql.refresh();
+    }
     String stored = sql.searchPath().relation(copy.table());
     String table = "public." + Ddl.quoted(stored);
     List<String> names = copy.columns().isEmpty() ? storedColumns(stored) : copy.columns();
@@ -69,6 +78,23 @@ record CopyProtocol(
       return in(copy, planner.columns(query, List.of()), loader, zone);
     } finally {
       sql.setBulkLoad(false);
+    }
+  }
+
+  /// Whether the session has the stored definition of a table.
+  private boolean isCurrent(List<String> name) throws SQLException {
+    Optional<TableDefinition> known = sql.knownCatalog().table(sql.searchPath().relation(name));
+    try {
+      return known.isPresent()
+          && sql.database()
+              .read(ReadOptions.STRICT, tx -> tx.get(SqlKeyLayout.stamp(known.get().number())))
+              .filter(stamp -> stamp.asNumber().orElse(0) == known.get().stamp())
+              .isPresent();
+    } catch (MeridianException failure) {
+      if (failure.errorReason() == ErrorReason.PERMISSION_DENIED) {
+        return false; // the table may have been replaced, and its grants moved
+      }
+      throw SqlErrorTranslator.translated(failure);
     }
   }
 

@@ -48,6 +48,28 @@ public final class TestGateway implements AutoCloseable {
       MessageBudget budget,
       PgLimits limits)
       throws IOException {
+    this(callers, tls, connections, budget, limits, false);
+  }
+
+  /// @param isLikePostgres whether it has `--postgres-conventions` and `--read-committed`
+  public TestGateway(CallerConnectionPool callers, boolean isLikePostgres) throws IOException {
+    this(
+        callers,
+        Optional.empty(),
+        PgServer.CONNECTIONS_DEFAULT,
+        MessageBudget.ofHeap(),
+        PgLimits.standard(),
+        isLikePostgres);
+  }
+
+  private TestGateway(
+      CallerConnectionPool callers,
+      Optional<Supplier<SSLContext>> tls,
+      int connections,
+      MessageBudget budget,
+      PgLimits limits,
+      boolean isLikePostgres)
+      throws IOException {
     this.callers = callers;
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     server =
@@ -57,8 +79,8 @@ public final class TestGateway implements AutoCloseable {
                 tls,
                 connections,
                 ClusterLink.start(List.of(), Optional.empty(), new GatewayActivity(Long.MAX_VALUE)),
-                false,
-                false),
+                isLikePostgres,
+                isLikePostgres),
             callers,
             heap,
             budget,

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.gateway.access.TestServer;
 import meridian.gateway.pg.TestGateway;
+import meridian.sql.Local;
 import meridian.sql.postgres.Postgres;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,7 +30,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
 
 /// Runs one script of each client against PostgreSQL and against a gateway. The outputs are equal
 /// except for the lines in `NAME.diff`, where `-` marks PostgreSQL's and `+` the gateway's.
@@ -156,6 +160,67 @@ class ClientsTest {
           text);
       Files.writeString(directory.resolve("marked.sql"), setting + text);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "custom, --jobs=3, true",
+    "directory, --jobs=3, false",
+    "tar, --single-transaction, true"
+  })
+  void archivesRestore(
+      String format, String option, boolean isLikePostgres, @TempDir Path directory)
+      throws Exception {
+    copyScripts(directory);
+    Endpoint real = newDatabase("archived_" + format);
+    load(real, directory, "library.sql");
+    List<String> expected = archive(real, directory, format, "postgres.archive");
+    Client roundTrip =
+        endpoint -> {
+          restoreArchive(endpoint, directory, "--if-exists", option, "postgres.archive");
+          assertEquals(expected, archive(endpoint, directory, format, "gateway.archive"));
+          restoreArchive(endpoint, directory, option, "gateway.archive");
+          return runPsql(endpoint, directory, "library_checks.sql");
+        };
+    assertEquals(expected, onServer("archived", directory, isLikePostgres, roundTrip));
+    Endpoint copy = newDatabase("from_" + format);
+    restoreArchive(copy, directory, "--if-exists", "gateway.archive");
+    assertEquals(expected, runPsql(copy, directory, "library_checks.sql"));
+  }
+
+  /// This is the transaction of each job of `pg_restore --jobs`.
+  @Test
+  void aCopySurvivesSchemaChangesOfOtherTables(@TempDir Path directory) throws Exception {
+    try (var server = new TestServer(directory);
+        var gateway = new TestGateway(server.callers());
+        Connection loader = gateway.connect();
+        Connection other = gateway.connect()) {
+      var copy = loader.unwrap(PGConnection.class).getCopyAPI();
+      Local.each(other, "create table t(a int)", "create table u(a int)");
+      Local.each(loader, "begin", "truncate table only t");
+      copy.copyIn("copy t from stdin", new StringReader("1\n"));
+      Local.each(other, "create index on u(a)");
+      Local.each(loader, "commit", "begin", "table u");
+      Local.each(other, "alter table t add b int");
+      copy.copyIn("copy t from stdin", new StringReader("2\t3\n"));
+      Local.each(loader, "commit");
+      assertEquals("1 null;2 3", Local.rows(other, "table t order by a"));
+    }
+  }
+
+  private static List<String> archive(Endpoint endpoint, Path directory, String format, String file)
+      throws Exception {
+    endpoint.run(directory, List.of(program("pg_dump"), "--format=" + format, "--file=" + file));
+    return runPsql(endpoint, directory, "library_checks.sql");
+  }
+
+  private static void restoreArchive(Endpoint endpoint, Path directory, String... arguments)
+      throws Exception {
+    var command =
+        new ArrayList<>(
+            List.of(program("pg_restore"), "--clean", "--dbname=" + endpoint.database()));
+    command.addAll(List.of(arguments));
+    endpoint.run(directory, command);
   }
 
   @Test
@@ -306,8 +371,13 @@ class ClientsTest {
         return client.run(new Endpoint(gateway.port(), name, ""));
       }
     }
+    return onServer(name, directory, false, client);
+  }
+
+  private static List<String> onServer(
+      String name, Path directory, boolean isLikePostgres, Client client) throws Exception {
     try (var server = new TestServer(Files.createTempDirectory(directory, "server"));
-        var gateway = new TestGateway(server.callers())) {
+        var gateway = new TestGateway(server.callers(), isLikePostgres)) {
       return client.run(new Endpoint(gateway.port(), name, ""));
     }
   }
@@ -320,6 +390,10 @@ class ClientsTest {
     List<String> listed =
         resource(name + ".diff").lines().filter(line -> !line.startsWith("#")).toList();
     assertEquals(String.join("\n", listed), String.join("\n", differences(expected, actual)));
+    assertEquals(
+        listed.stream().filter(line -> !line.endsWith("meridian.conventions = postgres")).toList(),
+        differences(expected, onServer(name, directory, true, client)),
+        "with PostgreSQL's conventions and READ COMMITTED");
   }
 
   private static Client withSchema(Client client) {
