@@ -132,6 +132,11 @@ public final class SqlErrorTranslator {
           "0A000",
           error);
     }
+    if (error.getCause() instanceof ArithmeticException cause
+        && String.valueOf(cause.getMessage()).matches("Division (by zero|undefined)")) {
+      return new SQLException(
+          "division by zero", "22012", error); // H2 does not check it for an interval
+    }
     return error.getCause() instanceof ArithmeticException cause
             && String.valueOf(cause.getMessage()).startsWith("Non-terminating")
         ? new SQLFeatureNotSupportedException(

@@ -54,6 +54,23 @@ prepare changed as update sale set qty = $1::int where $1 = '03' and id = 1 retu
 execute changed('03')
 prepare declared(text) as select $1::int, $1 = '1'
 execute declared('01')
+-- Within an array or a sorted row, NULL is an ordinary value, and the highest.
+create table sample(id int, a int[], n int, c char(3), r real, t time, y bytea, s text)
+insert into sample values (1, '{1,NULL}', null, 'a', 0, '01:00', 'a', '{7}'), (2, '{1,2}', 5, 'abc', 1, '23:00', '\xff', '{}'), (3, null, 6, null, null, null, null, null)
+create view ranked as select id, rank() over (order by a) r, greatest(a, '{1,3}') g, nullif(a, '{1,NULL}') n, a in ('{1,NULL}', '{}') i, case a when '{1,NULL}' then 1 end c, (a, id) > ('{1,2}', 9) p from sample
+select *, g between '{1}' and '{NULL}', g = any (select a from sample) from ranked
+select min(a), max(a), mode() within group (order by coalesce(a, '{1,2}')), array_agg(id order by (n, id)) from sample
+select id from sample order by (n, id) limit 1
+select '{a,b}'::text[]::text::text[], ('{1' || '}')::int[], s::int[] from sample
+select c ~ 'a$', c similar to 'a', jsonb_build_array(c), nullif(coalesce(c, c), 'x'), exp(r), lag(case when false then s end, 1, s) over (order by id) from sample
+select coalesce(null::interval, '14 months'), least(interval '1 day', '1 month 2 days'), nullif('10.0.0.9/32'::cidr, '::/0'), date_trunc('week', null::timestamptz, 'UTC'), '[]'::jsonb #- '{a}'
+select regexp_replace('a😀', '', '-', 'g'), (select count(*) from regexp_matches('😀', '\d*', 'g'))
+create view wrapped as select t - interval '2 hours' t, jsonb_build_array(y) y from sample
+select * from wrapped
+create view divided as select interval '90 minutes' / r i from sample
+select * from divided
+prepare searched as select substring('ab12' from $1)
+execute searched('2')
 -- A name within a string is folded like any other.
 set meridian.conventions = postgres
 create sequence ORDER_SEQ; create sequence "Mixed"; create schema App; create sequence App.Ids

@@ -59,7 +59,7 @@ select ip, ip << net as a, ip <<= net as b, net >> ip as c, ip && '10.0.0.8/30' 
 select min(ip), max(ip), array_agg(distinct ip) from host
 select jsonb_agg(distinct ip) as a, jsonb_agg(distinct masklen(ip)) as b, jsonb_agg(distinct ip) filter (where false) as c, jsonb_agg(distinct 1) as d, jsonb_agg(distinct array[net]) as e from host
 select jsonb_agg(distinct n) as a, jsonb_agg(distinct t) as b, jsonb_agg(distinct v) filter (where n is not null) as c, jsonb_agg(distinct array[n]) filter (where n is not null) as d from (values (10, 'a b'), (9, 'a'), (null, null), (-1, 'a'), (9, 'a'), (null, null), (100, '')) v(n, t)
-select jsonb_agg(distinct array[n]) from (values (1), (null)) v(n) -- differs: a null element sorts first
+select jsonb_agg(distinct array[n]) from (values (1), (null)) v(n)
 select jsonb_agg(distinct j::jsonb) from (values ('10'), ('9'), ('"a"'), ('null'), (null), ('true'), ('{"a":1,"b":2}'), ('{"b":2,"a":1}'), ('[1]')) v(j)
 select * from (select family(ip), jsonb_agg(distinct jsonb_build_object('n', masklen(ip))) from host group by 1) x
 select ip from host where ip in ('0:0::1', '10.0.0.9/32') or ip = any('{9.1.1.1/32}')

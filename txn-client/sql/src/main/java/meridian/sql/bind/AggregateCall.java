@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import meridian.sql.lower.Place;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
 import meridian.sql.syntax.Expr;
@@ -89,6 +90,10 @@ final class AggregateCall {
         if (name.startsWith("m") && Enums.occurIn(value.type())) {
           yield Enums.ofRank(simple(Type.INT4, Enums.rank(value)), value.type());
         }
+        if (name.startsWith("m") && binder.arrayKeys.sorts(value.type())) {
+          Typed key = binder.arrayKeys.of(value);
+          yield binder.arrayKeys.array(simple(key.type(), key), value.type());
+        }
         yield name.startsWith("m")
             ? simple(value.type(), value)
             : total(binder.coercion.implicit(arguments.getFirst(), Type.NUMERIC));
@@ -143,7 +148,8 @@ final class AggregateCall {
         clauses.withinGroup().stream()
             .map(order -> binder.expressions.bind(order.key(), scope))
             .toList();
-    if (keys.stream().anyMatch(key -> !binder.comparisons.sortKey(key).equals(key))) {
+    if (keys.stream()
+        .anyMatch(key -> !binder.comparisons.sortKey(key).equals(key) && !key.type().isArray())) {
       throw SqlError.unsupported(
           name
               + " of JSON, of an enum, of a network address, or of an interval with months and days,",
@@ -165,6 +171,9 @@ final class AggregateCall {
       type = arguments.getFirst().type();
     }
     boolean isExact = name.matches("stddev.*|var.*") && arguments.getFirst().kind().isExact();
+    // These return a sort key.
+    boolean returnsKey =
+        name.matches("mode|percentile_disc") && keys.size() == 1 && binder.arrayKeys.sorts(type);
     Typed result =
         finish(
             isExact ? type.as(Kind.NUMERIC) : type,
@@ -174,6 +183,9 @@ final class AggregateCall {
             arguments,
             name.equals("mode") ? order(clauses.order()) : "",
             withinGroup(clauses.withinGroup()));
+    if (returnsKey) {
+      return binder.arrayKeys.array(result, type);
+    }
     return name.equals("any") || name.equals("some") ? result.wrapped("(#)") : result;
   }
 
@@ -220,7 +232,7 @@ final class AggregateCall {
           value.type().array(),
           "ARRAY_AGG(DISTINCT # ORDER BY #)",
           canonical(value),
-          binder.comparisons.sortKey(value));
+          orderKey(value));
     }
     return finish(
         value.type().array(), "ARRAY_AGG(###)", distinct, canonical(value), order(clauses.order()));
@@ -254,7 +266,7 @@ final class AggregateCall {
               Type.TEXT,
               "LISTAGG(DISTINCT #, ',') WITHIN GROUP (ORDER BY #)",
               jsonText(value),
-              binder.comparisons.sortKey(canonical(value)));
+              orderKey(canonical(value)));
       return bracketed(elements);
     }
     if (clauses.order().isEmpty()) {
@@ -306,6 +318,11 @@ final class AggregateCall {
             List.of(arguments.getFirst(), arguments.size() > 2 ? arguments.get(2) : Typed.NULL));
     Typed value = both.values().getFirst();
     // H2 converts the default to the type of the value.
+    if (arguments.size() > 2
+        && !value.isColumn()
+        && (both.type().stored() == Kind.TEXT || both.type().isArray())) {
+      value = value.cast(both.type().unlimited()); // it may be folded to a NULL without a type
+    }
     return finish(
         both.type(),
         "#(#, #, #)",
@@ -348,10 +365,17 @@ final class AggregateCall {
             .map(
                 key ->
                     Sql.of(
-                        "##",
-                        binder.comparisons.sortKey(binder.expressions.bind(key.key(), scope)),
-                        key.direction()))
+                        "##", orderKey(binder.expressions.bind(key.key(), scope)), key.direction()))
             .toList());
+  }
+
+  /// A row stays as it is where the aggregate returns its key, or a dump must repeat the argument.
+  private Typed orderKey(Typed value) {
+    boolean keepsRows =
+        name.equals("mode")
+            || !clauses.withinGroup().isEmpty()
+            || (clauses.isDistinct() && !binder.isIn(Place.STATEMENT));
+    return keepsRows ? binder.comparisons.sortKey(value) : binder.comparisons.orderKey(value);
   }
 
   private Sql window(Expr.Window written) {

@@ -62,6 +62,7 @@ public final class Binder {
   final Enums enums = new Enums(this);
   final Domains domains = new Domains(this);
   final Networks networks = new Networks(this);
+  final ArrayKeys arrayKeys = new ArrayKeys(this);
   final PaddedStrings paddedStrings = new PaddedStrings(this);
 
   /// The conventions on which the result depends.

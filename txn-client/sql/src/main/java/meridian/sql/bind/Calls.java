@@ -260,7 +260,8 @@ final class Calls {
       return values.getFirst();
     }
     Coercion.Unified unified = binder.coercion.unifyAlternatives(arguments);
-    if (Enums.occurIn(unified.type()) && (name.equals("greatest") || name.equals("least"))) {
+    boolean isExtreme = name.equals("greatest") || name.equals("least");
+    if (Enums.occurIn(unified.type()) && isExtreme) {
       return Enums.ofRank(
           Typed.of(
               Type.INT4,
@@ -268,7 +269,7 @@ final class Calls {
               unified.values().stream().map(one -> Enums.rank(one.as(unified.type()))).toList()),
           unified.type());
     }
-    if (Networks.occurIn(unified.type()) && (name.equals("greatest") || name.equals("least"))) {
+    if (Networks.occurIn(unified.type()) && isExtreme) {
       Typed key =
           Typed.of(
               Type.BYTEA,
@@ -278,9 +279,22 @@ final class Calls {
                   .toList());
       return binder.networks.converted(binder.networks.ofSortKey(key), unified.type());
     }
-    if (unified.type().isMixedInterval() && (name.equals("greatest") || name.equals("least"))) {
+    if (unified.type().isMixedInterval() && isExtreme) {
       return binder.library(
           "interval_" + name, Type.INTERVAL, Sql.of("ARRAY[#]", unified.values()));
+    }
+    if (isExtreme && binder.arrayKeys.appliesTo(unified.type())) {
+      List<Typed> keys =
+          unified.values().stream()
+              .map(one -> binder.arrayKeys.of(one.as(unified.type())))
+              .toList();
+      return binder.arrayKeys.array(
+          Typed.of(keys.getFirst().type(), checked(name) + "(#)", keys), unified.type());
+    }
+    if (isExtreme
+        && unified.type().kind() == Kind.JSON
+        && binder.overrides(Convention.JSON_COMPARISON)) {
+      throw SqlError.unsupported(name + " of JSON", "use CASE with a comparison");
     }
     Typed call =
         Typed.of(unified.type(), template(name, arguments.size()), unified.values().toArray());
@@ -294,9 +308,16 @@ final class Calls {
   }
 
   private Typed nullIf(Typed first, Typed second) {
+    if (first.kind() == Kind.CIDR) {
+      return nullIf(binder.casts.convert(first, Type.INET), second); // only inet has an equality
+    }
     Coercion.Unified both = binder.coercion.unify(List.of(first, second));
-    Typed value = both.values().getFirst();
+    Typed value = first.kind() == Kind.BPCHAR ? first : both.values().getFirst();
     Typed other = both.values().getLast();
+    if (value.type().isArray() && !value.has(Sql.Trait.VOLATILE)) {
+      return Typed.of(value.type(), "CASE WHEN #1 IS DISTINCT FROM #2 THEN #1 END", value, other)
+          .cast(value.type());
+    }
     if (!binder.comparisons.equalityKey(value).equals(value) && !other.isNull()) {
       return Typed.of(
           value.type(),

@@ -292,6 +292,10 @@ final class Casts {
       if (value.type().equals(Type.INET.array())) {
         throw SqlError.unsupported("a cast of inet[] to " + type, "cast its elements");
       }
+      if (value.kind().isText() && binder.prefersLibrary()) {
+        // Where H2 computes the cast itself, as for a constant, it takes the text for one element.
+        return array(binder.library("text_array", Type.TEXT.array(), value), type, name);
+      }
       return type.enumName().isPresent() && !value.sql().startsWith("ARRAY[")
           ? binder.enums.checked(value, type)
           : value.cast(type, name);

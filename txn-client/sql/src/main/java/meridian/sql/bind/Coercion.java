@@ -113,6 +113,19 @@ final class Coercion {
     return value.isUnknown() && !value.isNull() ? value.as(Type.TEXT) : value;
   }
 
+  /// Reads the literals beside an interval, because their fields decide the representation.
+  private List<Typed> withIntervals(List<Typed> values) {
+    return values.stream().noneMatch(one -> one.kind() == Kind.INTERVAL)
+        ? values
+        : values.stream()
+            .map(
+                one ->
+                    one.isUnknown() && one.literal().isPresent()
+                        ? Constants.read(one.literal().get(), Type.INTERVAL)
+                        : one)
+            .toList();
+  }
+
   Type common(List<Typed> values) {
     Type type = Type.UNKNOWN;
     for (Typed value : values) {
@@ -143,7 +156,8 @@ final class Coercion {
   }
 
   /// Converts values that form one result to their common type.
-  Unified unify(List<Typed> values) {
+  Unified unify(List<Typed> given) {
+    List<Typed> values = withIntervals(given);
     expectAlike(values);
     Type common = common(values);
     Type target = common.kind() == Kind.UNKNOWN ? Type.TEXT : common;
@@ -159,6 +173,13 @@ final class Coercion {
                         ? value
                         : implicit(value, target.kind() == Kind.BPCHAR ? Type.TEXT : target))
             .toList();
+    if (target.stored() == Kind.HOURS
+        && values.stream().anyMatch(Intervals::mayCarryHours)
+        && binder.hasPostgresConventions()) {
+      // Less than a day of hours is held in H2's type for days, which would prevail.
+      return new Unified(
+          target, converted.stream().map(one -> one.cast(target.unlimited())).toList());
+    }
     return new Unified(values.isEmpty() ? target : common(converted).as(target.kind()), converted);
   }
 
@@ -190,6 +211,7 @@ final class Coercion {
   /// Among strings, the first with a type decides whether each CHAR keeps its blanks.
   private Unified withChar(List<Typed> values, Typed otherwise) {
     expectAlike(values);
+    values.forEach(value -> binder.parameters.expect(value, Type.TEXT));
     boolean isPadded =
         Stream.concat(Stream.of(otherwise), values.stream())
                 .filter(one -> !one.isUnknown())

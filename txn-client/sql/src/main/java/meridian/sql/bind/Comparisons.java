@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import meridian.sql.lower.Field;
 import meridian.sql.lower.Place;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
@@ -18,7 +19,7 @@ final class Comparisons {
       Set.of("=", "<>", "<", "<=", ">", ">=", "IS DISTINCT FROM", "IS NOT DISTINCT FROM");
 
   /// Keeps H2 from converting a constant while it prepares a statement.
-  private static final String NOT_FOLDED = "CASE WHEN CURRENT_DATE IS NOT NULL THEN # END";
+  static final String NOT_FOLDED = "CASE WHEN CURRENT_DATE IS NOT NULL THEN # END";
 
   private final Binder binder;
 
@@ -52,12 +53,35 @@ final class Comparisons {
         : binder.casts.unpadded(value);
   }
 
+  /// Returns the key of an item of ORDER BY. Within a row, H2 would always sort NULL first.
+  Typed orderKey(Typed value) {
+    if (value.kind() != Kind.ROW || !binder.isGateway() || value.has(Sql.Trait.VOLATILE)) {
+      return sortKey(value);
+    }
+    Typed key =
+        Typed.row(
+            List.of(),
+            Field.values(binder.expressions.fields(value)).stream()
+                .flatMap(
+                    field ->
+                        Stream.of(
+                            Typed.of(Type.BOOL, "(# IS NOT DISTINCT FROM NULL)", field),
+                            orderKey(field)))
+                .toList());
+    return value.members().isEmpty()
+        ? Typed.of(key.type(), "CASE WHEN # IS DISTINCT FROM NULL THEN # END", value, key)
+        : key;
+  }
+
   Typed sortKey(Typed value) {
     if (Enums.occurIn(value.type())) {
       return Enums.rank(value);
     }
     if (Networks.occurIn(value.type())) {
       return binder.networks.sortKey(value);
+    }
+    if (binder.arrayKeys.sorts(value.type())) {
+      return binder.arrayKeys.of(value);
     }
     if (value.kind() != Kind.JSON) {
       return equalityKey(value);
@@ -133,7 +157,10 @@ final class Comparisons {
     if (common.kind() == Kind.JSON && converted.kind().isText()) {
       converted = converted.cast(Type.JSON);
     }
-    return isEquality ? equalityKey(converted) : sortKey(converted);
+    Typed key = isEquality ? equalityKey(converted) : sortKey(converted);
+    return common.isArray() && binder.arrayKeys.appliesTo(key.type())
+        ? binder.arrayKeys.of(key)
+        : key;
   }
 
   private static boolean areRows(List<Typed> values) {
@@ -168,7 +195,7 @@ final class Comparisons {
               binder.coercion.implicit(right, Type.JSON));
       return operator.equals("=") ? equal : not(equal);
     }
-    List<Typed> both = comparable(List.of(left, right), isEquality(operator));
+    List<Typed> both = comparablePair(List.of(left, right), isEquality(operator));
     Typed a = both.getFirst();
     Typed b = both.getLast();
     if (a.type().isArray()
@@ -182,11 +209,23 @@ final class Comparisons {
         Type.BOOL, "(# # #)", b.isColumn() ? a.bare() : a, operator, a.isColumn() ? b.bare() : b);
   }
 
+  /// Two arrays need no keys, because the library compares them.
+  private List<Typed> comparablePair(List<Typed> pair, boolean isEquality) {
+    Type common = comparedAs(pair.stream().map(Typed::type).toList());
+    if (!common.isArray() || (common.isCheckedText() && !isEquality)) {
+      return comparable(pair, isEquality);
+    }
+    binder.coercion.expectAlike(pair);
+    return pair.stream().map(one -> binder.coercion.implicit(one, common)).toList();
+  }
+
   Typed between(List<Typed> operands, boolean isSymmetric) {
     Typed value = operands.getFirst();
     // A REAL has no common type with both bounds, and no dump can restore an address's sort key.
     boolean needsPairs =
-        (value.kind().isNetwork() || (value.kind() == Kind.FLOAT4 && binder.followsPostgres()))
+        (value.kind().isNetwork()
+                || value.type().isArray()
+                || (value.kind() == Kind.FLOAT4 && binder.followsPostgres()))
             && !value.has(Sql.Trait.VOLATILE);
     if (needsPairs && isSymmetric) {
       return connect(
@@ -208,7 +247,9 @@ final class Comparisons {
 
   Typed in(Typed value, List<Typed> list, boolean isFilter) {
     List<Typed> all = Stream.concat(Stream.of(value), list.stream()).toList();
-    if (list.size() == 1 || (!list.isEmpty() && areRows(all) && !isFilter)) {
+    boolean needsPairs =
+        (areRows(all) && !isFilter) || (value.type().isArray() && !value.has(Sql.Trait.VOLATILE));
+    if (list.size() == 1 || (!list.isEmpty() && needsPairs)) {
       return connect("OR", list.stream().map(one -> compare("=", value, one)).toList());
     }
     var items = new ArrayList<>(comparable(all, true));

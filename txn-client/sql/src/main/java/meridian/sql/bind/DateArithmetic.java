@@ -116,7 +116,7 @@ final class DateArithmetic {
     Type type = time.type().unlimited();
     Typed signed = operator.equals("-") ? binder.operators.negated(interval) : interval;
     if (interval.type().isMixedInterval()
-        || (time.kind() == Kind.TIME && binder.isIn(Place.STATEMENT))) {
+        || (time.kind() == Kind.TIME && binder.prefersLibrary() && !binder.isIn(Place.TABLE))) {
       return binder.library("plus_interval", type, time, signed);
     }
     if (isZoned) {

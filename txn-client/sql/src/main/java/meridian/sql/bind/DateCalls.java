@@ -161,7 +161,10 @@ final class DateCalls {
         field.equals("EPOCH") ? Type.numeric(28, 9) : integer, "EXTRACT(# FROM #)", field, operand);
   }
 
-  private Typed truncate(Typed value) {
+  private Typed truncate(Typed given) {
+    // H2 forgets the type of a function's constant NULL.
+    Typed value =
+        given.sql().isConstant() && given.kind().hasDate() ? given.cast(given.type()) : given;
     String field = field();
     if (value.type().isMixedInterval()) {
       throw SqlError.unsupported("date_trunc of an interval with months and days", "use extract");

@@ -369,6 +369,9 @@ final class FromBinder {
       rest.removeAll(pair);
       Field kept = side == From.Side.RIGHT ? pair.getLast() : pair.getFirst();
       Type type = binder.coercion.common(Field.values(pair));
+      if (type.kind().isNetwork()) {
+        kept = kept.with(binder.coercion.implicit(kept.value(), type));
+      }
       fields.add(
           side == From.Side.FULL
               ? kept.with(binder.calls.scalar("coalesce", Field.values(pair)))

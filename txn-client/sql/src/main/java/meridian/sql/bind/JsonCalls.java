@@ -83,6 +83,9 @@ final class JsonCalls {
             : stored;
     boolean usesLibrary =
         binder.isIn(Place.STATEMENT)
+            || ((stored == Kind.BYTEA || value.kind() == Kind.INTERVAL)
+                && binder.isGateway()
+                && binder.isIn(Place.VIEW))
             || (((scalar.isNumber() && !scalar.isExact())
                     || scalar == Kind.TIMESTAMPTZ
                     || scalar == Kind.ARRAY)
@@ -94,7 +97,7 @@ final class JsonCalls {
             || stored == Kind.BOOL
             || value.isUnknown();
     return !value.kind().isOid() && (isSimple || (!usesLibrary && stored != Kind.ROW))
-        ? value
+        ? binder.casts.padded(value)
         : converted(value);
   }
 

@@ -67,8 +67,9 @@ final class Operators {
       case "^" -> binder.calls.scalar("power", both);
       case "||" -> concatenation(left, right);
       case "~~", "~~*" -> binder.calls.scalar(operator, both);
-      case "~" -> binder.calls.scalar("regexp_like", both);
-      case "~*" -> binder.calls.scalar("regexp_like", List.of(left, right, Typed.string("i")));
+      case "~" -> binder.calls.scalar("regexp_like", List.of(searched(left), right));
+      case "~*" ->
+          binder.calls.scalar("regexp_like", List.of(searched(left), right, Typed.string("i")));
       case "!~", "!~*", "!~~", "!~~*" -> Comparisons.not(infix(operator.substring(1), left, right));
       // A gateway writes a nested object or array with blanks.
       case "->>", "#>>" ->
@@ -159,5 +160,13 @@ final class Operators {
             && binder.overrides(Convention.JSON_SCALARS)
         ? binder.library("json_enclose_scalar", Type.JSON, json)
         : json;
+  }
+
+  /// Unlike the functions, the operators for regular expressions see the padding of a CHAR.
+  private Typed searched(Typed text) {
+    return text.kind() == Kind.BPCHAR
+            && (binder.isGatewayStatement() || binder.hasPostgresConventions())
+        ? binder.casts.output(text)
+        : text;
   }
 }

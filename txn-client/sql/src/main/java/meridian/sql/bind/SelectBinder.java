@@ -190,7 +190,7 @@ final class SelectBinder {
 
   private Ordering ordering() {
     return new Ordering(
-        binder.lowering, block, binder.comparisons::equalityKey, binder.comparisons::sortKey);
+        binder.lowering, block, binder.comparisons::equalityKey, binder.comparisons::orderKey);
   }
 
   /// Sorts and limits a query that is not a plain SELECT.
@@ -208,7 +208,7 @@ final class SelectBinder {
               .flatMap(
                   order ->
                       output(unqualified(order.key()))
-                          .filter(key -> binder.comparisons.sortKey(key).equals(key))
+                          .filter(key -> binder.comparisons.orderKey(key).equals(key))
                           .map(key -> Sql.of("##", values.indexOf(key) + 1, order.direction()))
                           .stream())
               .toList();

@@ -94,8 +94,15 @@ final class TextCalls {
                   : null;
           case "substring" ->
               count == 2
-                      && (last.kind().isText() || (last.isUnknown() && last.literal().isPresent()))
-                  ? Typed.of(Type.TEXT, "MERIDIAN_SUBSTRING(#, #)", first, last)
+                      && (last.kind().isText()
+                          || (last.isUnknown()
+                              && first.kind() != Kind.BYTEA
+                              && (last.literal().isPresent() || binder.isGateway())))
+                  ? Typed.of(
+                      Type.TEXT,
+                      "MERIDIAN_SUBSTRING(#, #)",
+                      binder.coercion.implicit(first, Type.TEXT),
+                      binder.casts.text(last))
                   : binder.calls.scalar("substr", arguments);
           case "position" ->
               binder

@@ -92,3 +92,6 @@ create view public.gateway as select '10.0.0.10'::inet as ip, case when address 
   greatest(address, '10.0.0.10', null) as high, array['::1'::inet] as others from public.uplink
   union all select '10.0.0.9', null, '::1', null;
 create view public.resolver as select ip from (values ('10.0.0.10'::inet), ('10.0.0.9')) v(ip);
+create view public.ranked as select max(hops) as longest, array_agg(distinct address::text) as places,
+  bool_and(greatest(hops, '{4,NULL}') > hops) as has_higher, bool_and(address::text::bytea like '1_.%') as is_local,
+  min(hops::text::int[]) as copied, min(hops[9]) as missing from public.router;

@@ -38,3 +38,4 @@ insert into visit(ip, year) values ('10.0.0.1', 1);
 select * from public.first_hop;
 select *, pg_typeof(net), pg_typeof(others) from public.gateway order by ip;
 table public.resolver order by ip;
+table public.ranked;

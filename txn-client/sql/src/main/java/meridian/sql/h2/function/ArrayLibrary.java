@@ -12,9 +12,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import meridian.sql.syntax.Literals;
+import meridian.sql.syntax.SqlError;
 import org.h2.value.Value;
 import org.h2.value.ValueArray;
 import org.h2.value.ValueNull;
+import org.h2.value.ValueRow;
 
 /// Functions on arrays. In comparisons of whole arrays NULL is an ordinary element, and the
 /// highest.
@@ -46,6 +49,11 @@ final class ArrayLibrary {
                 .map(size -> "[1:" + size.orElseThrow() + "]")
                 .reduce(String::concat));
     strict("array_lower", in -> length(in.get(0), in.integer(1)).map(any -> 1));
+    strict("array_order", in -> in.list(0).stream().map(one -> key(in, one)));
+    strict(
+        "array_at",
+        in -> in.list(0).stream().map(key -> flattened(((ValueRow) key).getList()[1]).findFirst()));
+    strict("text_array", in -> SqlError.unchecked(() -> Literals.array(in.text(0))).stream());
     strict("array_compare", in -> compare(in, in.get(0), in.get(1)));
     strict("array_contains_all", in -> flattened(in.get(1)).allMatch(elements(in, 0)::contains));
     strict("array_contained", in -> flattened(in.get(0)).allMatch(elements(in, 1)::contains));
@@ -117,5 +125,12 @@ final class ArrayLibrary {
     return Arguments.isNull(a) || Arguments.isNull(b)
         ? Boolean.compare(Arguments.isNull(a), Arguments.isNull(b))
         : in.session().compare(a, b);
+  }
+
+  /// Returns a row without NULL that sorts like an element.
+  private static Value key(Arguments in, Value element) {
+    boolean isNull = Arguments.isNull(element);
+    return ValueRow.get(
+        new Value[] {in.value(isNull), in.value(isNull ? Stream.empty() : Stream.of(element))});
   }
 }

@@ -185,7 +185,10 @@ public final class Functions {
   /// Checks and returns a divisor of a year-month interval. The quotient must be whole.
   public static @Nullable BigDecimal divisor(
       @Nullable BigDecimal divisor, @Nullable BigDecimal units) {
-    if (divisor != null && units != null && divisor.signum() != 0) {
+    if (divisor != null && units != null) {
+      if (divisor.signum() == 0) {
+        throw DbException.fromUser("22012", "division by zero");
+      }
       checkWhole(units, divisor);
     }
     return divisor;

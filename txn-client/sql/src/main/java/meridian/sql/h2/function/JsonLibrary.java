@@ -75,7 +75,10 @@ final class JsonLibrary {
                     JSONNull.NULL)));
     strict(
         "json_delete_path",
-        in -> value(edited(container(in), in.list(1), Edit.DELETE, JSONNull.NULL)));
+        in ->
+            isEmpty(in)
+                ? in.get(0)
+                : value(edited(container(in), in.list(1), Edit.DELETE, JSONNull.NULL)));
     strict("json_set", in -> edit(in, !in.has(3) || in.get(3).isTrue() ? Edit.SET : Edit.REPLACE));
     strict(
         "json_insert",
@@ -232,7 +235,14 @@ final class JsonLibrary {
   }
 
   private static Value edit(Arguments in, Edit edit) {
-    return value(edited(container(in), in.list(1), edit, JsonFunctions.parsed(in.get(2))));
+    return edit == Edit.REPLACE && isEmpty(in)
+        ? in.get(0)
+        : value(edited(container(in), in.list(1), edit, JsonFunctions.parsed(in.get(2))));
+  }
+
+  /// PostgreSQL does not check a path if there is nothing to replace or delete.
+  private static boolean isEmpty(Arguments in) {
+    return Set.of("[]", "{}").contains(in.text(0));
   }
 
   private static JSONValue edited(JSONValue json, List<Value> path, Edit edit, JSONValue given) {

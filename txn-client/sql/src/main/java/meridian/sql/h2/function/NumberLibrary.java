@@ -78,7 +78,9 @@ final class NumberLibrary {
 
   private static double finite(Arguments in, double result) {
     boolean isReal =
-        in.get(0).getValueType() == Value.REAL && in.get(1).getValueType() == Value.REAL;
+        in.has(1)
+            && in.get(0).getValueType() == Value.REAL
+            && in.get(1).getValueType() == Value.REAL;
     if (Double.isInfinite(isReal ? (float) result : result)
         && in.values().stream().allMatch(one -> Double.isFinite(one.getDouble()))) {
       throw DbException.fromUser("22003", "value out of range: overflow");

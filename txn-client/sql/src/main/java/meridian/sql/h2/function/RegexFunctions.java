@@ -115,7 +115,9 @@ public final class RegexFunctions {
         BACK_REFERENCE
             .matcher(replacement.getString())
             .replaceAll(found -> Matcher.quoteReplacement(inJava(found.group(), matcher)));
-    return flags.contains("g") ? matcher.replaceAll(inJava) : matcher.replaceFirst(inJava);
+    return flags.contains("g")
+        ? matcher.replaceAll(match -> !isInTable && splitsCharacter(text, match) ? "" : inJava)
+        : matcher.replaceFirst(inJava);
   }
 
   /// Translates PostgreSQL's `\1` and `\&` to Java's replacement syntax, and escapes characters
@@ -154,7 +156,18 @@ public final class RegexFunctions {
   }
 
   static Stream<MatchResult> matches(Value text, Value pattern, String flags) {
-    return IN_QUERIES.matcher(text, pattern, flags).results();
+    return IN_QUERIES
+        .matcher(text, pattern, flags)
+        .results()
+        .filter(match -> !splitsCharacter(text, match));
+  }
+
+  /// After an empty match, Java advances by only half of a character beyond U+FFFF.
+  private static boolean splitsCharacter(Value text, MatchResult match) {
+    String whole = text.getString();
+    return match.start() == match.end()
+        && match.start() < whole.length()
+        && Character.isLowSurrogate(whole.charAt(match.start()));
   }
 
   /// `substring(text from pattern)`: the first group of the first match, or all of it.

@@ -1,0 +1,175 @@
+package meridian.gateway.pg.generated;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import meridian.sql.Local;
+
+/// Runs generated statements in one way on a gateway and on PostgreSQL.
+record Comparison(Connection gateway, Connection postgres, Mode mode) {
+  enum Mode {
+    QUERY,
+    PREPARED,
+    VIEW
+  }
+
+  enum Verdict {
+    SAME_ROWS,
+    BOTH_FAIL,
+    /// The gateway says that it lacks a feature.
+    REFUSED,
+    /// Only PostgreSQL finds the statement invalid, whatever the data.
+    EXTENSION,
+    OTHER_ROWS,
+    /// Only PostgreSQL finds a value invalid.
+    MISSING_ERROR,
+    EXTRA_ERROR,
+    INTERNAL_ERROR;
+
+    boolean differs() {
+      return compareTo(OTHER_ROWS) >= 0;
+    }
+  }
+
+  /// @param template the form that the verdict is about
+  record Outcome(Verdict verdict, String template, String detail) {}
+
+  /// Compares a statement. A difference is traced to the smallest operand that has one.
+  Outcome of(Term.Form statement) throws SQLException {
+    return traced(statement, run(statement, statement.template()));
+  }
+
+  private Outcome traced(Term.Form form, Outcome whole) throws SQLException {
+    if (!whole.verdict().differs()) {
+      return whole;
+    }
+    boolean hasInvalidOperand = false;
+    for (Term operand : form.operands()) {
+      if (operand instanceof Term.Form inner && !inner.template().startsWith("\"")) {
+        for (Outcome part : alone(inner)) {
+          if (whole.verdict() == Verdict.INTERNAL_ERROR
+              ? part.verdict() == whole.verdict()
+              : part.verdict().differs()) {
+            return traced(inner, part);
+          }
+          hasInvalidOperand |= part.verdict() == Verdict.BOTH_FAIL;
+        }
+      }
+    }
+    return hasInvalidOperand
+        ? new Outcome(
+            whole.verdict(), whole.template(), whole.detail() + " (an operand fails in both)")
+        : whole;
+  }
+
+  /// Compares an expression, row by row if one row's error may hide the others.
+  private List<Outcome> alone(Term.Form expression) throws SQLException {
+    String query = "select id, «» x from t";
+    Outcome all = run(new Term.Form(query, List.of(expression)), expression.template());
+    var outcomes = new ArrayList<>(List.of(all));
+    for (int id = 0;
+        id < Grammar.ROWS && all.verdict() != Verdict.SAME_ROWS && !all.verdict().differs();
+        id++) {
+      outcomes.add(
+          run(
+              new Term.Form(query + " where id = " + id, List.of(expression)),
+              expression.template()));
+    }
+    return outcomes;
+  }
+
+  private Outcome run(Term.Form statement, String template) throws SQLException {
+    String script = script(statement);
+    boolean changes = mode == Mode.VIEW || statement.template().contains(" returning ");
+    Answer theirs = answer(postgres, script, changes);
+    Answer ours = answer(gateway, script, changes);
+    if (ours instanceof Answer.Rows our && theirs instanceof Answer.Rows their) {
+      if (our.cells().equals(their.cells())) {
+        return new Outcome(Verdict.SAME_ROWS, template, "");
+      }
+      List<String> actual = rows(our, their, statement);
+      List<String> expected = rows(their, their, statement);
+      return new Outcome(
+          actual.equals(expected) ? Verdict.SAME_ROWS : Verdict.OTHER_ROWS,
+          template,
+          detail(script, beyond(actual, expected), beyond(expected, actual))
+              + (withoutBlanks(actual).equals(withoutBlanks(expected))
+                  ? " (only blanks differ)"
+                  : ""));
+    }
+    return new Outcome(
+        ofFailure(state(ours), state(theirs)), template, detail(script, ours, theirs));
+  }
+
+  private static List<String> withoutBlanks(List<String> rows) {
+    return rows.stream().map(row -> row.replaceAll("[ \"]", "")).sorted().toList();
+  }
+
+  private static String detail(String script, Object ours, Object theirs) {
+    return script + "\n  gateway " + ours + "\n  PostgreSQL " + theirs;
+  }
+
+  /// Returns the rows that the others lack, or all rows if there is no such row.
+  private static List<String> beyond(List<String> rows, List<String> others) {
+    return others.containsAll(rows)
+        ? rows
+        : rows.stream().filter(row -> !others.contains(row)).toList();
+  }
+
+  private List<String> rows(Answer.Rows answer, Answer.Rows expected, Term.Form statement)
+      throws SQLException {
+    List<String> rows = answer.normalized(expected.types(), postgres);
+    return statement.template().endsWith(", id") ? rows : rows.stream().sorted().toList();
+  }
+
+  private static String state(Answer answer) {
+    return answer instanceof Answer.Failure failure ? failure.state() : "";
+  }
+
+  private static Verdict ofFailure(String ours, String theirs) {
+    if (ours.isEmpty()) {
+      return theirs.startsWith("2") ? Verdict.MISSING_ERROR : Verdict.EXTENSION;
+    }
+    if (!ours.matches("(0A|2[123]|42|54)...")) {
+      return Verdict.INTERNAL_ERROR;
+    }
+    if (!theirs.isEmpty()) {
+      return Verdict.BOTH_FAIL;
+    }
+    return ours.equals("0A000") || ours.equals("42883") ? Verdict.REFUSED : Verdict.EXTRA_ERROR;
+  }
+
+  private String script(Term.Form statement) {
+    return switch (mode) {
+      case QUERY -> statement.sql(UnaryOperator.identity());
+      case VIEW -> "create view v as " + statement.sql(UnaryOperator.identity()) + "; table v";
+      case PREPARED -> {
+        // Equal literals are one parameter, so that it has uses of several types.
+        var values = new ArrayList<String>();
+        String sql =
+            statement.sql(
+                literal -> {
+                  if (!values.contains(literal) || literal.equals("null")) {
+                    values.add(literal);
+                  }
+                  return "$" + (values.lastIndexOf(literal) + 1);
+                });
+        yield "deallocate all; prepare p as "
+            + sql
+            + "; execute p"
+            + (values.isEmpty() ? "" : "(" + String.join(", ", values) + ")");
+      }
+    };
+  }
+
+  private static Answer answer(Connection connection, String script, boolean changes)
+      throws SQLException {
+    Answer answer = Answer.of(connection, changes ? "begin; " + script : script);
+    if (changes) {
+      Local.each(connection, "rollback");
+    }
+    return answer;
+  }
+}

@@ -1,0 +1,112 @@
+package meridian.gateway.pg.generated;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.regex.Pattern;
+import meridian.gateway.pg.TestGateway;
+import meridian.gateway.pg.generated.Comparison.Mode;
+import meridian.gateway.pg.generated.Comparison.Outcome;
+import meridian.gateway.pg.generated.Comparison.Verdict;
+import meridian.sql.Local;
+import meridian.sql.postgres.Postgres;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Compares a gateway with PostgreSQL on one statement of the [Grammar] for each seed. The gateway
+/// must give PostgreSQL's result, refuse the statement, or differ as `listed.txt` says.
+///
+/// `-Dpostgres.first` and `-Dpostgres.seeds` choose the seeds.
+@Tag("slow")
+class GeneratedStatementsTest {
+  private static final int FIRST = Integer.getInteger("postgres.first", 0);
+  private static final int SEEDS = Integer.getInteger("postgres.seeds", 1_000);
+  private static final String OPTIONS = "&preferQueryMode=simple&stringtype=unspecified";
+
+  private final Grammar grammar;
+  private final List<Pattern> listed;
+  private final Map<Verdict, Integer> counts = new EnumMap<>(Verdict.class);
+  private int unlisted;
+
+  GeneratedStatementsTest() throws IOException {
+    grammar = new Grammar();
+    listed = Grammar.lines(Grammar.class, "listed.txt").stream().map(Pattern::compile).toList();
+  }
+
+  @Test
+  void everyDifferenceIsListed() throws IOException, SQLException {
+    assumeTrue(Postgres.programs().isPresent(), "PostgreSQL is not installed");
+    try (var server = new Postgres(Postgres.programs().orElseThrow());
+        Connection postgres = withUnicodeCase(server);
+        var first = new TestGateway();
+        var second = new TestGateway();
+        Connection standard = first.connect(OPTIONS);
+        Connection exact = second.connect(OPTIONS)) {
+      Local.each(exact, "set meridian.conventions = postgres");
+      for (Connection connection : List.of(postgres, standard, exact)) {
+        Local.each(connection, "set time zone 'America/New_York'");
+        Local.each(connection, grammar.schema().toArray(String[]::new));
+      }
+      for (int seed = FIRST; seed < FIRST + SEEDS; seed++) {
+        compare(
+            seed,
+            seed % 2 == 0 ? "meridian" : "postgres",
+            seed % 2 == 0 ? standard : exact,
+            postgres);
+      }
+    }
+    System.out.println(counts + ", unlisted " + unlisted);
+    assertEquals(0, unlisted, "differences, printed above with their seeds");
+    assertTrue(
+        counts.getOrDefault(Verdict.SAME_ROWS, 0) >= SEEDS * 3 / 4,
+        "errors test little: " + counts);
+  }
+
+  /// Connects to a database that, like Meridian, sorts by code and knows the case of all letters.
+  private static Connection withUnicodeCase(Postgres server) throws SQLException {
+    try (Connection admin = server.connect()) {
+      Local.each(admin, "create database unicode template template0 lc_ctype 'C.UTF-8'");
+    }
+    return DriverManager.getConnection(
+        "jdbc:postgresql://127.0.0.1:"
+            + server.port()
+            + "/unicode?user=test&password="
+            + server.password()
+            + OPTIONS);
+  }
+
+  private void compare(int seed, String conventions, Connection gateway, Connection postgres)
+      throws SQLException {
+    var random = new SplittableRandom(seed);
+    int way = random.nextInt(10);
+    Mode mode = way == 0 ? Mode.VIEW : way < 4 ? Mode.PREPARED : Mode.QUERY;
+    int shape = random.nextInt(20);
+    Term.Form statement =
+        shape < 12
+            ? grammar.form("projection", 1 + random.nextInt(2), random)
+            : grammar.form(
+                shape == 12 && mode != Mode.VIEW ? "change" : "query", random.nextInt(2), random);
+    Outcome outcome = new Comparison(gateway, postgres, mode).of(statement);
+    counts.merge(outcome.verdict(), 1, Integer::sum);
+    if (outcome.verdict().differs()) {
+      String report =
+          "%s %s %s %s\n  %s"
+              .formatted(
+                  outcome.verdict(), conventions, mode, outcome.template(), outcome.detail());
+      if (outcome.verdict() == Verdict.INTERNAL_ERROR
+          || listed.stream().noneMatch(one -> one.matcher(report).lookingAt())) {
+        unlisted++;
+        System.out.println("seed " + seed + ": " + report);
+      }
+    }
+  }
+}
