@@ -61,6 +61,7 @@ create view ranked as select id, rank() over (order by a) r, greatest(a, '{1,3}'
 select *, g between '{1}' and '{NULL}', g = any (select a from sample) from ranked
 select min(a), max(a), mode() within group (order by coalesce(a, '{1,2}')), array_agg(id order by (n, id)) from sample
 select id from sample order by (n, id) limit 1
+select count(distinct (1, coalesce(c, 'a'))) from sample
 select '{a,b}'::text[]::text::text[], ('{1' || '}')::int[], s::int[] from sample
 select c ~ 'a$', c similar to 'a', jsonb_build_array(c), nullif(coalesce(c, c), 'x'), exp(r), lag(case when false then s end, 1, s) over (order by id) from sample
 select coalesce(null::interval, '14 months'), least(interval '1 day', '1 month 2 days'), nullif('10.0.0.9/32'::cidr, '::/0'), date_trunc('week', null::timestamptz, 'UTC'), '[]'::jsonb #- '{a}'
@@ -71,6 +72,11 @@ create view divided as select interval '90 minutes' / r i from sample
 select * from divided
 prepare searched as select substring('ab12' from $1)
 execute searched('2')
+prepare emptied as select a || $1, a @> $1, a && $1, coalesce(a, $1) from sample
+execute emptied('{}')
+execute emptied('{NULL}')
+select interval '1 month 2 days' < all (array[interval '3 days']), interval '36 hours' = '1 month 2 days', quote_literal(1.50), quote_nullable(true)
+select date '2024-01-01' union select null::date + time '01:00'
 -- A name within a string is folded like any other.
 set meridian.conventions = postgres
 create sequence ORDER_SEQ; create sequence "Mixed"; create schema App; create sequence App.Ids
@@ -86,3 +92,4 @@ execute drawn('ORDER_SEQ')
 execute drawn('public.order_seq')
 execute drawn('"Mixed"')
 execute drawn('APP.IDS')
+select interval '1 hour' - interval '36 hours', coalesce(interval '36 hours', '90 minutes')

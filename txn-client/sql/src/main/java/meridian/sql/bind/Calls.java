@@ -197,7 +197,8 @@ final class Calls {
         .toList();
   }
 
-  Optional<Typed> listed(String name, List<Typed> given) {
+  Optional<Typed> listed(String name, List<Typed> written) {
+    List<Typed> given = binder.coercion.withArrayParameters(written);
     List<Typed> arguments =
         name.equals("||") || name.equals("array_cat") ? withEqualDimensions(given) : given;
     return Signatures.resolve(name, arguments.stream().map(Typed::type).toList())

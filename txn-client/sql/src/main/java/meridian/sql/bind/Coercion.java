@@ -113,8 +113,30 @@ final class Coercion {
     return value.isUnknown() && !value.isNull() ? value.as(Type.TEXT) : value;
   }
 
+  /// Gives a parameter the type of an array beside it. Its value is an array of texts also if it
+  /// has no elements, or holds enums or addresses.
+  List<Typed> withArrayParameters(List<Typed> values) {
+    return values.stream()
+        .map(
+            one ->
+                one.parameter().isPresent() && one.type().equals(Type.TEXT.array())
+                    ? besideOthers(one, values)
+                    : one)
+        .toList();
+  }
+
+  private Typed besideOthers(Typed texts, List<Typed> values) {
+    return values.stream()
+        .map(Typed::type)
+        .filter(
+            type -> type.isArray() && !type.element().kind().isText() && !type.element().isArray())
+        .findFirst()
+        .map(type -> binder.casts.convert(texts, type.unlimited()))
+        .orElse(texts);
+  }
+
   /// Reads the literals beside an interval, because their fields decide the representation.
-  private List<Typed> withIntervals(List<Typed> values) {
+  static List<Typed> withIntervals(List<Typed> values) {
     return values.stream().noneMatch(one -> one.kind() == Kind.INTERVAL)
         ? values
         : values.stream()
@@ -157,7 +179,7 @@ final class Coercion {
 
   /// Converts values that form one result to their common type.
   Unified unify(List<Typed> given) {
-    List<Typed> values = withIntervals(given);
+    List<Typed> values = withIntervals(withArrayParameters(given));
     expectAlike(values);
     Type common = common(values);
     Type target = common.kind() == Kind.UNKNOWN ? Type.TEXT : common;

@@ -48,6 +48,11 @@ final class Comparisons {
         && (!binder.isIn(Place.TABLE) || binder.overrides(Convention.JSON_COMPARISON))) {
       return Typed.of(Type.BYTEA, "MERIDIAN_JSON_KEY(#)", value);
     }
+    if (value.kind() == Kind.ROW && !value.members().isEmpty()) {
+      return value.with(
+          Typed.row(List.of(), value.members().stream().map(binder.casts::unpadded).toList())
+              .sql());
+    }
     return value.type().isMixedInterval()
         ? binder.library("interval_length", Type.NUMERIC, value)
         : binder.casts.unpadded(value);
@@ -92,7 +97,8 @@ final class Comparisons {
   }
 
   /// Converts values so that H2 compares them with each other correctly.
-  List<Typed> comparable(List<Typed> values, boolean isEquality) {
+  List<Typed> comparable(List<Typed> given, boolean isEquality) {
+    List<Typed> values = Coercion.withIntervals(given);
     if (areRows(values)) {
       List<List<Typed>> columns =
           IntStream.range(0, values.getFirst().members().size())

@@ -144,6 +144,10 @@ final class DateArithmetic {
         type.stored() == Kind.DAYS
             && (binder.isIn(Place.STATEMENT) || left.sql().trait() != Sql.Trait.SUM)
             && binder.overrides(Convention.CARRIED_HOURS);
+    if (type.stored() == Kind.HOURS && binder.hasPostgresConventions()) {
+      // Less than a day of hours is held in H2's type for days, which would prevail.
+      return Intervals.withAllFields(operation(type, left, operator, right));
+    }
     return type.isMixedInterval() || keepsApart
         ? binder.library(
             "interval_plus",

@@ -50,6 +50,12 @@ final class ExpressionBinder {
     try {
       binder.spend(1);
       Typed bound = dispatch(expression, scope, isFilter);
+      if (bound.kind().hasDate()
+          && bound.sql().isConstant()
+          && binder.isGatewayStatement()
+          && !bound.sql().startsWith("CAST(")) {
+        bound = bound.cast(bound.type().unlimited()); // H2 may fold it to a NULL without a type
+      }
       binder.lowering.checkSize(bound.sql().size());
       binder.observer.accept(expression, bound.type());
       return bound;

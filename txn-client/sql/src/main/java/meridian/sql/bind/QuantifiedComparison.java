@@ -76,7 +76,10 @@ final class QuantifiedComparison {
         && (!array.type().hasAddresses()
             || (Comparisons.isEquality(operator) && sought.type().equals(array.type().element())))
         && (sought.kind() != Kind.ENUM || Comparisons.isEquality(operator))
-        && !array.type().element().isMixedInterval()) {
+        && !binder
+            .comparisons
+            .comparedAs(List.of(sought.type(), array.type().element()))
+            .isMixedInterval()) {
       return compared(
           sought,
           Sql.of(

@@ -72,6 +72,8 @@ final class TextCalls {
                       outputs(),
                       first);
           case "format" -> binder.library(name, Type.TEXT, outputs());
+          case "quote_literal", "quote_nullable" ->
+              count == 1 ? binder.library(name, Type.TEXT, binder.casts.text(first)) : null;
           case "quote_ident" ->
               binder.overrides(Convention.QUOTED_NAMES)
                   ? binder.library(name, Type.TEXT, outputs())

@@ -394,10 +394,24 @@ final class ExpressionPrinter {
         + IntStream.range(0, choice.tests().size())
             .mapToObj(
                 i ->
-                    fill(" WHEN # THEN #", List.of(choice.tests().get(i), choice.results().get(i))))
+                    fill(
+                        " WHEN # THEN #",
+                        List.of(choice.tests().get(i), result(choice.results().get(i)))))
             .collect(Collectors.joining())
-        + choice.otherwise().map(value -> " ELSE " + print(value)).orElse("")
+        + choice.otherwise().map(value -> " ELSE " + print(result(value))).orElse("")
         + " END";
+  }
+
+  /// H2 holds the NULL of an enum or an address as a text, which PostgreSQL would not combine with
+  /// them.
+  private Expr result(Expr value) {
+    return !isSource
+            && value instanceof Expr.Cast(_, Expr.Literal literal, TypeName type, _)
+            && literal.token().is("NULL")
+            && type.dimensions() == 0
+            && elementType(type).equals("text")
+        ? literal
+        : value;
   }
 
   private String cast(Expr.Cast cast) {

@@ -200,7 +200,7 @@ class ClientsTest {
       Local.each(loader, "begin", "truncate table only t");
       copy.copyIn("copy t from stdin", new StringReader("1\n"));
       Local.each(other, "create index on u(a)");
-      Local.each(loader, "commit", "begin", "table u");
+      Local.each(loader, "commit", "table u", "begin", "table u");
       Local.each(other, "alter table t add b int");
       copy.copyIn("copy t from stdin", new StringReader("2\t3\n"));
       Local.each(loader, "commit");

@@ -45,7 +45,7 @@ record Comparison(Connection gateway, Connection postgres, Mode mode) {
     if (!whole.verdict().differs()) {
       return whole;
     }
-    boolean hasInvalidOperand = false;
+
     for (Term operand : form.operands()) {
       if (operand instanceof Term.Form inner && !inner.template().startsWith("\"")) {
         for (Outcome part : alone(inner)) {
@@ -54,14 +54,23 @@ record Comparison(Connection gateway, Connection postgres, Mode mode) {
               : part.verdict().differs()) {
             return traced(inner, part);
           }
-          hasInvalidOperand |= part.verdict() == Verdict.BOTH_FAIL;
         }
       }
     }
-    return hasInvalidOperand
+    return whole.verdict() != Verdict.OTHER_ROWS && hasInvalidOperand(form)
         ? new Outcome(
             whole.verdict(), whole.template(), whole.detail() + " (an operand fails in both)")
         : whole;
+  }
+
+  private boolean hasInvalidOperand(Term.Form form) throws SQLException {
+    for (Term operand : form.operands()) {
+      if (operand instanceof Term.Form inner
+          && (alone(inner).getFirst().verdict() == Verdict.BOTH_FAIL || hasInvalidOperand(inner))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// Compares an expression, row by row if one row's error may hide the others.
@@ -138,7 +147,7 @@ record Comparison(Connection gateway, Connection postgres, Mode mode) {
     if (!theirs.isEmpty()) {
       return Verdict.BOTH_FAIL;
     }
-    return ours.equals("0A000") || ours.equals("42883") ? Verdict.REFUSED : Verdict.EXTRA_ERROR;
+    return ours.equals("0A000") ? Verdict.REFUSED : Verdict.EXTRA_ERROR;
   }
 
   private String script(Term.Form statement) {
