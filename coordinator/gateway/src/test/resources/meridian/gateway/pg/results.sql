@@ -93,3 +93,12 @@ execute drawn('public.order_seq')
 execute drawn('"Mixed"')
 execute drawn('APP.IDS')
 select interval '1 hour' - interval '36 hours', coalesce(interval '36 hours', '90 minutes')
+select avg(null::int), sum(null::int + 1) from sample
+prepare spans as select interval '1 hour' between $1 and $2, greatest(interval '1 day', $2)
+execute spans(null, '1 month 2 days')
+create view by_row as select id from sample order by (exists (select from sale where qty = n), id) limit 1
+select * from by_row
+create view compared as select (exists (select from sale where qty = n)) = (id > 1) a, (id > 1) < (exists (select from sale where qty = n)) b, (exists (select from sale where qty = n)) in (id > 1, null) c from sample
+select * from compared
+create view found as select id from sample where exists (select from sale where qty = n)
+select * from found

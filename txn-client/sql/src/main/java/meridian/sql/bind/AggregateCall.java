@@ -202,7 +202,10 @@ final class AggregateCall {
           binder.arithmetic.apply(
               "+", value, Constants.number("0.000000")); // H2 adds 10 places, PostgreSQL has 16
     }
-    Typed result = ofH2(List.of(value));
+    // H2 may fold a computed constant to a NULL without a type, which it cannot add up.
+    boolean mayLoseType =
+        value.sql().isConstant() && value.literal().isEmpty() && !value.sql().startsWith("CAST(");
+    Typed result = ofH2(List.of(mayLoseType ? value.cast(value.type()) : value));
     Kind kind = value.kind();
     if (kind.isFloat()) {
       return binder.followsPostgres()

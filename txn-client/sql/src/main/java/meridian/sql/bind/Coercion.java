@@ -135,17 +135,20 @@ final class Coercion {
         .orElse(texts);
   }
 
-  /// Reads the literals beside an interval, because their fields decide the representation.
-  static List<Typed> withIntervals(List<Typed> values) {
+  /// Reads the untyped values beside an interval, because their fields decide the representation.
+  List<Typed> withIntervals(List<Typed> values) {
     return values.stream().noneMatch(one -> one.kind() == Kind.INTERVAL)
         ? values
         : values.stream()
-            .map(
-                one ->
-                    one.isUnknown() && one.literal().isPresent()
-                        ? Constants.read(one.literal().get(), Type.INTERVAL)
-                        : one)
+            .map(one -> one.isUnknown() && !one.isNull() ? interval(one) : one)
             .toList();
+  }
+
+  private Typed interval(Typed untyped) {
+    return untyped
+        .literal()
+        .map(text -> Constants.read(text, Type.INTERVAL))
+        .orElseGet(() -> typed(untyped, Type.INTERVAL));
   }
 
   Type common(List<Typed> values) {

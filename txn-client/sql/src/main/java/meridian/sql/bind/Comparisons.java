@@ -68,10 +68,7 @@ final class Comparisons {
             List.of(),
             Field.values(binder.expressions.fields(value)).stream()
                 .flatMap(
-                    field ->
-                        Stream.of(
-                            Typed.of(Type.BOOL, "(# IS NOT DISTINCT FROM NULL)", field),
-                            orderKey(field)))
+                    field -> Stream.of(test(field, "IS NOT DISTINCT FROM NULL"), orderKey(field)))
                 .toList());
     return value.members().isEmpty()
         ? Typed.of(key.type(), "CASE WHEN # IS DISTINCT FROM NULL THEN # END", value, key)
@@ -98,7 +95,7 @@ final class Comparisons {
 
   /// Converts values so that H2 compares them with each other correctly.
   List<Typed> comparable(List<Typed> given, boolean isEquality) {
-    List<Typed> values = Coercion.withIntervals(given);
+    List<Typed> values = binder.coercion.withIntervals(given);
     if (areRows(values)) {
       List<List<Typed>> columns =
           IntStream.range(0, values.getFirst().members().size())
@@ -166,7 +163,7 @@ final class Comparisons {
     Typed key = isEquality ? equalityKey(converted) : sortKey(converted);
     return common.isArray() && binder.arrayKeys.appliesTo(key.type())
         ? binder.arrayKeys.of(key)
-        : key;
+        : enclosed(key);
   }
 
   private static boolean areRows(List<Typed> values) {
@@ -284,11 +281,16 @@ final class Comparisons {
   Typed test(Typed value, String predicate) {
     boolean isTruth = predicate.matches("IS (NOT )?(TRUE|FALSE|UNKNOWN)");
     Typed operand = isTruth ? binder.coercion.implicit(value, Type.BOOL) : value;
-    // H2 prints `EXISTS (...) IS TRUE` without parentheses, and then cannot parse it.
+    return Typed.of(Type.BOOL, "(# #)", enclosed(operand), predicate);
+  }
+
+  /// H2 prints `EXISTS (...) IS TRUE` or `EXISTS (...) = b` without parentheses, and then cannot
+  /// parse it.
+  private static Typed enclosed(Typed operand) {
     boolean isHidden =
         operand.kind() == Kind.BOOL
             && operand.has(Sql.Trait.SUBQUERY)
             && !operand.sql().startsWith("NULLIF(");
-    return Typed.of(Type.BOOL, isHidden ? "(NULLIF(#, NULL) #)" : "(# #)", operand, predicate);
+    return isHidden ? operand.wrapped("NULLIF(#, NULL)") : operand;
   }
 }
