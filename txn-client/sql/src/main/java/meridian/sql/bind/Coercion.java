@@ -113,6 +113,44 @@ final class Coercion {
     return value.isUnknown() && !value.isNull() ? value.as(Type.TEXT) : value;
   }
 
+  /// Gives a parameter the type of an array beside it. Its value is an array of texts also if it
+  /// has no elements, or holds enums or addresses.
+  List<Typed> withArrayParameters(List<Typed> values) {
+    return values.stream()
+        .map(
+            one ->
+                one.parameter().isPresent() && one.type().equals(Type.TEXT.array())
+                    ? besideOthers(one, values)
+                    : one)
+        .toList();
+  }
+
+  private Typed besideOthers(Typed texts, List<Typed> values) {
+    return values.stream()
+        .map(Typed::type)
+        .filter(
+            type -> type.isArray() && !type.element().kind().isText() && !type.element().isArray())
+        .findFirst()
+        .map(type -> binder.casts.convert(texts, type.unlimited()))
+        .orElse(texts);
+  }
+
+  /// Reads the untyped values beside an interval, because their fields decide the representation.
+  List<Typed> withIntervals(List<Typed> values) {
+    return values.stream().noneMatch(one -> one.kind() == Kind.INTERVAL)
+        ? values
+        : values.stream()
+            .map(one -> one.isUnknown() && !one.isNull() ? interval(one) : one)
+            .toList();
+  }
+
+  private Typed interval(Typed untyped) {
+    return untyped
+        .literal()
+        .map(text -> Constants.read(text, Type.INTERVAL))
+        .orElseGet(() -> typed(untyped, Type.INTERVAL));
+  }
+
   Type common(List<Typed> values) {
     Type type = Type.UNKNOWN;
     for (Typed value : values) {
@@ -143,7 +181,8 @@ final class Coercion {
   }
 
   /// Converts values that form one result to their common type.
-  Unified unify(List<Typed> values) {
+  Unified unify(List<Typed> given) {
+    List<Typed> values = withIntervals(withArrayParameters(given));
     expectAlike(values);
     Type common = common(values);
     Type target = common.kind() == Kind.UNKNOWN ? Type.TEXT : common;
@@ -159,6 +198,13 @@ final class Coercion {
                         ? value
                         : implicit(value, target.kind() == Kind.BPCHAR ? Type.TEXT : target))
             .toList();
+    if (target.stored() == Kind.HOURS
+        && values.stream().anyMatch(Intervals::mayCarryHours)
+        && binder.hasPostgresConventions()) {
+      // Less than a day of hours is held in H2's type for days, which would prevail.
+      return new Unified(
+          target, converted.stream().map(one -> one.cast(target.unlimited())).toList());
+    }
     return new Unified(values.isEmpty() ? target : common(converted).as(target.kind()), converted);
   }
 
@@ -190,6 +236,7 @@ final class Coercion {
   /// Among strings, the first with a type decides whether each CHAR keeps its blanks.
   private Unified withChar(List<Typed> values, Typed otherwise) {
     expectAlike(values);
+    values.forEach(value -> binder.parameters.expect(value, Type.TEXT));
     boolean isPadded =
         Stream.concat(Stream.of(otherwise), values.stream())
                 .filter(one -> !one.isUnknown())
@@ -231,7 +278,9 @@ final class Coercion {
 
   /// Notes that the parameters among some values are expected to have the type of the others.
   void expectAlike(List<Typed> values) {
-    if (values.stream().anyMatch(value -> value.has(Sql.Trait.PARAMETER))) {
+    if (binder.isGateway() && values.stream().allMatch(Typed::isUnknown)) {
+      values.forEach(value -> binder.parameters.expect(value, Type.TEXT));
+    } else if (values.stream().anyMatch(value -> value.has(Sql.Trait.PARAMETER))) {
       values.stream()
           .filter(
               value ->

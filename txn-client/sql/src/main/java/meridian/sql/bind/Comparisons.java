@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import meridian.sql.lower.Field;
 import meridian.sql.lower.Place;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
@@ -18,7 +19,7 @@ final class Comparisons {
       Set.of("=", "<>", "<", "<=", ">", ">=", "IS DISTINCT FROM", "IS NOT DISTINCT FROM");
 
   /// Keeps H2 from converting a constant while it prepares a statement.
-  private static final String NOT_FOLDED = "CASE WHEN CURRENT_DATE IS NOT NULL THEN # END";
+  static final String NOT_FOLDED = "CASE WHEN CURRENT_DATE IS NOT NULL THEN # END";
 
   private final Binder binder;
 
@@ -47,9 +48,31 @@ final class Comparisons {
         && (!binder.isIn(Place.TABLE) || binder.overrides(Convention.JSON_COMPARISON))) {
       return Typed.of(Type.BYTEA, "MERIDIAN_JSON_KEY(#)", value);
     }
+    if (value.kind() == Kind.ROW && !value.members().isEmpty()) {
+      return value.with(
+          Typed.row(List.of(), value.members().stream().map(binder.casts::unpadded).toList())
+              .sql());
+    }
     return value.type().isMixedInterval()
         ? binder.library("interval_length", Type.NUMERIC, value)
         : binder.casts.unpadded(value);
+  }
+
+  /// Returns the key of an item of ORDER BY. Within a row, H2 would always sort NULL first.
+  Typed orderKey(Typed value) {
+    if (value.kind() != Kind.ROW || !binder.isGateway() || value.has(Sql.Trait.VOLATILE)) {
+      return sortKey(value);
+    }
+    Typed key =
+        Typed.row(
+            List.of(),
+            Field.values(binder.expressions.fields(value)).stream()
+                .flatMap(
+                    field -> Stream.of(test(field, "IS NOT DISTINCT FROM NULL"), orderKey(field)))
+                .toList());
+    return value.members().isEmpty()
+        ? Typed.of(key.type(), "CASE WHEN # IS DISTINCT FROM NULL THEN # END", value, key)
+        : key;
   }
 
   Typed sortKey(Typed value) {
@@ -58,6 +81,9 @@ final class Comparisons {
     }
     if (Networks.occurIn(value.type())) {
       return binder.networks.sortKey(value);
+    }
+    if (binder.arrayKeys.sorts(value.type())) {
+      return binder.arrayKeys.of(value);
     }
     if (value.kind() != Kind.JSON) {
       return equalityKey(value);
@@ -68,7 +94,8 @@ final class Comparisons {
   }
 
   /// Converts values so that H2 compares them with each other correctly.
-  List<Typed> comparable(List<Typed> values, boolean isEquality) {
+  List<Typed> comparable(List<Typed> given, boolean isEquality) {
+    List<Typed> values = binder.coercion.withIntervals(given);
     if (areRows(values)) {
       List<List<Typed>> columns =
           IntStream.range(0, values.getFirst().members().size())
@@ -133,7 +160,10 @@ final class Comparisons {
     if (common.kind() == Kind.JSON && converted.kind().isText()) {
       converted = converted.cast(Type.JSON);
     }
-    return isEquality ? equalityKey(converted) : sortKey(converted);
+    Typed key = isEquality ? equalityKey(converted) : sortKey(converted);
+    return common.isArray() && binder.arrayKeys.appliesTo(key.type())
+        ? binder.arrayKeys.of(key)
+        : enclosed(key);
   }
 
   private static boolean areRows(List<Typed> values) {
@@ -168,7 +198,7 @@ final class Comparisons {
               binder.coercion.implicit(right, Type.JSON));
       return operator.equals("=") ? equal : not(equal);
     }
-    List<Typed> both = comparable(List.of(left, right), isEquality(operator));
+    List<Typed> both = comparablePair(List.of(left, right), isEquality(operator));
     Typed a = both.getFirst();
     Typed b = both.getLast();
     if (a.type().isArray()
@@ -182,11 +212,23 @@ final class Comparisons {
         Type.BOOL, "(# # #)", b.isColumn() ? a.bare() : a, operator, a.isColumn() ? b.bare() : b);
   }
 
+  /// Two arrays need no keys, because the library compares them.
+  private List<Typed> comparablePair(List<Typed> pair, boolean isEquality) {
+    Type common = comparedAs(pair.stream().map(Typed::type).toList());
+    if (!common.isArray() || (common.isCheckedText() && !isEquality)) {
+      return comparable(pair, isEquality);
+    }
+    binder.coercion.expectAlike(pair);
+    return pair.stream().map(one -> binder.coercion.implicit(one, common)).toList();
+  }
+
   Typed between(List<Typed> operands, boolean isSymmetric) {
     Typed value = operands.getFirst();
     // A REAL has no common type with both bounds, and no dump can restore an address's sort key.
     boolean needsPairs =
-        (value.kind().isNetwork() || (value.kind() == Kind.FLOAT4 && binder.followsPostgres()))
+        (value.kind().isNetwork()
+                || value.type().isArray()
+                || (value.kind() == Kind.FLOAT4 && binder.followsPostgres()))
             && !value.has(Sql.Trait.VOLATILE);
     if (needsPairs && isSymmetric) {
       return connect(
@@ -208,7 +250,9 @@ final class Comparisons {
 
   Typed in(Typed value, List<Typed> list, boolean isFilter) {
     List<Typed> all = Stream.concat(Stream.of(value), list.stream()).toList();
-    if (list.size() == 1 || (!list.isEmpty() && areRows(all) && !isFilter)) {
+    boolean needsPairs =
+        (areRows(all) && !isFilter) || (value.type().isArray() && !value.has(Sql.Trait.VOLATILE));
+    if (list.size() == 1 || (!list.isEmpty() && needsPairs)) {
       return connect("OR", list.stream().map(one -> compare("=", value, one)).toList());
     }
     var items = new ArrayList<>(comparable(all, true));
@@ -237,11 +281,16 @@ final class Comparisons {
   Typed test(Typed value, String predicate) {
     boolean isTruth = predicate.matches("IS (NOT )?(TRUE|FALSE|UNKNOWN)");
     Typed operand = isTruth ? binder.coercion.implicit(value, Type.BOOL) : value;
-    // H2 prints `EXISTS (...) IS TRUE` without parentheses, and then cannot parse it.
+    return Typed.of(Type.BOOL, "(# #)", enclosed(operand), predicate);
+  }
+
+  /// H2 prints `EXISTS (...) IS TRUE` or `EXISTS (...) = b` without parentheses, and then cannot
+  /// parse it.
+  private static Typed enclosed(Typed operand) {
     boolean isHidden =
         operand.kind() == Kind.BOOL
             && operand.has(Sql.Trait.SUBQUERY)
             && !operand.sql().startsWith("NULLIF(");
-    return Typed.of(Type.BOOL, isHidden ? "(NULLIF(#, NULL) #)" : "(# #)", operand, predicate);
+    return isHidden ? operand.wrapped("NULLIF(#, NULL)") : operand;
   }
 }

@@ -50,6 +50,12 @@ final class ExpressionBinder {
     try {
       binder.spend(1);
       Typed bound = dispatch(expression, scope, isFilter);
+      if (bound.kind().hasDate()
+          && bound.sql().isConstant()
+          && binder.isGatewayStatement()
+          && !bound.sql().startsWith("CAST(")) {
+        bound = bound.cast(bound.type().unlimited()); // H2 may fold it to a NULL without a type
+      }
       binder.lowering.checkSize(bound.sql().size());
       binder.observer.accept(expression, bound.type());
       return bound;
@@ -313,9 +319,14 @@ final class ExpressionBinder {
             .coercion
             .implicit(index, Type.INT4)
             .wrapped(value.kind() == Kind.VECTOR ? "(# + 1)" : "#");
-    return binder.isIn(Place.STATEMENT)
+    // H2's subscript fails beyond the array's bounds.
+    return binder.prefersLibrary() || value.has(Sql.Trait.VOLATILE) || index.has(Sql.Trait.VOLATILE)
         ? binder.library("element", value.type().element(), value, index)
-        : Typed.of(value.type().element(), "(#)[#]", value, index);
+        : Typed.of(
+            value.type().element(),
+            "(#1)[CASE WHEN #2 BETWEEN 1 AND CARDINALITY(#1) THEN #2 END]",
+            value,
+            index);
   }
 
   private Typed member(Typed value, String name) {
