@@ -70,7 +70,7 @@ def discover(root: Path) -> list[Check]:
         *(Check("mutants", SIMULATOR, str(share)) for share in range(MUTANT_SHARES)),
         *(
             Check("mutant-set", SIMULATOR, name)
-            for name in ("released", "streams", "background")
+            for name in ("released", "streams", "background", "modes")
         ),
     ]
 
@@ -93,8 +93,10 @@ def test_classes(root: Path) -> Iterator[Check]:
 
 
 def _suites(file: Path, tags: set[str], files: list[Path]) -> set[str]:
-    """Relies on the formatter's layout: nesting indents, and blank lines separate members."""
+    """Relies on the formatter's layout: each annotation has a line, and nesting indents."""
     source = re.sub(r'(?s)""".*?"""', "", file.read_text(encoding="utf-8"))
+    if re.search(r'(?m)^ *@Tags?\((?!"[\w-]+"\))', source):
+        raise ValueError(f'{file}: write each tag as a literal, such as @Tag("slow")')
     suites = set()
     enclosing = {-1: tags}
     pending: set[str] = set()
@@ -103,7 +105,7 @@ def _suites(file: Path, tags: set[str], files: list[Path]) -> set[str]:
         r'(?m)^( *)(?:@(?:[a-z.]+)?Tag\("(?P<tag>[\w-]+)"\)'
         r"|@(?:[a-z.]+)?(?P<test>\w*Test|TestFactory|TestTemplate)\b"
         r"|(?:\w+ )*(?:class|interface|record) \w+(?P<parents>[^{]*)"
-        r"|(?:[\w<>?,]+ )+\w+\()",
+        r"|(?:[\w<>?,.\[\]]+\s+)+\w+\()",
         source,
     ):
         if match["tag"]:

@@ -1,6 +1,7 @@
 """Builds the command of each check. The working directory is the checkout's root."""
 
 import os
+import re
 import subprocess
 from collections.abc import Mapping, Sequence
 from functools import cache
@@ -41,6 +42,9 @@ def of(check: Check, is_full: bool, changed_classes: Sequence[str]) -> Command:
     if check == LINT:
         return Command([".ci/lint"], os.environ)
     tools = installed(is_full)
+    if check.stage == "terraform" and not _has_terraform(tools):
+        reason = "Terraform 1.11 or newer is not installed"
+        return Command(["echo", f"skipped: {check}, since {reason}"], tools)
     match check.kind:
         case "build":
             return Command([".ci/package"], tools)
@@ -56,6 +60,19 @@ def of(check: Check, is_full: bool, changed_classes: Sequence[str]) -> Command:
             )
         case _:
             return _junit(check, tools, *_selection(check, changed_classes))
+
+
+def _has_terraform(tools: Mapping[str, str]) -> bool:
+    output = subprocess.run(
+        "CHECKPOINT_DISABLE=yes terraform version",
+        shell=True,
+        check=False,
+        env=tools,
+        capture_output=True,
+        text=True,
+    ).stdout
+    version = re.match(r"Terraform v(\d+)\.(\d+)", output)
+    return version is not None and (int(version[1]), int(version[2])) >= (1, 11)
 
 
 def _selection(check: Check, classes: Sequence[str]) -> tuple[list[str], list[str]]:

@@ -10,20 +10,25 @@ def commit_count() -> int:
     count = _git("rev-list", "--count", "HEAD")
     if not count:
         raise ValueError("this is not a Git checkout: clone the repository")
+    if _git("rev-parse", "--is-shallow-repository") == "true":
+        # Its count never changes, but the rotation must.
+        return int(_commit("HEAD"), 16)
     return int(count)
 
 
 def changed_paths() -> list[str]:
     base = os.environ.get("CI_BASE") or _git("merge-base", "HEAD", "origin/main")
+    if base and not _commit(base):
+        print(f"ci: CI_BASE={base} is not a commit, so HEAD~ is the base")
     if _commit(base) in ("", _commit("HEAD")):
         base = _commit("HEAD~") or "HEAD"
     return _git("diff", "--name-only", "-z", base).split("\0")[:-1] + _untracked()
 
 
 def fingerprint() -> str:
-    """Identifies the sources, including uncommitted changes."""
+    """Identifies the sources, including uncommitted changes, and the allowed skips."""
     tracked = _git("rev-parse", "HEAD^{tree}") + _git("diff", "--binary", "HEAD")
-    digest = hashlib.sha256(os.fsencode(tracked))
+    digest = hashlib.sha256(os.fsencode(tracked + os.environ.get("CI_MAY_SKIP", "")))
     for path in filter(os.path.isfile, _untracked()):
         digest.update(os.fsencode(path) + Path(path).read_bytes())
     return digest.hexdigest()[:16]

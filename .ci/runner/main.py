@@ -18,6 +18,7 @@ Example: .ci/run record RecoveryIT"""
 
 import re
 import signal
+import subprocess
 import sys
 from pathlib import Path
 
@@ -71,3 +72,5 @@ if __name__ == "__main__":
     except (ValueError, re.error) as error:
         print(f"ci: {error}", file=sys.stderr)
         sys.exit(64)
+    except (OSError, subprocess.CalledProcessError) as error:
+        sys.exit(f"ci: {error}")

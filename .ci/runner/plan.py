@@ -152,7 +152,10 @@ def violations(table: Table, checks: Sequence[Check]) -> list[str]:
         ("the quick suite", sum(table[one] for one in quick), QUICK_CLASSES, "slow"),
         ("the core", seconds([*BUILD, *core(table)], table), CORE, "extended"),
         *((str(one), table[one], QUICK_CLASS, "slow") for one in quick),
-        *((str(one), table[one], ROTATION, "extended") for one in rotating(table)),
+        *(
+            (str(one), table[one], ROTATION, "extended")
+            for one in [CHANGED_MUTANTS, *rotating(table)]
+        ),
     ]
     found = [
         f"{what} takes {taken:.1f} s, and its budget is {limit} s:"

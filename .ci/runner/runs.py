@@ -8,12 +8,12 @@ import subprocess
 import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
-from xml.etree import ElementTree
 
 import commands
 import history
 import lanes
 import plan
+import reports
 import table
 from checks import BUILD, LINT, PACKAGE, QUICK, SIMULATOR, Check, discover
 from commands import LOGS, file_name
@@ -70,8 +70,11 @@ class Run:
         failed = 0
         with contextlib.closing(lanes.run(checks, self._command, may_start)) as results:
             for count, result in enumerate(results, 1):
-                if result.check == QUICK and result.has_passed:
-                    result = result._replace(has_passed=_has_all_quick_reports())
+                if result.has_passed:
+                    problems = reports.problems(result.check, self._is_full)
+                    for problem in problems:
+                        _append(f"{file_name(result.check)}.log", f"ci: {problem}")
+                    result = result._replace(has_passed=not problems)
                 check, has_passed, seconds = self.results[result.check] = result
                 verdict = "passed" if has_passed else "FAILED"
                 print(f"ci: [{count}/{len(checks)}] {verdict} {check}, {seconds:.0f} s")
@@ -95,8 +98,7 @@ class Run:
         _append("plan.log", f"skipped: {what}, since {why}")
 
     def summarize(self) -> int:
-        full = "yes" if self._is_full else ""
-        return subprocess.call([".ci/summary", LOGS, f"{self.elapsed():.0f}", full])
+        return subprocess.call([".ci/summary", LOGS, f"{self.elapsed():.0f}"])
 
 
 def push_checks(durations: Table, stage: str) -> list[Check]:
@@ -142,11 +144,18 @@ def full_part(durations: Table, stage: str) -> int:
     try:
         run.execute(pending, may_start)
     finally:
-        # Also after an interruption. A forbidden skip is visible only to the summary.
-        status = run.summarize()
-        if not (LOGS / "forbidden-skips").exists():
-            passed += [str(one.check) for one in run.results.values() if one.has_passed]
-            progress.write_text("\n".join([first_seed, *passed, ""]))
+        # Also after an interruption.
+        for check, has_passed, _ in run.results.values():
+            if has_passed:
+                passed.append(str(check))
+            else:
+                log = f"{file_name(check)}.log"
+                shutil.copy(LOGS / log, f"{progress}.{log}")
+        progress.write_text("\n".join([first_seed, *passed, ""]))
+    # A later pass may be luck.
+    for failure in sorted(progress.parent.glob(f"{progress.name}.*.log")):
+        print(f"ci: an attempt with these sources has failed: see {failure}")
+    status = run.summarize()
     if remaining := [check for check in checks if str(check) not in passed]:
         print(f"ci: {len(remaining)} of {len(checks)} checks remain: run this again")
         return status or UNFINISHED
@@ -164,7 +173,9 @@ def record(durations: Table, pattern: str, is_full: bool) -> int:
         and (re.search(pattern, str(check)) if pattern else check not in durations)
     ]
     if pattern and not checks:
-        raise ValueError(f"no check matches {pattern}: see {table.FILE}")
+        raise ValueError(
+            f"no check matches {pattern}: see {table.FILE}, and use `full record` for extended tests"
+        )
     if QUICK in checks:
         checks = [check for check in checks if check.kind != "quick"]
     recorded = {
@@ -178,37 +189,15 @@ def record(durations: Table, pattern: str, is_full: bool) -> int:
         if result.check not in checks:
             return
         recorded[result.check] = result.seconds
-        if result.check == QUICK:
-            for check in (check for check in existing if check.kind == "quick"):
-                recorded[check] = _reported(_quick_report(check))
-        elif result.check.kind == "quick":
-            reports = LOGS / f"{file_name(result.check)}-reports"
-            recorded[result.check] = _reported(reports / "TEST-junit-jupiter.xml")
+        for check, report in reports.expected(result.check).items():
+            if check.kind == "quick":
+                recorded[check] = reports.seconds(report)
         table.write(table.FILE, recorded)
 
-    run = Run(is_full)
+    # Enough classes for the mutants of changed classes to reach their limit.
+    run = Run(is_full, [check.name for check in existing])
     run.execute(checks, on_pass=on_pass)
     return run.summarize()
-
-
-def _quick_report(check: Check) -> Path:
-    return Path(check.directory, f"target/surefire-reports/TEST-{check.name}.xml")
-
-
-def _has_all_quick_reports() -> bool:
-    """Surefire passes if a concurrent class ends with an error that JUnit does not catch."""
-    started = (LOGS / "started").stat().st_mtime
-    reports = [_quick_report(one) for one in discover(Path()) if one.kind == "quick"]
-    missing = [
-        one for one in reports if not one.exists() or one.stat().st_mtime < started
-    ]
-    for report in missing:
-        _append("quick.log", f"ci: a test class did not finish: {report} is missing")
-    return not missing
-
-
-def _reported(report: Path) -> float:
-    return float(ElementTree.parse(report).getroot().attrib["time"])
 
 
 def _new_seeds(first: int) -> Table:

@@ -28,7 +28,10 @@ def read(file: Path) -> Table:
                     f"{file}:{number}: expected a kind, a directory, a name and seconds"
                 )
             seconds = UNMEASURED_SECONDS if row[4] == "-" else float(row[4])
-            table[Check(row[1], row[2], row[3])] = seconds
+            check = Check(row[1], row[2], row[3])
+            if check in table:
+                raise ValueError(f"{file}:{number}: {check} has two rows: delete one")
+            table[check] = seconds
     return table
 
 

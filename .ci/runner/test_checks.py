@@ -8,7 +8,7 @@ import checks
 
 QUICK = "  @Test\n  void a() {}\n"
 SLOW = '  @ParameterizedTest\n  @Tag("slow")\n  void b(int n) {}\n'
-EXTENDED = '  @Tag("extended")\n  @TestFactory\n  List<DynamicTest> c() {}\n'
+EXTENDED = '  @Tag("extended")\n  @TestFactory\n  DynamicTest[]\n      c() {}\n'
 
 
 class DiscoveryTest(unittest.TestCase):

@@ -7,6 +7,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
+import reports
 import runs
 from checks import BUILD, Check
 from commands import Command
@@ -35,6 +36,10 @@ class RunsTest(unittest.TestCase):
 
     def command(self, check: Check, *_: object) -> Command:
         script = f"echo {check.name} >>calls; {self.scripts.get(check.name, '')}"
+        if check.kind == "slow":
+            report = reports.expected(check)[check]
+            report.parent.mkdir()
+            report.write_text("<testsuite/>")
         return Command(["sh", "-ec", script], os.environ)
 
     def take_calls(self) -> list[str]:
@@ -54,6 +59,15 @@ class RunsTest(unittest.TestCase):
         Path("a/src/test/java/LostTest.java").write_text(source)
         self.assertEqual(1, runs.push(TABLE, "quick"))
         self.assertIn("TEST-LostTest.xml is missing", Path("summary").read_text())
+
+    def test_a_report_can_fail_a_check_that_exits_with_zero(self) -> None:
+        for element in ("failure", "error", "skipped"):
+            report = f"<testsuite><testcase><{element}/></testcase></testsuite>"
+            self.scripts["FirstIT"] = f"echo '{report}' | tee target/ci/*FirstIT*/*.xml"
+            self.assertEqual(1, runs.full_part(TABLE, "integration"))
+        self.assertEqual(
+            ["FirstIT", "SecondIT", "FirstIT", "FirstIT"], self.take_calls()
+        )
 
     def test_exclusive_checks_never_overlap(self) -> None:
         for name in ("FirstIT", "SecondIT"):

@@ -1,5 +1,6 @@
 package meridian.dev;
 
+import org.junit.jupiter.api.parallel.Isolated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+@Isolated("binds ports that other tests have reserved")
 class FreePortsTest {
   /// Over this many calls, Linux alone would assign several ports twice.
   @Test

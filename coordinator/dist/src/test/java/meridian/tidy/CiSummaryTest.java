@@ -20,14 +20,13 @@ class CiSummaryTest {
       delimiter = '|',
       textBlock =
           """
-      passed | 3 | 0 | ''  | 0 | skipped: meridian.SqlTest compares: no server
-      FAILED | 3 | 0 | ''  | 1 | the last line
-      passed | 3 | 1 | ''  | 1 | 1 passed, 1 failed, 1 skipped
-      passed | 0 | 0 | ''  | 1 | 0 failed
-      passed | 3 | 0 | yes | 1 | must not skip it: lint, since ruff is missing
+      passed | 3 | 0 | 0 | skipped: meridian.SqlTest compares: no server
+      FAILED | 3 | 0 | 1 | the last line
+      passed | 3 | 1 | 1 | 1 passed, 1 failed, 1 skipped
+      passed | 0 | 0 | 1 | 0 failed
       """)
-  void failsOnAFailureOnNoTestsAndOnASkipInAFullRun(
-      String stage, int tests, int failures, String full, int exitCode, String text)
+  void failsOnAFailureAndOnNoTests(
+      String stage, int tests, int failures, int exitCode, String text)
       throws Exception {
     Files.setLastModifiedTime(Files.createFile(folder.resolve("started")), FileTime.fromMillis(0));
     Files.writeString(folder.resolve("stages"), "quick " + stage + " 61\n");
@@ -42,7 +41,7 @@ class CiSummaryTest {
         """
             .formatted(tests, failures));
     var command =
-        new ProcessBuilder(Sources.root().resolve(".ci/summary").toString(), ".", "61", full);
+        new ProcessBuilder(Sources.root().resolve(".ci/summary").toString(), ".", "61");
     Process summary = command.directory(folder.toFile()).redirectErrorStream(true).start();
     String output = new String(summary.getInputStream().readAllBytes(), UTF_8);
     assertEquals(exitCode, summary.waitFor(), output);

@@ -1,5 +1,6 @@
 package meridian.client;
 
+import org.junit.jupiter.api.parallel.Isolated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
+@Isolated("forces garbage collections")
 class ConnectionLeakGuardTest {
   private static final Key KEY = Key.utf8("lock");
 

@@ -1,5 +1,6 @@
 package meridian.server.host;
 
+import org.junit.jupiter.api.parallel.Isolated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.vertx.core.Vertx;
@@ -21,6 +22,7 @@ import meridian.server.NodeStarter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Isolated("observes a logger")
 class ClockFaultTest {
   @Test
   void aServerStartsWithItsOffset(@TempDir Path folder) throws Exception {
