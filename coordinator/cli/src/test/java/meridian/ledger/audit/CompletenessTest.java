@@ -1,5 +1,6 @@
 package meridian.ledger.audit;
 
+import org.junit.jupiter.api.Tag;
 import static meridian.ledger.audit.AuditFixture.commit;
 import static meridian.ledger.audit.AuditFixture.node;
 import static meridian.ledger.audit.AuditFixture.run;
@@ -56,6 +57,7 @@ class CompletenessTest {
   }
 
   @Test
+  @Tag("slow")
   void halfOfATransferIsNotVerified() throws Exception {
     exportHalfOfATransfer();
     String warning =
@@ -101,6 +103,7 @@ class CompletenessTest {
   }
 
   @Test
+  @Tag("slow")
   void aMergedShardCountsUntilItsChainShowsTheMerge() throws Exception {
     put(low, 100, "alice", "opening");
     audit.keep(low, high);
@@ -115,6 +118,7 @@ class CompletenessTest {
   }
 
   @Test
+  @Tag("slow")
   void aChainThatWasCutBeforeItGotKeysCounts() throws Exception {
     var source = new TestChain(new ShardId(1), KeyRange.ALL);
     var cut = new TestChain(new ShardId(2), KeyRange.NONE);

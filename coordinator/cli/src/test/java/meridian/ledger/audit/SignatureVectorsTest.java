@@ -1,5 +1,6 @@
 package meridian.ledger.audit;
 
+import org.junit.jupiter.api.Tag;
 import static meridian.ledger.audit.AuditFixture.node;
 import static meridian.ledger.audit.AuditFixture.shows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -34,6 +35,7 @@ class SignatureVectorsTest {
   }
 
   @Test
+  @Tag("slow")
   void theIndependentVerifierGivesThePublishedVerdicts() throws Exception {
     shows("24 vectors", node(0, "--vectors", VECTORS));
   }
