@@ -618,14 +618,18 @@ public final class Simulation {
   /// Waits until clients are idle and no transaction is undecided. The timeout restarts whenever a
   /// watcher receives a change, because a watcher may have to reread the whole run in pages of only
   /// two changes. The loop still ends, because a run has finitely many changes and a watcher may
-  /// not receive any of them twice.
+  /// not receive any of them twice. It also restarts with each step of a schema change.
   private void awaitClients() {
     while (pendingWork().isPresent()) {
-      long received = world.tally().of(SimWatcher.RECEIVED);
-      await(
-          RECOVERY,
-          () -> pendingWork().filter(_ -> world.tally().of(SimWatcher.RECEIVED) == received));
+      long before = progress();
+      await(RECOVERY, () -> pendingWork().filter(_ -> progress() == before));
     }
+  }
+
+  private long progress() {
+    return workloads.getFirst() instanceof SqlWorkload sql
+        ? sql.progress()
+        : world.tally().of(SimWatcher.RECEIVED);
   }
 
   private void awaitEqualReplicas() {

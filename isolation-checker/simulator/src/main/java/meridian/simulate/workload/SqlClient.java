@@ -82,6 +82,16 @@ final class SqlClient {
     }
   }
 
+  /// Reports each step of later schema changes.
+  void onStep(Runnable listener) throws SQLException {
+    connection
+        .orElseThrow()
+        .unwrap(SqlSession.class)
+        .upkeep()
+        .steps()
+        .onProgress(_ -> listener.run());
+  }
+
   // Records an operation of the running script in the history.
 
   void note(Op op) {

@@ -27,6 +27,10 @@ public final class SqlWorkload implements Workload {
   private static final int REGISTERS = 24;
   private static final int PARENTS = 6;
 
+  /// More steps than the schema changes of a run need. An endless change must not count as
+  /// progress.
+  private static final int STEPS_MAX = 10_000;
+
   /// The expected SQLSTATEs: a duplicate key and a missing parent row.
   private static final Set<String> REFUSALS = Set.of("23505", "23506");
 
@@ -110,6 +114,7 @@ public final class SqlWorkload implements Workload {
   private final List<String> faults = new ArrayList<>();
   private final ReadCommittedScripts readCommitted = new ReadCommittedScripts(faults::add);
   private long values;
+  private long steps;
 
   // How often an increment of all tallies has begun, and how often one is known to be complete.
   private int incrementsBegun;
@@ -151,7 +156,7 @@ public final class SqlWorkload implements Workload {
     }
     // Schema changes are rare, because each aborts every open transaction on its table.
     if (chance.percent(5)) {
-      return allowing(DEFINITION_REFUSALS, chance.pick(DEFINITIONS));
+      return countingSteps(allowing(DEFINITION_REFUSALS, chance.pick(DEFINITIONS)));
     }
     if (chance.percent(2)) {
       return incrementInPieces();
@@ -164,6 +169,18 @@ public final class SqlWorkload implements Workload {
     return chance.flip()
         ? step(chance)
         : together(List.of(step(chance), step(chance), step(chance)));
+  }
+
+  private Sql countingSteps(Sql script) {
+    return sql -> {
+      sql.onStep(() -> steps++);
+      script.run(sql);
+    };
+  }
+
+  /// Returns a number that grows while a schema change makes progress.
+  public long progress() {
+    return Math.min(steps, STEPS_MAX);
   }
 
   private Sql incrementInPieces() {
