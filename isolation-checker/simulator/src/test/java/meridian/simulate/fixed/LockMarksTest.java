@@ -7,16 +7,22 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import meridian.model.Key;
 import meridian.model.Limits;
+import meridian.model.ShardId;
 import meridian.model.Value;
 import meridian.node.ClockBound;
+import meridian.node.Input;
 import meridian.shard.Tuning;
 import meridian.txn.StatementReads;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Holders of a row lock exclude each other without any turn (rule L17).
+@Tag("slow")
 class LockMarksTest {
   private static final Key GROUP = Key.utf8("marks/");
   private static final Key OTHER = Key.utf8("other");
@@ -34,6 +40,10 @@ class LockMarksTest {
 
   @Test
   void theSecondOfTwoHoldersFails() {
+    assertExclusion();
+  }
+
+  private void assertExclusion() {
     SteppedTxn first = hold(List.of(A));
     SteppedTxn second = hold(List.of(A));
     SteppedTxn bystander = hold(List.of(Z));
@@ -60,6 +70,51 @@ class LockMarksTest {
     SteppedTxn large = fill(hold(rows));
     assertTrue(hold(rows.subList(7, 8)).commits(OTHER));
     assertFalse(large.commits(OTHER));
+  }
+
+  @Test
+  void aRestartDoesNotHideARivalOfADeletedMark() {
+    assertTrue(hold(List.of(A)).commits(OTHER));
+    SteppedTxn holder = hold(List.of(A)).lock(A);
+    assertTrue(hold(List.of(A)).commits(OTHER));
+    for (var id : ThreeRegions.SERVERS) {
+      cluster.world.machine(id).crash();
+      cluster.world.machine(id).boot();
+    }
+    cluster.run(8 * SECONDS);
+    assertFalse(holder.commits(A));
+    assertTrue(holder.end.toString().contains("READ_CONFLICT"), holder.end.toString());
+  }
+
+  @Test
+  void collectedMarksStillExclude() {
+    assertTrue(hold(List.of(A)).commits(OTHER));
+    cluster.run(85 * SECONDS);
+    SteppedTxn first = hold(List.of(A));
+    SteppedTxn second = hold(List.of(A));
+    cluster.run(40 * SECONDS);
+    assertTrue(first.commits(OTHER));
+    assertFalse(second.commits(OTHER));
+  }
+
+  @Test
+  void leaderlessMarksExclude() {
+    var shard = new ShardId(2);
+    var servers = new FourServers(cluster);
+    var mapped =
+        new Input.Mapped(
+            ThreeRegions.LAYOUT.map(),
+            ThreeRegions.SERVERS,
+            Optional.empty(),
+            Optional.empty(),
+            Map.of(),
+            List.of(shard));
+    cluster.world.machines().forEach(machine -> machine.arrive(mapped));
+    servers.await(
+        "policy",
+        () -> servers.replicas(shard).allMatch(one -> one.shardState().leaderless().isPresent()));
+    assertExclusion();
+    assertExclusion();
   }
 
   /// Leaves less than a kilobyte for further writes.

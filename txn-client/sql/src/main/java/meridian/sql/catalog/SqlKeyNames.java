@@ -53,6 +53,8 @@ public record SqlKeyNames(Catalog catalog) {
                 : nameOf(in.integer()).map("definition of "::concat);
       } else if (number == -1) {
         name = nameOf(in.integer()).map("sequence "::concat);
+      } else if (key.startsWith(SqlKeyLayout.lockMarks(number))) {
+        name = nameOf(number).map("row locks of "::concat);
       } else {
         name = catalog.table(number).flatMap(table -> within(table, in));
       }

@@ -38,6 +38,8 @@ class SqlKeyNamesTest {
       assertEquals(
           "orders(id=256...) <= key < 0x73716c1563",
           names.rewrite("0x73716c150115011601 <= key < 0x73716c1563"));
+      assertEquals("row locks of orders", names.rewrite(SqlKeyLayout.lockMarks(1).toString()));
+      assertEquals("row locks of orders", names.rewrite("0x73716c15011500fedcba9876543210"));
       for (int length = 7; length < keys.getLast().size(); length++) {
         assertTrue(
             names
