@@ -102,3 +102,4 @@ create view compared as select (exists (select from sale where qty = n)) = (id >
 select * from compared
 create view found as select id from sample where exists (select from sale where qty = n)
 select * from found
+select round(2147483647, -id) from sample where (y, id) in ((null::bytea, n), ('a', 1))

@@ -197,7 +197,12 @@ final class Arithmetic {
       throw Operators.undefined(name, List.of(value, places));
     }
     int digits = Constants.integer(places).orElse(0);
-    Typed wide = value;
+    // Rounding to tens or more may exceed the range of an integer.
+    boolean mayGrow =
+        value.stored().isInteger()
+            && Constants.integer(places).orElse(-1) < 0
+            && binder.isGateway();
+    Typed wide = mayGrow ? value.cast(Type.numeric(20, 0)) : value;
     if (digits > 0 && digits < 50) {
       if (value.stored().isExact()) {
         wide =

@@ -260,8 +260,7 @@ final class Comparisons {
     if (areRows(all) && !items.isEmpty()) {
       // In a set of constant rows, H2 converts later fields to the type of an earlier one.
       var fields = new ArrayList<>(items.getFirst().members());
-      fields.set(
-          0, fields.getFirst().wrapped(fields.getFirst().has(Sql.Trait.STABLE) ? "#" : NOT_FOLDED));
+      fields.set(0, notFolded(fields.getFirst()));
       items.set(0, Typed.row(List.of(), fields));
     } else if (sought.isColumn()) {
       // H2 would fail to convert such a constant for an index lookup.
@@ -276,6 +275,17 @@ final class Comparisons {
       items.replaceAll(Typed::bare);
     }
     return Typed.of(Type.BOOL, "(# IN (#))", sought, items);
+  }
+
+  private static Typed notFolded(Typed value) {
+    Typed hidden = value.wrapped(value.has(Sql.Trait.STABLE) ? "#" : NOT_FOLDED);
+    // H2 takes a CASE whose only result is a constant NULL for a text.
+    boolean mayBeNull =
+        value.sql().isConstant()
+            && value.literal().isEmpty()
+            && !value.isUnknown()
+            && !value.type().sql().isEmpty();
+    return mayBeNull ? hidden.cast(value.type().unlimited()) : hidden;
   }
 
   Typed test(Typed value, String predicate) {
