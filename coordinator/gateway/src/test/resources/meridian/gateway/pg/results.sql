@@ -103,3 +103,5 @@ select * from compared
 create view found as select id from sample where exists (select from sale where qty = n)
 select * from found
 select round(2147483647, -id) from sample where (y, id) in ((null::bytea, n), ('a', 1))
+select avg(case when false then n end), avg(n + 1), bool_or(c >= nullif('a '::varchar(9), s)) from sample where id < 3
+select c >= nullif('a '::varchar(9), s) from sample

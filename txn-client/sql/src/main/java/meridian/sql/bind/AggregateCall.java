@@ -203,8 +203,11 @@ final class AggregateCall {
               "+", value, Constants.number("0.000000")); // H2 adds 10 places, PostgreSQL has 16
     }
     // H2 may fold a computed constant to a NULL without a type, which it cannot add up.
+    boolean isWidened = given.stored().isInteger() && !given.isColumn() && !value.equals(given);
     boolean mayLoseType =
-        value.sql().isConstant() && value.literal().isEmpty() && !value.sql().startsWith("CAST(");
+        (value.sql().isConstant() || isWidened)
+            && value.literal().isEmpty()
+            && !value.sql().startsWith("CAST(");
     Typed result = ofH2(List.of(mayLoseType ? value.cast(value.type()) : value));
     Kind kind = value.kind();
     if (kind.isFloat()) {

@@ -326,6 +326,9 @@ final class Calls {
           value,
           binder.comparisons.compare("=", value, other));
     }
+    if (value.kind() == Kind.TEXT && binder.hasPostgresConventions()) {
+      value = value.as(Type.TEXT); // VARCHAR has no equality of its own
+    }
     // H2 would return an integer even if the other argument has a fraction.
     Typed wide =
         value.kind().isInteger() && other.kind().isNumber() && !other.kind().isInteger()
