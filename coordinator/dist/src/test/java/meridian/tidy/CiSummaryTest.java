@@ -25,8 +25,7 @@ class CiSummaryTest {
       passed | 3 | 1 | 1 | 1 passed, 1 failed, 1 skipped
       passed | 0 | 0 | 1 | 0 failed
       """)
-  void failsOnAFailureAndOnNoTests(
-      String stage, int tests, int failures, int exitCode, String text)
+  void failsOnAFailureAndOnNoTests(String stage, int tests, int failures, int exitCode, String text)
       throws Exception {
     Files.setLastModifiedTime(Files.createFile(folder.resolve("started")), FileTime.fromMillis(0));
     Files.writeString(folder.resolve("stages"), "quick " + stage + " 61\n");
@@ -40,8 +39,7 @@ class CiSummaryTest {
             <skipped message="no server"/>
         """
             .formatted(tests, failures));
-    var command =
-        new ProcessBuilder(Sources.root().resolve(".ci/summary").toString(), ".", "61");
+    var command = new ProcessBuilder(Sources.root().resolve(".ci/summary").toString(), ".", "61");
     Process summary = command.directory(folder.toFile()).redirectErrorStream(true).start();
     String output = new String(summary.getInputStream().readAllBytes(), UTF_8);
     assertEquals(exitCode, summary.waitFor(), output);

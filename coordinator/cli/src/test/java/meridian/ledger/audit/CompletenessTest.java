@@ -1,6 +1,5 @@
 package meridian.ledger.audit;
 
-import org.junit.jupiter.api.Tag;
 import static meridian.ledger.audit.AuditFixture.commit;
 import static meridian.ledger.audit.AuditFixture.node;
 import static meridian.ledger.audit.AuditFixture.run;
@@ -20,6 +19,7 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

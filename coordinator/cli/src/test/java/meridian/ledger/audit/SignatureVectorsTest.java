@@ -1,6 +1,5 @@
 package meridian.ledger.audit;
 
-import org.junit.jupiter.api.Tag;
 import static meridian.ledger.audit.AuditFixture.node;
 import static meridian.ledger.audit.AuditFixture.shows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -12,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import meridian.ledger.format.PublicKey;
 import meridian.model.Value;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Rule T30: both verifiers give the published verdicts.

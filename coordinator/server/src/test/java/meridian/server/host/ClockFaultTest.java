@@ -1,6 +1,5 @@
 package meridian.server.host;
 
-import org.junit.jupiter.api.parallel.Isolated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.vertx.core.Vertx;
@@ -21,6 +20,7 @@ import meridian.runtime.grpc.NodeServer;
 import meridian.server.NodeStarter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated("observes a logger")
 class ClockFaultTest {

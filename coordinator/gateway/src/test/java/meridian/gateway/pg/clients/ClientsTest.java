@@ -293,6 +293,7 @@ class ClientsTest {
       named = "postgres.clients",
       matches = "true",
       disabledReason = "needs -Dpostgres.clients=true and the clients' libraries")
+  @Tag("extended")
   void library(String script, @TempDir Path directory) throws Exception {
     compare(
         stem(script), directory, withSchema(endpoint -> runScript(endpoint, directory, script)));
@@ -317,6 +318,7 @@ class ClientsTest {
       named = "postgres.clients",
       matches = "true",
       disabledReason = "needs -Dpostgres.clients=true and the clients' libraries")
+  @Tag("extended")
   void framework(String script, @TempDir Path directory) throws Exception {
     compare(stem(script), directory, endpoint -> runScript(endpoint, directory, script));
   }
