@@ -2,6 +2,7 @@ package meridian.txn;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,13 +31,17 @@ import meridian.txn.ClientMessage.ShardRead;
 /// but fails the validation of every holder that has read the mark before. A holder reads its marks
 /// before it relies on a read that its commit does not validate.
 ///
-/// The marks of a table share a prefix, their *group*. That key stands for all of them in a commit
-/// that has no room for single marks.
+/// The marks of a table share a prefix, their *group*. They sort like their rows, so a commit that
+/// has no room for single reads validates ranges of marks. If it has no room for single deletions
+/// either, it deletes the group, which stands for all marks.
 ///
 /// The reads are kept outside the [TxnBuffer]: [CommitRetry] compares rows, and would miss the
 /// deletion of an absent key.
 final class LockMarks {
   private static final int HASH_BYTES = 8;
+
+  /// How much of a row's key its mark repeats. A hash stands for the rest.
+  private static final int ORDERED_BYTES = 40;
 
   /// Each lock needs at most two keys of a read request.
   private static final int LOCKS_PER_REQUEST = Limits.PAGE_ROWS_MAX / 2;
@@ -57,11 +62,18 @@ final class LockMarks {
     }
 
     Key mark() {
-      return Key.wrap(
-          ByteBuffer.allocate(group.size() + HASH_BYTES)
+      byte[] key = row.unsafeBytes();
+      int shared = Math.max(0, Arrays.mismatch(key, group.unsafeBytes()));
+      int ordered = Math.min(key.length - shared, ORDERED_BYTES);
+      boolean isCut = shared + ordered < key.length;
+      ByteBuffer mark =
+          ByteBuffer.allocate(group.size() + ordered + (isCut ? HASH_BYTES : 0))
               .put(group.unsafeBytes())
-              .put(Sha256.start().digest(row.unsafeBytes()), 0, HASH_BYTES)
-              .array());
+              .put(key, shared, ordered);
+      if (isCut) {
+        mark.put(Sha256.start().digest(key), 0, HASH_BYTES);
+      }
+      return Key.wrap(mark.array());
     }
 
     Stream<KeyRange> keys() {
@@ -149,9 +161,6 @@ final class LockMarks {
       return own;
     }
     Commit marks = marks();
-    if (!attempt.buffer().hasRoomFor(marks.reads(), marks.writes()) && coarsen()) {
-      marks = marks();
-    }
     return new Commit(
         Stream.concat(own.reads().stream(), marks.reads().stream())
             .sorted(Comparator.comparing(read -> read.observed().range().start()))
@@ -177,25 +186,59 @@ final class LockMarks {
     if (hasReads() && !attempt.buffer().isReadOnly()) {
       return false;
     }
-    int before = marks().writes().size();
+    int before = deletions(isCoarse).size();
     wasDenied = true;
-    return marks().writes().size() < before;
+    return deletions(isCoarse).size() < before;
   }
 
+  /// Returns the most precise marks for which the commit has room.
   private Commit marks() {
-    Map<Span, ShardRead> reads = new LinkedHashMap<>();
-    Map<Key, Write> writes = new TreeMap<>();
-    for (Lock lock : locks) {
-      for (ShardRead read : lock.reads) {
-        Key key = isCoarse ? lock.group : read.observed().range().start();
-        reads.merge(new Span(key, read.shard(), read.generation()), read, LockMarks::join);
-      }
-      if (!attempt.buffer().isWritten(lock.row)
-          && (!wasDenied || attempt.run().turns().held().contains(lock.row))) {
-        writes.computeIfAbsent(isCoarse ? lock.group : lock.mark(), Write.Delete::new);
+    if (isCoarse) {
+      return new Commit(reads(0), deletions(true));
+    }
+    TxnBuffer buffer = attempt.buffer();
+    int tooPrecise = ORDERED_BYTES + HASH_BYTES;
+    var exact = new Commit(reads(tooPrecise), deletions(false));
+    if (buffer.hasRoomFor(exact.reads(), exact.writes())) {
+      return exact;
+    }
+    List<Write> writes =
+        buffer.hasRoomFor(reads(1), exact.writes()) ? exact.writes() : deletions(true);
+    int precision = 0;
+    while (precision + 1 < tooPrecise) {
+      int middle = (precision + tooPrecise) / 2;
+      if (buffer.hasRoomFor(reads(middle), writes)) {
+        precision = middle;
+      } else {
+        tooPrecise = middle;
       }
     }
-    return new Commit(List.copyOf(reads.values()), List.copyOf(writes.values()));
+    return new Commit(reads(precision), writes);
+  }
+
+  /// Returns one read for all marks that agree in the first `precision` bytes after their group.
+  private List<ShardRead> reads(int precision) {
+    Map<Span, ShardRead> reads = new LinkedHashMap<>();
+    for (Lock lock : locks) {
+      for (ShardRead read : lock.reads) {
+        byte[] key = read.observed().range().start().unsafeBytes();
+        Key prefix =
+            Key.wrap(Arrays.copyOf(key, Math.min(key.length, lock.group.size() + precision)));
+        reads.merge(new Span(prefix, read.shard(), read.generation()), read, LockMarks::join);
+      }
+    }
+    return List.copyOf(reads.values());
+  }
+
+  private List<Write> deletions(boolean ofGroups) {
+    Map<Key, Write> writes = new TreeMap<>();
+    for (Lock lock : locks) {
+      if (!attempt.buffer().isWritten(lock.row)
+          && (!wasDenied || attempt.run().turns().held().contains(lock.row))) {
+        writes.computeIfAbsent(ofGroups ? lock.group : lock.mark(), Write.Delete::new);
+      }
+    }
+    return List.copyOf(writes.values());
   }
 
   /// Identifies the reads that a commit validates as one range.

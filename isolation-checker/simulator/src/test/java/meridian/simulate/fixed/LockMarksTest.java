@@ -73,6 +73,31 @@ class LockMarksTest {
   }
 
   @Test
+  void rangesOfMarksExcludeOnlyTheirRows() {
+    List<Key> rows = IntStream.range(100, 300).mapToObj(n -> Key.utf8("row " + n)).toList();
+    List<Key> beyond = List.of(Key.utf8("row 300"));
+    SteppedTxn large = crowd(hold(rows));
+    assertTrue(hold(beyond).commits(OTHER));
+    SteppedTxn bystander = hold(beyond);
+    SteppedTxn rival = hold(rows.subList(7, 8));
+    assertTrue(large.commits(OTHER));
+    assertTrue(bystander.commits(OTHER));
+    assertFalse(rival.commits(OTHER));
+
+    SteppedTxn late = crowd(hold(rows));
+    assertTrue(hold(rows.subList(7, 8)).commits(OTHER));
+    assertFalse(late.commits(OTHER));
+  }
+
+  /// Leaves room for 250 further keys.
+  private static SteppedTxn crowd(SteppedTxn txn) {
+    for (int n = 250; n < Limits.TXN_KEYS_MAX; n++) {
+      txn.attempt.delete(Key.utf8("big " + n));
+    }
+    return txn;
+  }
+
+  @Test
   void aRestartDoesNotHideARivalOfADeletedMark() {
     assertTrue(hold(List.of(A)).commits(OTHER));
     SteppedTxn holder = hold(List.of(A)).lock(A);
