@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.txn.LockResult;
@@ -58,8 +59,9 @@ public final class StatementScope {
   }
 
   /// See [StatementReads#checkFreshness].
-  public boolean isFresh(Predicate<KeyRange> selected, Collection<KeyRange> validated) {
-    return driver.<Boolean>await(then -> reads.checkFreshness(selected, validated, then));
+  public boolean isFresh(
+      Predicate<KeyRange> selected, Collection<KeyRange> validated, UnaryOperator<KeyRange> widen) {
+    return driver.<Boolean>await(then -> reads.checkFreshness(selected, validated, widen, then));
   }
 
   /// See [StatementReads#readMarks].

@@ -50,7 +50,7 @@ public final class StatementReads {
     this.run = run;
     this.start = attempt.buffer().coverage().size();
     this.marksBefore = attempt.marks().size();
-    this.fresh = new FreshReads(run);
+    this.fresh = new FreshReads(attempt, run);
     run.turns().busy().clear();
   }
 
@@ -138,9 +138,11 @@ public final class StatementReads {
   /// again after [#readNewSnapshot].
   ///
   /// @param validated the ranges that need no check, because the commit validates them
+  /// @param widen extends a range to the keys that another run may read in its place
   public void checkFreshness(
       Predicate<KeyRange> selected,
       Collection<KeyRange> validated,
+      UnaryOperator<KeyRange> widen,
       Consumer<CallbackResult<Boolean>> then) {
     TxnReadSet read = attempt.buffer().coverage();
     var exempt = new TxnReadSet();
@@ -153,7 +155,7 @@ public final class StatementReads {
     if (own.isEmpty() || !attempt.readsLatest()) {
       then.accept(new CallbackResult.Ok<>(true));
     } else {
-      readMarks(() -> fresh.confirm(own, then), then);
+      readMarks(() -> fresh.confirm(own, widen, then), then);
     }
   }
 

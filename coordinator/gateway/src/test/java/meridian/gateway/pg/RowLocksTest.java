@@ -356,6 +356,30 @@ class RowLocksTest {
   }
 
   @Test
+  void aLockOnALargeViewConflictsOnlyInTheRowsThatItSelects() throws Exception {
+    everywhere(READ_COMMITTED);
+    each(
+        first,
+        "insert into job select n, n, 0 from generate_series(1, 1200) s(n)",
+        "create view jobs as select runs + 1 as run, rank, id from job",
+        "create view nested as select id, rank from jobs");
+    // The holder uses the driver, since a gateway would replay it after a conflict.
+    String hold = "select id from job where id = 1200 for update";
+    for (String view : List.of("jobs", "nested")) {
+      String lock = "select id from " + view + " order by %s limit 1 for update";
+      each(second, "begin", hold);
+      each(first, "begin", lock.formatted("id"), "commit");
+      each(second, "commit");
+      for (String order : List.of("rank desc", "-rank")) {
+        each(second, "begin", hold);
+        each(first, "begin", lock.formatted(order), "commit");
+        assertEquals("40001", state(second, "commit"), view + " by " + order);
+      }
+    }
+    each(second, "drop view nested", "drop view jobs");
+  }
+
+  @Test
   void anExplicitLockIsGrantedAfterALargeUpdate() throws Exception {
     everywhere(READ_COMMITTED);
     each(first, "insert into job select n, 0, 0 from generate_series(1, 10000) s(n)");

@@ -56,10 +56,27 @@ class StatementSnapshotTest {
     assertTrue(isFresh(statement), "further writes must not starve the statement");
   }
 
+  @Test
+  void aStatementThatFindsANewRowInEachRunEnds() {
+    assertTrue(begin(1).commits(A));
+    SteppedTxn txn = begin(0);
+    StatementReads statement = txn.attempt.beginStatement();
+    boolean isFinal = false;
+    for (int run = 0; run < 3 && !isFinal; run++) {
+      Key row = run < 2 ? Key.utf8("job " + run) : Z;
+      statement.forget(_ -> true, List.of(), List.of());
+      statement.readNewSnapshot();
+      txn.read(row);
+      assertTrue(begin(1).commits(row));
+      isFinal = isFresh(statement);
+    }
+    assertTrue(isFinal, "starved");
+  }
+
   private boolean isFresh(StatementReads statement) {
     var answers = new ArrayList<CallbackResult<Boolean>>();
-    statement.checkFreshness(_ -> true, List.of(), answers::add);
-    cluster.run(2 * SECONDS);
+    statement.checkFreshness(_ -> true, List.of(), _ -> KeyRange.of(A, Z.next()), answers::add);
+    cluster.run(4 * SECONDS);
     return ((CallbackResult.Ok<Boolean>) answers.getFirst()).value();
   }
 

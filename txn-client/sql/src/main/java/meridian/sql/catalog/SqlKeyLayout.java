@@ -148,6 +148,19 @@ public final class SqlKeyLayout {
     return Key.wrap(of(table).integer(index).toBytes());
   }
 
+  /// Widens a range of a table's rows, or of an index's entries, to all of them. Returns any other
+  /// range of a table unchanged.
+  public static KeyRange wholeIndex(KeyRange range) {
+    byte[] bytes = range.start().unsafeBytes();
+    var in = new TupleReader(Arrays.copyOfRange(bytes, ROOT.length, bytes.length));
+    try {
+      KeyRange whole = under(of(in.integer()).integer(in.integer()).toBytes());
+      return whole.covers(range) ? whole : range;
+    } catch (IllegalArgumentException noIndex) {
+      return range;
+    }
+  }
+
   public static KeyRange definitions() {
     return under(of(0).toBytes());
   }

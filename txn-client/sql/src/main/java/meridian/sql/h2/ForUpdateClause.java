@@ -2,6 +2,7 @@ package meridian.sql.h2;
 
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -12,8 +13,10 @@ import meridian.sql.lower.Source;
 import org.h2.command.query.ForUpdate;
 import org.h2.command.query.Select;
 import org.h2.expression.Expression;
+import org.h2.expression.ExpressionColumn;
 import org.h2.expression.ValueExpression;
 import org.h2.message.DbException;
+import org.h2.result.SortOrder;
 import org.h2.table.QueryExpressionTable;
 import org.h2.table.TableFilter;
 import org.h2.table.TableView;
@@ -122,7 +125,7 @@ final class ForUpdateClause {
             locks -> {
               if (readsView && waits) {
                 viewLocks = viewLocks.or(() -> Optional.of(new ViewRowLocks(engine, views)));
-                viewLocks.orElseThrow().begin(locks, type);
+                viewLocks.orElseThrow().begin(locks, type, limit, orderByColumns());
               }
               var begun =
                   new RowSelection(
@@ -152,12 +155,29 @@ final class ForUpdateClause {
   }
 
   private boolean admitsRow() {
-    return selection.isEmpty()
-        || tables.isEmpty()
-        || engine
-            .rowLocks()
-            .orElseThrow()
-            .admits(selection.get(), new RowSelection.Candidate(currentKeys(tables), sortValues()));
+    boolean isAdmitted =
+        selection.isEmpty()
+            || tables.isEmpty()
+            || engine
+                .rowLocks()
+                .orElseThrow()
+                .admits(
+                    selection.get(), new RowSelection.Candidate(currentKeys(tables), sortValues()));
+    if (isAdmitted && selection.isPresent() && viewLocks.isPresent()) {
+      viewLocks.get().addMatch(orderByColumns().isPresent() ? sortValues() : Value.EMPTY_VALUES);
+    }
+    return isAdmitted;
+  }
+
+  /// Returns the query's order if it has only plain columns. An expression could have another value
+  /// when H2 sorts by it.
+  private Optional<SortOrder> orderByColumns() {
+    return Optional.ofNullable(select.getSortOrder())
+        .filter(
+            order ->
+                Arrays.stream(order.getQueryColumnIndexes())
+                    .mapToObj(column -> select.getExpressions().get(column).getNonAliasExpression())
+                    .allMatch(ExpressionColumn.class::isInstance));
   }
 
   private Value[] sortValues() {

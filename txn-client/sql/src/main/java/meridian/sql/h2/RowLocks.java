@@ -258,14 +258,16 @@ public final class RowLocks implements AutoCloseable {
   /// Whether the reads that the commit will not validate miss no acknowledged commit (rule L18).
   private boolean isFresh(boolean hasFailed) {
     if (hasFailed || isPlainQuery()) {
-      return scope.isFresh(range -> isOfTable(range, table -> true), List.of());
+      return scope.isFresh(
+          range -> isOfTable(range, table -> true), List.of(), SqlKeyLayout::wholeIndex);
     }
     if (validatesAllReads()) {
       return true;
     }
     List<KeyRange> validated = keptRanges();
     footprint.checkedKeys.forEach(key -> validated.add(KeyRange.point(key)));
-    return scope.isFresh(range -> isOfRows(range, table -> true), validated);
+    return scope.isFresh(
+        range -> isOfRows(range, table -> true), validated, SqlKeyLayout::wholeIndex);
   }
 
   /// Whether the reads are from one point in time, as far as they must be.
@@ -319,7 +321,7 @@ public final class RowLocks implements AutoCloseable {
   private void markRows() {
     boolean isExposed = policy.isReadCommitted() && !policy.isRepeatable();
     List<Key> unwritten =
-        Stream.concat(needed.stream(), footprint.unclaimedRows.stream())
+        Stream.concat(needed.stream(), footprint.viewRows.stream().flatMap(ViewRows::selectedKeys))
             .filter(row -> !footprint.written.contains(row))
             .sorted()
             .toList();

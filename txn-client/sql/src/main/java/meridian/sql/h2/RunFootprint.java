@@ -35,8 +35,8 @@ final class RunFootprint {
 
   final List<RowSelection> selections = new ArrayList<>();
 
-  /// The rows that were selected for update, but are too many to wait for.
-  final Set<Key> unclaimedRows = new LinkedHashSet<>();
+  /// The rows behind the views of locking queries, which may be too many to wait for.
+  final List<ViewRows> viewRows = new ArrayList<>();
 
   /// The tables that were read with SKIP LOCKED.
   private final Set<Long> skippedTables = new TreeSet<>();

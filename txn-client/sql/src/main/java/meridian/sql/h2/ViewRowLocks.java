@@ -2,21 +2,42 @@ package meridian.sql.h2;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import meridian.model.Key;
+import meridian.model.Loops;
 import org.h2.command.query.ForUpdate;
 import org.h2.command.query.Select;
+import org.h2.expression.ExpressionColumn;
 import org.h2.index.QueryExpressionIndex;
+import org.h2.result.SortOrder;
 import org.h2.table.TableFilter;
 import org.h2.value.Value;
 
 /// Locks the table rows behind the views and subqueries of a query with FOR UPDATE. H2 computes a
 /// view's rows before it joins or limits them, so this may lock more rows than the query returns.
 final class ViewRowLocks {
-  /// The statement does not wait for further rows. Their holders conflict at the commit.
+  /// The statement does not wait for further rows. If it selects them, their holders conflict at
+  /// the commit.
   private static final int ROWS_MAX = 1_000;
 
+  /// A query that reads tables for `view`, in whose rows `columns` identify its own.
+  private static final class Origin {
+    final TableFilter view;
+    final List<Integer> columns;
+    ViewRows rows = new ViewRows();
+
+    Origin(TableFilter view, List<Integer> columns) {
+      this.view = view;
+      this.columns = columns;
+    }
+  }
+
   private final Engine engine;
+  private final List<Origin> origins = new ArrayList<>();
   private final List<KvTable> tables = new ArrayList<>();
 
   /// Present only while the locking query runs: other statements may share the plan of a view.
@@ -25,13 +46,21 @@ final class ViewRowLocks {
   /// @param views whose plans [PlanCorrector] has already corrected
   ViewRowLocks(Engine engine, List<TableFilter> views) {
     this.engine = engine;
-    views.forEach(this::observe);
+    views.forEach(
+        view ->
+            observe(
+                view,
+                view,
+                IntStream.range(0, view.getTable().getColumns().length)
+                    .boxed()
+                    .collect(Collectors.toMap(column -> column, column -> column))));
     engine
         .session()
         .clearViewIndexCache(); // or a shared plan would gain an observer with each statement
   }
 
-  private void observe(TableFilter view) {
+  /// @param copied maps columns of `outermost` to the columns of `view` that they copy
+  private void observe(TableFilter outermost, TableFilter view, Map<Integer, Integer> copied) {
     if (!(PlanCorrector.underlying(view) instanceof QueryExpressionIndex index)
         || !(index.getQuery() instanceof Select select)
         || select.isGroupQuery()
@@ -39,6 +68,14 @@ final class ViewRowLocks {
         || select.getFetch() != null) {
       return;
     }
+    Map<Integer, ExpressionColumn> plain = new TreeMap<>();
+    copied.forEach(
+        (outer, own) -> {
+          if (select.getExpressions().get(own).getNonAliasExpression()
+              instanceof ExpressionColumn column) {
+            plain.put(outer, column);
+          }
+        });
     var stored = new ArrayList<TableFilter>();
     select
         .getTopTableFilter()
@@ -48,32 +85,63 @@ final class ViewRowLocks {
                 stored.add(table);
                 tables.add(rows);
               } else {
-                observe(table);
+                observe(outermost, table, copiedFrom(table, plain));
               }
             });
     if (!stored.isEmpty()) {
+      var origin = new Origin(outermost, List.copyOf(plain.keySet()));
+      origins.add(origin);
       ForUpdateClause.filter(
           select,
           () -> {
-            selection.ifPresent(rows -> add(rows, ForUpdateClause.currentKeys(stored)));
+            selection.ifPresent(
+                rows -> {
+                  List<Key> keys = ForUpdateClause.currentKeys(stored);
+                  origin.rows.addScanned(
+                      plain.values().stream()
+                          .map(column -> column.getValue(engine.session()))
+                          .toList(),
+                      keys);
+                  if (rows.size() < ROWS_MAX) {
+                    rows.add(new RowSelection.Candidate(keys, Value.EMPTY_VALUES));
+                  }
+                });
             return true;
           });
     }
   }
 
-  private void add(RowSelection rows, List<Key> keys) {
-    if (rows.size() < ROWS_MAX) {
-      rows.add(new RowSelection.Candidate(keys, Value.EMPTY_VALUES));
-    } else {
-      engine.rowLocks().orElseThrow().footprint().unclaimedRows.addAll(keys);
+  private static Map<Integer, Integer> copiedFrom(
+      TableFilter table, Map<Integer, ExpressionColumn> plain) {
+    Map<Integer, Integer> copied = new TreeMap<>();
+    plain.forEach(
+        (outer, column) -> {
+          if (table.equals(column.getTableFilter())) {
+            copied.put(outer, column.getColumn().getColumnId());
+          }
+        });
+    return copied;
+  }
+
+  /// Records that the current rows of the views satisfy the locking query's condition.
+  void addMatch(Value[] sortValues) {
+    for (Origin origin : origins) {
+      origin.rows.addMatch(
+          Loops.map(origin.columns, column -> origin.view.get().getValue(column)), sortValues);
     }
   }
 
-  void begin(RowLocks locks, ForUpdate.Type type) {
+  void begin(RowLocks locks, ForUpdate.Type type, long limit, Optional<SortOrder> order) {
     if (selection.isEmpty()) {
       selection = Optional.of(new RowSelection(type, RowSelection.UNLIMITED, Optional.empty()));
-      engine.afterRun(() -> selection = Optional.empty());
+      engine.afterRun(
+          () -> {
+            selection = Optional.empty();
+            origins.forEach(origin -> origin.rows = new ViewRows());
+          });
       locks.select(selection.get(), tables, true);
+      origins.forEach(origin -> locks.footprint().viewRows.add(origin.rows));
     }
+    origins.forEach(origin -> origin.rows.beginExecution(limit, order));
   }
 }
