@@ -77,7 +77,7 @@ class LauncherCacheTest {
         folder.resolve("jdk/bin/java"),
         "#!/bin/sh\nexec '%s/bin/java' \"$@\" >out 2>err\n"
             .formatted(System.getProperty("java.home")));
-    start("MERIDIAN_JAVA_OPTS='-XX:NewSize=64m -XX:MaxNewSize=32m -version'", "export").waitFor();
+    start("MERIDIAN_JAVA_OPTS='-Xms8m -Xmn64m -version'", "export").waitFor();
     assertEquals("", Files.readString(folder.resolve("out")));
     assertTrue(Files.readString(folder.resolve("err")).contains("[warning]"));
   }

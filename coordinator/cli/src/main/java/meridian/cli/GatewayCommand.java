@@ -3,6 +3,7 @@ package meridian.cli;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import meridian.exit.ExitCode;
 import meridian.gateway.GatewayProcess;
 import meridian.server.Logging;
 import meridian.server.ProcessFailure;
+import meridian.terminal.DurationConverter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -77,9 +79,10 @@ public final class GatewayCommand implements Callable<Integer> {
   @Option(
       names = "--shutdown-delay",
       paramLabel = "DURATION",
+      converter = DurationConverter.class,
       description =
-          "After SIGTERM, fail /readyz but keep accepting connections for this long, until load balancers have noticed (default: 0).")
-  private Optional<String> shutdownDelay = Optional.empty();
+          "After SIGTERM, fail /readyz but keep accepting connections for this long, until load balancers have noticed (default: 0s).")
+  private Optional<Duration> shutdownDelay = Optional.empty();
 
   @Option(
       names = "--tls",
@@ -127,7 +130,8 @@ public final class GatewayCommand implements Callable<Integer> {
     Map<String, String> flags = new LinkedHashMap<>();
     ports.addTo(flags);
     health.ifPresent(text -> flags.put(GatewayConfig.HEALTH, text));
-    shutdownDelay.ifPresent(text -> flags.put(GatewayConfig.SHUTDOWN_DELAY, text));
+    shutdownDelay.ifPresent(
+        time -> flags.put(GatewayConfig.SHUTDOWN_DELAY, time.toMillis() + "ms"));
     connect.ifPresent(text -> flags.put("connect", text));
     region.ifPresent(text -> flags.put("region", text));
     tls.ifPresent(text -> flags.put("tls", text));
