@@ -1,5 +1,6 @@
 """Decides what a run includes, and whether the budgets hold. It reads no clock."""
 
+import re
 from collections.abc import Iterable, Sequence
 from pathlib import PurePosixPath
 
@@ -15,7 +16,7 @@ QUICK_COMMAND = 5 * 60
 # Classes overlap. This sum corresponds to QUICK_COMMAND, with compilation.
 QUICK_CLASSES = 600
 QUICK_CLASS = 15
-CORE = 16 * 60
+CORE = 19 * 60
 # The least that a run gives to the rotation, and therefore the limit of one check.
 ROTATION = 5 * 60
 # For downloads, and for a lane that ends before the other.
@@ -43,10 +44,16 @@ def seconds(checks: Iterable[Check], table: Table) -> float:
 
 
 def core(table: Table) -> list[Check]:
+    newest_release = max(
+        (check for check in table if check.kind == "compatibility"),
+        key=lambda check: [int(number) for number in check.name.split(".")],
+        default=None,
+    )
     return [
         check
         for check in table
-        if check.kind in ("compatibility", "script")
+        if check == newest_release
+        or check.kind == "script"
         or (check.kind == "slow" and check.name in CORE_TESTS)
     ]
 
@@ -100,11 +107,16 @@ def affected(table: Table, paths: Sequence[str]) -> list[Check]:
         if any(path.startswith(prefixes) for path in paths):
             packages.add(package)
     has_terraform = any(path.startswith("terraform/") for path in paths)
+    has_formats = any(
+        re.search("storage|state|codec|format|catalog|compatibility", package)
+        for package in packages
+    )
     checks = [
         check
         for check in rotating(table)
         if check.name.rpartition(".")[0] in packages
         or (has_terraform and check.kind == "terraform")
+        or (has_formats and check.kind == "compatibility")
     ]
     checks.sort(key=lambda check: (check.name not in classes, table[check]))
     return [CHANGED_MUTANTS, *checks] if classes else checks
