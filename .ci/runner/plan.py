@@ -14,7 +14,7 @@ RUN = 30 * 60
 FULL_PART = 45 * 60
 QUICK_COMMAND = 5 * 60
 # Classes overlap. This sum corresponds to QUICK_COMMAND, with compilation.
-QUICK_CLASSES = 600
+QUICK_CLASSES = 680
 QUICK_CLASS = 15
 CORE = 19 * 60
 # The least that a run gives to the rotation, and therefore the limit of one check.
