@@ -125,7 +125,10 @@ public enum Feature {
   LEADERLESS_DEPENDENCIES("leaderless-dependencies", true),
 
   /// The journal of a federated server. An earlier release would forget the votes in it.
-  RECORD_JOURNAL("record-journal", false);
+  RECORD_JOURNAL("record-journal", false),
+
+  /// The messages and log entries that release 0.4.0 cannot read.
+  VERSION_5("version-5", true);
 
   /// Ends the error message of a request that needs an automatic feature before it is enabled.
   public static final String ONLY_ONCE_ENABLED =
